@@ -22,13 +22,13 @@ after(async () => {
   await rm(directory, { recursive: true });
 });
 
-function shown(request: Request): string {
+function formatRequest(request: Request): string {
   if (request.kind !== "replace-configuration") return JSON.stringify(request);
   return [request.comment, ...diffConfigurations(BEFORE, request.configuration)].join("\n");
 }
 
 function play(transcript: string): Promise<void> {
-  return playOn({ daemon, shown, environment: { CIB_shadow_dir: directory } }, transcript);
+  return playOn({ daemon, shown: formatRequest, environment: { CIB_shadow_dir: directory } }, transcript);
 }
 
 test("what is tried out on a shadow reaches the cluster when it is committed", async () => {
@@ -71,16 +71,16 @@ $ crm cib list
 });
 
 test("what if: taken as given as long as the shell lasts", async () => {
-  const told = "! INFO: recorded for this shell session; use `run` or `simulate` to see the effect";
+  const notice = "! INFO: recorded for this shell session; use `run` or `simulate` to see the effect";
   await playOn(
-    { daemon, shown, environment: { CIB_shadow_dir: directory } },
+    { daemon, shown: formatRequest, environment: { CIB_shadow_dir: directory } },
     `
 $ crm -F -f -
 node-fail lb1
 op-inject api_monitor_10000@lb2=7
 live
-${told}
-${told}
+${notice}
+${notice}
 ! ERROR: cibstatus.op: unknown result 'not_runing', nearest: not_running
 ! ERROR: cibstatus.node: Node "lb9" is not a cluster node, nearest: lb1
 exit 64

@@ -21,10 +21,10 @@ const REVISIONS = [
 ];
 
 let daemon: CannedDaemon;
-let known: readonly Revision[] = REVISIONS;
+let storedRevisions: readonly Revision[] = REVISIONS;
 
 before(async () => {
-  daemon = await cannedDaemon(clusterState(), (): Response => ({ kind: "history", revisions: known }));
+  daemon = await cannedDaemon(clusterState(), (): Response => ({ kind: "history", revisions: storedRevisions }));
 });
 
 after(() => daemon.close());
@@ -62,7 +62,7 @@ test("the same as JSON", async () => {
 });
 
 test("a new cluster has none; another form is refused", async () => {
-  known = [];
+  storedRevisions = [];
   const empty = await runTool("crm", ["configure", "history"], daemon.socket, "");
   assert.equal(empty.stdout, "The cluster has never been configured.\n");
   const refused = await runTool("crm", ["configure", "history", "--output-as=xml"], daemon.socket, "");
@@ -76,15 +76,15 @@ test("between revisions, and back to one of them", async () => {
     ...revision({ epoch: 7, number: 4 }, { epoch: 7, number: 3 }, "x"),
     configuration: options,
   };
-  known = [...REVISIONS, older, revision({ epoch: 8, number: 5 }, { epoch: 7, number: 4 }, "y")];
+  storedRevisions = [...REVISIONS, older, revision({ epoch: 8, number: 5 }, { epoch: 7, number: 4 }, "y")];
   const crm = (...words: string[]) => runTool("crm", ["configure", ...words], daemon.socket, "");
   assert.equal((await crm("diff")).stdout, "- property stonith-enabled: true\n");
   assert.equal((await crm("diff", "7.2", "4")).stdout, "+ property stonith-enabled: true\n");
   assert.match((await crm("diff", "3")).stderr, /ambiguous version 3: it could be 7.3, 8.3/);
   assert.match((await crm("rollback", "9.9")).stderr, /revision 9.9 not found; see `crm configure history`/);
-  const asked = daemon.requests.length;
+  const requestCount = daemon.requests.length;
   assert.equal((await crm("rollback", "4")).exitCode, 0);
-  const request = daemon.requests.slice(asked).find(({ kind }) => kind === "replace-configuration");
+  const request = daemon.requests.slice(requestCount).find(({ kind }) => kind === "replace-configuration");
   assert.ok(request?.kind === "replace-configuration");
   assert.deepEqual([request.comment, request.configuration], ["crm configure rollback 4", options]);
 });

@@ -15,11 +15,11 @@ before(async () => {
 after(() => daemon.close());
 
 function play(transcript: string, input?: string, environment?: Readonly<Record<string, string>>): Promise<void> {
-  return playOn({ daemon, shown, ...(environment ? { environment } : {}) }, transcript, input);
+  return playOn({ daemon, shown: formatRequest, ...(environment ? { environment } : {}) }, transcript, input);
 }
 
 /** The comment, and what is different. */
-function shown(request: Request): string {
+function formatRequest(request: Request): string {
   if (request.kind !== "replace-configuration") return JSON.stringify(request);
   return [request.comment, ...diffConfigurations(BEFORE, request.configuration)].join("\n");
 }

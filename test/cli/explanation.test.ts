@@ -134,8 +134,8 @@ for (const [command, answer] of TRANSCRIPTS) {
   test(command, async () => {
     const [, ...argv] = command.split(" ");
     const { stdout, stderr, exitCode } = await runTool("crm", argv, daemon.socket);
-    const complaint = stderr && `! ${stderr}`;
-    assert.equal(`\n${stdout}${complaint}${exitCode === 0 ? "" : `exit ${exitCode}\n`}`, answer);
+    const errors = stderr && `! ${stderr}`;
+    assert.equal(`\n${stdout}${errors}${exitCode === 0 ? "" : `exit ${exitCode}\n`}`, answer);
     assert.deepEqual(daemon.requests, [], "nothing but the state is asked");
   });
 }

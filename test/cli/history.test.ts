@@ -11,7 +11,7 @@ import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
 
 /** 09:20:30 */
-const BEGAN = Date.UTC(2020, 10, 21, 9, 20, 30);
+const START = Date.UTC(2020, 10, 21, 9, 20, 30);
 
 function id(view: string, number: number): EntryId {
   const [epoch, node = ""] = view.split("@");
@@ -19,7 +19,7 @@ function id(view: string, number: number): EntryId {
 }
 
 function entry(at: EntryId, ms: number, event: JournalEvent, more: Partial<JournalEntry> = {}): JournalEntry {
-  return { id: at, time: BEGAN + ms, node: at.view.node, event, ...more };
+  return { id: at, time: START + ms, node: at.view.node, event, ...more };
 }
 
 const FENCING = {
@@ -32,11 +32,11 @@ const FENCING = {
   device: "",
   state: "pending",
   reason: "lb1 is unclean: it left the cluster unexpectedly",
-  time: BEGAN,
+  time: START,
 } as const;
 
 const ON_LB2 = { resource: "vip", operation: "start", interval: 0, node: "lb2" } as const;
-const WELL = { outcome: "complete", rc: 0, expectedRc: 0, exitReason: "", execMs: 120, queueMs: 0 } as const;
+const SUCCESS = { outcome: "complete", rc: 0, expectedRc: 0, exitReason: "", execMs: 120, queueMs: 0 } as const;
 
 const JOURNAL: readonly JournalEntry[] = [
   entry(id("6@lb1", 1), -3_600_000, {
@@ -69,7 +69,7 @@ const JOURNAL: readonly JournalEntry[] = [
       version: { epoch: 6, number: 5 },
       author: "anna",
       comment: "crm configure property stonith-timeout=30s",
-      time: BEGAN - 49_950,
+      time: START - 49_950,
       orphaned: false,
     },
     { cause: id("6@lb1", 3) },
@@ -115,7 +115,7 @@ const JOURNAL: readonly JournalEntry[] = [
     { cause: id("7@lb2", 4) },
   ),
   entry(id("7@lb2", 7), 1301, { kind: "ordered", actions: [ON_LB2] }, { cause: id("7@lb2", 2) }),
-  entry(id("7@lb2", 8), 1450, { kind: "operation", ...ON_LB2, ...WELL }, { cause: id("7@lb2", 2) }),
+  entry(id("7@lb2", 8), 1450, { kind: "operation", ...ON_LB2, ...SUCCESS }, { cause: id("7@lb2", 2) }),
   entry(
     id("7@lb2", 9),
     1510,
@@ -154,7 +154,7 @@ before(async () => {
 after(() => daemon.close());
 
 /** Standard output, standard error after `!`, and the exit code if it is not 0. */
-async function seen(...argv: readonly string[]): Promise<string> {
+async function runHistory(...argv: readonly string[]): Promise<string> {
   const { stdout, stderr, exitCode } = await runTool("crm", ["history", ...argv], daemon.socket, "");
   const rows = (text: string) => (text === "" ? [] : text.replace(/\n$/, "").split("\n"));
   return [
@@ -184,7 +184,7 @@ const FAILOVER = `
 
 test("a transition with its trigger, the decision and its reasons, what was done, how it ended", async () => {
   for (const which of [["transition", "1"], ["transition", "-1"], ["transition", "7@lb2#1"], ["latest"]]) {
-    assert.equal(await seen(...which), FAILOVER, which.join(" "));
+    assert.equal(await runHistory(...which), FAILOVER, which.join(" "));
   }
 });
 
@@ -216,14 +216,14 @@ test("the latest one, with what was stopped for it", async () => {
 
 test("a transition that is not there, and one that is none", async () => {
   assert.equal(
-    await seen("transition", "9"),
+    await runHistory("transition", "9"),
     `
 ! ERROR: history.transition: transition 9 is not in the journal; see \`crm history transitions\`
 exit 105
 `,
   );
   assert.equal(
-    await seen("transition", "x"),
+    await runHistory("transition", "x"),
     `
 ! ERROR: history.transition: invalid transition 'x': use N, -N or VIEW#N, such as 7@lb1#3
 exit 64
@@ -233,7 +233,7 @@ exit 64
 
 test("all transitions, one line each", async () => {
   assert.equal(
-    await seen("transitions", SINCE),
+    await runHistory("transitions", SINCE),
     `
 2020-11-21 09:20:30.010  7@lb2#1  complete after 1.5 s  (view 7)  fence lb1; move vip from lb1 to lb2
 `,
@@ -242,7 +242,7 @@ test("all transitions, one line each", async () => {
 
 test("what happened in a time; commands with their authors, and those that were refused", async () => {
   assert.equal(
-    await seen("limit", "2020-11-21", "2020-11-21T09:20"),
+    await runHistory("limit", "2020-11-21", "2020-11-21T09:20"),
     `
 2020-11-21 08:20:30.000  lb1  view 6@lb1: lb1 lb2 lb3; DC lb1; lb3 joined
 2020-11-21 09:19:30.000  lb1  root: move vip to lb9 - refused (no-such-object): Node "lb9" is not a cluster node
@@ -251,7 +251,7 @@ test("what happened in a time; commands with their authors, and those that were 
 `,
   );
   assert.equal(
-    await seen("info"),
+    await runHistory("info"),
     `
 Period: Sat Nov 21 08:20:30 2020 - Sat Nov 21 09:21:31 2020
 Entries: 15
@@ -264,7 +264,7 @@ Commands: 2
 
 test("what an operator should know of", async () => {
   assert.equal(
-    await seen("events", SINCE),
+    await runHistory("events", SINCE),
     `
 2020-11-21 09:20:30.000  lb2  view 7@lb2: lb2 lb3; DC lb2; lost lb1
 2020-11-21 09:20:30.010  lb2  transition 7@lb2#1: fence lb1; move vip from lb1 to lb2
@@ -279,7 +279,7 @@ test("what an operator should know of", async () => {
 
 test("what concerns a resource, with reasons; what concerns a node", async () => {
   assert.equal(
-    await seen("resource", "vip", "--detail", SINCE),
+    await runHistory("resource", "vip", "--detail", SINCE),
     `
 2020-11-21 09:20:30.010  lb2  transition 7@lb2#1: fence lb1; move vip from lb1 to lb2
                               triggered by: view 7@lb2: lb2 lb3; DC lb2; lost lb1
@@ -291,7 +291,7 @@ test("what concerns a resource, with reasons; what concerns a node", async () =>
 `,
   );
   assert.equal(
-    await seen("node", "lb3", SINCE),
+    await runHistory("node", "lb3", SINCE),
     `
 2020-11-21 09:20:30.900  lb3  lb3 was not run for 700 ms: token 1000 ms is short for this machine, suggested 3500 ms
 2020-11-21 09:20:31.300  lb2  reboot of lb1 by lb3 with fence-lb1 succeeded after 1.3 s
@@ -299,7 +299,7 @@ test("what concerns a resource, with reasons; what concerns a node", async () =>
 `,
   );
   assert.equal(
-    await seen("node", "lb7"),
+    await runHistory("node", "lb7"),
     `
 ! ERROR: history.node: Node "lb7" is not a cluster node, nearest: lb1
 exit 105
@@ -308,7 +308,7 @@ exit 105
 });
 
 test("for programs", async () => {
-  const { format, transition, how, entries } = JSON.parse(await seen("latest", "--output-as=json"));
+  const { format, transition, how, entries } = JSON.parse(await runHistory("latest", "--output-as=json"));
   assert.deepEqual([format, transition, how], ["quorate-journal/1", "7@lb2#1", "complete"]);
   const started = entries.find(({ kind }: { kind: string }) => kind === "operation");
   assert.deepEqual(started, {
@@ -318,19 +318,19 @@ test("for programs", async () => {
     cause: "7@lb2/2",
     kind: "operation",
     ...ON_LB2,
-    ...WELL,
+    ...SUCCESS,
   });
 });
 
 test("nothing in the last hour is said, and what is no time", async () => {
   assert.equal(
-    await seen("log"),
+    await runHistory("log"),
     `
 ! INFO: no entries in the last hour; the journal starts at Sat Nov 21 08:20:30 2020
 `,
   );
   assert.equal(
-    await seen("log", "--from=yesterday"),
+    await runHistory("log", "--from=yesterday"),
     `
 ! ERROR: history.log: invalid time 'yesterday': use 2026-11-21T09:28, 09:28 (today), 2h (two hours ago) or now
 exit 64
@@ -339,19 +339,23 @@ exit 64
 });
 
 test("the journal in a report, without any cluster", async () => {
-  const place = mkdtempSync(join(tmpdir(), "quorate-history-"));
+  const directory = mkdtempSync(join(tmpdir(), "quorate-history-"));
   const live = await runTool("crm", ["history", "transition", "-1"], daemon.socket);
   assert.notEqual(live.stdout, "");
-  for (const [made, report] of [
+  for (const [flag, report] of [
     ["-d", "folder"],
     ["-S", "archive.tar.gz"],
   ] as const) {
-    await runTool("crm", ["report", "-M", made, join(place, report.replace(".tar.gz", ""))], daemon.socket);
-    const kept = await runTool("crm", ["-H", join(place, report), "history", "transition", "-1"], "/nonexistent.sock");
-    assert.equal(kept.stdout, live.stdout);
+    await runTool("crm", ["report", "-M", flag, join(directory, report.replace(".tar.gz", ""))], daemon.socket);
+    const fromReport = await runTool(
+      "crm",
+      ["-H", join(directory, report), "history", "transition", "-1"],
+      "/nonexistent.sock",
+    );
+    assert.equal(fromReport.stdout, live.stdout);
   }
-  const none = await runTool("crm", ["-H", place, "history", "latest"], "/nonexistent.sock");
+  const none = await runTool("crm", ["-H", directory, "history", "latest"], "/nonexistent.sock");
   assert.match(none.stderr, /is no report of crm report: ENOENT/);
   assert.equal(none.exitCode, 66);
-  rmSync(place, { recursive: true });
+  rmSync(directory, { recursive: true });
 });

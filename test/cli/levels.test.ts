@@ -19,72 +19,72 @@ before(async () => {
 
 after(() => daemon.close());
 
-async function said(line: string): Promise<string> {
-  const asked = daemon.requests.length;
+async function runCrm(line: string): Promise<string> {
+  const requestCount = daemon.requests.length;
   const { stdout, stderr, exitCode } = await runTool("crm", line.split(" "), daemon.socket);
-  const requests = daemon.requests.slice(asked).map((request) => `> ${JSON.stringify(request)}\n`);
+  const requests = daemon.requests.slice(requestCount).map((request) => `> ${JSON.stringify(request)}\n`);
   return stdout + stderr.replace(/^(?=.)/gm, "! ") + requests.join("") + (exitCode === 0 ? "" : `exit ${exitCode}\n`);
 }
 
 test("crm ra: agents, and what they say of themselves", async () => {
-  assert.match(await said("ra classes"), /^lsb\nocf \/ .*quorate.*\nservice\nstonith\nsystemd\n$/);
-  assert.match(await said("ra list ocf quorate"), /^Dummy +Stateful +/);
-  assert.match(await said("ra providers Dummy"), /\bquorate\b/);
+  assert.match(await runCrm("ra classes"), /^lsb\nocf \/ .*quorate.*\nservice\nstonith\nsystemd\n$/);
+  assert.match(await runCrm("ra list ocf quorate"), /^Dummy +Stateful +/);
+  assert.match(await runCrm("ra providers Dummy"), /\bquorate\b/);
   assert.match(
-    await said("ra info ocf:quorate:vip"),
+    await runCrm("ra info ocf:quorate:vip"),
     /\(ocf:quorate:vip\)\n.*\nParameters \(\*: required, \[\]: default\):\n\nip\* \(string\): Addresses\n.*\n {4}monitor +timeout=/s,
   );
   assert.equal(
-    await said("ra info ocf:quorate:vpi"),
+    await runCrm("ra info ocf:quorate:vpi"),
     "! ERROR: ra.info: ocf:quorate:vpi is not installed on this node, nearest: vip\nexit 105\n",
   );
-  assert.match(await said("ra list nix"), /unknown class 'nix', known: lsb ocf service stonith systemd\nexit 105\n$/);
-  assert.equal(await said("ra validate ocf:quorate:Dummy"), "");
+  assert.match(await runCrm("ra list nix"), /unknown class 'nix', known: lsb ocf service stonith systemd\nexit 105\n$/);
+  assert.equal(await runCrm("ra validate ocf:quorate:Dummy"), "");
   assert.match(
-    await said("ra validate ocf:quorate:Dummy state"),
+    await runCrm("ra validate ocf:quorate:Dummy state"),
     /invalid parameter 'state': expected NAME=VALUE\nexit 64\n$/,
   );
   assert.match(
-    await said("ra validate ocf:quorate:vip ip=lb1"),
+    await runCrm("ra validate ocf:quorate:vip ip=lb1"),
     /failed to validate these parameters on this node\nexit \d+\n$/,
   );
 });
 
 test("crm maintenance: everything, or one resource", async () => {
-  assert.match(await said("maintenance on"), /"maintenance-mode":"true"/);
-  assert.match(await said("maintenance off vip"), /"resource":"vip","set":\{"maintenance":"false"\}/);
-  assert.match(await said("maintenance on vpi"), /Resource 'vpi' not found, nearest: vip\nexit 105\n$/);
+  assert.match(await runCrm("maintenance on"), /"maintenance-mode":"true"/);
+  assert.match(await runCrm("maintenance off vip"), /"resource":"vip","set":\{"maintenance":"false"\}/);
+  assert.match(await runCrm("maintenance on vpi"), /Resource 'vpi' not found, nearest: vip\nexit 105\n$/);
 });
 
 test("crm verify and crm simulate: what the cluster would do next", async () => {
-  assert.match(await said("verify -F"), /^Planned actions:\n {2}\* Start +api:2 +\( lb3 \)\n {6}because: /);
-  assert.match(await said("verify -F scores"), /^fence-lb1 score on lb1: .*\nPlanned actions:\n/s);
+  assert.match(await runCrm("verify -F"), /^Planned actions:\n {2}\* Start +api:2 +\( lb3 \)\n {6}because: /);
+  assert.match(await runCrm("verify -F scores"), /^fence-lb1 score on lb1: .*\nPlanned actions:\n/s);
   assert.match(
-    await said("simulate --fail lb1"),
+    await runCrm("simulate --fail lb1"),
     /^Failing node lb1\nPlanned actions:\n {2}\* Fence \(reboot\) lb1 .*\n {2}\* Move +vip .*\n {6}because: /s,
   );
-  assert.match(await said("simulate --down lb9"), /Node "lb9" is not a cluster node, nearest: lb1\nexit 105\n$/);
-  assert.match(await said("simulate"), /specify an event with .*\nexit 64\n$/);
+  assert.match(await runCrm("simulate --down lb9"), /Node "lb9" is not a cluster node, nearest: lb1\nexit 105\n$/);
+  assert.match(await runCrm("simulate"), /specify an event with .*\nexit 64\n$/);
 });
 
 test("what is not supported names what to use instead", async () => {
   assert.match(
-    await said("site ticket grant t"),
+    await runCrm("site ticket grant t"),
     /^! ERROR: site\.ticket: `crm site ticket` is not supported: .*witness.*\nexit 3\n$/,
   );
   assert.match(
-    await said("help configure rsctest"),
+    await runCrm("help configure rsctest"),
     /^`crm configure rsctest` is not supported: use `crm configure validate-all /,
   );
 });
 
 test("crm report: an archive that tells of everything, but no secret", async () => {
-  const place = mkdtempSync(join(tmpdir(), "quorate-report-"));
-  const log = join(place, "haproxy.log");
+  const directory = mkdtempSync(join(tmpdir(), "quorate-report-"));
+  const log = join(directory, "haproxy.log");
   writeFileSync(log, 'login failed: user=admin passwd="a b" usern=bob\n');
-  const folder = join(place, "failover");
-  const answer = await said(`report -d -M -l ${log} -p usern* ${folder}`);
-  assert.ok(answer.startsWith(`! INFO: saved the report to ${folder}\n`), answer);
+  const folder = join(directory, "failover");
+  const output = await runCrm(`report -d -M -l ${log} -p usern* ${folder}`);
+  assert.ok(output.startsWith(`! INFO: saved the report to ${folder}\n`), output);
   const read = (file: string) => readFileSync(join(folder, file), "utf8");
   assert.equal(read("haproxy.log"), 'login failed: user=admin passwd="******" usern=******\n');
   assert.match(read("status.txt"), /Node lb1: online/);
@@ -92,18 +92,18 @@ test("crm report: an archive that tells of everything, but no secret", async () 
   assert.match(read("journal.json"), /"format": "quorate-journal/);
   assert.match(read("versions.txt"), /^quorate \d/);
   assert.equal(statSync(folder).mode & 0o777, 0o700);
-  assert.match(await said(`report -d ${folder}`), /already exists; specify another destination\nexit 64\n$/);
-  assert.match(await said("report -f 1h -t 2h"), /\(-f\) must be earlier than the end time \(-t\)\nexit 64\n$/);
-  assert.match(await said("report -n lb2"), /one report covers the whole cluster.*\nexit 3\n$/);
-  assert.match(await said(`report -M ${folder}2`), /^! INFO: saved the report to .*failover2\.tar\.gz\n/);
+  assert.match(await runCrm(`report -d ${folder}`), /already exists; specify another destination\nexit 64\n$/);
+  assert.match(await runCrm("report -f 1h -t 2h"), /\(-f\) must be earlier than the end time \(-t\)\nexit 64\n$/);
+  assert.match(await runCrm("report -n lb2"), /one report covers the whole cluster.*\nexit 3\n$/);
+  assert.match(await runCrm(`report -M ${folder}2`), /^! INFO: saved the report to .*failover2\.tar\.gz\n/);
   assert.equal(statSync(`${folder}2.tar.gz`).mode & 0o777, 0o600);
-  rmSync(place, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 test("crm options: kept for the next runs, overruled by -o", async () => {
-  const place = mkdtempSync(join(tmpdir(), "quorate-options-"));
+  const directory = mkdtempSync(join(tmpdir(), "quorate-options-"));
   const run = async (line: string) => {
-    const result = await runTool("crm", line.split(" "), daemon.socket, "", undefined, { XDG_CONFIG_HOME: place });
+    const result = await runTool("crm", line.split(" "), daemon.socket, "", undefined, { XDG_CONFIG_HOME: directory });
     return result.stdout + result.stderr;
   };
   assert.equal(await run("options show"), "editor = \npager = \noutput = color\nwait = false\n");
@@ -114,5 +114,5 @@ test("crm options: kept for the next runs, overruled by -o", async () => {
   assert.equal(await run("options wait perhaps"), "ERROR: options.wait: wait must be true or false, not 'perhaps'\n");
   assert.equal(await run("options reset"), "");
   assert.match(await run("options show output"), /^output = color\n$/);
-  rmSync(place, { recursive: true });
+  rmSync(directory, { recursive: true });
 });

@@ -10,7 +10,7 @@ import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { clusterState } from "../unit/tui/cluster-states.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
-import { TypedTerminal } from "./support/pseudo-terminal.js";
+import { PseudoTerminal } from "./support/pseudo-terminal.js";
 import { runTool } from "./support/run-tool.js";
 
 const home = mkdtempSync(join(tmpdir(), "quorate-shell-"));
@@ -19,8 +19,8 @@ let daemon: CannedDaemon;
 
 before(async () => {
   const state = clusterState();
-  const pin = { kind: "location" as const, id: "l-web", resource: "g-web", node: "lb1", score: 100 };
-  const configuration = { ...state.revision.configuration, constraints: [pin] };
+  const location = { kind: "location" as const, id: "l-web", resource: "g-web", node: "lb1", score: 100 };
+  const configuration = { ...state.revision.configuration, constraints: [location] };
   daemon = await cannedDaemon({ ...state, revision: { ...state.revision, configuration } });
 });
 
@@ -30,10 +30,10 @@ after(async () => {
 });
 
 /** What comes of the lines of `input`. */
-async function said(input: string, ...argv: string[]): Promise<string> {
-  const asked = daemon.requests.length;
+async function runCrm(input: string, ...argv: string[]): Promise<string> {
+  const requestCount = daemon.requests.length;
   const { stdout, stderr, exitCode } = await runTool("crm", argv, daemon.socket, input);
-  const requests = daemon.requests.slice(asked).map((request) => {
+  const requests = daemon.requests.slice(requestCount).map((request) => {
     if (request.kind !== "replace-configuration") return `> ${JSON.stringify(request)}\n`;
     return `> ${request.comment}: ${request.configuration.constraints.length} constraints\n`;
   });
@@ -54,20 +54,20 @@ quit
 never read
 `;
   assert.equal(
-    await said(lines),
+    await runCrm(lines),
     "resource vip is running on: lb1 \nlb2(2): member\nresource haproxy is running on: lb1 \n",
   );
-  assert.equal(await said("show lb3\n", "node"), "lb3(3): member\n");
+  assert.equal(await runCrm("show lb3\n", "node"), "lb3(3): member\n");
 });
 
 test("the first error ends it, unless it is forced", async () => {
   const lines = "node shwo\nnode show lb1\n";
   const error = "! ERROR: crm: unknown command 'shwo' of `crm node`, nearest: show\n";
-  assert.equal(await said(lines), `${error}exit 64\n`);
-  assert.equal(await said(lines, "-F", "-f", "-"), `lb1(1): member\n${error}exit 64\n`);
-  assert.equal(await said('node show "lb1\n'), `! ERROR: crm: this " is not closed on its line\nexit 64\n`);
+  assert.equal(await runCrm(lines), `${error}exit 64\n`);
+  assert.equal(await runCrm(lines, "-F", "-f", "-"), `lb1(1): member\n${error}exit 64\n`);
+  assert.equal(await runCrm('node show "lb1\n'), `! ERROR: crm: this " is not closed on its line\nexit 64\n`);
   assert.match(
-    await said("", "-f", join(home, "none.crm")),
+    await runCrm("", "-f", join(home, "none.crm")),
     /^! ERROR: crm: cannot read .*none\.crm: ENOENT.*\nexit 66\n$/,
   );
 });
@@ -75,93 +75,93 @@ test("the first error ends it, unless it is forced", async () => {
 test("changes of the configuration wait for the end of the level, and are dropped after an error", async () => {
   const change = "> crm configure delete l-web: 0 constraints\n";
   assert.equal(
-    await said("configure delete l-web\nnode shwo\n"),
+    await runCrm("configure delete l-web\nnode shwo\n"),
     `! ERROR: crm: unknown command 'shwo' of \`crm node\`, nearest: show\n${change}exit 64\n`,
   );
-  assert.equal(await said("delete l-web\n", "configure"), change);
+  assert.equal(await runCrm("delete l-web\n", "configure"), change);
   assert.equal(
-    await said("configure\ndelete l-web\nshwo\n"),
+    await runCrm("configure\ndelete l-web\nshwo\n"),
     "! ERROR: configure: unknown command 'shwo' of `crm configure`, nearest: show\n! WARNING: discarded the uncommitted changes\nexit 64\n",
   );
   const file = join(home, "change.crm");
   writeFileSync(file, "configure\r\ndelete l-web\r\nup\r\nnode show lb1\r\n");
-  assert.equal(await said("", "-f", file), `lb1(1): member\n${change}`);
+  assert.equal(await runCrm("", "-f", file), `lb1(1): member\n${change}`);
 });
 
 test("hostile lines are refused in few words", async () => {
   assert.match(
-    await said("node show l\u0007b1\n"),
+    await runCrm("node show l\u0007b1\n"),
     /^! ERROR: crm: control character at position 2 of "l\\u0007b1"\nexit 64\n$/,
   );
-  const long = await said(`${"x".repeat(1024 * 1024)}\n`);
+  const long = await runCrm(`${"x".repeat(1024 * 1024)}\n`);
   assert.match(long, /^! ERROR: crm: unknown command 'x+\[\d+ more\]x*', known: .*\nexit 64\n$/);
   assert.ok(long.length < 2100);
 });
 
 test("a command that destroys asks a person, and takes no for an answer", async () => {
-  for (const [typed, said] of [
+  for (const [answer, said] of [
     ["n", "nothing was done"],
     ["y", "INFO: "],
   ]) {
-    const terminal = new TypedTerminal(`${process.execPath} ${launcher} node fence lb2`, {
+    const terminal = new PseudoTerminal(`${process.execPath} ${launcher} node fence lb2`, {
       QUORATE_SOCKET: daemon.socket,
     });
-    await terminal.see("Do you want to fence lb2 (y/n)? ");
-    const asked = daemon.requests.length;
-    terminal.type(`${typed}\r`);
-    await terminal.see(said ?? "");
+    await terminal.expect("Do you want to fence lb2 (y/n)? ");
+    const requestCount = daemon.requests.length;
+    terminal.type(`${answer}\r`);
+    await terminal.expect(said ?? "");
     await terminal.exitCode();
-    assert.equal(daemon.requests.length - asked, typed === "y" ? 1 : 0);
+    assert.equal(daemon.requests.length - requestCount, answer === "y" ? 1 : 0);
   }
 });
 
 test("a person is prompted, asked before changes are lost, and finds the last lines again", async () => {
-  const shell = new TypedTerminal(`${process.execPath} ${launcher}`, {
+  const shell = new PseudoTerminal(`${process.execPath} ${launcher}`, {
     QUORATE_SOCKET: daemon.socket,
     XDG_STATE_HOME: home,
   });
-  await shell.see("crm(live/lb1)# ");
+  await shell.expect("crm(live/lb1)# ");
   // Ctrl-C ends what is waited for, and not the shell.
   shell.type("fence test lb2 -y\r");
-  await shell.see("fence-lb1: responding");
+  await shell.expect("fence-lb1: responding");
   shell.type("\u0003");
-  await shell.see("interrupted; requests already sent to the cluster will still be carried out");
-  await shell.see("crm(live/lb1)# ");
+  await shell.expect("interrupted; requests already sent to the cluster will still be carried out");
+  await shell.expect("crm(live/lb1)# ");
   shell.type("node\r");
-  await shell.see("crm(live/lb1)node# ");
+  await shell.expect("crm(live/lb1)node# ");
   shell.type("shwo\r");
-  await shell.see("ERROR: node: unknown command 'shwo' of `crm node`, nearest: show");
+  await shell.expect("ERROR: node: unknown command 'shwo' of `crm node`, nearest: show");
   shell.type("show lb2\r");
-  await shell.see("lb2(2): member");
-  await shell.see("node# ");
+  await shell.expect("lb2(2): member");
+  await shell.expect("node# ");
   // A TAB that was typed, and not pasted, completes.
   shell.type("resource loc\t");
-  await shell.see("locate ");
+  await shell.expect("locate ");
   shell.type("vi\t");
-  await shell.see("vip ");
+  await shell.expect("vip ");
   shell.type("\r");
-  await shell.see("resource vip is running on: lb1");
-  await shell.see("node# ");
+  await shell.expect("resource vip is running on: lb1");
+  await shell.expect("node# ");
   shell.type("cd ../configure\r");
-  await shell.see("crm(live/lb1)configure# ");
+  await shell.expect("crm(live/lb1)configure# ");
   shell.type("delete l-web\rup\r");
-  await shell.see("Do you want to commit them (y/n/c)? ");
+  await shell.expect("Do you want to commit them (y/n/c)? ");
   shell.type("c\r");
-  await shell.see("configure# ");
-  const asked = daemon.requests.length;
+  await shell.expect("configure# ");
+  const requestCount = daemon.requests.length;
   // Ctrl-D leaves, too.
   shell.type("\u0004");
-  await shell.see("Do you want to commit them (y/n/c)? ");
+  await shell.expect("Do you want to commit them (y/n/c)? ");
   shell.type("y\r");
   assert.equal(await shell.exitCode(), 0);
   assert.deepEqual(
-    daemon.requests.slice(asked).map(({ kind }) => kind),
+    daemon.requests.slice(requestCount).map(({ kind }) => kind),
     ["replace-configuration"],
   );
-  const kept = join(home, "quorate", "crm_history");
+  const historyFile = join(home, "quorate", "crm_history");
   assert.equal(
-    readFileSync(kept, "utf8"),
+    readFileSync(historyFile, "utf8"),
     "fence test lb2 -y\nnode\nshwo\nshow lb2\nresource locate vip \ncd ../configure\ndelete l-web\nup\n",
   );
-  assert.equal(statSync(kept).mode & 0o777, 0o600);
+  assert.equal(statSync(historyFile).mode & 0o777, 0o600);
 });

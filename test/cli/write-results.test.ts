@@ -33,8 +33,8 @@ const ROWS: readonly [
   ],
 ];
 
-for (const [what, line, answers, exitCode, input = ""] of ROWS) {
-  test(`${what}: exit code ${exitCode}`, async (context) => {
+for (const [title, line, answers, exitCode, input = ""] of ROWS) {
+  test(`${title}: exit code ${exitCode}`, async (context) => {
     const daemon = await cannedDaemon(STATE, () => {
       const code = answers.shift() ?? "done";
       return code === "done" ? done("") : { kind: "refused", code, message: code };

@@ -22,5 +22,5 @@ export async function deleteResource({ session, options, resource, line }: Asked
   const id = knownResource(state, resource);
   const found = allResources(state.revision.configuration).find((each) => each.id === id);
   if (found && found.kind !== kind) throw usageError(`${id} is a ${found.kind}, not a ${kind}`);
-  return runCrmCommand("configure", "delete", { words: [id], options: {}, line, session });
+  return runCrmCommand("configure", "delete", { args: [id], options: {}, line, session });
 }

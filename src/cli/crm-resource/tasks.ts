@@ -39,7 +39,7 @@ export class Asked {
     const { session, line } = this;
     const typed = words.filter((word) => word !== undefined);
     const { runCrmCommand } = await import("../crm/main.js");
-    return runCrmCommand("resource", name, { words: typed, options, session, line });
+    return runCrmCommand("resource", name, { args: typed, options, session, line });
   }
 }
 

@@ -13,7 +13,7 @@ export async function validate(asked: Asked): Promise<number> {
   const { agent, pairs } = options.has("resource") ? configured(await session.state(), asked.resource) : typed(asked);
   if (!options.has("resource") && !options.has("option"))
     session.info("without parameters: --option NAME=VALUE adds one");
-  return runCrmCommand("ra", "validate", { words: [formatAgent(agent), ...pairs], options: {}, line, session });
+  return runCrmCommand("ra", "validate", { args: [formatAgent(agent), ...pairs], options: {}, line, session });
 }
 
 function configured(

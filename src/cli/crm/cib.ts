@@ -11,8 +11,8 @@ import { ExitCode } from "../common/exit-codes.js";
 import { readText } from "../operations/configuration-text.js";
 import type { Session } from "../operations/session.js";
 import { Shadow, shadowNames } from "../operations/shadow-cib.js";
-import type { Call, Commands } from "./command.js";
-import { changeLines } from "./configure/change-lines.js";
+import type { Commands, Invocation } from "./command.js";
+import { formatChanges } from "./configure/change-lines.js";
 import { readConfiguration } from "./configure/reader.js";
 
 export const CIB: Commands = {
@@ -45,81 +45,81 @@ export const CIB: Commands = {
   },
 };
 
-async function create({ words, session }: Call): Promise<number> {
-  const [name = "", ...how] = words;
-  const unknown = how.find((word) => !["empty", "force", "withstatus"].includes(word));
+async function create({ args, session }: Invocation): Promise<number> {
+  const [name = "", ...flags] = args;
+  const unknown = flags.find((word) => !["empty", "force", "withstatus"].includes(word));
   if (unknown !== undefined) throw usageError(`unknown argument '${unknown}': use empty, withstatus or force`);
-  await checkFree(name, session, how.includes("force"));
+  await checkNameIsFree(name, session, flags.includes("force"));
   const live = await session.liveState();
   const { configuration } = live.revision;
   await new Shadow(name).create(
-    how.includes("empty") ? EMPTY_CONFIGURATION : configuration,
+    flags.includes("empty") ? EMPTY_CONFIGURATION : configuration,
     live,
-    how.includes("withstatus"),
+    flags.includes("withstatus"),
   );
   session.info(`${name} shadow CIB created`);
-  goOnWith(name, session);
+  switchTo(name, session);
   return ExitCode.ok;
 }
 
-async function checkFree(name: string, { options }: Session, force: boolean): Promise<void> {
+async function checkNameIsFree(name: string, { options }: Session, force: boolean): Promise<void> {
   if (force || options.force || !(await shadowNames()).includes(name)) return;
   throw new CommandError(ExitCode.alreadySo, `shadow CIB ${name} already exists; add --force to overwrite it`);
 }
 
-async function use({ words, session }: Call): Promise<number> {
-  const [name] = words;
+async function use({ args, session }: Invocation): Promise<number> {
+  const [name] = args;
   if (name !== undefined && name !== "live") await new Shadow(name).inPlaceOf(await session.liveState());
-  goOnWith(name === "live" ? undefined : name, session);
+  switchTo(name === "live" ? undefined : name, session);
   return ExitCode.ok;
 }
 
 /** Refuses to switch while there are pending changes, because they belong to the current CIB. */
-function goOnWith(name: string | undefined, session: Session): void {
+function switchTo(name: string | undefined, session: Session): void {
   if (session.draft.isChanged)
     throw usageError("there are pending changes; run `commit` or `refresh` at the configure level first");
   session.shadow = name;
 }
 
-function meant({ words, session }: Call): Shadow {
-  const name = words[0] ?? session.shadow;
+function selectedShadow({ args, session }: Invocation): Shadow {
+  const name = args[0] ?? session.shadow;
   if (name === undefined) throw usageError("specify a shadow CIB; see `crm cib list`");
   return new Shadow(name);
 }
 
-async function diff(call: Call): Promise<number> {
+async function diff(call: Invocation): Promise<number> {
   const live = await call.session.liveState();
-  const { revision } = await meant(call).inPlaceOf(live);
-  call.session.print(changeLines(live.revision.configuration, revision.configuration));
+  const { revision } = await selectedShadow(call).inPlaceOf(live);
+  call.session.print(formatChanges(live.revision.configuration, revision.configuration));
   return ExitCode.ok;
 }
 
 /** Fails if the live configuration changed after the shadow was created, unless forced. */
-async function commit(call: Call): Promise<number> {
+async function commit(call: Invocation): Promise<number> {
   const { session, line } = call;
-  const shadow = meant(call);
+  const shadow = selectedShadow(call);
   const live = await session.liveState();
   const { configuration, version } = (await shadow.inPlaceOf(live)).revision;
-  const now = live.revision.version;
+  const liveVersion = live.revision.version;
   if (isDeepStrictEqual(configuration, live.revision.configuration)) {
     await session.requestLive(confirmation(live));
     session.info(`the live configuration already matches ${shadow.name}; nothing was changed`);
     return ExitCode.ok;
   }
-  if (formatVersion(version) !== formatVersion(now) && !session.options.force) {
-    const why = `${shadow.name} is based on version ${formatVersion(version)}, but the live configuration is now ${formatVersion(now)}`;
+  if (formatVersion(version) !== formatVersion(liveVersion) && !session.options.force) {
+    const reason = `${shadow.name} is based on version ${formatVersion(version)}, but the live configuration is now ${formatVersion(liveVersion)}`;
     throw new CommandError(
       ExitCode.older,
-      `${why}; review \`crm cib diff ${shadow.name}\`, then add --force to overwrite the newer changes`,
+      `${reason}; review \`crm cib diff ${shadow.name}\`, then add --force to overwrite the newer changes`,
     );
   }
-  await session.requestLive({ kind: "replace-configuration", configuration, base: now, comment: line });
+  await session.requestLive({ kind: "replace-configuration", configuration, base: liveVersion, comment: line });
   session.info(`committed '${shadow.name}' shadow CIB to the cluster`);
   return ExitCode.ok;
 }
 
-async function reset(call: Call): Promise<number> {
-  const shadow = meant(call);
+async function reset(call: Invocation): Promise<number> {
+  const shadow = selectedShadow(call);
   const live = await call.session.liveState();
   await shadow.inPlaceOf(live);
   await shadow.write(live.revision.configuration, live.revision.version, live);
@@ -127,21 +127,21 @@ async function reset(call: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-async function remove(call: Call): Promise<number> {
-  const shadow = meant(call);
+async function remove(call: Invocation): Promise<number> {
+  const shadow = selectedShadow(call);
   await shadow.delete();
-  if (call.session.shadow === shadow.name) goOnWith(undefined, call.session);
+  if (call.session.shadow === shadow.name) switchTo(undefined, call.session);
   call.session.info(`${shadow.name} shadow CIB deleted`);
   return ExitCode.ok;
 }
 
-async function importFile({ words, session }: Call): Promise<number> {
-  const [file = "", given] = words;
-  const name = given ?? (file.split("/").at(-1) ?? "").replace(/\.[^.]*$/, "");
-  await checkFree(name, session, false);
+async function importFile({ args, session }: Invocation): Promise<number> {
+  const [file = "", explicitName] = args;
+  const name = explicitName ?? (file.split("/").at(-1) ?? "").replace(/\.[^.]*$/, "");
+  await checkNameIsFree(name, session, false);
   const live = await session.liveState();
-  const reading = { file, method: "replace", askAgents: false, dropInvalid: session.options.force } as const;
-  const { configuration, warnings } = await readConfiguration(await readText(file), live, reading);
+  const readOptions = { file, method: "replace", checkAgents: false, dropInvalid: session.options.force } as const;
+  const { configuration, warnings } = await readConfiguration(await readText(file), live, readOptions);
   for (const warning of warnings) session.warn(warning);
   await new Shadow(name).create(configuration, live);
   session.info(`${name} shadow CIB created`);

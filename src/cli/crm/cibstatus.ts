@@ -12,26 +12,26 @@ import { notSupported, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { knownNode, knownResource } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
-import type { Call, Commands } from "./command.js";
-import { onlyPlace } from "./resource/placement-arguments.js";
+import type { Commands, Invocation } from "./command.js";
+import { onlyActiveNode } from "./resource/placement-arguments.js";
 
 export const CIBSTATUS: Commands = {
   node: {
     arguments: "<node> <state>",
     summary: "Simulate a node state: online, offline (clean shutdown) or unclean (lost).",
-    run: node,
+    run: injectNodeState,
   },
   op: {
     arguments: "<operation> <rsc> <result> [status] [node]",
     summary: "Simulate an operation result: an OCF exit code, or a name such as not_running or generic.",
-    run: operation,
+    run: injectOperation,
   },
   ticket: {
     arguments: "<ticket> <what>",
     summary: "Simulate a ticket change: grant, revoke, standby or activate. Tickets occur only in Pacemaker CIBs.",
-    run: ticket,
+    run: injectTicket,
   },
-  quorum: { arguments: "<bool>", summary: "Simulate having or losing quorum.", run: quorum },
+  quorum: { arguments: "<bool>", summary: "Simulate having or losing quorum.", run: injectQuorum },
   show: {
     arguments: "",
     summary: "List the simulated events.",
@@ -66,7 +66,7 @@ export const CIBSTATUS: Commands = {
   },
 };
 
-function given(session: Session, flag: string): number {
+function injectEvent(session: Session, flag: string): number {
   session.whatIf = [...session.whatIf, flag];
   session.info("recorded for this shell session; use `run` or `simulate` to see the effect");
   return ExitCode.ok;
@@ -74,11 +74,11 @@ function given(session: Session, flag: string): number {
 
 const STATES: Readonly<Record<string, string>> = { online: "node-up", offline: "node-down", unclean: "node-fail" };
 
-async function node({ words, session }: Call): Promise<number> {
-  const [name = "", state = ""] = words;
+async function injectNodeState({ args, session }: Invocation): Promise<number> {
+  const [name = "", state = ""] = args;
   const flag = STATES[state];
   if (!flag) throw usageError(`unknown state '${state}': use ${Object.keys(STATES).join(", ")}`);
-  return given(session, `--${flag}=${knownNode(await session.state(), name)}`);
+  return injectEvent(session, `--${flag}=${knownNode(await session.state(), name)}`);
 }
 
 const RESULTS: Readonly<Record<string, number>> = {
@@ -94,8 +94,8 @@ const RESULTS: Readonly<Record<string, number>> = {
   failed_master: 9,
 };
 
-async function operation({ words, session }: Call): Promise<number> {
-  const [name = "", rsc = "", result = "", ...more] = words;
+async function injectOperation({ args, session }: Invocation): Promise<number> {
+  const [name = "", rsc = "", result = "", ...more] = args;
   const state = await session.state();
   const resource = knownResource(state, rsc);
   const rc = RESULTS[result] ?? (/^\d{1,3}$/.test(result) ? Number(result) : undefined);
@@ -103,12 +103,15 @@ async function operation({ words, session }: Call): Promise<number> {
     const nearest = nearestName(result, Object.keys(RESULTS));
     throw usageError(`unknown result '${result}'${nearest === undefined ? ": use a number" : `, nearest: ${nearest}`}`);
   }
-  const [status = "done", where] =
+  const [status = "done", nodeName] =
     more.length === 1 && more[0] !== undefined && isNode(state, more[0]) ? ["done", more[0]] : more;
   if (status !== "done")
     throw notSupported(`the operation status ${status}`, "specify only a result; use generic for a timeout");
-  const at = where === undefined ? onlyPlace(resource, state, Date.now()) : knownNode(state, where);
-  return given(session, `--op-inject=${resource}_${name}_${intervalOf(state, resource, name)}@${at}=${rc}`);
+  const at = nodeName === undefined ? onlyActiveNode(resource, state, Date.now()) : knownNode(state, nodeName);
+  return injectEvent(
+    session,
+    `--op-inject=${resource}_${name}_${configuredInterval(state, resource, name)}@${at}=${rc}`,
+  );
 }
 
 function isNode({ layout }: ClusterState, word: string): boolean {
@@ -116,7 +119,7 @@ function isNode({ layout }: ClusterState, word: string): boolean {
 }
 
 /** The interval of the first configured operation with this name, or 0 if there is none. */
-function intervalOf({ revision }: ClusterState, id: string, operation: string): number {
+function configuredInterval({ revision }: ClusterState, id: string, operation: string): number {
   const found = allResources(revision.configuration).find((resource) => resource.id === id);
   if (found?.kind !== "primitive") throw usageError(`${id} is a ${found?.kind}; only a primitive has operations`);
   return found.operations.find(({ name }) => name === operation)?.interval ?? 0;
@@ -124,33 +127,33 @@ function intervalOf({ revision }: ClusterState, id: string, operation: string): 
 
 const TICKET_CHANGES = ["grant", "revoke", "standby", "activate"];
 
-async function ticket({ words: [name = "", change = ""], session }: Call): Promise<number> {
+async function injectTicket({ args: [name = "", change = ""], session }: Invocation): Promise<number> {
   if (!TICKET_CHANGES.includes(change))
     throw usageError(`unknown action '${change}': use ${TICKET_CHANGES.join(", ")}`);
-  return given(session, `--ticket-${change}=${name}`);
+  return injectEvent(session, `--ticket-${change}=${name}`);
 }
 
-async function quorum({ words, session }: Call): Promise<number> {
-  const value = parseBoolean(words[0] ?? "");
-  if (value === undefined) throw usageError(`'${words[0]}' is not a boolean: use true or false`);
-  return given(session, `--quorum=${value ? 1 : 0}`);
+async function injectQuorum({ args, session }: Invocation): Promise<number> {
+  const value = parseBoolean(args[0] ?? "");
+  if (value === undefined) throw usageError(`'${args[0]}' is not a boolean: use true or false`);
+  return injectEvent(session, `--quorum=${value ? 1 : 0}`);
 }
 
-async function load({ words: [source = ""], session }: Call): Promise<number> {
+async function load({ args: [source = ""], session }: Invocation): Promise<number> {
   const file = source === "live" ? undefined : resolve(source);
-  if (file !== undefined) await (await import("./configure/plan.js")).statusIn(file);
+  if (file !== undefined) await (await import("./configure/plan.js")).readStatusFile(file);
   session.statusFile = file;
   session.whatIf = [];
   return ExitCode.ok;
 }
 
-async function save({ words: [file = ""], session }: Call): Promise<number> {
-  await (await import("./configure/plan.js")).simulated(session, [`--save-input=${resolve(file)}`]);
+async function save({ args: [file = ""], session }: Invocation): Promise<number> {
+  await (await import("./configure/plan.js")).runSimulation(session, [`--save-input=${resolve(file)}`]);
   session.info(`saved the status to ${file}`);
   return ExitCode.ok;
 }
 
-async function simulate({ session }: Call, how: string): Promise<number> {
-  session.print(await (await import("./configure/plan.js")).simulated(session, [how, "--why"]));
+async function simulate({ session }: Invocation, mode: string): Promise<number> {
+  session.print(await (await import("./configure/plan.js")).runSimulation(session, [mode, "--why"]));
   return ExitCode.ok;
 }

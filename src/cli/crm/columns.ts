@@ -2,11 +2,11 @@
 const WIDTH = 80;
 
 /** Arranges names side by side in columns of equal width. */
-export function inColumns(names: readonly string[]): string[] {
+export function formatColumns(names: readonly string[]): string[] {
   const column = Math.max(...names.map((name) => name.length)) + 2;
-  const inRow = Math.max(1, Math.floor(WIDTH / column));
-  const rows = Array.from({ length: Math.ceil(names.length / inRow) }, (_, at) =>
-    names.slice(at * inRow, (at + 1) * inRow),
+  const perRow = Math.max(1, Math.floor(WIDTH / column));
+  const rows = Array.from({ length: Math.ceil(names.length / perRow) }, (_, at) =>
+    names.slice(at * perRow, (at + 1) * perRow),
   );
   return rows.map((row) =>
     row

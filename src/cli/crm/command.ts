@@ -9,7 +9,7 @@ export interface Command {
   readonly summary: string;
   readonly options?: readonly CommandOption[];
   /** Returns the exit code. Throws CommandError on failure. */
-  run(call: Call): Promise<number>;
+  run(call: Invocation): Promise<number>;
 }
 
 export interface CommandOption {
@@ -18,8 +18,8 @@ export interface CommandOption {
   readonly summary: string;
 }
 
-export interface Call {
-  readonly words: readonly string[];
+export interface Invocation {
+  readonly args: readonly string[];
   /** The unabbreviated command line, such as `crm node standby lb1`, for the configuration history. */
   readonly line: string;
   /** The parsed options, keyed by their long names in camel case. */
@@ -35,7 +35,7 @@ export function commandName(level: string | undefined, name: string): string {
 }
 
 /** Reads the `--output-as` option. Throws CommandError unless it is text or json. */
-export function wantsJson({ outputAs }: Call["options"]): boolean {
+export function wantsJson({ outputAs }: Invocation["options"]): boolean {
   if (outputAs === undefined || outputAs === "text") return false;
   if (outputAs === "json") return true;
   throw usageError(`unknown output format '${String(outputAs)}': use text or json`);

@@ -12,18 +12,18 @@ import { membershipChangeRequest } from "./cluster/membership-requests.js";
 import type { Commands } from "./command.js";
 import { matchWord } from "./command-line/abbreviations.js";
 
-const WITNESS = "use `crm corosync status qdevice` here, or `journalctl -u quorate-witness` on the witness host";
+const QNETD_ADVICE = "use `crm corosync status qdevice` here, or `journalctl -u quorate-witness` on the witness host";
 
 export const COROSYNC: Commands = {
   status: {
     arguments: "[ring|quorum|qdevice]",
     summary: "Show the status of the links (ring, the default), of quorum, or of the witness (qdevice).",
-    run: async ({ words, session }) => {
-      const what = readWord(words[0] ?? "ring");
-      if (what === "qnetd") throw notSupported("`crm corosync status qnetd`", WITNESS);
+    run: async ({ args, session }) => {
+      const subject = parseSubject(args[0] ?? "ring");
+      if (subject === "qnetd") throw notSupported("`crm corosync status qnetd`", QNETD_ADVICE);
       const state = await session.state();
-      session.print(statusLines(what, state));
-      return what !== "quorum" || state.quorate ? ExitCode.ok : ExitCode.noQuorum;
+      session.print(formatStatus(subject, state));
+      return subject !== "quorum" || state.quorate ? ExitCode.ok : ExitCode.noQuorum;
     },
   },
   show: {
@@ -38,12 +38,12 @@ export const COROSYNC: Commands = {
   get: {
     arguments: "<path>",
     summary: "Show one corosync.conf value, such as quorum.two_node.",
-    run: async ({ words, session }) => {
+    run: async ({ args, session }) => {
       const { cluster, layout } = await session.state();
       const values = corosyncValues(cluster, layout);
-      const path = words[0] ?? "";
+      const path = args[0] ?? "";
       const value = values.get(path);
-      if (value === undefined) throw noSuchObject(`unknown path ${path}${nearest(path, [...values.keys()])}`);
+      if (value === undefined) throw noSuchObject(`unknown path ${path}${formatSuggestion(path, [...values.keys()])}`);
       session.print([value]);
       return ExitCode.ok;
     },
@@ -51,12 +51,12 @@ export const COROSYNC: Commands = {
   set: {
     arguments: "<path> <value>",
     summary: "Set a value on all nodes: quorum.OPTION, nodelist.node.N.quorum_votes or nodelist.node.N.ringN_addr.",
-    run: async ({ words, session, line }) => {
+    run: async ({ args, session, line }) => {
       const { layout } = await session.state();
-      const change = parseCorosyncChange(layout, words[0] ?? "", words[1] ?? "");
+      const change = parseCorosyncChange(layout, args[0] ?? "", args[1] ?? "");
       if (change.kind === "refused") throw usageError(change.reason);
-      const said = await session.request(membershipChangeRequest(change.edit, line, session.options.force));
-      if (said) session.info(said);
+      const message = await session.request(membershipChangeRequest(change.edit, line, session.options.force));
+      if (message) session.info(message);
       return ExitCode.ok;
     },
   },
@@ -70,17 +70,17 @@ export const COROSYNC: Commands = {
   },
 };
 
-function nearest(path: string, known: readonly string[]): string {
+function formatSuggestion(path: string, known: readonly string[]): string {
   const name = nearestName(path, known);
   return name === undefined ? "" : `, nearest: ${name}`;
 }
 
-function statusLines(what: string, state: ClusterState): readonly string[] {
-  if (what === "ring") return ringStatusLines(state);
-  return what === "quorum" ? quorumToolLines(state, Date.now()) : qdeviceLines(state);
+function formatStatus(subject: string, state: ClusterState): readonly string[] {
+  if (subject === "ring") return ringStatusLines(state);
+  return subject === "quorum" ? quorumToolLines(state, Date.now()) : qdeviceLines(state);
 }
 
-function readWord(word: string): string {
+function parseSubject(word: string): string {
   const known = ["ring", "quorum", "qdevice"];
   const match = matchWord(word, new Map([...known, "qnetd"].map((each) => [each, each])));
   if (match.kind === "unknown" || match.kind === "ambiguous") {

@@ -12,11 +12,11 @@ import { ExitCode } from "../common/exit-codes.js";
 import { firstOf, shoot } from "../operations/fence.js";
 import { knownNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
-import { type Call, type Commands, reportDeclined } from "./command.js";
+import { type Commands, type Invocation, reportDeclined } from "./command.js";
 
-const DEFAULT_LIMIT_MS = 300_000;
+const DEFAULT_TIMEOUT_MS = 300_000;
 /** How long to watch a node that was powered off. If it is still alive, its heartbeats arrive well within this time. */
-const LIE_MS = 5000;
+const OFF_VERIFICATION_MS = 5000;
 
 export const FENCE: Commands = {
   test: {
@@ -31,10 +31,10 @@ export const FENCE: Commands = {
   show: {
     arguments: "[node]",
     summary: "Show the fence devices of each node and when fencing was last tested.",
-    run: async ({ words, session }) => {
+    run: async ({ args, session }) => {
       const state = await session.state();
-      const nodes = words[0] === undefined ? sortedKeys(state.layout.nodes) : [knownNode(state, words[0])];
-      session.print(nodes.map((node) => nodeFencing(node, state)));
+      const nodes = args[0] === undefined ? sortedKeys(state.layout.nodes) : [knownNode(state, args[0])];
+      session.print(nodes.map((node) => formatNodeFencing(node, state)));
       return ExitCode.ok;
     },
   },
@@ -44,52 +44,58 @@ export const FENCE: Commands = {
  * Formats a line such as `lb1: fence-lb1, then pdu-a and pdu-b, then its 10s watchdog; tested DATE by fence-lb1
  * (reboot, run on lb2)`.
  */
-function nodeFencing(node: NodeName, state: ClusterState): string {
+function formatNodeFencing(node: NodeName, state: ClusterState): string {
   const { status, revision } = state;
   const { levels, asked } = fencingPlan(revision.configuration, node);
-  const named = levels.map((devices) => devices.join(" and "));
-  const watchdog = watchdogOf(node, state);
-  const all = [...named, ...asked.map((device) => `${device} (if it lists the node)`), ...(watchdog ? [watchdog] : [])];
+  const levelNames = levels.map((devices) => devices.join(" and "));
+  const watchdog = describeWatchdog(node, state);
+  const all = [
+    ...levelNames,
+    ...asked.map((device) => `${device} (if it lists the node)`),
+    ...(watchdog ? [watchdog] : []),
+  ];
   const devices = all.join(", then ");
-  const proof = lastProof(status.fencing, node);
-  return `${node}: ${devices || "no fence device"}; ${proof ? `tested ${proofText(proof)}` : "never tested"}`;
+  const lastTest = lastProof(status.fencing, node);
+  return `${node}: ${devices || "no fence device"}; ${lastTest ? `tested ${formatLastTest(lastTest)}` : "never tested"}`;
 }
 
 /** Describes the node's watchdog, or returns undefined if the cluster does not rely on one. */
-function watchdogOf(node: NodeName, { status, revision }: ClusterState): string | undefined {
+function describeWatchdog(node: NodeName, { status, revision }: ClusterState): string | undefined {
   const deviceMs = status.nodes[node]?.watchdogMs;
   if (deviceMs === undefined || !usesWatchdogFencing(revision.configuration)) return undefined;
   return `its ${formatDuration(deviceMs)} watchdog`;
 }
 
-function proofText({ time, device, action, delegate }: FencingRecord): string {
+function formatLastTest({ time, device, action, delegate }: FencingRecord): string {
   return `${formatDate(time)} by ${device} (${action}, run on ${delegate})`;
 }
 
-async function test({ words, options, session }: Call): Promise<number> {
+async function test({ args, options, session }: Invocation): Promise<number> {
   const state = await session.state();
-  const node = knownNode(state, words[0] ?? "");
-  const limitMs = options.timeout === undefined ? DEFAULT_LIMIT_MS : parseDuration(String(options.timeout));
-  if (limitMs === undefined)
+  const node = knownNode(state, args[0] ?? "");
+  const timeoutMs = options.timeout === undefined ? DEFAULT_TIMEOUT_MS : parseDuration(String(options.timeout));
+  if (timeoutMs === undefined)
     throw usageError(`--timeout must be a duration such as 5min, not '${String(options.timeout)}'`);
-  const answers = await askDevices(session, node, state);
-  if (options.askOnly === true) return answers ? ExitCode.ok : ExitCode.error;
-  if (!answers)
+  const allResponding = await monitorDevices(session, node, state);
+  if (options.askOnly === true) return allResponding ? ExitCode.ok : ExitCode.error;
+  if (!allResponding)
     throw new CommandError(ExitCode.error, `a fence device of ${node} is not responding; the node was not fenced`);
-  return prove(session, node, state, limitMs);
+  return fenceAndVerify(session, node, state, timeoutMs);
 }
 
 /** Runs the monitor action of the node's fence devices from the local node. Returns whether all succeeded. */
-async function askDevices(session: Session, node: NodeName, state: ClusterState): Promise<boolean> {
+async function monitorDevices(session: Session, node: NodeName, state: ClusterState): Promise<boolean> {
   const { levels, asked } = fencingPlan(state.revision.configuration, node);
   const devices = [...new Set([...levels.flat(), ...asked])];
-  const watchdog = watchdogOf(node, state);
+  const watchdog = describeWatchdog(node, state);
   if (devices.length === 0 && !watchdog) {
     throw new CommandError(ExitCode.error, `no fence device is configured for ${node}`);
   }
   let all = true;
   for (const device of devices) {
-    const problem = await session.request({ kind: "ask-device", device, question: "monitor" }).then(() => "", reason);
+    const problem = await session
+      .request({ kind: "ask-device", device, question: "monitor" })
+      .then(() => "", deviceErrorMessage);
     if (problem !== "") all = false;
     session.print([`${device}: ${problem === "" ? "responding" : `not responding: ${problem}`}`]);
   }
@@ -97,7 +103,7 @@ async function askDevices(session: Session, node: NodeName, state: ClusterState)
   return all;
 }
 
-function reason(error: unknown): string {
+function deviceErrorMessage(error: unknown): string {
   return error instanceof CommandError && error.exitCode === ExitCode.error ? error.message : rethrow(error);
 }
 
@@ -105,60 +111,70 @@ function rethrow(error: unknown): never {
   throw error;
 }
 
-async function prove(session: Session, node: NodeName, before: ClusterState, limitMs: number): Promise<number> {
-  const known = before.status.nodes[node];
-  if (known?.state !== "member")
+async function fenceAndVerify(
+  session: Session,
+  node: NodeName,
+  before: ClusterState,
+  timeoutMs: number,
+): Promise<number> {
+  const nodeStatus = before.status.nodes[node];
+  if (nodeStatus?.state !== "member")
     throw new CommandError(ExitCode.unsafe, `${node} is not online, so fencing it cannot be verified`);
   if (node === before.self) {
     throw new CommandError(ExitCode.unsafe, `${node} is the local node; run the test from another node`);
   }
   const notice = [`${node} will be fenced, and its resources will be recovered on other nodes.`];
   if (!(await session.confirm(`Do you want to fence ${node}`, notice))) return reportDeclined(session);
-  const began = performance.now();
-  const record = await shoot(session, { node, limitMs });
+  const startedAt = performance.now();
+  const record = await shoot(session, { node, limitMs: timeoutMs });
   if (record.state !== "succeeded") {
     throw new CommandError(
       ExitCode.error,
       `${node} could not be fenced: ${record.reason}; the cluster will keep trying`,
     );
   }
-  const seconds = ((performance.now() - began) / 1000).toFixed(1);
+  const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
   session.print([
     `${record.device}: reported ${node} as ${record.action === "off" ? "off" : "rebooted"} after ${seconds} s`,
   ]);
-  await believe(session, node, record, known.incarnation, limitMs);
+  await verifyFenced(session, node, record, nodeStatus.incarnation, timeoutMs);
   return ExitCode.ok;
 }
 
 /** A device can report success wrongly. Checks that the node stopped sending heartbeats or has a new incarnation. */
-async function believe(
+async function verifyFenced(
   session: Session,
   node: NodeName,
   record: FencingRecord,
   incarnation: number,
-  limitMs: number,
+  timeoutMs: number,
 ): Promise<void> {
-  const lied = (state: ClusterState) =>
+  const wasContradicted = (state: ClusterState) =>
     state.status.fencing.some(({ id, state: how, reason: why }) => id === record.id && how === "failed" && why);
-  const isBack = (state: ClusterState) => {
+  const hasRestarted = (state: ClusterState) => {
     const row = state.status.nodes[node];
     return row?.state === "member" && row.incarnation !== incarnation;
   };
   const staysOff = record.action === "off";
-  const verdict = await firstOf(session.states(), staysOff ? LIE_MS : limitMs, `${node} has not rejoined`, (state) => {
-    if (lied(state)) return "lied";
-    return isBack(state) ? "back" : undefined;
-  }).catch((error: unknown) => {
+  const outcome = await firstOf(
+    session.states(),
+    staysOff ? OFF_VERIFICATION_MS : timeoutMs,
+    `${node} has not rejoined`,
+    (state) => {
+      if (wasContradicted(state)) return "lied";
+      return hasRestarted(state) ? "back" : undefined;
+    },
+  ).catch((error: unknown) => {
     if (staysOff && error instanceof CommandError && error.exitCode === ExitCode.timeout) return "silent";
     throw error;
   });
-  if (verdict === "lied") {
+  if (outcome === "lied") {
     throw new CommandError(
       ExitCode.error,
       `${record.device} reported success, but ${node} is still running; check the device's parameters`,
     );
   }
   session.print([
-    verdict === "back" ? `${node}: restarted and rejoined; test passed` : `${node}: stayed down; test passed`,
+    outcome === "back" ? `${node}: restarted and rejoined; test passed` : `${node}: stayed down; test passed`,
   ]);
 }

@@ -1,13 +1,13 @@
 /** The entry point of `crm`: runs the command given as arguments, or opens the shell if there is none. */
 
-import type { Start } from "./shell/shell.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";
 import { Session } from "../operations/session.js";
-import type { Call } from "./command.js";
-import { complain, runLine } from "./command-line/dispatch.js";
+import type { Invocation } from "./command.js";
+import { reportError, runLine } from "./command-line/dispatch.js";
 import { loadCommand } from "./command-line/levels.js";
-import { effectiveOptions, type GivenOptions, parseGlobalLine } from "./command-line/parser.js";
+import { effectiveOptions, type ParsedOptions, parseGlobalLine } from "./command-line/parser.js";
+import type { ShellOptions } from "./shell/shell.js";
 
 /** Returns the exit code of the process. */
 export async function crm(argv: readonly string[]): Promise<number> {
@@ -22,7 +22,7 @@ export async function crm(argv: readonly string[]): Promise<number> {
     if (file === undefined) return await runOnce(line, options, terminal);
     return await openShell({ options, file });
   } catch (error) {
-    return complain(error, "crm", terminal);
+    return reportError(error, "crm", terminal);
   }
 }
 
@@ -30,7 +30,7 @@ export async function crm(argv: readonly string[]): Promise<number> {
  * Runs a command for a tool that is an alias of it, without parsing a command line. The caller commits pending changes
  * and reports errors.
  */
-export async function runCrmCommand(level: string, name: string, call: Call): Promise<number> {
+export async function runCrmCommand(level: string, name: string, call: Invocation): Promise<number> {
   return (await loadCommand(level, name)).run(call);
 }
 
@@ -40,7 +40,7 @@ export async function runCrmLine(words: readonly string[], session: Session): Pr
   return outcome.kind === "done" ? outcome.exitCode : ExitCode.ok;
 }
 
-async function runOnce(words: readonly string[], options: GivenOptions, terminal: Terminal): Promise<number> {
+async function runOnce(words: readonly string[], options: ParsedOptions, terminal: Terminal): Promise<number> {
   const session = new Session(terminal, effectiveOptions(options));
   try {
     const outcome = await runLine(words, { options }, session);
@@ -52,8 +52,8 @@ async function runOnce(words: readonly string[], options: GivenOptions, terminal
   }
 }
 
-async function openShell(start: Start): Promise<number> {
+async function openShell(start: ShellOptions): Promise<number> {
   const isInteractive = start.file === undefined && process.stdin.isTTY && process.stdout.isTTY;
-  if (isInteractive) return (await import("./shell/interactive.js")).openTypedShell(start);
+  if (isInteractive) return (await import("./shell/interactive.js")).runInteractiveShell(start);
   return (await import("./shell/shell.js")).runScript(start);
 }

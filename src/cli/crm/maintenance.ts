@@ -3,7 +3,7 @@ import { nearestName } from "../../core/model/nearest-name.js";
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
-import type { Call, Command, Commands } from "./command.js";
+import type { Command, Commands, Invocation } from "./command.js";
 
 export const MAINTENANCE: Commands = {
   on: maintenance("on", "Put the cluster or one resource in maintenance mode: no starts, stops or monitors."),
@@ -18,10 +18,10 @@ export const MAINTENANCE: Commands = {
 
 const ACTIONS = ["monitor", "start", "stop", "promote", "demote", "reload", "reload-agent", "notify", "validate-all"];
 
-async function action({ words, session }: Call): Promise<number> {
-  const [resource = "", operation = "", way] = words;
-  if (way !== undefined && way !== "ssh")
-    throw usageError(`unexpected argument '${way}': only ssh may follow the action`);
+async function action({ args, session }: Invocation): Promise<number> {
+  const [resource = "", operation = "", transport] = args;
+  if (transport !== undefined && transport !== "ssh")
+    throw usageError(`unexpected argument '${transport}': only ssh may follow the action`);
   if (!ACTIONS.includes(operation)) {
     const nearest = nearestName(operation, ACTIONS);
     const hint = nearest === undefined ? `: ${ACTIONS.join(", ")}` : `, nearest: ${nearest}`;
@@ -30,12 +30,20 @@ async function action({ words, session }: Call): Promise<number> {
   const { runByHand } = await import("../operations/forced-operations.js");
   const { lines, exitCode = ExitCode.ok } = await runByHand(session, { resource, operation });
   session.print(lines);
-  return way === undefined ? exitCode : Math.max(exitCode, await actionElsewhere(resource, operation, session));
+  return transport === undefined
+    ? exitCode
+    : Math.max(exitCode, await runActionOnOtherNodes(resource, operation, session));
 }
 
 /** Runs the action on each of the other nodes in turn, over SSH. */
-async function actionElsewhere(resource: string, operation: string, session: Session): Promise<number> {
-  const { linesOf, meantNodes, onEach, quoted, runOn } = await import("./cluster/ssh.js");
+async function runActionOnOtherNodes(resource: string, operation: string, session: Session): Promise<number> {
+  const {
+    splitLines: linesOf,
+    resolveTargetNodes: meantNodes,
+    forEachNode: onEach,
+    shellQuote: quoted,
+    runOnNode: runOn,
+  } = await import("./cluster/ssh.js");
   const force = session.options.force ? "--force " : "";
   const { others } = await meantNodes(session, []);
   return onEach(session, others, async (other) => {
@@ -49,15 +57,15 @@ async function actionElsewhere(resource: string, operation: string, session: Ses
 }
 
 function maintenance(state: "on" | "off", summary: string): Command {
-  return { arguments: "[rsc]", summary, run: (call) => change(call, state) };
+  return { arguments: "[rsc]", summary, run: (call) => setMaintenance(call, state) };
 }
 
-async function change(call: Call, state: "on" | "off"): Promise<number> {
-  const [resource] = call.words;
+async function setMaintenance(call: Invocation, state: "on" | "off"): Promise<number> {
+  const [resource] = call.args;
   if (resource !== undefined) {
     const { maintenance } = await import("./resource/commands.js");
-    return maintenance({ ...call, words: [resource, state] });
+    return maintenance({ ...call, args: [resource, state] });
   }
-  const { options } = await import("./configure/options.js");
-  return options("property", { ...call, words: [`maintenance-mode=${state === "on"}`] });
+  const { runOptionsCommand } = await import("./configure/options.js");
+  return runOptionsCommand("property", { ...call, args: [`maintenance-mode=${state === "on"}`] });
 }

@@ -2,15 +2,15 @@
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Command, Commands } from "./command.js";
-import { forgetPreferences, keepGiven, keepPreference, PREFERENCES, preference } from "./preferences.js";
+import { PREFERENCES, preference, resetPreferences, saveOverrides, savePreference } from "./preferences.js";
 
 export const OPTIONS: Commands = {
   show: {
     arguments: "[name]",
     summary: "Show one preference or all of them.",
-    run: async ({ words, session }) => {
-      const shown = PREFERENCES.filter(({ name }) => words[0] === undefined || words[0] === name);
-      if (shown.length === 0) throw usageError(`unknown option '${words[0]}'; see \`crm options show\``);
+    run: async ({ args, session }) => {
+      const shown = PREFERENCES.filter(({ name }) => args[0] === undefined || args[0] === name);
+      if (shown.length === 0) throw usageError(`unknown option '${args[0]}'; see \`crm options show\``);
       session.print(shown.map(({ name }) => `${name} = ${preference(name)}`));
       return ExitCode.ok;
     },
@@ -18,14 +18,14 @@ export const OPTIONS: Commands = {
   set: {
     arguments: `<${PREFERENCES.map(({ name }) => name).join("|")}> <value>`,
     summary: "Set a preference.",
-    run: async ({ words }) => set(words[0] ?? "", words[1] ?? ""),
+    run: async ({ args }) => set(args[0] ?? "", args[1] ?? ""),
   },
   ...Object.fromEntries(PREFERENCES.map(({ name, description }) => [name, setter(name, description)])),
   reset: {
     arguments: "",
     summary: "Restore the default preferences.",
     run: async () => {
-      forgetPreferences();
+      resetPreferences();
       return ExitCode.ok;
     },
   },
@@ -33,17 +33,17 @@ export const OPTIONS: Commands = {
     arguments: "",
     summary: "Save the preferences given with -o. All other changes are saved automatically.",
     run: async () => {
-      keepGiven();
+      saveOverrides();
       return ExitCode.ok;
     },
   },
 };
 
 function setter(name: string, about: string): Command {
-  return { arguments: "<value>", summary: about, run: async ({ words }) => set(name, words[0] ?? "") };
+  return { arguments: "<value>", summary: about, run: async ({ args }) => set(name, args[0] ?? "") };
 }
 
 function set(name: string, value: string): number {
-  keepPreference(`${name}=${value}`);
+  savePreference(`${name}=${value}`);
   return ExitCode.ok;
 }

@@ -44,79 +44,79 @@ export type PreferenceName = (typeof PREFERENCES)[number]["name"];
 
 type Values = Partial<Record<PreferenceName, string>>;
 
-let forThisRun: Values = {};
-let kept: Values | undefined;
+let overrides: Values = {};
+let saved: Values | undefined;
 
 export function preference(name: PreferenceName): string {
-  kept ??= readKept();
-  return forThisRun[name] ?? kept[name] ?? PREFERENCES.find((each) => each.name === name)?.defaultValue ?? "";
+  saved ??= readSaved();
+  return overrides[name] ?? saved[name] ?? PREFERENCES.find((each) => each.name === name)?.defaultValue ?? "";
 }
 
 /** Overrides preferences for this run. Each setting is `NAME=VALUE`. */
-export function givePreferences(settings: readonly string[]): void {
-  forThisRun = Object.fromEntries(settings.map(readSetting));
+export function overridePreferences(settings: readonly string[]): void {
+  overrides = Object.fromEntries(settings.map(parseSetting));
 }
 
 /** Sets a preference (`NAME=VALUE`) and saves it. */
-export function keepPreference(setting: string): void {
-  const [name, value] = readSetting(setting);
-  delete forThisRun[name];
-  keep({ ...readKept(), [name]: value });
+export function savePreference(setting: string): void {
+  const [name, value] = parseSetting(setting);
+  delete overrides[name];
+  writeSaved({ ...readSaved(), [name]: value });
 }
 
 /** Saves the overrides of this run. */
-export function keepGiven(): void {
-  keep({ ...readKept(), ...forThisRun });
+export function saveOverrides(): void {
+  writeSaved({ ...readSaved(), ...overrides });
 }
 
-export function forgetPreferences(): void {
-  forThisRun = {};
-  kept = {};
-  rmSync(file(), { force: true });
+export function resetPreferences(): void {
+  overrides = {};
+  saved = {};
+  rmSync(preferencesPath(), { force: true });
 }
 
 /** Parses `NAME=VALUE`, also accepting crmsh's `core.` prefix. Throws CommandError if it is invalid. */
-function readSetting(setting: string): [name: PreferenceName, value: string] {
-  const [, typed = "", value = ""] = /^(?:core\.)?([^=]*)=(.*)$/s.exec(setting) ?? [];
-  const option = PREFERENCES.find(({ name }) => name === typed);
+function parseSetting(setting: string): [name: PreferenceName, value: string] {
+  const [, givenName = "", value = ""] = /^(?:core\.)?([^=]*)=(.*)$/s.exec(setting) ?? [];
+  const option = PREFERENCES.find(({ name }) => name === givenName);
   if (!option) {
     const names = PREFERENCES.map(({ name }) => name);
-    const nearest = nearestName(typed || setting, names);
+    const nearest = nearestName(givenName || setting, names);
     throw usageError(
       `unknown option in '${setting}', ${nearest ? `nearest: ${nearest}` : `known: ${names.join(" ")}`}`,
     );
   }
-  const complaint = checkValue(option.value, value);
-  if (complaint) throw usageError(`${typed} must be ${complaint.expected}, not '${value}'`);
+  const problem = checkValue(option.value, value);
+  if (problem) throw usageError(`${givenName} must be ${problem.expected}, not '${value}'`);
   return [option.name, value];
 }
 
-function file(): string {
+function preferencesPath(): string {
   return join(process.env.XDG_CONFIG_HOME || join(homedir(), ".config"), "quorate", "crm.conf");
 }
 
-function readKept(): Values {
+function readSaved(): Values {
   try {
-    return Object.fromEntries(readFileSync(file(), "utf8").split("\n").flatMap(readLine));
+    return Object.fromEntries(readFileSync(preferencesPath(), "utf8").split("\n").flatMap(parseLine));
   } catch {
     // The file is missing or unreadable.
     return {};
   }
 }
 
-function readLine(line: string): [PreferenceName, string][] {
+function parseLine(line: string): [PreferenceName, string][] {
   try {
-    return [readSetting(line.replace(/\s*=\s*/, "="))];
+    return [parseSetting(line.replace(/\s*=\s*/, "="))];
   } catch {
     return [];
   }
 }
 
-function keep(values: Values): void {
-  kept = values;
-  mkdirSync(dirname(file()), { recursive: true, mode: 0o700 });
+function writeSaved(values: Values): void {
+  saved = values;
+  mkdirSync(dirname(preferencesPath()), { recursive: true, mode: 0o700 });
   writeFileSync(
-    file(),
+    preferencesPath(),
     Object.entries(values)
       .map(([name, value]) => `${name} = ${value}\n`)
       .join(""),

@@ -9,13 +9,13 @@ import { ExitCode } from "../common/exit-codes.js";
 import { issuesIn, issueText } from "../operations/configuration-issues.js";
 import { currentRun } from "../operations/explanation.js";
 import { knownNode } from "../operations/object-names.js";
-import type { Call } from "./command.js";
+import type { Invocation } from "./command.js";
 import { agentIssues } from "./configure/reader.js";
 
 /** Exits with 1 if there are any errors or warnings. */
-export async function verify({ words, session }: Call): Promise<number> {
-  if (words[0] !== undefined && words[0] !== "scores")
-    throw usageError(`unexpected argument '${words[0]}'; expected [scores]`);
+export async function verify({ args, session }: Invocation): Promise<number> {
+  if (args[0] !== undefined && args[0] !== "scores")
+    throw usageError(`unexpected argument '${args[0]}'; expected [scores]`);
   const state = await session.state();
   const { configuration } = state.revision;
   const issues = [
@@ -26,19 +26,19 @@ export async function verify({ words, session }: Call): Promise<number> {
     session.terminal.complain(`${issue.severity === "error" ? "ERROR" : "WARNING"}: ${issueText(issue)}`);
   }
   const run = await currentRun(state);
-  if (words[0] === "scores") {
+  if (args[0] === "scores") {
     const { scoreLines } = await import("../../core/scheduler/explain/scores.js");
     session.print(scoreLines(run));
   }
-  session.print(await nextLines(run));
+  session.print(await formatPlannedActions(run));
   return issues.length > 0 ? ExitCode.error : ExitCode.ok;
 }
 
-export async function simulate({ options, session }: Call): Promise<number> {
+export async function simulate({ options, session }: Invocation): Promise<number> {
   const state = await session.state();
-  const named = (option: string) =>
+  const nodesOption = (option: string) =>
     ((options[option] ?? []) as readonly string[]).map((name) => knownNode(state, name));
-  const nodes = { down: named("down"), fail: named("fail"), up: named("up") };
+  const nodes = { down: nodesOption("down"), fail: nodesOption("fail"), up: nodesOption("up") };
   if (Object.values(nodes).every(({ length }) => length === 0)) {
     throw usageError("specify an event with --down NODE, --fail NODE or --up NODE; crm_simulate supports more events");
   }
@@ -48,11 +48,11 @@ export async function simulate({ options, session }: Call): Promise<number> {
     import("../../client/scheduler-input.js"),
   ]);
   const { input, lines } = modify(schedulerInput(state, Date.now()), nodes);
-  session.print([...lines, ...(await nextLines(runScheduler(input)))]);
+  session.print([...lines, ...(await formatPlannedActions(runScheduler(input)))]);
   return ExitCode.ok;
 }
 
-async function nextLines(run: Run): Promise<readonly string[]> {
+async function formatPlannedActions(run: Run): Promise<readonly string[]> {
   const { transitionSummary } = await import("../../core/scheduler/explain/summary.js");
   const lines = transitionSummary(run, { why: true });
   return lines.length === 0 ? ["The cluster would take no action."] : ["Planned actions:", ...lines];

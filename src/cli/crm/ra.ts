@@ -5,8 +5,8 @@ import { nearestName } from "../../core/model/nearest-name.js";
 import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
-import { inColumns } from "./columns.js";
-import type { Call, Commands } from "./command.js";
+import { formatColumns } from "./columns.js";
+import type { Commands, Invocation } from "./command.js";
 
 const CLASSES: readonly AgentClass[] = ["lsb", "ocf", "service", "stonith", "systemd"];
 
@@ -15,7 +15,7 @@ export const RA: Commands = {
     arguments: "",
     summary: "List the agent classes and the OCF providers.",
     run: async ({ session }) => {
-      const { ocfProviders } = await files();
+      const { ocfProviders } = await loadAgentFiles();
       session.print(CLASSES.map((each) => (each === "ocf" ? `ocf / ${ocfProviders().join(" ")}` : each)));
       return ExitCode.ok;
     },
@@ -28,25 +28,25 @@ export const RA: Commands = {
   providers: {
     arguments: "<type> [class]",
     summary: "List the OCF providers that supply an agent.",
-    run: async ({ words, session }) => {
-      const { installedTypes, ocfProviders } = await files();
-      const having = ocfProviders().filter((provider) => installedTypes("ocf", provider).includes(words[0] ?? ""));
-      session.print([having.join(" ")]);
+    run: async ({ args, session }) => {
+      const { installedTypes, ocfProviders } = await loadAgentFiles();
+      const providers = ocfProviders().filter((provider) => installedTypes("ocf", provider).includes(args[0] ?? ""));
+      session.print([providers.join(" ")]);
       return ExitCode.ok;
     },
   },
   info: {
     arguments: "<agent>",
     summary: "Describe an agent, its parameters and its actions. Syntax: [CLASS:[PROVIDER:]]TYPE",
-    run: async ({ words, session }) => {
-      const agent = await installedAgent(words[0] ?? "");
+    run: async ({ args, session }) => {
+      const agent = await resolveAgent(args[0] ?? "");
       const { readAgentMetadata } = await import("../../agents/metadata-run.js");
       const answer = await readAgentMetadata(agent);
       if (answer.kind !== "metadata") {
-        const why = answer.kind === "unreadable" ? answer.reason : "it is not installed on this node";
-        throw new CommandError(ExitCode.error, `${formatAgent(agent)}: ${why}`);
+        const reason = answer.kind === "unreadable" ? answer.reason : "it is not installed on this node";
+        throw new CommandError(ExitCode.error, `${formatAgent(agent)}: ${reason}`);
       }
-      session.print(agentLines(agent, answer.metadata));
+      session.print(formatAgentInfo(agent, answer.metadata));
       return ExitCode.ok;
     },
   },
@@ -57,33 +57,33 @@ export const RA: Commands = {
   },
 };
 
-function files() {
+function loadAgentFiles() {
   return import("../../agents/agent-files.js");
 }
 
-async function list({ words, session }: Call): Promise<number> {
-  const [name = "", provider] = words;
+async function list({ args, session }: Invocation): Promise<number> {
+  const [name = "", provider] = args;
   const agentClass = CLASSES.find((each) => each === name);
   if (!agentClass) throw noSuchObject(`unknown class '${name}', known: ${CLASSES.join(" ")}`);
-  const { installedTypes, ocfProviders } = await files();
+  const { installedTypes, ocfProviders } = await loadAgentFiles();
   if (provider !== undefined && (agentClass !== "ocf" || !ocfProviders().includes(provider))) {
     throw noSuchObject(
       `unknown provider '${provider}' for class ${name}; the OCF providers are ${ocfProviders().join(" ")}`,
     );
   }
-  session.print(inColumns(installedTypes(agentClass, provider)));
+  session.print(formatColumns(installedTypes(agentClass, provider)));
   return ExitCode.ok;
 }
 
 /** Resolves an agent name as the configuration does. A bare type may also match an agent of any class or provider. */
-async function installedAgent(text: string): Promise<AgentName> {
-  const { installedAgents, isInstalled } = await files();
+async function resolveAgent(text: string): Promise<AgentName> {
+  const { installedAgents, isInstalled } = await loadAgentFiles();
   const agent = parseAgent(text);
   if (!agent) throw usageError(`invalid agent name '${text}': expected [CLASS:[PROVIDER:]]TYPE`);
   if (agent.class === "systemd" || isInstalled(agent)) return agent;
   const all = installedAgents();
-  const namesake = text.includes(":") ? undefined : all.find(({ type }) => type === text);
-  if (namesake) return namesake;
+  const sameType = text.includes(":") ? undefined : all.find(({ type }) => type === text);
+  if (sameType) return sameType;
   const nearest = nearestName(
     agent.type,
     all.map(({ type }) => type),
@@ -95,27 +95,27 @@ async function installedAgent(text: string): Promise<AgentName> {
 
 // ---- info ----
 
-function agentLines(agent: AgentName, metadata: AgentMetadata): string[] {
+function formatAgentInfo(agent: AgentName, metadata: AgentMetadata): string[] {
   const { shortDescription, longDescription, parameters, actions } = metadata;
   const name = formatAgent(agent);
   return [
     shortDescription ? `${shortDescription} (${name})` : name,
     "",
-    ...wrapped(longDescription, ""),
+    ...wrapText(longDescription, ""),
     "",
     "Parameters (*: required, []: default):",
     "",
-    ...parameters.flatMap(parameterLines),
+    ...parameters.flatMap(formatParameter),
     "Operations' defaults (advisory minimum):",
     "",
-    ...actions.filter((action) => !SELF_DESCRIPTION.includes(action.name)).map(actionLine),
+    ...actions.filter((action) => !INTERNAL_ACTIONS.includes(action.name)).map(formatAction),
   ];
 }
 
 /** Actions that are never configured as operations. */
-const SELF_DESCRIPTION = ["meta-data", "validate-all", "metadata"];
+const INTERNAL_ACTIONS = ["meta-data", "validate-all", "metadata"];
 
-function parameterLines({
+function formatParameter({
   name,
   required,
   type,
@@ -125,17 +125,17 @@ function parameterLines({
 }: AgentParameter): string[] {
   const kind = defaultValue ? `${type}, [${defaultValue}]` : type;
   const first = `${name}${required ? "*" : ""} (${kind}): ${shortDescription}`.trimEnd();
-  return [first, ...(longDescription ? wrapped(longDescription, "    ") : []), ""];
+  return [first, ...(longDescription ? wrapText(longDescription, "    ") : []), ""];
 }
 
-function actionLine({ name, timeout, interval }: AgentMetadata["actions"][number]): string {
+function formatAction({ name, timeout, interval }: AgentMetadata["actions"][number]): string {
   const times = [timeout ? ` timeout=${timeout}` : "", interval ? ` interval=${interval}` : ""].join("");
   return `    ${name.padEnd(13)}${times}`.trimEnd();
 }
 
 const WIDTH = 80;
 
-function wrapped(text: string, indent: string): string[] {
+function wrapText(text: string, indent: string): string[] {
   const lines: string[] = [];
   for (const word of text.split(" ")) {
     const last = lines.at(-1);
@@ -147,39 +147,39 @@ function wrapped(text: string, indent: string): string[] {
 
 // ---- validate ----
 
-const VALIDATION_LIMIT_MS = 60_000;
+const VALIDATION_TIMEOUT_MS = 60_000;
 
-async function validate({ words, session }: Call): Promise<number> {
-  const [name = "", ...pairs] = words;
-  return askAgent(await installedAgent(name), readParameters(pairs), session);
+async function validate({ args, session }: Invocation): Promise<number> {
+  const [name = "", ...pairs] = args;
+  return validateWithAgent(await resolveAgent(name), parseParameters(pairs), session);
 }
 
 /** Runs the agent's validate-all action on this node. Throws CommandError with the agent's exit code if it fails. */
-export async function askAgent(agent: AgentName, parameters: Values, session: Session): Promise<number> {
+export async function validateWithAgent(agent: AgentName, parameters: Values, session: Session): Promise<number> {
   if (agent.class !== "ocf") throw usageError(`${agent.class} agents cannot validate parameters; only ocf agents can`);
   const [{ agentPath }, { agentEnvironment }, { runAgent }] = await Promise.all([
-    files(),
+    loadAgentFiles(),
     import("../../agents/agent-environment.js"),
     import("../../agents/agent-run.js"),
   ]);
-  const end = await runAgent({
+  const result = await runAgent({
     path: agentPath(agent) ?? "",
     args: ["validate-all"],
-    env: { ...agentEnvironment(agent, "validate"), ...variablesOf(parameters) },
-    timeLimitMs: VALIDATION_LIMIT_MS,
+    env: { ...agentEnvironment(agent, "validate"), ...toEnvironment(parameters) },
+    timeLimitMs: VALIDATION_TIMEOUT_MS,
   });
-  if (end.kind === "failed") throw new CommandError(ExitCode.error, `${formatAgent(agent)}: ${end.reason}`);
-  for (const line of `${end.output}${end.errors}`.split("\n").filter(Boolean)) session.info(line);
-  if (end.rc !== 0)
-    throw new CommandError(end.rc, `${formatAgent(agent)} failed to validate these parameters on this node`);
+  if (result.kind === "failed") throw new CommandError(ExitCode.error, `${formatAgent(agent)}: ${result.reason}`);
+  for (const line of `${result.output}${result.errors}`.split("\n").filter(Boolean)) session.info(line);
+  if (result.rc !== 0)
+    throw new CommandError(result.rc, `${formatAgent(agent)} failed to validate these parameters on this node`);
   return ExitCode.ok;
 }
 
-function variablesOf(parameters: Values): Values {
+function toEnvironment(parameters: Values): Values {
   return Object.fromEntries(Object.entries(parameters).map(([name, value]) => [`OCF_RESKEY_${name}`, value]));
 }
 
-function readParameters(pairs: readonly string[]): Values {
+function parseParameters(pairs: readonly string[]): Values {
   return Object.fromEntries(
     pairs.map((pair) => {
       const [, parameter = "", value = ""] = /^([A-Za-z_]\w*)=(.*)$/s.exec(pair) ?? [];

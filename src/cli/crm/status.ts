@@ -10,12 +10,12 @@ import {
 } from "../../status/display-options.js";
 import type { StatusForm } from "../../status/render.js";
 import { notSupported, SITES, usageError } from "../common/command-error.js";
-import type { Call, Command } from "./command.js";
+import type { Command, Invocation } from "./command.js";
 import { matchWord } from "./command-line/abbreviations.js";
 
-type Change = (options: DisplayOptions) => DisplayOptions;
+type DisplayChange = (options: DisplayOptions) => DisplayOptions;
 
-const WORDS: ReadonlyMap<string, Change> = new Map<string, Change>([
+const KEYWORDS: ReadonlyMap<string, DisplayChange> = new Map<string, DisplayChange>([
   ["bynode", (options) => ({ ...options, groupByNode: true })],
   ["inactive", (options) => ({ ...options, inactive: true })],
   ["ops", (options) => withSections(options, ["operations"])],
@@ -30,7 +30,7 @@ const WORDS: ReadonlyMap<string, Change> = new Map<string, Change>([
 ]);
 
 /** The output formats other than text. */
-const FORMS: ReadonlyMap<string, StatusForm> = new Map<string, StatusForm>([
+const FORMATS: ReadonlyMap<string, StatusForm> = new Map<string, StatusForm>([
   ["simple", "simple"],
   ["html", "html"],
   ["xml", "xml"],
@@ -42,37 +42,43 @@ function full(options: DisplayOptions): DisplayOptions {
   return { ...shown, groupByNode: true, inactive: true, timing: true };
 }
 
-export interface StatusWords {
+export interface StatusArguments {
   readonly display: DisplayOptions;
   readonly form: StatusForm;
 }
 
-export function readStatusWords(words: readonly string[]): StatusWords {
-  const meanings = words.map(readWord);
-  const form = meanings.find((meaning) => typeof meaning === "string") ?? "text";
-  const start = form === "xml" ? FULL_DISPLAY : { ...DEFAULT_DISPLAY, inactive: words.length === 0 };
-  const display = meanings.reduce<DisplayOptions>(
-    (so, change) => (typeof change === "string" ? so : change(so)),
+export function parseStatusArguments(args: readonly string[]): StatusArguments {
+  const keywords = args.map(parseKeyword);
+  const form = keywords.find((meaning) => typeof meaning === "string") ?? "text";
+  const start = form === "xml" ? FULL_DISPLAY : { ...DEFAULT_DISPLAY, inactive: args.length === 0 };
+  const display = keywords.reduce<DisplayOptions>(
+    (current, change) => (typeof change === "string" ? current : change(current)),
     start,
   );
   return { display, form };
 }
 
-function readWord(word: string): Change | StatusForm {
-  const all = new Map<string, Change | StatusForm | "tickets">([...WORDS, ...FORMS, ["tickets", "tickets"]]);
+function parseKeyword(word: string): DisplayChange | StatusForm {
+  const all = new Map<string, DisplayChange | StatusForm | "tickets">([
+    ...KEYWORDS,
+    ...FORMATS,
+    ["tickets", "tickets"],
+  ]);
   const match = matchWord(word, all);
   if (match.kind === "ambiguous")
     throw usageError(`ambiguous argument '${word}': it could be ${match.candidates.join(", ")}`);
   if (match.kind === "unknown") {
-    const hint = match.nearest ? `nearest: ${match.nearest}` : `known: ${[...WORDS.keys(), ...FORMS.keys()].join(" ")}`;
+    const hint = match.nearest
+      ? `nearest: ${match.nearest}`
+      : `known: ${[...KEYWORDS.keys(), ...FORMATS.keys()].join(" ")}`;
     throw usageError(`unknown argument '${word}', ${hint}`);
   }
   if (match.value === "tickets") throw notSupported("`crm status tickets`", SITES);
   return match.value;
 }
 
-async function status({ words, session }: Call): Promise<number> {
-  const request = { ...readStatusWords(words), colour: session.options.colour };
+async function status({ args, session }: Invocation): Promise<number> {
+  const request = { ...parseStatusArguments(args), colour: session.options.colour };
   // Load the renderer while waiting for the daemon.
   const [state, { statusOutput }] = await Promise.all([session.state(), import("../../status/render.js")]);
   const output = statusOutput(state, Date.now(), request);
@@ -81,7 +87,7 @@ async function status({ words, session }: Call): Promise<number> {
 }
 
 export const STATUS: Command = {
-  arguments: `[${[...WORDS.keys(), ...FORMS.keys()].join("|")}...]`,
+  arguments: `[${[...KEYWORDS.keys(), ...FORMATS.keys()].join("|")}...]`,
   summary: "Show the status of nodes and resources.",
   run: status,
 };

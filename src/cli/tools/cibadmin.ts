@@ -142,5 +142,5 @@ async function erase(options: ParsedOptions, session: Session): Promise<number> 
       "this removes every resource, constraint and option; add --force to mean it",
     );
   const { runCrmCommand } = await import("../crm/main.js");
-  return runCrmCommand("configure", "erase", { words: [], line: "cibadmin --erase", options: {}, session });
+  return runCrmCommand("configure", "erase", { args: [], line: "cibadmin --erase", options: {}, session });
 }

@@ -218,7 +218,7 @@ async function change(
     case "default": {
       const { runCrmCommand } = await import("../crm/main.js");
       await runCrmCommand("configure", subject.section, {
-        words: [`${name}=${value ?? ""}`],
+        args: [`${name}=${value ?? ""}`],
         options: {},
         line: comment,
         session,

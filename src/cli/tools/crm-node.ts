@@ -46,7 +46,7 @@ async function run(options: ParsedOptions, session: Session): Promise<number> {
   if (command === "remove") {
     const { runCrmCommand } = await import("../crm/main.js");
     const name = options.get("remove") ?? "";
-    return runCrmCommand("node", "delete", { words: [name], options: {}, session, line: `crm_node --remove ${name}` });
+    return runCrmCommand("node", "delete", { args: [name], options: {}, session, line: `crm_node --remove ${name}` });
   }
   session.print(lines(command, options, await session.state()));
   return ExitCode.ok;

@@ -8,7 +8,7 @@ export const END = "\u001e";
 /** The shell's exit code for an unknown command. */
 const NOT_FOUND = 127;
 
-export interface Typed {
+export interface CommandRequest {
   readonly tool: string;
   readonly argv: readonly string[];
 }
@@ -16,7 +16,7 @@ export interface Typed {
 // Each command adds a listener for EPIPE.
 process.stdout.setMaxListeners(0);
 
-process.on("message", async ({ tool, argv }: Typed) => {
+process.on("message", async ({ tool, argv }: CommandRequest) => {
   const exitCode = await run(tool, argv);
   for (const stream of [process.stdout, process.stderr]) stream.write(END);
   process.send?.(exitCode);

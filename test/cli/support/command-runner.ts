@@ -12,43 +12,43 @@ const PROCESS = fileURLToPath(new URL("./command-runner-process.js", import.meta
 const TIMEOUT_MS = 60_000;
 const KEEPS_RUNNING_MS = 2000;
 
-export class Typist {
-  private ended: (exitCode: number | null) => void = () => undefined;
+export class CommandRunner {
+  private onExit: (exitCode: number | null) => void = () => undefined;
 
   private constructor(
     readonly folder: string,
     private readonly child: ChildProcess,
   ) {
-    child.on("message", (exitCode: number) => this.ended(exitCode));
-    child.once("exit", () => this.ended(null));
+    child.on("message", (exitCode: number) => this.onExit(exitCode));
+    child.once("exit", () => this.onExit(null));
   }
 
   /** Pass `folder` to continue in the directory of a runner that was killed. */
-  static async sitDown(socket: string, folder?: string): Promise<Typist> {
+  static async start(socket: string, folder?: string): Promise<CommandRunner> {
     folder ??= await mkdtemp(join(tmpdir(), "quorate-typist-"));
     const programs = { PATH: `${join(folder, "bin")}:${process.env.PATH}`, VISUAL: "true" };
     const env = { ...process.env, ...programs, QUORATE_SOCKET: socket, HOME: folder, TZ: "UTC", NO_COLOR: "1" };
     const child = fork(PROCESS, [], { cwd: folder, env, stdio: ["ignore", "pipe", "pipe", "ipc"], execArgv: [] });
-    return new Typist(folder, child);
+    return new CommandRunner(folder, child);
   }
 
   /**
    * A null exit code means that the command was killed or crashed, and that this runner is unusable. `stopWhen` is for
    * commands that never exit: they are killed some time after it accepts their output.
    */
-  async type(tool: string, argv: readonly string[], stopWhen?: (output: string) => boolean): Promise<ToolResult> {
+  async run(tool: string, argv: readonly string[], stopWhen?: (output: string) => boolean): Promise<ToolResult> {
     const { stdout, stderr } = this.child as { stdout: Readable; stderr: Readable };
-    const said = Promise.all([untilEnd(stdout), untilEnd(stderr)]);
+    const outputs = Promise.all([untilEnd(stdout), untilEnd(stderr)]);
     const end = new Promise<number | null>((resolve) => {
-      this.ended = resolve;
+      this.onExit = resolve;
     });
     this.child.send({ tool, argv });
     const kill = () => this.child.kill("SIGKILL");
     const timer = setTimeout(kill, TIMEOUT_MS);
     let output = "";
     let stopTimer: NodeJS.Timeout | undefined;
-    const check = (piece: Buffer | string) => {
-      output += piece;
+    const check = (chunk: Buffer | string) => {
+      output += chunk;
       if (stopWhen?.(output)) stopTimer ??= setTimeout(kill, KEEPS_RUNNING_MS);
     };
     for (const stream of [stdout, stderr]) stream.on("data", check);
@@ -57,11 +57,11 @@ export class Typist {
     clearTimeout(timer);
     clearTimeout(stopTimer);
     for (const stream of [stdout, stderr]) stream.off("data", check);
-    const [out, err] = await said;
+    const [out, err] = await outputs;
     return { stdout: out, stderr: err, exitCode };
   }
 
-  async getUp(): Promise<void> {
+  async close(): Promise<void> {
     this.child.kill();
     await rm(this.folder, { recursive: true, force: true });
   }
@@ -75,8 +75,8 @@ async function untilEnd(stream: Readable): Promise<string> {
       stream.off("close", finish);
       resolve(text.replace(END, ""));
     };
-    const read = (piece: Buffer) => {
-      text += piece;
+    const read = (chunk: Buffer) => {
+      text += chunk;
       if (text.endsWith(END)) finish();
     };
     stream.on("data", read);

@@ -4,13 +4,13 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { stripVTControlCharacters } from "node:util";
 
-const LIMIT_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
-export class TypedTerminal {
+export class PseudoTerminal {
   private readonly child;
   private readonly ended: Promise<unknown[]>;
   private unread = "";
-  private look: () => void = () => undefined;
+  private onOutput: () => void = () => undefined;
 
   constructor(command: string, environment: Readonly<Record<string, string>>) {
     const env = { ...process.env, TERM: "xterm", ...environment };
@@ -20,9 +20,9 @@ export class TypedTerminal {
       stdio: ["pipe", "pipe", "inherit"],
     });
     this.ended = once(this.child, "close");
-    this.child.stdout.on("data", (piece: Buffer) => {
-      this.unread += piece;
-      this.look();
+    this.child.stdout.on("data", (chunk: Buffer) => {
+      this.unread += chunk;
+      this.onOutput();
     });
   }
 
@@ -31,17 +31,17 @@ export class TypedTerminal {
   }
 
   /** Waits for `text` and returns the output up to and including it. Fails if the text does not appear. */
-  async see(text: string): Promise<string> {
-    const timer = setTimeout(() => this.child.kill(), LIMIT_MS);
+  async expect(text: string): Promise<string> {
+    const timer = setTimeout(() => this.child.kill(), TIMEOUT_MS);
     const shown = await new Promise<string | undefined>((resolve) => {
-      this.look = () => {
+      this.onOutput = () => {
         const plain = stripVTControlCharacters(this.unread);
         const at = plain.indexOf(text);
         if (at < 0) return;
         this.unread = plain.slice(at + text.length);
         resolve(plain.slice(0, at + text.length));
       };
-      this.look();
+      this.onOutput();
       void this.ended.then(() => resolve(undefined));
     });
     clearTimeout(timer);

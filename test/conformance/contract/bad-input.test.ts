@@ -10,13 +10,13 @@ import { test } from "node:test";
 import { stripVTControlCharacters } from "node:util";
 import { ExitCode } from "../../../src/cli/common/exit-codes.js";
 import { LEVELS } from "../../../src/cli/crm/command-line/command-table.js";
-import { Typist } from "../../cli/support/command-runner.js";
+import { CommandRunner } from "../../cli/support/command-runner.js";
 import type { ToolResult } from "../../cli/support/run-tool.js";
 import { SimulatedCluster } from "../../cli/support/simulated-cluster.js";
-import { CLUSTER, linesOf, STORIES, TYPED, wordsOf } from "./scenario-files.js";
+import { CLUSTER, readScenario, SCENARIO_DIRECTORY, SCENARIOS, splitWords } from "./scenario-files.js";
 
 const SEED = Number(process.env.TEST_SEED ?? 1);
-const HARMFUL = [
+const HOSTILE = [
   "$(touch harmed)",
   "';touch harmed;'",
   "|touch harmed",
@@ -32,7 +32,7 @@ const HARMFUL = [
   "x".repeat(1 << 20),
 ];
 /** Commands of this machine, and not of the simulated cluster: with a word less they would mean it. */
-const HERE = /^crm (-\w+ )*cluster (start|stop|restart|enable|disable|init|join|crash_test|run)/;
+const LOCAL_COMMANDS = /^crm (-\w+ )*cluster (start|stop|restart|enable|disable|init|join|crash_test|run)/;
 /** They take any text. */
 const FREE_TEXT = /^crm (options|cluster run)/;
 const NAMES = [
@@ -41,7 +41,7 @@ const NAMES = [
   "lb3",
   ...[...CLUSTER.matchAll(/^(?:primitive|group|clone|ms) (\S+)/gm)].map(([, id = ""]) => id),
 ];
-const MOST_SAID = 4000;
+const MAX_OUTPUT_LENGTH = 4000;
 
 interface BadLine {
   readonly words: readonly string[];
@@ -50,33 +50,34 @@ interface BadLine {
 }
 
 /** Undefined where that mistake cannot be made in this line. */
-type Mistake = (words: readonly string[], from: number, chance: number) => BadLine | undefined;
+type Mutation = (words: readonly string[], from: number, variant: number) => BadLine | undefined;
 
-const MISTAKES: readonly Mistake[] = [
+const MUTATIONS: readonly Mutation[] = [
   (words) => ({ words: [...words, "surplus"] }),
-  (words, from) => (words.length > from && !HERE.test(words.join(" ")) ? { words: words.slice(0, -1) } : undefined),
+  (words, from) =>
+    words.length > from && !LOCAL_COMMANDS.test(words.join(" ")) ? { words: words.slice(0, -1) } : undefined,
   (words, from) => {
     const at = words.findIndex((word, index) => index >= from && NAMES.includes(word));
     const nearest = words[at];
     return nearest === undefined ? undefined : { words: words.with(at, `${nearest}x`), nearest };
   },
-  (words, from, chance) => {
+  (words, from, variant) => {
     if (words.length <= from || FREE_TEXT.test(words.join(" "))) return undefined;
-    const at = from + (chance % (words.length - from));
-    return { words: words.with(at, HARMFUL[chance % HARMFUL.length] ?? "") };
+    const at = from + (variant % (words.length - from));
+    return { words: words.with(at, HOSTILE[variant % HOSTILE.length] ?? "") };
   },
 ];
 
 /** A third of the lines, with a mistake each. */
 function badLines(story: string): readonly BadLine[] {
-  return linesOf(story).flatMap(({ text, exitCode }, index) => {
-    const words = wordsOf(text);
+  return readScenario(story).flatMap(({ text, exitCode }, index) => {
+    const words = splitWords(text);
     if (exitCode === null || (index + SEED) % 3 !== 0 || words[0]?.includes("=")) return [];
-    const chance = Math.floor((index + SEED) / 3);
+    const variant = Math.floor((index + SEED) / 3);
     // Behind the tool; of `crm` behind level and command.
     const from = words[0] === "crm" ? words.findIndex((word, at) => at > 0 && !word.startsWith("-")) + 2 : 1;
-    const line = MISTAKES[chance % MISTAKES.length]?.(words, from, Math.floor(chance / MISTAKES.length));
-    return line && !opensShell(line.words) ? [{ ...line, words: endingByItself(line.words) }] : [];
+    const line = MUTATIONS[variant % MUTATIONS.length]?.(words, from, Math.floor(variant / MUTATIONS.length));
+    return line && !opensShell(line.words) ? [{ ...line, words: withOneShot(line.words) }] : [];
   });
 }
 
@@ -85,46 +86,52 @@ function opensShell(words: readonly string[]): boolean {
 }
 
 /** The live screen is no mistake. */
-function endingByItself(words: readonly string[]): readonly string[] {
+function withOneShot(words: readonly string[]): readonly string[] {
   return words[0] === "crm_mon" ? [...words, "-1"] : words;
 }
 
 /** What is not as it should be; empty: nothing. */
-function flaws({ stdout, stderr, exitCode }: ToolResult, nearest: string | undefined, hasChanged: boolean): string[] {
+function findProblems(
+  { stdout, stderr, exitCode }: ToolResult,
+  nearest: string | undefined,
+  hasChanged: boolean,
+): string[] {
   if (exitCode === ExitCode.ok) return [];
-  const said = stderr + stdout;
-  const repeatsName = nearest !== undefined && said.includes(`${nearest}x`);
+  const output = stderr + stdout;
+  const repeatsName = nearest !== undefined && output.includes(`${nearest}x`);
   return [
     ...(exitCode === null ? ["does not end"] : []),
     ...(exitCode === ExitCode.internal ? ["is a fault of the program"] : []),
-    ...(said.trim() === "" ? ["does not say why"] : []),
-    ...(said.length > MOST_SAID ? [`says ${said.length} letters`] : []),
-    ...(stripVTControlCharacters(said) === said && !said.includes("\u0007") ? [] : ["repeats control characters"]),
-    ...(!repeatsName || new RegExp(`${nearest}(?!x)`).test(said) ? [] : [`does not name ${nearest}`]),
+    ...(output.trim() === "" ? ["does not say why"] : []),
+    ...(output.length > MAX_OUTPUT_LENGTH ? [`says ${output.length} letters`] : []),
+    ...(stripVTControlCharacters(output) === output && !output.includes("\u0007")
+      ? []
+      : ["repeats control characters"]),
+    ...(!repeatsName || new RegExp(`${nearest}(?!x)`).test(output) ? [] : [`does not name ${nearest}`]),
     ...(hasChanged ? ["has changed the configuration"] : []),
   ];
 }
 
-for (const story of STORIES) {
-  test(`lines with mistakes: ${story}`, async () => {
+for (const scenario of SCENARIOS) {
+  test(`lines with mistakes: ${scenario}`, async () => {
     const cluster = await SimulatedCluster.open(CLUSTER);
-    let typist = await Typist.sitDown(cluster.socket);
-    const wrong: object[] = [];
+    let runner = await CommandRunner.start(cluster.socket);
+    const failures: object[] = [];
     try {
-      await cp(TYPED, typist.folder, { recursive: true });
-      for (const { words, nearest } of badLines(story)) {
+      await cp(SCENARIO_DIRECTORY, runner.folder, { recursive: true });
+      for (const { words, nearest } of badLines(scenario)) {
         const [tool = "", ...argv] = words;
         const before = cluster.state.revision;
-        const result = await typist.type(tool, argv);
-        if (result.exitCode === null) typist = await Typist.sitDown(cluster.socket, typist.folder);
-        const found = flaws(result, nearest, cluster.state.revision !== before);
-        if (found.length > 0) wrong.push({ words, found, ...result });
+        const result = await runner.run(tool, argv);
+        if (result.exitCode === null) runner = await CommandRunner.start(cluster.socket, runner.folder);
+        const found = findProblems(result, nearest, cluster.state.revision !== before);
+        if (found.length > 0) failures.push({ words, found, ...result });
         cluster.settle();
       }
-      assert.deepEqual(wrong, []);
-      assert.ok(!existsSync(join(typist.folder, "harmed")), "a shell has read what was typed");
+      assert.deepEqual(failures, []);
+      assert.ok(!existsSync(join(runner.folder, "harmed")), "a shell has read what was typed");
     } finally {
-      await typist.getUp();
+      await runner.close();
       await cluster.close();
     }
   });

@@ -2,26 +2,26 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readContract } from "./contract.js";
-import { judge } from "./coverage.js";
-import { STORIES } from "./scenario-files.js";
-import { type Answered, play } from "./scenario-runner.js";
+import { computeCoverage } from "./coverage.js";
+import { SCENARIOS } from "./scenario-files.js";
+import { type LineResult, runScenario } from "./scenario-runner.js";
 
-const answered: Answered[] = [];
+const results: LineResult[] = [];
 
-for (const story of STORIES) {
-  test(`what operators type: ${story}`, async () => {
-    const lines = await play(story);
-    answered.push(...lines);
-    const wrong = lines.flatMap(({ text, wrong, result }) => (wrong ? [{ text, wrong, result }] : []));
-    assert.deepEqual(wrong, []);
+for (const scenario of SCENARIOS) {
+  test(`what operators type: ${scenario}`, async () => {
+    const lines = await runScenario(scenario);
+    results.push(...lines);
+    const mismatch = lines.flatMap(({ text, mismatch, result }) => (mismatch ? [{ text, mismatch, result }] : []));
+    assert.deepEqual(mismatch, []);
   });
 }
 
-const promises = readContract();
+const contract = readContract();
 
 test("no word of the contract is left out", {
-  skip: promises ? false : "the contract is not beside the checkout",
+  skip: contract ? false : "the contract is not beside the checkout",
 }, () => {
-  const missing = judge(promises ?? [], answered).filter(({ verdict }) => verdict === "missing");
+  const missing = computeCoverage(contract ?? [], results).filter(({ verdict }) => verdict === "missing");
   assert.deepEqual(missing, []);
 });

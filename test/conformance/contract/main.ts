@@ -6,37 +6,37 @@
  */
 import { alignedLines } from "../ocf/table.js";
 import { readContract } from "./contract.js";
-import { type Judged, judge } from "./coverage.js";
-import { STORIES } from "./scenario-files.js";
-import { type Answered, play } from "./scenario-runner.js";
+import { computeCoverage, type ItemCoverage } from "./coverage.js";
+import { SCENARIOS } from "./scenario-files.js";
+import { type LineResult, runScenario } from "./scenario-runner.js";
 
-const promises = readContract();
-if (!promises) throw new Error("the contract is not there: name its file in QUORATE_CONTRACT");
+const contract = readContract();
+if (!contract) throw new Error("the contract is not there: name its file in QUORATE_CONTRACT");
 
-const answered: Answered[] = [];
-for (const story of STORIES) answered.push(...(await play(story)));
-const judged = judge(promises, answered);
+const results: LineResult[] = [];
+for (const scenario of SCENARIOS) results.push(...(await runScenario(scenario)));
+const coverage = computeCoverage(contract, results);
 
-const count = (verdict: Judged["verdict"], of: readonly Judged[]) =>
-  String(of.filter((each) => each.verdict === verdict).length);
-const row = (name: string, of: readonly Judged[]) => [
+const count = (verdict: ItemCoverage["verdict"], items: readonly ItemCoverage[]) =>
+  String(items.filter((each) => each.verdict === verdict).length);
+const row = (name: string, items: readonly ItemCoverage[]) => [
   name,
-  ...(["supported", "instead", "missing"] as const).map((verdict) => count(verdict, of)),
-  String(of.length),
+  ...(["supported", "instead", "missing"] as const).map((verdict) => count(verdict, items)),
+  String(items.length),
 ];
-const commands = [...new Set(judged.map(({ command }) => command))];
+const commands = [...new Set(coverage.map(({ command }) => command))];
 const rows = [
   ["command", "supported", "instead", "missing", "of"],
   ...commands.map((name) =>
     row(
       name,
-      judged.filter(({ command }) => command === name),
+      coverage.filter(({ command }) => command === name),
     ),
   ),
-  row("all", judged),
+  row("all", coverage),
 ];
 console.log(alignedLines(rows).join("\n"));
 
-const missing = judged.filter(({ verdict }) => verdict === "missing");
+const missing = coverage.filter(({ verdict }) => verdict === "missing");
 for (const { command, word, why } of missing) console.log(`missing: ${command} ${word}: ${why}`);
-console.log(`${answered.length} lines typed`);
+console.log(`${results.length} lines typed`);

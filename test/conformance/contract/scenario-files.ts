@@ -8,20 +8,22 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-export interface TypedLine {
+export interface ScenarioLine {
   readonly text: string;
   readonly expected: readonly string[];
   readonly exitCode: number | null;
 }
 
-export const TYPED = fileURLToPath(new URL("../../../../test/conformance/contract/scenarios", import.meta.url));
-export const CLUSTER = readFileSync(join(TYPED, "cluster.crm"), "utf8");
-export const STORIES = readdirSync(TYPED)
+export const SCENARIO_DIRECTORY = fileURLToPath(
+  new URL("../../../../test/conformance/contract/scenarios", import.meta.url),
+);
+export const CLUSTER = readFileSync(join(SCENARIO_DIRECTORY, "cluster.crm"), "utf8");
+export const SCENARIOS = readdirSync(SCENARIO_DIRECTORY)
   .filter((file) => file.endsWith(".txt"))
   .map((file) => file.replace(".txt", ""));
 
-export function linesOf(story: string): readonly TypedLine[] {
-  const blocks = readFileSync(join(TYPED, `${story}.txt`), "utf8").split(/^\$ /m);
+export function readScenario(scenario: string): readonly ScenarioLine[] {
+  const blocks = readFileSync(join(SCENARIO_DIRECTORY, `${scenario}.txt`), "utf8").split(/^\$ /m);
   return blocks.slice(1).map((block) => {
     const [text = "", ...below] = block.split("\n").filter((line) => line !== "" && !line.startsWith("# "));
     const end = below.find((line) => /^(exit \d+|goes on)$/.test(line));
@@ -31,6 +33,6 @@ export function linesOf(story: string): readonly TypedLine[] {
 }
 
 /** As a shell takes them: `'...'` is one. */
-export function wordsOf(text: string): readonly string[] {
+export function splitWords(text: string): readonly string[] {
   return (text.match(/(?:'[^']*'|[^\s'])+/g) ?? []).map((word) => word.replaceAll("'", ""));
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { formatHelp } from "../../../src/cli/common/command-line.js";
-import { readStatusWords } from "../../../src/cli/crm/status.js";
+import { parseStatusArguments } from "../../../src/cli/crm/status.js";
 import { CRM_MON_PROGRAM, readMonOptions } from "../../../src/cli/crm-mon/options.js";
 import type { DisplayOptions } from "../../../src/status/display-options.js";
 
@@ -31,16 +31,16 @@ test("words of `crm status` mean options of `crm_mon -1`", () => {
     ["bynode inact fail", "-n -r -f"],
   ];
   for (const [words, options] of pairs) {
-    const read = readStatusWords(words.split(" ").filter(Boolean));
+    const read = parseStatusArguments(words.split(" ").filter(Boolean));
     assert.deepEqual(plain(read.display), plain(mon(`-1 ${options}`).display), words);
     assert.equal(read.form, "text");
   }
-  for (const form of ["simple", "html", "xml"]) assert.equal(readStatusWords([form]).form, form);
+  for (const form of ["simple", "html", "xml"]) assert.equal(parseStatusArguments([form]).form, form);
 });
 
 test("unknown words of `crm status`", () => {
-  assert.throws(() => readStatusWords(["bynod3"]), /unknown argument 'bynod3', nearest: bynode/);
-  assert.throws(() => readStatusWords(["tickets"]), /`crm status tickets` is not supported yet/);
+  assert.throws(() => parseStatusArguments(["bynod3"]), /unknown argument 'bynod3', nearest: bynode/);
+  assert.throws(() => parseStatusArguments(["tickets"]), /`crm status tickets` is not supported yet/);
 });
 
 test("what crm_mon does", () => {

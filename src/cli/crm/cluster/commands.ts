@@ -3,15 +3,15 @@ import { quorumForSize } from "../../../core/joining/admission.js";
 import { quorumLines } from "../../../status/text/quorum-lines.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { type Call, type Commands, reportDeclined } from "../command.js";
+import { type Commands, type Invocation, reportDeclined } from "../command.js";
 import { removeNode } from "../node/removal.js";
 import { CRASH_TEST } from "./crash-test.js";
-import { RUNNING } from "./daemon-commands.js";
+import { DAEMON_COMMANDS } from "./daemon-commands.js";
 import { DRILL } from "./drill.js";
 import { INIT } from "./init.js";
 import { JOIN } from "./join.js";
-import { addNodeEdit, knownOption, membershipChangeRequest, quorumSettings } from "./membership-requests.js";
-import { EVERYWHERE } from "./remote-commands.js";
+import { addNodeEdit, checkQuorumOption, membershipChangeRequest, parseQuorumSettings } from "./membership-requests.js";
+import { REMOTE_COMMANDS } from "./remote-commands.js";
 import { RENAME } from "./rename.js";
 import { ROTATE_KEY } from "./rotate-key.js";
 import { TOKEN } from "./token.js";
@@ -22,8 +22,8 @@ export const CLUSTER: Commands = {
   join: JOIN,
   token: TOKEN,
   "rotate-key": ROTATE_KEY,
-  ...RUNNING,
-  ...EVERYWHERE,
+  ...DAEMON_COMMANDS,
+  ...REMOTE_COMMANDS,
   drill: DRILL,
   crash_test: CRASH_TEST,
   rename: RENAME,
@@ -53,27 +53,27 @@ export const CLUSTER: Commands = {
   },
 };
 
-async function removeNodes(call: Call): Promise<number> {
-  if (call.words.length === 0) throw usageError("specify the nodes to remove, or --qdevice");
-  for (const node of call.words) {
+async function removeNodes(call: Invocation): Promise<number> {
+  if (call.args.length === 0) throw usageError("specify the nodes to remove, or --qdevice");
+  for (const node of call.args) {
     const exitCode = await removeNode(call, node);
     if (exitCode !== ExitCode.ok) return exitCode;
   }
   return ExitCode.ok;
 }
 
-async function quorum({ words, session, line }: Call): Promise<number> {
-  const [action = "show", ...rest] = words;
+async function quorum({ args, session, line }: Invocation): Promise<number> {
+  const [action = "show", ...rest] = args;
   switch (action) {
     case "show":
       if (rest.length > 0) throw usageError(`unexpected argument '${rest[0]}' after show`);
       session.print(quorumLines(await session.state()));
       return ExitCode.ok;
     case "set":
-      return change({ set: quorumSettings(rest), remove: [] });
+      return change({ set: parseQuorumSettings(rest), remove: [] });
     case "unset":
       if (rest.length === 0) throw usageError("specify the options to reset: crm cluster quorum unset NAME...");
-      return change({ set: {}, remove: rest.map(knownOption) });
+      return change({ set: {}, remove: rest.map(checkQuorumOption) });
     case "cancel-wait":
       return cancelWait();
     default:
@@ -81,27 +81,27 @@ async function quorum({ words, session, line }: Call): Promise<number> {
   }
 
   async function change(options: { set: Readonly<Record<string, string>>; remove: readonly string[] }) {
-    const said = await session.request(
+    const message = await session.request(
       membershipChangeRequest({ kind: "quorum", ...options }, line, session.options.force),
     );
-    if (said) session.info(said);
+    if (message) session.info(message);
     return ExitCode.ok;
   }
 
   async function cancelWait() {
-    const danger = "If one of the missing nodes is running, two partitions may start resources at the same time.";
-    if (!(await session.confirm("Do you confirm that all missing nodes are powered off", [danger])))
+    const warning = "If one of the missing nodes is running, two partitions may start resources at the same time.";
+    if (!(await session.confirm("Do you confirm that all missing nodes are powered off", [warning])))
       return reportDeclined(session);
     session.info(await session.request({ kind: "cancel-wait-for-all" }));
     return ExitCode.ok;
   }
 }
 
-async function add({ words, session, line }: Call): Promise<number> {
-  const said = await session.request(membershipChangeRequest(addNodeEdit(words), line, session.options.force));
-  if (said) session.info(said);
+async function add({ args, session, line }: Invocation): Promise<number> {
+  const message = await session.request(membershipChangeRequest(addNodeEdit(args), line, session.options.force));
+  if (message) session.info(message);
   session.info(
-    `added ${words[0]} to the cluster; give it the current key file and a quorate.yaml that lists all nodes, then run \`crm cluster start\` there`,
+    `added ${args[0]} to the cluster; give it the current key file and a quorate.yaml that lists all nodes, then run \`crm cluster start\` there`,
   );
   return ExitCode.ok;
 }

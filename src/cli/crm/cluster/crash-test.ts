@@ -13,14 +13,14 @@ import { asCommandError, CommandError, usageError } from "../../common/command-e
 import { ExitCode } from "../../common/exit-codes.js";
 import { firstOf } from "../../operations/fence.js";
 import type { Session } from "../../operations/session.js";
-import { type Call, type Command, reportDeclined } from "../command.js";
+import { type Command, type Invocation, reportDeclined } from "../command.js";
 import { FENCE } from "../fence.js";
 import { crashDaemon } from "./service.js";
-import { cutOff } from "./split-brain.js";
-import { untilMember } from "./startup.js";
+import { isolateFrom } from "./split-brain.js";
+import { waitUntilMember } from "./startup.js";
 
 /** Time allowed for the node to be fenced or its daemon to restart. */
-const LIMIT_MS: Millis = 120_000;
+const TIMEOUT_MS: Millis = 120_000;
 const POLL_MS: Millis = 50;
 
 export const CRASH_TEST: Command = {
@@ -38,32 +38,32 @@ export const CRASH_TEST: Command = {
   run: crashTest,
 };
 
-async function crashTest(call: Call): Promise<number> {
+async function crashTest(call: Invocation): Promise<number> {
   const { session, options } = call;
   const { killCorosync, killPacemakerd, killSbd, fenceNode, splitBrainIptables } = options;
-  const asked = [killCorosync || killPacemakerd, killSbd, fenceNode, splitBrainIptables].filter(Boolean);
-  if (asked.length !== 1)
+  const selectedTests = [killCorosync || killPacemakerd, killSbd, fenceNode, splitBrainIptables].filter(Boolean);
+  if (selectedTests.length !== 1)
     throw usageError("specify exactly one of --kill-corosync, --kill-sbd, --fence-node NODE, --split-brain-iptables");
   if (options.f === true) session.begin({ ...session.options, yes: true });
-  if (fenceNode !== undefined) return (FENCE.test as Command).run({ ...call, words: [String(fenceNode)], options: {} });
+  if (fenceNode !== undefined) return (FENCE.test as Command).run({ ...call, args: [String(fenceNode)], options: {} });
   const state = await session.liveState();
-  if (killSbd) return killSbdOf(call, state);
+  if (killSbd) return killSbdDaemon(call, state);
   return splitBrainIptables ? splitBrain(call, state) : killDaemon(call, state);
 }
 
-async function killDaemon({ session, options }: Call, { self }: ClusterState): Promise<number> {
+async function killDaemon({ session, options }: Invocation, { self }: ClusterState): Promise<number> {
   const notice = `If ${self} is fenced, this session ends. Run \`crm history log\` on another node to see the outcome.`;
   if (!(await session.confirm(`Do you want to kill quorated on ${self}`, [notice]))) return reportDeclined(session);
   do {
-    const began = performance.now();
+    const startedAt = performance.now();
     await crashDaemon();
     session.info(`killed quorated on ${self}`);
     while (!(await isMember(session))) {
-      if (performance.now() - began > LIMIT_MS)
-        throw notNoticed(`quorated was not restarted and ${self} was not fenced`);
+      if (performance.now() - startedAt > TIMEOUT_MS)
+        throw timeoutError(`quorated was not restarted and ${self} was not fenced`);
       await delay(POLL_MS);
     }
-    session.print([`${self}: rejoined after ${secondsSince(began)} s without being fenced`]);
+    session.print([`${self}: rejoined after ${secondsSince(startedAt)} s without being fenced`]);
   } while (options.killLoop === true);
   return ExitCode.ok;
 }
@@ -73,15 +73,15 @@ async function killDaemon({ session, options }: Call, { self }: ClusterState): P
  */
 async function isMember(session: Session): Promise<boolean> {
   try {
-    return (await untilMember(session, LIMIT_MS)) !== undefined;
+    return (await waitUntilMember(session, TIMEOUT_MS)) !== undefined;
   } catch (error) {
     if (asCommandError(error).exitCode === ExitCode.disconnected) return false;
     throw error;
   }
 }
 
-async function killSbdOf({ session }: Call, { self }: ClusterState): Promise<number> {
-  const pids = processesNamed("sbd");
+async function killSbdDaemon({ session }: Invocation, { self }: ClusterState): Promise<number> {
+  const pids = findProcesses("sbd");
   if (pids.length === 0) {
     throw new CommandError(
       ExitCode.error,
@@ -92,40 +92,42 @@ async function killSbdOf({ session }: Call, { self }: ClusterState): Promise<num
   if (!(await session.confirm(`Do you want to kill sbd on ${self}`, [notice]))) return reportDeclined(session);
   for (const pid of pids) process.kill(pid, "SIGKILL");
   session.info(`killed sbd on ${self}`);
-  for (const began = performance.now(); performance.now() - began < LIMIT_MS; ) await delay(POLL_MS);
-  throw notNoticed(`the watchdog (SBD_WATCHDOG_DEV in /etc/default/sbd) did not reboot ${self}`);
+  for (const startedAt = performance.now(); performance.now() - startedAt < TIMEOUT_MS; ) await delay(POLL_MS);
+  throw timeoutError(`the watchdog (SBD_WATCHDOG_DEV in /etc/default/sbd) did not reboot ${self}`);
 }
 
-async function splitBrain({ session }: Call, state: ClusterState): Promise<number> {
+async function splitBrain({ session }: Invocation, state: ClusterState): Promise<number> {
   const { self, layout, status } = state;
   const others = sortedKeys(layout.nodes).filter((node) => node !== self && status.nodes[node]?.state === "member");
   if (others.length === 0) throw new CommandError(ExitCode.unsafe, `cannot isolate ${self}: no other node is online`);
   const notice = `One side will be fenced. If it is ${self}, run \`crm history log\` on another node to see the outcome.`;
   const question = `Do you want to isolate ${self} from ${others.join(" ")}`;
   if (!(await session.confirm(question, [notice]))) return reportDeclined(session);
-  const known = new Set(status.fencing.map(({ id }) => id));
-  const began = performance.now();
-  const heal = await cutOff(
+  const earlierIds = new Set(status.fencing.map(({ id }) => id));
+  const startedAt = performance.now();
+  const reconnect = await isolateFrom(
     others.flatMap((node) => layout.nodes[node]?.addresses ?? []),
-    LIMIT_MS,
+    TIMEOUT_MS,
   );
   session.info(`blocked traffic between ${self} and ${others.join(" ")}`);
   try {
-    const shot = await firstOf(session.states(), LIMIT_MS, "neither side has been fenced", ({ status: now }) =>
+    const fencing = await firstOf(session.states(), TIMEOUT_MS, "neither side has been fenced", ({ status: now }) =>
       now.fencing.find(
-        ({ id, target, state: how }) => !known.has(id) && others.includes(target) && how === "succeeded",
+        ({ id, target, state: result }) => !earlierIds.has(id) && others.includes(target) && result === "succeeded",
       ),
     );
-    session.print([`${shot.target}: fenced by ${shot.device} after ${secondsSince(began)} s; ${self} survived`]);
+    session.print([
+      `${fencing.target}: fenced by ${fencing.device} after ${secondsSince(startedAt)} s; ${self} survived`,
+    ]);
     return ExitCode.ok;
   } finally {
-    await heal();
+    await reconnect();
     session.info(`unblocked traffic between ${self} and the other nodes`);
   }
 }
 
 /** The pids of all processes with this command name. */
-function processesNamed(name: string): readonly number[] {
+function findProcesses(name: string): readonly number[] {
   const pids = readdirSync("/proc").filter((entry) => /^\d+$/.test(entry));
   return pids.filter((pid) => commandName(pid) === name).map(Number);
 }
@@ -138,10 +140,10 @@ function commandName(pid: string): string | undefined {
   }
 }
 
-function notNoticed(what: string): CommandError {
-  return new CommandError(ExitCode.timeout, `${what} within ${LIMIT_MS / 1000} s`);
+function timeoutError(message: string): CommandError {
+  return new CommandError(ExitCode.timeout, `${message} within ${TIMEOUT_MS / 1000} s`);
 }
 
-function secondsSince(began: number): string {
-  return ((performance.now() - began) / 1000).toFixed(1);
+function secondsSince(startedAt: number): string {
+  return ((performance.now() - startedAt) / 1000).toFixed(1);
 }

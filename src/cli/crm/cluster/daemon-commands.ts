@@ -5,30 +5,34 @@
 import type { Millis } from "../../../core/model/duration.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import type { Call, Command, Commands } from "../command.js";
-import { healthFindings } from "./health.js";
+import type { Command, Commands, Invocation } from "../command.js";
+import { checkHealth } from "./health.js";
 import { machineName } from "./local-identity.js";
-import { machineFacts } from "./machine-facts.js";
+import { readLocalHealth } from "./machine-facts.js";
 import { clusterName } from "./rename.js";
-import { answers, localService, type Service, waitUntilAnswers } from "./service.js";
-import { linesOf, meantNodes, onEach, runOn } from "./ssh.js";
-import { untilMember } from "./startup.js";
+import { isDaemonReachable, localService, type Service, waitForDaemon } from "./service.js";
+import { forEachNode, resolveTargetNodes, runOnNode, splitLines } from "./ssh.js";
+import { waitUntilMember } from "./startup.js";
 
-const START_MS: Millis = 30_000;
+const STARTUP_TIMEOUT_MS: Millis = 30_000;
 
-export const RUNNING: Commands = {
-  start: onThisNode(
+export const DAEMON_COMMANDS: Commands = {
+  start: serviceCommand(
     "start",
     "Start quorated on the given nodes (default: this node) and wait until it responds.",
     start,
   ),
-  stop: onThisNode("stop", "Move all resources off the given nodes (default: this node) and stop quorated.", stop),
-  restart: onThisNode("restart", "Stop and start quorated on the given nodes (default: this node).", async (call) => {
-    await stop(call);
-    await start(call);
-  }),
-  enable: onThisNode("enable", "Start quorated at boot.", (_call, service) => service.enable(true)),
-  disable: onThisNode("disable", "Do not start quorated at boot.", (_call, service) => service.enable(false)),
+  stop: serviceCommand("stop", "Move all resources off the given nodes (default: this node) and stop quorated.", stop),
+  restart: serviceCommand(
+    "restart",
+    "Stop and start quorated on the given nodes (default: this node).",
+    async (call) => {
+      await stop(call);
+      await start(call);
+    },
+  ),
+  enable: serviceCommand("enable", "Start quorated at boot.", (_call, service) => service.enable(true)),
+  disable: serviceCommand("disable", "Do not start quorated at boot.", (_call, service) => service.enable(false)),
   status: {
     arguments: "",
     summary: "Show whether quorated is running, and this node's membership, DC and quorum.",
@@ -36,9 +40,10 @@ export const RUNNING: Commands = {
       const state = await session.state();
       const { self, dc, quorate, quorumNote, status } = state;
       const cluster = clusterName(state);
-      const part = status.nodes[self]?.state === "member" ? `a member of ${cluster}` : `not yet a member of ${cluster}`;
+      const membership =
+        status.nodes[self]?.state === "member" ? `a member of ${cluster}` : `not yet a member of ${cluster}`;
       const quorum = `${quorate ? "quorum" : "no quorum"}: ${quorumNote}`;
-      session.print([`quorated is running; ${self} is ${part}; DC: ${dc ?? "none"}; ${quorum}`]);
+      session.print([`quorated is running; ${self} is ${membership}; DC: ${dc ?? "none"}; ${quorum}`]);
       return ExitCode.ok;
     },
   },
@@ -46,65 +51,65 @@ export const RUNNING: Commands = {
     arguments: "",
     summary: "Check for common misconfigurations: clocks, links, versions, fencing, key file and disk space.",
     run: async ({ session }) => {
-      const findings = healthFindings(await session.state(), await machineFacts());
-      for (const { subject, troubles, fine } of findings) {
+      const checks = checkHealth(await session.state(), await readLocalHealth());
+      for (const { subject, problems, okText: fine } of checks) {
         const lines =
-          troubles.length > 0 ? troubles.map((trouble) => `BAD  ${subject}: ${trouble}`) : [`ok   ${subject}: ${fine}`];
+          problems.length > 0 ? problems.map((problem) => `BAD  ${subject}: ${problem}`) : [`ok   ${subject}: ${fine}`];
         session.print(lines);
       }
-      return findings.every(({ troubles }) => troubles.length === 0) ? ExitCode.ok : ExitCode.error;
+      return checks.every(({ problems }) => problems.length === 0) ? ExitCode.ok : ExitCode.error;
     },
   },
   wait_for_startup: {
     arguments: "[seconds]",
     summary: "Wait until this node is a cluster member (default timeout: 30 seconds).",
-    run: async ({ words: [seconds], session }) => {
-      const limitMs = seconds === undefined ? START_MS : Number(seconds) * 1000;
-      if (!(limitMs >= 0 && limitMs < 2 ** 31)) throw usageError(`'${seconds}' is not a valid number of seconds`);
-      const began = performance.now();
-      await waitUntilAnswers(limitMs, localService().log);
-      await untilMember(session, limitMs - (performance.now() - began));
+    run: async ({ args: [seconds], session }) => {
+      const timeoutMs = seconds === undefined ? STARTUP_TIMEOUT_MS : Number(seconds) * 1000;
+      if (!(timeoutMs >= 0 && timeoutMs < 2 ** 31)) throw usageError(`'${seconds}' is not a valid number of seconds`);
+      const startedAt = performance.now();
+      await waitForDaemon(timeoutMs, localService().log);
+      await waitUntilMember(session, timeoutMs - (performance.now() - startedAt));
       return ExitCode.ok;
     },
   },
 };
 
-type Act = (call: Call, service: Service) => Promise<void>;
+type ServiceAction = (call: Invocation, service: Service) => Promise<void>;
 
 /** Defines a command that runs `act` on this node, and `crm cluster VERB` over SSH on the other nodes named. */
-function onThisNode(verb: string, summary: string, act: Act): Command {
+function serviceCommand(verb: string, summary: string, action: ServiceAction): Command {
   return {
     arguments: "[nodes...]",
     summary,
     options: [{ flags: "--all", summary: "Apply to all nodes, over SSH." }],
     run: async (call) => {
-      const { words, session } = call;
-      if (call.options.all !== true && words.every((node) => node === machineName())) {
-        await act(call, localService());
+      const { args, session } = call;
+      if (call.options.all !== true && args.every((node) => node === machineName())) {
+        await action(call, localService());
         return ExitCode.ok;
       }
-      const { here, others } = await meantNodes(session, call.options.all === true ? [] : words);
-      if (here) await act(call, localService());
-      return onEach(session, others, async (other) => {
-        const ran = await runOn(other, `crm cluster ${verb}`);
-        for (const line of linesOf(ran.stderr)) session.terminal.complain(`${other.node}: ${line}`);
-        return ran.code === 0;
+      const { includesSelf, others } = await resolveTargetNodes(session, call.options.all === true ? [] : args);
+      if (includesSelf) await action(call, localService());
+      return forEachNode(session, others, async (other) => {
+        const result = await runOnNode(other, `crm cluster ${verb}`);
+        for (const line of splitLines(result.stderr)) session.terminal.complain(`${other.node}: ${line}`);
+        return result.code === 0;
       });
     },
   };
 }
 
-async function start({ session }: Call, service = localService()): Promise<void> {
-  if (await answers()) {
+async function start({ session }: Invocation, service = localService()): Promise<void> {
+  if (await isDaemonReachable()) {
     session.info("quorated is already running");
     return;
   }
   await service.start();
-  session.info(`started quorated ${service.how}`);
+  session.info(`started quorated ${service.description}`);
 }
 
-async function stop({ session }: Call, service = localService()): Promise<void> {
-  if (await answers()) session.info("moving resources off this node");
+async function stop({ session }: Invocation, service = localService()): Promise<void> {
+  if (await isDaemonReachable()) session.info("moving resources off this node");
   await service.stop();
   session.info("stopped quorated");
 }

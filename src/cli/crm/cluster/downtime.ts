@@ -3,53 +3,53 @@ import type { Millis } from "../../../core/model/duration.js";
 import { type NodeName, sortedKeys, sortedNames } from "../../../core/model/names.js";
 import { type ClusterView, type InstanceView, instanceViews } from "../../../core/scheduler/current.js";
 
-export class Absences {
-  private readonly since = new Map<string, number>();
+export class DowntimeTracker {
+  private readonly downSince = new Map<string, number>();
   private readonly longest: Record<string, Millis> = {};
 
   /** `serving` holds the services that are available at `now`. */
   constructor(
     private readonly services: readonly string[],
-    serving: ReadonlySet<string>,
+    available: ReadonlySet<string>,
     now: number,
   ) {
-    this.note(serving, now);
+    this.observe(available, now);
   }
 
-  note(serving: ReadonlySet<string>, now: number): void {
+  observe(available: ReadonlySet<string>, now: number): void {
     for (const service of this.services) {
-      const since = this.since.get(service);
-      if (!serving.has(service)) this.since.set(service, since ?? now);
+      const since = this.downSince.get(service);
+      if (!available.has(service)) this.downSince.set(service, since ?? now);
       else if (since !== undefined) {
-        this.since.delete(service);
+        this.downSince.delete(service);
         this.longest[service] = Math.max(this.longest[service] ?? 0, now - since);
       }
     }
   }
 
   /** The longest completed outage of each service that had one. */
-  get over(): readonly { readonly service: string; readonly awayMs: Millis }[] {
+  get outages(): readonly { readonly service: string; readonly awayMs: Millis }[] {
     return sortedKeys(this.longest).map((service) => ({ service, awayMs: this.longest[service] ?? 0 }));
   }
 
   /** The services that are still down. */
-  get missing(): readonly string[] {
-    return this.services.filter((service) => this.since.has(service));
+  get stillDown(): readonly string[] {
+    return this.services.filter((service) => this.downSince.has(service));
   }
 }
 
 /** The history ids of the primitives that are available on some node. One instance of a clone is enough. */
-export function servingIn(view: ClusterView): ReadonlySet<string> {
+export function availableServices(view: ClusterView): ReadonlySet<string> {
   return new Set(
     services(view)
-      .filter(serves)
+      .filter(isAvailable)
       .map(({ historyId }) => historyId),
   );
 }
 
 export function servicesOn(view: ClusterView, node: NodeName): readonly string[] {
-  const there = services(view).filter(({ on }) => on.some((place) => place.node === node));
-  return sortedNames(new Set(there.map(({ historyId }) => historyId)));
+  const onNode = services(view).filter(({ on }) => on.some((place) => place.node === node));
+  return sortedNames(new Set(onNode.map(({ historyId }) => historyId)));
 }
 
 function services({ resources }: ClusterView): readonly InstanceView[] {
@@ -57,6 +57,6 @@ function services({ resources }: ClusterView): readonly InstanceView[] {
 }
 
 /** An instance that is starting, stopping or migrating counts as unavailable. */
-function serves({ on }: InstanceView): boolean {
+function isAvailable({ on }: InstanceView): boolean {
   return on.some(({ pending, unclean }) => !unclean && (pending === undefined || pending === "Monitoring"));
 }

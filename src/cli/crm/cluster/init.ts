@@ -13,34 +13,34 @@ import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-prin
 import { CommandError, notSupported, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
-import { type Call, type Command, reportDeclined } from "../command.js";
+import { type Command, type Invocation, reportDeclined } from "../command.js";
 import { chooseAddresses, machineName } from "./local-identity.js";
 import {
   configStep,
+  generateKey,
   keyStep,
-  newKey,
   readNodeConfig,
   refuseOtherCluster,
   refuseOtherWatchdog,
   refuseWithoutKey,
 } from "./node-files.js";
-import { readClusterName } from "./rename.js";
-import { answers } from "./service.js";
-import { startStep, untilMember } from "./startup.js";
-import { type Say, type Step, takeSteps } from "./steps.js";
+import { parseClusterName } from "./rename.js";
+import { isDaemonReachable } from "./service.js";
+import { startStep, waitUntilMember } from "./startup.js";
+import { type ProgressLog, runSteps, type SetupStep } from "./steps.js";
 import { createToken } from "./token.js";
 import { addWitness } from "./witness.js";
 
 /** Enough for a cluster of three. */
 const TOKEN_USES = 2;
 const DEFAULT_NAME = "hacluster";
-export const ALL_STAGES = "run the command without a stage: it performs all steps and resumes after an interruption";
-const WITNESS_LATER = "crm cluster init qdevice --qnetd-hostname HOST";
-const JOIN_INSTEAD = "run `crm cluster join TOKEN` on each of the other machines";
+export const STAGE_ADVICE = "run the command without a stage: it performs all steps and resumes after an interruption";
+const ADD_WITNESS_COMMAND = "crm cluster init qdevice --qnetd-hostname HOST";
+const JOIN_ADVICE = "run `crm cluster join TOKEN` on each of the other machines";
 
 /** Options of crmsh that are not supported, each with an alternative. */
-const ELSEWHERE: Readonly<Record<string, readonly [flags: string, instead: string]>> = {
-  nodes: ["-N, --nodes <node...>", JOIN_INSTEAD],
+const UNSUPPORTED_OPTIONS: Readonly<Record<string, readonly [flags: string, instead: string]>> = {
+  nodes: ["-N, --nodes <node...>", JOIN_ADVICE],
   multicast: ["-U, --multicast", "Quorate always uses unicast"],
   multiHeartbeats: ["-M, --multi-heartbeats", "specify one interface per link: -i eth0 -i eth1"],
   ipv6: ["-I, --ipv6", "specify the address instead: -i fd00::1"],
@@ -74,54 +74,57 @@ export const INIT: Command = {
     { flags: "--qdevice-port <port>", summary: "Stage qdevice: port of the witness (default: 5403)." },
     { flags: "--qdevice-algo <name>", summary: "Stage qdevice: ffsplit (default) or lms." },
     { flags: "--qdevice-tie-breaker <node>", summary: "Stage qdevice: lowest (default), highest or a node." },
-    ...Object.values(ELSEWHERE).map(([flags, instead]) => ({ flags, summary: `Not supported: ${instead}.` })),
+    ...Object.values(UNSUPPORTED_OPTIONS).map(([flags, alternative]) => ({
+      flags,
+      summary: `Not supported: ${alternative}.`,
+    })),
   ],
   run: init,
 };
 
-async function init(call: Call): Promise<number> {
-  const { words, options, session, line } = call;
-  refuseElsewhere(options);
-  const [stage] = words;
+async function init(call: Invocation): Promise<number> {
+  const { args, options, session, line } = call;
+  refuseUnsupportedOptions(options);
+  const [stage] = args;
   if (stage === "qdevice") return addWitness(call);
-  if (stage !== undefined) throw notSupported(`the stage ${stage}`, ALL_STAGES);
+  if (stage !== undefined) throw notSupported(`the stage ${stage}`, STAGE_ADVICE);
   if (options.qnetdHostname !== undefined)
-    throw usageError(`add the witness after all nodes have joined: ${WITNESS_LATER}`);
-  const found = readNodeConfig();
-  refuseOtherCluster(found, options.name === undefined ? undefined : String(options.name));
-  refuseOtherWatchdog(found, options.watchdog);
-  if (found) refuseWithoutKey(found);
-  const config = found ?? (await newConfig(options));
-  const [node, place] = Object.entries(config.membership.nodes)[0] ?? [];
-  const question = `Do you want to create the cluster ${config.cluster} with this machine as node ${node} (${place?.addresses.join(", ")})`;
+    throw usageError(`add the witness after all nodes have joined: ${ADD_WITNESS_COMMAND}`);
+  const existing = readNodeConfig();
+  refuseOtherCluster(existing, options.name === undefined ? undefined : String(options.name));
+  refuseOtherWatchdog(existing, options.watchdog);
+  if (existing) refuseWithoutKey(existing);
+  const config = existing ?? (await newConfig(options));
+  const [node, member] = Object.entries(config.membership.nodes)[0] ?? [];
+  const question = `Do you want to create the cluster ${config.cluster} with this machine as node ${node} (${member?.addresses.join(", ")})`;
   const dryRun = options.dryRun === true;
-  if (!found && !dryRun && !(await session.confirm(question))) return reportDeclined(session);
-  const admin = options.adminIp === undefined ? undefined : hostAddress(String(options.adminIp));
+  if (!existing && !dryRun && !(await session.confirm(question))) return reportDeclined(session);
+  const admin = options.adminIp === undefined ? undefined : parseHostAddress(String(options.adminIp));
   const steps = [
-    keyStep(newKey),
+    keyStep(generateKey),
     configStep(() => printQuorateYaml(config)),
     startStep(),
     configurationStep(session, config.cluster, admin, line),
   ];
-  const say: Say = options.quiet === true ? () => undefined : (text) => session.info(text);
-  await takeSteps(say, steps, dryRun);
+  const log: ProgressLog = options.quiet === true ? () => undefined : (text) => session.info(text);
+  await runSteps(log, steps, dryRun);
   if (dryRun) return ExitCode.ok;
-  say(`this token admits ${TOKEN_USES} machines and expires in one hour; to create another, run: crm cluster token`);
-  say("to keep it out of the process list, run `crm cluster join` without arguments there and paste the line");
+  log(`this token admits ${TOKEN_USES} machines and expires in one hour; to create another, run: crm cluster token`);
+  log("to keep it out of the process list, run `crm cluster join` without arguments there and paste the line");
   await createToken(session, TOKEN_USES);
   return ExitCode.ok;
 }
 
-function refuseElsewhere(options: Readonly<Record<string, unknown>>): void {
-  for (const [name, [flags, instead]] of Object.entries(ELSEWHERE)) {
-    if (options[name] !== undefined) throw notSupported(flags.replace(/ <.*/, "").replace(", ", "/"), instead);
+function refuseUnsupportedOptions(options: Readonly<Record<string, unknown>>): void {
+  for (const [name, [flags, alternative]] of Object.entries(UNSUPPORTED_OPTIONS)) {
+    if (options[name] !== undefined) throw notSupported(flags.replace(/ <.*/, "").replace(", ", "/"), alternative);
   }
 }
 
 async function newConfig(options: Readonly<Record<string, unknown>>): Promise<Pick<QuorateConfig, NewKeys>> {
-  const cluster = readClusterName(String(options.name ?? DEFAULT_NAME));
+  const cluster = parseClusterName(String(options.name ?? DEFAULT_NAME));
   const addresses = await chooseAddresses((options.interface as string[] | undefined) ?? []);
-  const layout: MembershipConfig = {
+  const membership: MembershipConfig = {
     nodes: { [machineName()]: { id: 1, addresses, votes: 1 } },
     quorum: DEFAULT_QUORUM,
   };
@@ -131,38 +134,38 @@ async function newConfig(options: Readonly<Record<string, unknown>>): Promise<Pi
     tokenMs: DEFAULT_TOKEN_MS,
     port: DEFAULT_PORT,
     linkMode: "passive",
-    membership: layout,
+    membership,
     ...watchdog,
   };
 }
 
 type NewKeys = "cluster" | "tokenMs" | "port" | "linkMode" | "membership" | "watchdog";
 
-function hostAddress(text: string): string {
+function parseHostAddress(text: string): string {
   const address = parseIpAddress(text);
   if (address && isHostAddress(address)) return text;
   throw usageError(`'${text}' is not a valid host address`);
 }
 
 /** Writes the initial configuration, unless the cluster already has one. */
-function configurationStep(session: Session, name: string, admin: string | undefined, comment: string): Step {
+function configurationStep(session: Session, name: string, admin: string | undefined, comment: string): SetupStep {
   const configuration = { ...initialConfiguration(admin), properties: { "cluster-name": name } };
   const defaults = Object.entries(configuration.rscDefaults).map(([name, value]) => `${name}=${value}`);
-  const floating = admin === undefined ? "" : `, and the virtual IP ${admin}`;
+  const virtualIp = admin === undefined ? "" : `, and the virtual IP ${admin}`;
   return {
-    what: `write the initial configuration: cluster-name=${name}, rsc_defaults ${defaults.join(" ")}${floating}`,
+    description: `write the initial configuration: cluster-name=${name}, rsc_defaults ${defaults.join(" ")}${virtualIp}`,
     isDone: async () => {
-      if (!(await answers()) || (await untilMember(session)).revision.time === 0) return false;
-      const how = `crm configure primitive admin-ip ocf:quorate:vip params ip=${admin}`;
+      if (!(await isDaemonReachable()) || (await waitUntilMember(session)).revision.time === 0) return false;
+      const command = `crm configure primitive admin-ip ocf:quorate:vip params ip=${admin}`;
       if (admin !== undefined)
         throw new CommandError(
           ExitCode.alreadySo,
-          `the cluster is already configured; to add the address, run: ${how}`,
+          `the cluster is already configured; to add the address, run: ${command}`,
         );
       return true;
     },
     run: async () => {
-      const { revision } = await untilMember(session);
+      const { revision } = await waitUntilMember(session);
       await session.request({ kind: "replace-configuration", configuration, base: revision.version, comment });
     },
   };

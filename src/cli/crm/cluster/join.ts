@@ -22,8 +22,8 @@ import { CommandError, notSupported, RequestError, usageError } from "../../comm
 import { ExitCode } from "../../common/exit-codes.js";
 import { readText } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
-import type { Call, Command } from "../command.js";
-import { ALL_STAGES } from "./init.js";
+import type { Command, Invocation } from "../command.js";
+import { STAGE_ADVICE } from "./init.js";
 import { chooseAddresses, machineName } from "./local-identity.js";
 import { membershipChangeRequest } from "./membership-requests.js";
 import {
@@ -34,15 +34,15 @@ import {
   refuseOtherWatchdog,
   removeOutdatedKey,
 } from "./node-files.js";
-import { answers } from "./service.js";
-import { overSsh } from "./ssh.js";
-import { startStep, untilMember } from "./startup.js";
-import { type Say, takeSteps } from "./steps.js";
+import { isDaemonReachable } from "./service.js";
+import { runOverSsh } from "./ssh.js";
+import { startStep, waitUntilMember } from "./startup.js";
+import { type ProgressLog, runSteps } from "./steps.js";
 
-const BUSY_MS: Millis = 30_000;
+const RETRY_TIMEOUT_MS: Millis = 30_000;
 /** Repeating a join is harmless, even if its outcome is unknown. */
-const RETRIED: readonly RefusalCode[] = ["try-again", "not-connected", "outcome-unknown"];
-const AGAIN_MS: Millis = 500;
+const RETRYABLE: readonly RefusalCode[] = ["try-again", "not-connected", "outcome-unknown"];
+const RETRY_INTERVAL_MS: Millis = 500;
 
 export const JOIN: Command = {
   arguments: "[token]",
@@ -68,50 +68,52 @@ export const JOIN: Command = {
 /** The comment for the configuration history. It omits the token, because many users can read the history. */
 const COMMENT = "crm cluster join";
 
-async function join(call: Call): Promise<number> {
+async function join(call: Invocation): Promise<number> {
   const { options, session } = call;
   const token = parseToken(await tokenText(call));
-  const found = readNodeConfig();
-  refuseOtherCluster(found, token.cluster);
-  refuseOtherWatchdog(found, options.watchdog);
-  const wanted = options.interface as string[] | undefined;
-  const addresses = wanted ? await chooseAddresses(wanted) : await ownAddressesTowards(token).catch(asError);
-  const guest = { node: machineName(), addresses };
+  const existing = readNodeConfig();
+  refuseOtherCluster(existing, token.cluster);
+  refuseOtherWatchdog(existing, options.watchdog);
+  const interfaces = options.interface as string[] | undefined;
+  const addresses = interfaces
+    ? await chooseAddresses(interfaces)
+    : await ownAddressesTowards(token).catch(rethrowAsCommandError);
+  const joiner = { node: machineName(), addresses };
   const dryRun = options.dryRun === true;
-  const say: Say = options.quiet === true ? () => undefined : (info) => session.info(info);
+  const log: ProgressLog = options.quiet === true ? () => undefined : (info) => session.info(info);
 
   let welcome: Welcome | undefined;
   const welcomed = () => welcome as Welcome;
   const watchdog = options.watchdog === undefined ? {} : { watchdog: { device: String(options.watchdog) } };
-  const ask = async () => {
-    welcome = await untilWelcome(token, guest);
+  const requestAdmission = async () => {
+    welcome = await requestWithRetry(token, joiner);
     session.noteCommitted();
     await removeOutdatedKey(welcome);
   };
-  const what = `ask ${token.addresses[0]} to add ${guest.node} (${addresses.join(", ")}) to the cluster ${token.cluster}`;
+  const description = `ask ${token.addresses[0]} to add ${joiner.node} (${addresses.join(", ")}) to the cluster ${token.cluster}`;
   const steps = [
-    { what, isDone: () => hasJoined(session), run: ask },
+    { description, isDone: () => hasJoined(session), run: requestAdmission },
     keyStep(() => welcomed().key),
     configStep(() => printQuorateYaml({ ...welcomed(), membership: welcomed().layout, ...watchdog })),
     startStep(),
   ];
-  await takeSteps(say, steps, dryRun);
+  await runSteps(log, steps, dryRun);
   if (dryRun) return ExitCode.ok;
-  const { layout } = await untilMember(session);
+  const { layout } = await waitUntilMember(session);
   const names = Object.keys(layout.nodes);
   const set = quorumForSize(layout);
   if (set) await session.request(membershipChangeRequest({ kind: "quorum", set, remove: [] }, COMMENT, false));
-  if (set) say("enabled two_node: either node can continue alone after fencing the other");
-  say(
-    `${guest.node} joined ${token.cluster}; the other nodes are ${names.filter((name) => name !== guest.node).join(" ")}`,
+  if (set) log("enabled two_node: either node can continue alone after fencing the other");
+  log(
+    `${joiner.node} joined ${token.cluster}; the other nodes are ${names.filter((name) => name !== joiner.node).join(" ")}`,
   );
   return ExitCode.ok;
 }
 
 /** Creates a token on `host`, which is an ssh destination such as `root@lb1`. */
-async function tokenOf(host: string): Promise<string> {
+async function fetchToken(host: string): Promise<string> {
   if (host.startsWith("-")) throw usageError(`'${host}' is not a valid host name`);
-  const { code, stdout, stderr } = await overSsh([host], "crm cluster token");
+  const { code, stdout, stderr } = await runOverSsh([host], "crm cluster token");
   const token = code === 0 ? stdout.toString().trim().split(" ").at(-1) : undefined;
   if (token) return token;
   throw new CommandError(
@@ -120,14 +122,14 @@ async function tokenOf(host: string): Promise<string> {
   );
 }
 
-async function tokenText({ words: [word], options: { clusterNode, tokenFile }, session }: Call): Promise<string> {
-  if (clusterNode !== undefined && word !== undefined) throw notSupported(`the stage ${word}`, ALL_STAGES);
+async function tokenText({ args: [word], options: { clusterNode, tokenFile }, session }: Invocation): Promise<string> {
+  if (clusterNode !== undefined && word !== undefined) throw notSupported(`the stage ${word}`, STAGE_ADVICE);
   if (tokenFile !== undefined) {
     if ((word ?? clusterNode) !== undefined)
       throw usageError("--token-file cannot be combined with a token or with -c");
     return readText(String(tokenFile));
   }
-  if (clusterNode !== undefined) return tokenOf(String(clusterNode));
+  if (clusterNode !== undefined) return fetchToken(String(clusterNode));
   if (word !== undefined && word !== "-") return word;
   if (session.terminal.isTty) return (await session.terminal.ask("Join token: ")) ?? "";
   if (word === "-") return readText(word);
@@ -145,26 +147,26 @@ function parseToken(text: string): JoinToken {
 
 /** A member is never sent the key again, so a join that was interrupted after the daemon's start skips the request. */
 async function hasJoined(session: Session): Promise<boolean> {
-  return (await answers()) && ((await session.liveState()).view?.members.length ?? 0) > 1;
+  return (await isDaemonReachable()) && ((await session.liveState()).view?.members.length ?? 0) > 1;
 }
 
 /** Retries for up to `BUSY_MS`, because the cluster admits one machine at a time. */
-async function untilWelcome(token: JoinToken, guest: JoiningNode): Promise<Welcome> {
-  let inDoubt = false;
-  for (const end = performance.now() + BUSY_MS; ; ) {
-    const answer = await askToJoin(token, guest).catch((error: Error) => {
-      if (inDoubt) throw new RequestError("outcome-unknown", error.message);
-      return asError(error);
+async function requestWithRetry(token: JoinToken, joiner: JoiningNode): Promise<Welcome> {
+  let outcomeUnknown = false;
+  for (const deadline = performance.now() + RETRY_TIMEOUT_MS; ; ) {
+    const answer = await askToJoin(token, joiner).catch((error: Error) => {
+      if (outcomeUnknown) throw new RequestError("outcome-unknown", error.message);
+      return rethrowAsCommandError(error);
     });
     if (answer.kind === "welcome") return answer;
-    inDoubt ||= answer.code === "outcome-unknown";
-    if (!RETRIED.includes(answer.code) || performance.now() > end) {
-      throw new RequestError(inDoubt ? "outcome-unknown" : answer.code, answer.message);
+    outcomeUnknown ||= answer.code === "outcome-unknown";
+    if (!RETRYABLE.includes(answer.code) || performance.now() > deadline) {
+      throw new RequestError(outcomeUnknown ? "outcome-unknown" : answer.code, answer.message);
     }
-    await new Promise((resolve) => setTimeout(resolve, AGAIN_MS));
+    await new Promise((resolve) => setTimeout(resolve, RETRY_INTERVAL_MS));
   }
 }
 
-function asError(error: unknown): never {
+function rethrowAsCommandError(error: unknown): never {
   throw error instanceof NoMember ? new CommandError(ExitCode.disconnected, error.message) : error;
 }

@@ -9,7 +9,7 @@ import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 
 /** An arbitrary external address, used only to look up the source address of the default route. No packet is sent. */
-const OUTSIDE = { addresses: ["192.0.2.1"], port: 9 };
+const EXTERNAL_TARGET = { addresses: ["192.0.2.1"], port: 9 };
 
 interface OwnAddress {
   readonly device: string;
@@ -19,20 +19,20 @@ interface OwnAddress {
 export function machineName(): NodeName {
   const name = hostname().split(".")[0] ?? "";
   if (isNodeName(name) && name !== "localhost") return name;
-  const how = "set a unique one, for example: hostnamectl set-hostname lb1";
-  throw new CommandError(ExitCode.error, `the host name "${name}" cannot be used as a node name; ${how}`);
+  const remedy = "set a unique one, for example: hostnamectl set-hostname lb1";
+  throw new CommandError(ExitCode.error, `the host name "${name}" cannot be used as a node name; ${remedy}`);
 }
 
 /**
  * Returns one address per link. `wanted` holds the interfaces or addresses given with `-i`. If it is empty, uses the
  * machine's only address, or else the source address of the default route.
  */
-export async function chooseAddresses(wanted: readonly string[]): Promise<readonly string[]> {
+export async function chooseAddresses(interfaces: readonly string[]): Promise<readonly string[]> {
   const own = ownAddresses();
-  if (wanted.length > 0) return wanted.map((word) => addressOf(word, own));
+  if (interfaces.length > 0) return interfaces.map((word) => resolveInterface(word, own));
   const [only, ...more] = own;
   if (only && more.length === 0) return [only.address];
-  const outside = await ownAddressesTowards(OUTSIDE).catch(() => []);
+  const outside = await ownAddressesTowards(EXTERNAL_TARGET).catch(() => []);
   if (outside.length > 0) return outside;
   const found = own.map(({ device, address }) => `${device} (${address})`).join(", ") || "none";
   throw new CommandError(
@@ -41,7 +41,7 @@ export async function chooseAddresses(wanted: readonly string[]): Promise<readon
   );
 }
 
-function addressOf(word: string, own: readonly OwnAddress[]): string {
+function resolveInterface(word: string, own: readonly OwnAddress[]): string {
   const found = own.find(({ device, address }) => word === device || word === address);
   if (found) return found.address;
   const names = own.flatMap(({ device, address }) => [device, address]);

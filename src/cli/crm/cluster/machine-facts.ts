@@ -4,29 +4,29 @@ import { statSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { promisify } from "node:util";
 import { DEFAULT_PATHS } from "../../../formats/node-config/quorate-config.js";
-import type { MachineFacts } from "./health.js";
+import type { LocalHealth } from "./health.js";
 import { readNodeConfig } from "./node-files.js";
 
-export async function machineFacts(): Promise<MachineFacts> {
+export async function readLocalHealth(): Promise<LocalHealth> {
   const config = readNodeConfig();
   const { keyFile, stateDir } = config ?? DEFAULT_PATHS;
   const disk = await statfs(stateDir).catch(() => statfs("/"));
   return {
     config,
-    keyTrouble: keyTrouble(keyFile),
+    keyProblem: checkKeyFile(keyFile),
     freeBytes: disk.bavail * disk.bsize,
-    clockIsKept: await clockIsKept(),
+    clockSynchronized: await isClockSynchronized(),
   };
 }
 
-function keyTrouble(path: string): string {
+function checkKeyFile(path: string): string {
   const file = statSync(path, { throwIfNoEntry: false });
   if (!file) return `${path} is missing, so quorated cannot restart; copy it from another node`;
   return file.mode & 0o077 ? `${path} is accessible to other users; run: chmod 600 ${path}` : "";
 }
 
-async function clockIsKept(): Promise<boolean | undefined> {
-  const asked = promisify(execFile)("timedatectl", ["show", "--property=NTPSynchronized", "--value"]);
-  const said = await asked.then(({ stdout }) => stdout.trim()).catch(() => "");
-  return said === "yes" || (said === "no" ? false : undefined);
+async function isClockSynchronized(): Promise<boolean | undefined> {
+  const query = promisify(execFile)("timedatectl", ["show", "--property=NTPSynchronized", "--value"]);
+  const output = await query.then(({ stdout }) => stdout.trim()).catch(() => "");
+  return output === "yes" || (output === "no" ? false : undefined);
 }

@@ -13,31 +13,31 @@ export function membershipChangeRequest(edit: MembershipEdit, comment: string, f
 }
 
 /** `NAME ADDRESS[,ADDRESS] [ID] [VOTES]` */
-export function addNodeEdit(words: readonly string[]): MembershipEdit {
-  const [node = "", addresses = "", id, votes] = words;
+export function addNodeEdit(args: readonly string[]): MembershipEdit {
+  const [node = "", addresses = "", id, votes] = args;
   return {
     kind: "add-node",
     node,
     addresses: addresses.split(","),
-    ...(id === undefined ? {} : { id: wholeNumber("the node ID", id) }),
-    ...(votes === undefined ? {} : { votes: wholeNumber("the number of votes", votes) }),
+    ...(id === undefined ? {} : { id: parseWholeNumber("the node ID", id) }),
+    ...(votes === undefined ? {} : { votes: parseWholeNumber("the number of votes", votes) }),
   };
 }
 
-export function wholeNumber(what: string, text: string): number {
+export function parseWholeNumber(label: string, text: string): number {
   if (/^\d{1,10}$/.test(text)) return Number(text);
-  throw usageError(`${what} must be a whole number, not '${text}'`);
+  throw usageError(`${label} must be a whole number, not '${text}'`);
 }
 
 /** Parses `NAME VALUE [NAME VALUE...]` or `NAME=VALUE...`. A value with spaces must be a single argument. */
-export function quorumSettings(words: readonly string[]): Values {
-  if (words.length === 0) throw usageError("specify the options to set: set NAME VALUE");
+export function parseQuorumSettings(args: readonly string[]): Values {
+  if (args.length === 0) throw usageError("specify the options to set: set NAME VALUE");
   const values: Record<string, string> = {};
-  let rest = words;
+  let rest = args;
   while (rest.length > 0) {
     const [word = "", ...more] = rest;
     const at = word.indexOf("=");
-    const name = knownOption(at < 0 ? word : word.slice(0, at));
+    const name = checkQuorumOption(at < 0 ? word : word.slice(0, at));
     const value = at < 0 ? more[0] : word.slice(at + 1);
     if (value === undefined) throw usageError(`the value of ${name} is missing: set NAME VALUE`);
     values[name] = value;
@@ -46,7 +46,7 @@ export function quorumSettings(words: readonly string[]): Values {
   return values;
 }
 
-export function knownOption(name: string): string {
+export function checkQuorumOption(name: string): string {
   if (Object.hasOwn(QUORUM_OPTIONS, name)) return name;
   if (Object.hasOwn(UNSUPPORTED_OPTIONS, name)) throw notSupported(name, UNSUPPORTED_OPTIONS[name]);
   const nearest = nearestName(name, QUORUM_OPTION_NAMES);

@@ -13,8 +13,8 @@ import { DEFAULT_PATHS, type QuorateConfig } from "../../../formats/node-config/
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { answers } from "./service.js";
-import type { Step } from "./steps.js";
+import { isDaemonReachable } from "./service.js";
+import type { SetupStep } from "./steps.js";
 
 const { configFile, keyFile, stateDir } = DEFAULT_PATHS;
 
@@ -29,70 +29,77 @@ export function readNodeConfig(): QuorateConfig | undefined {
 /**
  * Throws if this machine belongs to a cluster other than `wanted` (undefined: any), or has state from an earlier setup.
  */
-export function refuseOtherCluster(found: QuorateConfig | undefined, wanted: string | undefined): void {
-  if (found && wanted !== undefined && found.cluster !== wanted) {
-    const way = `to leave it, run \`crm cluster stop\`, then move /etc/quorate and ${found.stateDir} elsewhere`;
-    throw new CommandError(ExitCode.alreadySo, `this machine already belongs to the cluster ${found.cluster}; ${way}`);
+export function refuseOtherCluster(existing: QuorateConfig | undefined, cluster: string | undefined): void {
+  if (existing && cluster !== undefined && existing.cluster !== cluster) {
+    const remedy = `to leave it, run \`crm cluster stop\`, then move /etc/quorate and ${existing.stateDir} elsewhere`;
+    throw new CommandError(
+      ExitCode.alreadySo,
+      `this machine already belongs to the cluster ${existing.cluster}; ${remedy}`,
+    );
   }
-  if (found || !existsSync(stateDir) || readdirSync(stateDir).length === 0) return;
-  const why = `${stateDir} contains state from an earlier cluster`;
-  throw new CommandError(ExitCode.alreadySo, `${why}; move it elsewhere and try again`);
+  if (existing || !existsSync(stateDir) || readdirSync(stateDir).length === 0) return;
+  const reason = `${stateDir} contains state from an earlier cluster`;
+  throw new CommandError(ExitCode.alreadySo, `${reason}; move it elsewhere and try again`);
 }
 
 /** Throws if the key file is missing. Generating a new key would lock the node out of its own cluster. */
 export function refuseWithoutKey({ keyFile: path, cluster }: QuorateConfig): void {
   if (existsSync(path)) return;
-  const how = `copy it from another node of ${cluster}`;
+  const remedy = `copy it from another node of ${cluster}`;
   throw new CommandError(
     ExitCode.noInput,
-    `this machine is already a cluster node, but its key ${path} is missing; ${how}`,
+    `this machine is already a cluster node, but its key ${path} is missing; ${remedy}`,
   );
 }
 
 /** Throws if `device` differs from the watchdog in the existing quorate.yaml, which is never rewritten. */
-export function refuseOtherWatchdog(found: QuorateConfig | undefined, device: unknown): void {
-  if (!found || device === undefined || found.watchdog?.device === device) return;
-  const how = `add \`watchdog: { device: ${device} }\` to it, then run: crm cluster restart`;
-  throw new CommandError(ExitCode.alreadySo, `${configFile} already exists; ${how}`);
+export function refuseOtherWatchdog(existing: QuorateConfig | undefined, device: unknown): void {
+  if (!existing || device === undefined || existing.watchdog?.device === device) return;
+  const remedy = `add \`watchdog: { device: ${device} }\` to it, then run: crm cluster restart`;
+  throw new CommandError(ExitCode.alreadySo, `${configFile} already exists; ${remedy}`);
 }
 
 /** The step that writes quorate.yaml. `text` is called only when the step runs. */
-export function configStep(text: () => string): Step {
+export function configStep(text: () => string): SetupStep {
   const what = `write the node configuration to ${configFile}`;
-  return { what, isDone: () => existsSync(configFile), run: async () => writeNew(configFile, text(), 0o644) };
+  return {
+    description: what,
+    isDone: () => existsSync(configFile),
+    run: async () => createAtomically(configFile, text(), 0o644),
+  };
 }
 
-export function keyStep(key: () => Uint8Array): Step {
-  const run = async () => writeNew(keyFile, `${Buffer.from(key()).toString("hex")}\n`, 0o600);
-  return { what: `write the cluster key to ${keyFile}`, isDone: () => existsSync(keyFile), run };
+export function keyStep(key: () => Uint8Array): SetupStep {
+  const run = async () => createAtomically(keyFile, `${Buffer.from(key()).toString("hex")}\n`, 0o600);
+  return { description: `write the cluster key to ${keyFile}`, isDone: () => existsSync(keyFile), run };
 }
 
 /** Writes `text` as quorate.yaml and generates a cluster key if there is none. Throws if quorate.yaml exists. */
-export async function writeFirstFiles(text: string): Promise<void> {
+export async function createNodeFiles(text: string): Promise<void> {
   if (existsSync(configFile)) {
     throw new CommandError(ExitCode.alreadySo, `${configFile} already exists; move it elsewhere and try again`);
   }
-  const key = keyStep(newKey);
+  const key = keyStep(generateKey);
   if (!key.isDone()) await key.run();
   await configStep(() => text).run();
 }
 
-export function newKey(): Uint8Array {
+export function generateKey(): Uint8Array {
   return randomBytes(32);
 }
 
 /** Removes a key file that holds an earlier key of this cluster. Throws CommandError if it holds an unrelated key. */
 export async function removeOutdatedKey({ key, knownKeyIds }: Welcome): Promise<void> {
   if (!existsSync(keyFile)) return;
-  const found = Buffer.from(readFileSync(keyFile, "latin1").trim(), "hex");
-  if (found.equals(key)) return;
-  if (!knownKeyIds.includes(keyId(found))) {
+  const existing = Buffer.from(readFileSync(keyFile, "latin1").trim(), "hex");
+  if (existing.equals(key)) return;
+  if (!knownKeyIds.includes(keyId(existing))) {
     throw new CommandError(
       ExitCode.alreadySo,
       `${keyFile} already exists and holds the key of another cluster; move it elsewhere and try again`,
     );
   }
-  if (await answers()) {
+  if (await isDaemonReachable()) {
     throw new CommandError(
       ExitCode.error,
       "quorated is running with an outdated key: run `crm cluster stop`, then join again",
@@ -102,13 +109,13 @@ export async function removeOutdatedKey({ key, knownKeyIds }: Welcome): Promise<
 }
 
 /** Creates the file atomically by linking a complete temporary file. Fails if `path` exists. */
-function writeNew(path: string, text: string, mode: number): void {
+function createAtomically(path: string, text: string, mode: number): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
-  const beside = `${path}.${process.pid}`;
+  const temporary = `${path}.${process.pid}`;
   try {
-    writeFileSync(beside, text, { mode, flag: "wx", flush: true });
-    linkSync(beside, path);
+    writeFileSync(temporary, text, { mode, flag: "wx", flush: true });
+    linkSync(temporary, path);
   } finally {
-    rmSync(beside, { force: true });
+    rmSync(temporary, { force: true });
   }
 }

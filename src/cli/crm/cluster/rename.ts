@@ -10,7 +10,7 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { isNodeName } from "../../../core/quorum/membership-validation.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import type { Call, Command } from "../command.js";
+import type { Command, Invocation } from "../command.js";
 
 /** The `cluster-name` property, or the name in quorate.yaml if the property is not set. */
 export function clusterName({ revision, cluster }: ClusterState): string {
@@ -18,7 +18,7 @@ export function clusterName({ revision, cluster }: ClusterState): string {
 }
 
 /** Returns `name`, or throws CommandError if it is not a valid cluster name. */
-export function readClusterName(name: string): string {
+export function parseClusterName(name: string): string {
   if (isNodeName(name)) return name;
   throw usageError(`'${name}' is not a valid cluster name: use letters, digits, ".", "_" and "-"`);
 }
@@ -29,8 +29,8 @@ export const RENAME: Command = {
   run: rename,
 };
 
-async function rename({ words, session, line }: Call): Promise<number> {
-  const name = readClusterName(words[0] ?? "");
+async function rename({ args, session, line }: Invocation): Promise<number> {
+  const name = parseClusterName(args[0] ?? "");
   const state = await session.state();
   const before = clusterName(state);
   if (name === before) throw new CommandError(ExitCode.alreadySo, `the cluster is already named ${name}`);

@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { keyRotationWarnings } from "../../../status/text/key-rotation.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
-import type { Call, Command } from "../command.js";
+import type { Command, Invocation } from "../command.js";
 
 const POLL_MS = 100;
 const TIMEOUT_MS = 60_000;
@@ -22,7 +22,7 @@ export const ROTATE_KEY: Command = {
   run: rotateKey,
 };
 
-async function rotateKey({ options, session, line }: Call): Promise<number> {
+async function rotateKey({ options, session, line }: Invocation): Promise<number> {
   const excludeOffline = options.excludeOffline === true;
   await session.request({ kind: "change-credentials", change: { kind: "rotate-key", excludeOffline }, comment: line });
   if (!(await waitForRotation(session))) return ExitCode.timeout;

@@ -16,9 +16,9 @@ import { QUORATED, QUORATED_UNIT } from "../../common/installation.js";
 
 export interface Service {
   /** Completes the sentence "start quorated ..." in progress messages. */
-  readonly how: string;
+  readonly description: string;
   /** Whether `enable` is supported. */
-  readonly survivesBoot: boolean;
+  readonly canEnable: boolean;
   /** The path of the log, or the command that shows it. */
   readonly log: string;
   /** Resolves once the daemon accepts connections. */
@@ -26,11 +26,11 @@ export interface Service {
   /** Resolves once all resources have left the node and the daemon has exited. There is no timeout. */
   stop(): Promise<void>;
   /** Sets whether the daemon starts at boot. */
-  enable(yes: boolean): Promise<void>;
+  enable(enabled: boolean): Promise<void>;
 }
 
 const UNIT = "quorated.service";
-const START_MS: Millis = 30_000;
+const STARTUP_TIMEOUT_MS: Millis = 30_000;
 const POLL_MS: Millis = 50;
 const LOG = join(DEFAULT_PATHS.runDir, "quorated.log");
 const run = promisify(execFile);
@@ -40,15 +40,15 @@ export function localService(): Service {
 }
 
 const SYSTEMD: Service = {
-  how: `as ${UNIT}`,
-  survivesBoot: true,
+  description: `as ${UNIT}`,
+  canEnable: true,
   log: `journalctl -u ${UNIT}`,
   start: async () => {
     await systemctl("start");
-    await waitUntilAnswers(START_MS, SYSTEMD.log);
+    await waitForDaemon(STARTUP_TIMEOUT_MS, SYSTEMD.log);
   },
   stop: () => systemctl("stop"),
-  enable: (yes) => systemctl(yes ? "enable" : "disable"),
+  enable: (enabled) => systemctl(enabled ? "enable" : "disable"),
 };
 
 /**
@@ -59,28 +59,28 @@ async function systemctl(verb: string): Promise<void> {
     () => true,
     () => false,
   );
-  if (!isKnown) await orSay(run("systemctl", ["link", QUORATED_UNIT]));
-  await orSay(run("systemctl", [verb, UNIT]));
+  if (!isKnown) await checkExit(run("systemctl", ["link", QUORATED_UNIT]));
+  await checkExit(run("systemctl", [verb, UNIT]));
 }
 
 const BACKGROUND: Service = {
-  how: `in the background (systemd is not running); log: ${LOG}`,
-  survivesBoot: false,
+  description: `in the background (systemd is not running); log: ${LOG}`,
+  canEnable: false,
   log: LOG,
   start: async () => {
     mkdirSync(DEFAULT_PATHS.runDir, { recursive: true, mode: 0o755 });
     const log = openSync(LOG, "a", 0o600);
-    const before = fstatSync(log).size;
+    const logOffset = fstatSync(log).size;
     const daemon = spawn(process.execPath, [QUORATED], { detached: true, stdio: ["ignore", log, log], cwd: "/" });
     closeSync(log);
-    const ended = once(daemon, "exit").then(([code]) => {
-      const said = readFileSync(LOG).subarray(before).toString().trim();
-      throw new CommandError(ExitCode.error, said || `quorated exited during startup with code ${code}`);
+    const exited = once(daemon, "exit").then(([code]) => {
+      const output = readFileSync(LOG).subarray(logOffset).toString().trim();
+      throw new CommandError(ExitCode.error, output || `quorated exited during startup with code ${code}`);
     });
-    await Promise.race([ended, waitUntilAnswers(START_MS, LOG)]);
+    await Promise.race([exited, waitForDaemon(STARTUP_TIMEOUT_MS, LOG)]);
     daemon.unref();
   },
-  stop: () => orSay(run(process.execPath, [QUORATED, "--stop"])),
+  stop: () => checkExit(run(process.execPath, [QUORATED, "--stop"])),
   enable: async () => {
     throw new CommandError(
       ExitCode.error,
@@ -91,25 +91,26 @@ const BACKGROUND: Service = {
 
 /** Kills the daemon as if it had crashed. Its supervisor may restart it. */
 export function crashDaemon(): Promise<void> {
-  return orSay(run(process.execPath, [QUORATED, "--crash"]));
+  return checkExit(run(process.execPath, [QUORATED, "--crash"]));
 }
 
-async function orSay(running: Promise<unknown>): Promise<void> {
+async function checkExit(running: Promise<unknown>): Promise<void> {
   await running.catch(({ stderr, message }: Error & { readonly stderr?: string }) => {
     throw new CommandError(ExitCode.error, stderr?.trim() || message);
   });
 }
 
-export async function answers(): Promise<boolean> {
+export async function isDaemonReachable(): Promise<boolean> {
   const client = await ClusterClient.open().catch(() => undefined);
   client?.close();
   return client !== undefined;
 }
 
 /** Waits until the daemon accepts connections. The timeout error refers the user to `log`. */
-export async function waitUntilAnswers(limitMs: Millis, log: string): Promise<void> {
-  for (const end = performance.now() + limitMs; !(await answers()); ) {
-    if (performance.now() > end) throw new CommandError(ExitCode.timeout, `quorated is not responding; see ${log}`);
+export async function waitForDaemon(timeoutMs: Millis, log: string): Promise<void> {
+  for (const deadline = performance.now() + timeoutMs; !(await isDaemonReachable()); ) {
+    if (performance.now() > deadline)
+      throw new CommandError(ExitCode.timeout, `quorated is not responding; see ${log}`);
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
 }

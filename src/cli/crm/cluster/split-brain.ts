@@ -5,23 +5,23 @@
 import type { Millis } from "../../../core/model/duration.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { run } from "./ssh.js";
+import { runProcess } from "./ssh.js";
 
 const TABLE = "quorate_crash_test";
 
 /** Drops all traffic to and from `addresses` for `limitMs`. Returns a function that removes the rules early. */
-export async function cutOff(addresses: readonly string[], limitMs: Millis): Promise<() => Promise<void>> {
-  await nft(rules(addresses, limitMs));
+export async function isolateFrom(addresses: readonly string[], durationMs: Millis): Promise<() => Promise<void>> {
+  await nft(rules(addresses, durationMs));
   return () => nft(`delete table inet ${TABLE}`);
 }
 
-function rules(addresses: readonly string[], limitMs: Millis): string {
+function rules(addresses: readonly string[], durationMs: Millis): string {
   const families = [
     { type: "ipv4_addr", match: "ip", members: addresses.filter((address) => !address.includes(":")) },
     { type: "ipv6_addr", match: "ip6", members: addresses.filter((address) => address.includes(":")) },
   ].filter(({ members }) => members.length > 0);
   const sets = families.map(({ type, match, members }) => {
-    const elements = members.map((address) => `${address} timeout ${Math.ceil(limitMs / 1000)}s`);
+    const elements = members.map((address) => `${address} timeout ${Math.ceil(durationMs / 1000)}s`);
     return `set ${match}_peers { type ${type}; flags timeout; elements = { ${elements.join(", ")} }; }`;
   });
   const chain = (hook: "input" | "output", side: "saddr" | "daddr") => {
@@ -29,11 +29,11 @@ function rules(addresses: readonly string[], limitMs: Millis): string {
     return `chain ${hook} { type filter hook ${hook} priority -300; ${drops.join(" ")} }`;
   };
   // Recreate the table, so that addresses from an earlier test do not stay in the sets.
-  const anew = `table inet ${TABLE}\ndelete table inet ${TABLE}`;
-  return [anew, `table inet ${TABLE} {`, ...sets, chain("input", "saddr"), chain("output", "daddr"), "}\n"].join("\n");
+  const reset = `table inet ${TABLE}\ndelete table inet ${TABLE}`;
+  return [reset, `table inet ${TABLE} {`, ...sets, chain("input", "saddr"), chain("output", "daddr"), "}\n"].join("\n");
 }
 
 async function nft(script: string): Promise<void> {
-  const { code, stderr } = await run("nft", ["-f", "-"], Buffer.from(script));
+  const { code, stderr } = await runProcess("nft", ["-f", "-"], Buffer.from(script));
   if (code !== 0) throw new CommandError(ExitCode.error, `nft: ${stderr.trim()}`);
 }

@@ -13,20 +13,20 @@ import type { Session } from "../../operations/session.js";
 import { machineName } from "./local-identity.js";
 import { readNodeConfig } from "./node-files.js";
 
-export interface Elsewhere {
+export interface RemoteNode {
   readonly node: NodeName;
   readonly address: string;
 }
 
 /** The nodes that a command applies to. */
-export interface Meant {
+export interface TargetNodes {
   readonly self: NodeName;
   /** Whether the local node is one of them. */
-  readonly here: boolean;
-  readonly others: readonly Elsewhere[];
+  readonly includesSelf: boolean;
+  readonly others: readonly RemoteNode[];
 }
 
-export interface Ran {
+export interface ProcessResult {
   readonly code: number;
   readonly stdout: Buffer;
   readonly stderr: string;
@@ -34,7 +34,7 @@ export interface Ran {
 
 const OPTIONS = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=5"];
 /** The exit code of ssh for its own errors. Any other code comes from the remote command. */
-const NOT_CONNECTED = 255;
+const SSH_ERROR = 255;
 /** Remedies for the errors that batch mode reports instead of prompting. */
 const ADVICE: readonly (readonly [said: string, advice: string])[] = [
   ["Host key verification failed", "to verify and accept the host key, run: ssh"],
@@ -42,23 +42,23 @@ const ADVICE: readonly (readonly [said: string, advice: string])[] = [
 ];
 
 /** Resolves node names to addresses. An empty list selects all nodes. Throws CommandError for an unknown name. */
-export async function meantNodes(session: Session, named: readonly string[]): Promise<Meant> {
+export async function resolveTargetNodes(session: Session, names: readonly string[]): Promise<TargetNodes> {
   const { self, addresses } = await nodeList(session);
-  const unknown = named.find((node) => !addresses.has(node));
+  const unknown = names.find((node) => !addresses.has(node));
   if (unknown !== undefined)
     throw noSuchObject(`unknown node '${unknown}'; the nodes are ${[...addresses.keys()].join(" ")}`);
-  const wanted = [...addresses].filter(([node]) => named.length === 0 || named.includes(node));
-  const others = wanted.filter(([node]) => node !== self).map(([node, address]) => ({ node, address }));
-  return { self, here: others.length < wanted.length, others };
+  const selected = [...addresses].filter(([node]) => names.length === 0 || names.includes(node));
+  const others = selected.filter(([node]) => node !== self).map(([node, address]) => ({ node, address }));
+  return { self, includesSelf: others.length < selected.length, others };
 }
 
 /** Reads the node list from the daemon, or from quorate.yaml if the daemon is not running. */
 async function nodeList(session: Session) {
-  const known = (await session.liveState().catch(() => undefined)) ?? localConfig();
-  const listed = Object.entries(known.layout.nodes).map(
+  const source = (await session.liveState().catch(() => undefined)) ?? localConfig();
+  const listed = Object.entries(source.layout.nodes).map(
     ([node, { addresses }]) => [node, addresses[0] ?? node] as const,
   );
-  return { self: known.self, addresses: new Map(listed) };
+  return { self: source.self, addresses: new Map(listed) };
 }
 
 function localConfig() {
@@ -68,33 +68,35 @@ function localConfig() {
 }
 
 /** Runs a shell command on another node. */
-export function runOn({ node, address }: Elsewhere, line: string, input?: Buffer): Promise<Ran> {
-  return overSsh(["-o", `HostName=${address}`, "-o", `HostKeyAlias=${node}`, node], line, input);
+export function runOnNode({ node, address }: RemoteNode, line: string, input?: Buffer): Promise<ProcessResult> {
+  return runOverSsh(["-o", `HostName=${address}`, "-o", `HostKeyAlias=${node}`, node], line, input);
 }
 
 /** Runs a shell command over ssh. `place` holds the ssh arguments that select the host. */
-export async function overSsh(place: readonly string[], line: string, input?: Buffer): Promise<Ran> {
-  const ran = await run("ssh", [...OPTIONS, ...place, line], input);
-  const [, advice] = (ran.code === NOT_CONNECTED && ADVICE.find(([said]) => ran.stderr.includes(said))) || [];
-  return advice === undefined ? ran : { ...ran, stderr: `${ran.stderr.trimEnd()}\n${advice} ${place.join(" ")}\n` };
+export async function runOverSsh(destination: readonly string[], line: string, input?: Buffer): Promise<ProcessResult> {
+  const result = await runProcess("ssh", [...OPTIONS, ...destination, line], input);
+  const [, advice] = (result.code === SSH_ERROR && ADVICE.find(([pattern]) => result.stderr.includes(pattern))) || [];
+  return advice === undefined
+    ? result
+    : { ...result, stderr: `${result.stderr.trimEnd()}\n${advice} ${destination.join(" ")}\n` };
 }
 
 /** Runs a local program and collects its output. Rejects with CommandError only if the program cannot be started. */
-export function run(program: string, args: readonly string[], input?: Buffer): Promise<Ran> {
+export function runProcess(program: string, args: readonly string[], input?: Buffer): Promise<ProcessResult> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { stdio: ["pipe", "pipe", "pipe"] });
     const out: Buffer[] = [];
     const errors: Buffer[] = [];
-    child.stdout.on("data", (part: Buffer) => out.push(part));
-    child.stderr.on("data", (part: Buffer) => errors.push(part));
+    child.stdout.on("data", (chunk: Buffer) => out.push(chunk));
+    child.stderr.on("data", (chunk: Buffer) => errors.push(chunk));
     child.stdin.on("error", () => undefined);
     child.stdin.end(input);
     child.once("error", (error: NodeJS.ErrnoException) => {
-      const how =
+      const remedy =
         error.code === "ENOENT"
           ? `; to install it, run: apt-get install ${program === "ssh" ? "openssh-client" : program}`
           : `: ${error.message}`;
-      reject(new CommandError(ExitCode.noInput, `cannot run ${program}${how}`));
+      reject(new CommandError(ExitCode.noInput, `cannot run ${program}${remedy}`));
     });
     child.once("close", (code, signal) => {
       resolve({ code: code ?? (signal ? 1 : 0), stdout: Buffer.concat(out), stderr: Buffer.concat(errors).toString() });
@@ -103,28 +105,28 @@ export function run(program: string, args: readonly string[], input?: Buffer): P
 }
 
 /** Runs `act` for each node in turn, reporting failures without stopping. Returns the exit code. */
-export async function onEach(
+export async function forEachNode(
   session: Session,
-  others: readonly Elsewhere[],
-  act: (other: Elsewhere) => Promise<boolean>,
+  others: readonly RemoteNode[],
+  action: (other: RemoteNode) => Promise<boolean>,
 ): Promise<number> {
-  let fine = true;
+  let succeeded = true;
   for (const other of others) {
-    fine =
-      (await act(other).catch((error: unknown) => {
+    succeeded =
+      (await action(other).catch((error: unknown) => {
         if (!(error instanceof CommandError)) throw error;
         session.terminal.complain(`ERROR: ${error.message}`);
         return false;
-      })) && fine;
+      })) && succeeded;
   }
-  return fine ? ExitCode.ok : ExitCode.error;
+  return succeeded ? ExitCode.ok : ExitCode.error;
 }
 
 /** Quotes an argument for a POSIX shell. */
-export function quoted(word: string): string {
+export function shellQuote(word: string): string {
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-export function linesOf(text: string): readonly string[] {
+export function splitLines(text: string): readonly string[] {
   return text === "" ? [] : text.replace(/\n$/, "").split("\n");
 }

@@ -3,23 +3,23 @@ import type { Millis } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { firstOf } from "../../operations/fence.js";
 import type { Session } from "../../operations/session.js";
-import { answers, localService } from "./service.js";
-import type { Step } from "./steps.js";
+import { isDaemonReachable, localService } from "./service.js";
+import type { SetupStep } from "./steps.js";
 
-const JOIN_MS: Millis = 30_000;
+const JOIN_TIMEOUT_MS: Millis = 30_000;
 
-export function startStep(): Step {
+export function startStep(): SetupStep {
   const service = localService();
   const run = async () => {
-    if (service.survivesBoot) await service.enable(true);
+    if (service.canEnable) await service.enable(true);
     await service.start();
   };
-  return { what: `start quorated ${service.how}`, isDone: answers, run };
+  return { description: `start quorated ${service.description}`, isDone: isDaemonReachable, run };
 }
 
 /** Waits until this node is a member and the cluster has a DC. */
-export function untilMember(session: Session, limitMs: Millis = JOIN_MS): Promise<ClusterState> {
-  return firstOf(session.states(), limitMs, "this node has not joined yet", (state) => {
+export function waitUntilMember(session: Session, timeoutMs: Millis = JOIN_TIMEOUT_MS): Promise<ClusterState> {
+  return firstOf(session.states(), timeoutMs, "this node has not joined yet", (state) => {
     const joined = state.dc !== undefined && state.status.nodes[state.self]?.state === "member";
     return joined ? state : undefined;
   });

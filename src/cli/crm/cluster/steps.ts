@@ -1,19 +1,19 @@
 /** Setup commands consist of idempotent steps, so an interrupted command can be run again. */
-export interface Step {
+export interface SetupStep {
   /** An imperative phrase, such as `write the cluster key to /etc/quorate/key`. */
-  readonly what: string;
+  readonly description: string;
   readonly isDone: () => boolean | Promise<boolean>;
   readonly run: () => Promise<void>;
 }
 
-export type Say = (text: string) => void;
+export type ProgressLog = (text: string) => void;
 
-export async function takeSteps(say: Say, steps: readonly Step[], dryRun: boolean): Promise<void> {
-  for (const { what, isDone, run } of steps) {
-    if (await isDone()) say(`already done: ${what}`);
-    else if (dryRun) say(`would ${what}`);
+export async function runSteps(log: ProgressLog, steps: readonly SetupStep[], dryRun: boolean): Promise<void> {
+  for (const { description, isDone, run } of steps) {
+    if (await isDone()) log(`already done: ${description}`);
+    else if (dryRun) log(`would ${description}`);
     else {
-      say(what);
+      log(description);
       await run();
     }
   }

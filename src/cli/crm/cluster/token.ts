@@ -7,8 +7,8 @@ import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import { formatTable } from "../columns.js";
-import type { Call, Command } from "../command.js";
-import { wholeNumber } from "./membership-requests.js";
+import type { Command, Invocation } from "../command.js";
+import { parseWholeNumber } from "./membership-requests.js";
 
 export const TOKEN: Command = {
   arguments: "[create|list|revoke] [id]",
@@ -21,14 +21,14 @@ export const TOKEN: Command = {
   run: token,
 };
 
-async function token({ words: [action = "create", id], options, session }: Call): Promise<number> {
+async function token({ args: [action = "create", id], options, session }: Invocation): Promise<number> {
   const { uses, ttl, all } = options;
   if (action !== "create" && (uses ?? ttl) !== undefined) throw usageError("--uses and --ttl apply only to create");
   if (action !== "revoke" && (id ?? all) !== undefined) throw usageError("an id and --all apply only to revoke");
   if (action === "create") {
     const ttlMs = ttl === undefined ? DEFAULT_TOKEN_TTL_MS : parseDuration(String(ttl));
     if (ttlMs === undefined) throw usageError(`--ttl must be a duration such as 10min, not '${ttl}'`);
-    await createToken(session, wholeNumber("--uses", String(uses ?? 1)), ttlMs);
+    await createToken(session, parseWholeNumber("--uses", String(uses ?? 1)), ttlMs);
   } else if (action === "list") await listTokens(session);
   else if (action === "revoke") await revokeToken(session, id, all === true);
   else throw usageError(`unknown action '${action}': use create, list or revoke`);

@@ -10,7 +10,7 @@ import { promisify } from "node:util";
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { QUORATED } from "../../common/installation.js";
-import type { Call } from "../command.js";
+import type { Invocation } from "../command.js";
 import { membershipChangeRequest } from "./membership-requests.js";
 
 /** Maps crmsh's options to quorum options. */
@@ -20,7 +20,7 @@ const SETTINGS = {
   qdeviceTieBreaker: "witness_tie_breaker",
 } as const;
 
-export async function addWitness({ options, session, line }: Call): Promise<number> {
+export async function addWitness({ options, session, line }: Invocation): Promise<number> {
   const host = options.qnetdHostname;
   if (typeof host !== "string") throw usageError("specify the witness host with --qnetd-hostname HOST");
   const { address } = await lookup(host).catch(() => {
@@ -28,7 +28,7 @@ export async function addWitness({ options, session, line }: Call): Promise<numb
   });
   const { cluster } = await session.state();
   session.info(`run these commands on ${host} as root:`);
-  session.print(linesFor(cluster, await witnessKey()));
+  session.print(witnessSetupCommands(cluster, await witnessKey()));
   if (!(await session.confirm(`Is quorate-witness now running on ${host}`))) {
     session.info("the witness was not added; run this command again once it is running");
     return ExitCode.error;
@@ -37,14 +37,14 @@ export async function addWitness({ options, session, line }: Call): Promise<numb
   const settings = Object.fromEntries(given.map(([option, name]) => [name, String(options[option])]));
   // two_node applies only to two nodes without a third vote.
   const set = { two_node: "false", wait_for_all: "false", witness: address, ...settings };
-  const said = await session.request(
+  const message = await session.request(
     membershipChangeRequest({ kind: "quorum", set, remove: [] }, line, session.options.force),
   );
-  session.info(said || `added the witness on ${host}; to see its votes, run: crm corosync status qdevice`);
+  session.info(message || `added the witness on ${host}; to see its votes, run: crm corosync status qdevice`);
   return ExitCode.ok;
 }
 
-export async function removeWitness({ session, line }: Call): Promise<number> {
+export async function removeWitness({ session, line }: Invocation): Promise<number> {
   const change = { kind: "quorum", set: {}, remove: ["witness"] } as const;
   session.info(
     (await session.request(membershipChangeRequest(change, line, session.options.force))) || "removed the witness",
@@ -53,7 +53,7 @@ export async function removeWitness({ session, line }: Call): Promise<number> {
 }
 
 /** The shell commands that set up the witness host. `set -C` prevents them from overwriting existing files. */
-function linesFor(cluster: string, key: string): readonly string[] {
+function witnessSetupCommands(cluster: string, key: string): readonly string[] {
   const file = `/etc/quorate/witness/${cluster}.key`;
   return [
     "umask 022; mkdir -p /etc/quorate/witness; set -C",
@@ -66,8 +66,8 @@ function linesFor(cluster: string, key: string): readonly string[] {
 
 /** Asks quorated for the witness key, so that only the daemon knows how it is derived. */
 async function witnessKey(): Promise<string> {
-  const asked = promisify(execFile)(process.execPath, [QUORATED, "--witness-key"]);
-  return asked.then(
+  const query = promisify(execFile)(process.execPath, [QUORATED, "--witness-key"]);
+  return query.then(
     ({ stdout }) => stdout.trim(),
     ({ stderr }: { readonly stderr: string }) => {
       throw new CommandError(ExitCode.error, stderr.trim());

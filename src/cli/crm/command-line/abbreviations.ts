@@ -14,7 +14,7 @@ export function matchWord<T>(word: string, spellings: ReadonlyMap<string, T>): W
   const exact = spellings.get(word);
   if (exact !== undefined) return { kind: "found", value: exact };
   for (const fits of [isPrefix, isSubsequence]) {
-    const match = onlyOne([...spellings].filter(([spelling]) => word !== "" && fits(word, spelling)));
+    const match = uniqueMatch([...spellings].filter(([spelling]) => word !== "" && fits(word, spelling)));
     if (match) return match;
   }
   const nearest = nearestName(word, spellings.keys());
@@ -22,7 +22,7 @@ export function matchWord<T>(word: string, spellings: ReadonlyMap<string, T>): W
 }
 
 /** Matches that are aliases of the same value are not ambiguous. */
-function onlyOne<T>(matches: readonly (readonly [string, T])[]): WordMatch<T> | undefined {
+function uniqueMatch<T>(matches: readonly (readonly [string, T])[]): WordMatch<T> | undefined {
   const [first] = matches;
   if (!first) return undefined;
   if (matches.every(([, value]) => value === first[1])) return { kind: "found", value: first[1] };

@@ -10,69 +10,69 @@ import type { Terminal } from "../../common/terminal.js";
 import type { Session } from "../../operations/session.js";
 import { commandName } from "../command.js";
 import { preference } from "../preferences.js";
-import { shownLine } from "./join-arguments.js";
+import { joinMasked } from "./join-arguments.js";
 import { loadCommand } from "./levels.js";
 import {
-  bothSides,
   commandHelp,
   effectiveOptions,
   findTarget,
-  type GivenOptions,
+  mergeOptions,
+  type ParsedOptions,
   parseCommandLine,
   type Target,
 } from "./parser.js";
 
-export interface Place {
+export interface LineContext {
   /** The current level, or undefined at the top. */
   readonly level?: string;
   /** The options that apply to every line. */
-  readonly options: GivenOptions;
+  readonly options: ParsedOptions;
 }
 
-export type Outcome =
+export type LineOutcome =
   | { readonly kind: "done"; readonly exitCode: number }
   /** Enters a level, or the top level. */
   | { readonly kind: "go"; readonly level?: string }
   | { readonly kind: "leave" };
 
 /** Never throws: an error is printed and becomes the exit code. */
-export async function runLine(words: readonly string[], place: Place, session: Session): Promise<Outcome> {
-  let at = place.level ?? "crm";
+export async function runLine(words: readonly string[], context: LineContext, session: Session): Promise<LineOutcome> {
+  let at = context.level ?? "crm";
   try {
-    const target = findTarget(words, place.level);
+    const target = findTarget(words, context.level);
     if (target.kind === "command") at = [target.level, target.name].filter(Boolean).join(".");
-    return await carryOut(target, place, session);
+    return await runTarget(target, context, session);
   } catch (error) {
-    return { kind: "done", exitCode: complain(error, at, session.terminal) };
+    return { kind: "done", exitCode: reportError(error, at, session.terminal) };
   }
 }
 
 /** Prints an error as `ERROR: AT: message` and returns its exit code. */
-export function complain(error: unknown, at: string, terminal: Terminal): number {
-  const known = asCommandError(error);
-  for (const line of errorLines(known)) terminal.complain(`ERROR: ${at}: ${line}`);
-  return known.exitCode;
+export function reportError(error: unknown, at: string, terminal: Terminal): number {
+  const commandError = asCommandError(error);
+  for (const line of errorLines(commandError)) terminal.complain(`ERROR: ${at}: ${line}`);
+  return commandError.exitCode;
 }
 
-async function carryOut(target: Target, place: Place, session: Session): Promise<Outcome> {
+async function runTarget(target: Target, context: LineContext, session: Session): Promise<LineOutcome> {
   switch (target.kind) {
     case "go":
     case "leave":
       return target;
     case "help":
-      session.print(await (await import("./help.js")).helpLines(target.words));
+      session.print(await (await import("./help.js")).formatHelp(target.words));
       return { kind: "done", exitCode: ExitCode.ok };
     case "list":
-      session.print((await import("./help.js")).nameLines(place.level));
+      session.print((await import("./help.js")).formatCommandNames(context.level));
       return { kind: "done", exitCode: ExitCode.ok };
     case "command":
-      return { kind: "done", exitCode: await runCommand(target, place, session) };
+      return { kind: "done", exitCode: await runCommand(target, context, session) };
   }
 }
 
 async function runCommand(
   { level, name, rest }: Extract<Target, { kind: "command" }>,
-  place: Place,
+  context: LineContext,
   session: Session,
 ): Promise<number> {
   const fullName = commandName(level, name);
@@ -82,20 +82,20 @@ async function runCommand(
     session.print([commandHelp(fullName, command).trimEnd()]);
     return ExitCode.ok;
   }
-  session.begin(effectiveOptions(bothSides(place.options, parsed.common)));
+  session.begin(effectiveOptions(mergeOptions(context.options, parsed.common)));
   // Child processes and `configure edit` find the editor in VISUAL.
   process.env.VISUAL = preference("editor") || process.env.VISUAL || "";
-  const line = session.options.comment ?? shownLine([fullName, ...rest]);
-  const call = { words: parsed.words, line, options: parsed.own, session };
+  const line = session.options.comment ?? joinMasked([fullName, ...rest]);
+  const call = { args: parsed.args, line, options: parsed.commandOptions, session };
   return session.runCommand(async () => {
     const exitCode =
-      place.level === "configure" ? await command.run(call) : await runAndCommit(() => command.run(call), session);
-    await waitIfAsked(session);
+      context.level === "configure" ? await command.run(call) : await runAndCommit(() => command.run(call), session);
+    await waitIfRequested(session);
     return exitCode;
   });
 }
 
-export async function waitIfAsked(session: Session): Promise<void> {
+export async function waitIfRequested(session: Session): Promise<void> {
   if (session.options.wait && session.hasChanged)
     await (await import("../../operations/wait-idle.js")).waitUntilSettled(session);
 }

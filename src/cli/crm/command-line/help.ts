@@ -1,13 +1,13 @@
 /** `crm help [LEVEL [COMMAND]]` and the shell's `ls`. */
-import { inColumns } from "../columns.js";
+import { formatColumns } from "../columns.js";
 import { commandName } from "../command.js";
-import { LEVELS, SHELL_WORDS, TOP_COMMANDS } from "./command-table.js";
+import { LEVELS, SHELL_COMMANDS, TOP_COMMANDS } from "./command-table.js";
 import { EXAMPLES } from "./examples.js";
-import { LEVELS_HERE, loadLevel } from "./levels.js";
+import { loadLevel, SUPPORTED_LEVELS } from "./levels.js";
 import { commandHelp, findHelpTopic, globalHelp } from "./parser.js";
-import { refusal } from "./unsupported.js";
+import { unsupportedCommandError } from "./unsupported.js";
 
-const IN_THE_SHELL: readonly (readonly [typed: string, does: string])[] = [
+const SHELL_HELP: readonly (readonly [typed: string, does: string])[] = [
   ["LEVEL", "Enter a level."],
   ["up, .., cd [../LEVEL]", "Leave the level, or change to another."],
   ["ls", "List the commands of the current level."],
@@ -15,57 +15,59 @@ const IN_THE_SHELL: readonly (readonly [typed: string, does: string])[] = [
   ["quit, exit, bye", "Exit the shell."],
 ];
 
-export async function helpLines(words: readonly string[]): Promise<readonly string[]> {
+export async function formatHelp(words: readonly string[]): Promise<readonly string[]> {
   const topic = findHelpTopic(words);
   switch (topic.kind) {
     case "command":
-      return commandLines(topic.level, topic.name);
+      return formatCommandHelp(topic.level, topic.name);
     case "level":
-      return levelLines(topic.level);
+      return formatLevelHelp(topic.level);
     case "everything":
-      return overview();
+      return formatOverview();
   }
 }
 
 /** The output of `ls`: the commands available at a level. */
-export function nameLines(level: string | undefined): readonly string[] {
-  const here =
+export function formatCommandNames(level: string | undefined): readonly string[] {
+  const names =
     level === undefined ? [...Object.keys(LEVELS), ...Object.keys(TOP_COMMANDS)] : Object.keys(LEVELS[level] ?? {});
-  return inColumns([...here, ...Object.keys(SHELL_WORDS)]);
+  return formatColumns([...names, ...Object.keys(SHELL_COMMANDS)]);
 }
 
-async function commandLines(level: string | undefined, name: string): Promise<readonly string[]> {
+async function formatCommandHelp(level: string | undefined, name: string): Promise<readonly string[]> {
   const command = (await loadLevel(level))[name];
-  if (!command) return [refusal(level, name).message];
+  if (!command) return [unsupportedCommandError(level, name).message];
   const help = commandHelp(commandName(level, name), command).trimEnd();
   const examples = EXAMPLES[[level, name].filter(Boolean).join(" ")] ?? [];
   return examples.length === 0 ? [help] : [help, "", "Examples:", ...examples.map((line) => `  ${line}`)];
 }
 
-async function overview(): Promise<readonly string[]> {
+async function formatOverview(): Promise<readonly string[]> {
   return [
     globalHelp(),
     "",
     "Commands:",
-    ...(await levelLines(undefined)),
+    ...(await formatLevelHelp(undefined)),
     "",
     "Levels (`crm help LEVEL` lists a level's commands; `crm LEVEL` opens the shell at that level):",
-    ...Object.entries(LEVELS_HERE).map(([level, { about }]) => row(level, about)),
+    ...Object.entries(SUPPORTED_LEVELS).map(([level, { description }]) => formatRow(level, description)),
     "",
     "Shell commands (run `crm` without arguments to open the shell):",
-    ...IN_THE_SHELL.map(([typed, does]) => row(typed, does)),
+    ...SHELL_HELP.map(([synopsis, description]) => formatRow(synopsis, description)),
   ];
 }
 
-async function levelLines(level: string | undefined): Promise<readonly string[]> {
+async function formatLevelHelp(level: string | undefined): Promise<readonly string[]> {
   const commands = Object.entries(await loadLevel(level));
-  if (commands.length === 0) return [refusal(level, "").message];
-  return commands.map(([name, command]) => row(`${name} ${command.arguments}`.trimEnd(), command.summary));
+  if (commands.length === 0) return [unsupportedCommandError(level, "").message];
+  return commands.map(([name, command]) => formatRow(`${name} ${command.arguments}`.trimEnd(), command.summary));
 }
 
-const LEFT = 30;
+const NAME_COLUMN_WIDTH = 30;
 
 /** A name that is too long for the left column gets its own line. */
-function row(left: string, right: string): string {
-  return left.length < LEFT ? `  ${left.padEnd(LEFT)}${right}` : `  ${left}\n  ${" ".repeat(LEFT)}${right}`;
+function formatRow(left: string, right: string): string {
+  return left.length < NAME_COLUMN_WIDTH
+    ? `  ${left.padEnd(NAME_COLUMN_WIDTH)}${right}`
+    : `  ${left}\n  ${" ".repeat(NAME_COLUMN_WIDTH)}${right}`;
 }

@@ -2,19 +2,19 @@
 import { isSecretName, OBSCURED } from "../../../core/cib/passwords.js";
 
 /** Restores the quotes that the user's shell removed. In `name=value`, only the value is quoted. */
-export function crmLine(words: readonly string[]): string {
-  return words.map(quotedAgain).join(" ");
+export function joinAsCrmSyntax(words: readonly string[]): string {
+  return words.map(quoteArgument).join(" ");
 }
 
-function quotedAgain(word: string): string {
+function quoteArgument(word: string): string {
   if (/^[^\s"'\\]+$/.test(word)) return word;
   const [, name = "", value = ""] = /^([^\s"'\\=]+=)?(.*)$/s.exec(word) ?? [];
   return `${name}"${value.replace(/["\\]/g, "\\$&")}"`;
 }
 
 /** Masks passwords, because everyone who can read the configuration can read its history. */
-export function shownLine(words: readonly string[]): string {
-  return words.map((word, index) => (isSecretValue(words[index - 1]) ? OBSCURED : withoutSecret(word))).join(" ");
+export function joinMasked(words: readonly string[]): string {
+  return words.map((word, index) => (isSecretValue(words[index - 1]) ? OBSCURED : maskSecret(word))).join(" ");
 }
 
 /**
@@ -24,7 +24,7 @@ function isSecretValue(before = ""): boolean {
   return isSecretName(before.split(".").at(-1) ?? "") && !before.includes("=");
 }
 
-function withoutSecret(word: string): string {
+function maskSecret(word: string): string {
   const at = word.indexOf("=");
   return at > 0 && isSecretName(word.slice(0, at)) ? `${word.slice(0, at)}=${OBSCURED}` : word;
 }

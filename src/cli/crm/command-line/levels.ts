@@ -3,52 +3,55 @@ import type { Command, Commands } from "../command.js";
 
 interface Level {
   /** The description in the overview of `crm help`. */
-  readonly about: string;
+  readonly description: string;
   load(): Promise<Commands>;
 }
 
 /** The supported levels. */
-export const LEVELS_HERE: Readonly<Record<string, Level>> = {
+export const SUPPORTED_LEVELS: Readonly<Record<string, Level>> = {
   node: {
-    about: "Manage node states and attributes.",
+    description: "Manage node states and attributes.",
     load: async () => (await import("../node/commands.js")).NODE,
   },
   resource: {
-    about: "Start, stop, move and inspect resources.",
+    description: "Start, stop, move and inspect resources.",
     load: async () => (await import("../resource/commands.js")).RESOURCE,
   },
   configure: {
-    about: "Show and change the configuration.",
+    description: "Show and change the configuration.",
     load: async () => (await import("../configure/commands.js")).CONFIGURE,
   },
   cib: {
-    about: "Test changes in shadow copies of the configuration.",
+    description: "Test changes in shadow copies of the configuration.",
     load: async () => (await import("../cib.js")).CIB,
   },
   cibstatus: {
-    about: "Simulate node and operation failures.",
+    description: "Simulate node and operation failures.",
     load: async () => (await import("../cibstatus.js")).CIBSTATUS,
   },
   cluster: {
-    about: "Set up the cluster and manage its membership and quorum.",
+    description: "Set up the cluster and manage its membership and quorum.",
     load: async () => (await import("../cluster/commands.js")).CLUSTER,
   },
-  fence: { about: "Inspect and test fencing.", load: async () => (await import("../fence.js")).FENCE },
+  fence: { description: "Inspect and test fencing.", load: async () => (await import("../fence.js")).FENCE },
   corosync: {
-    about: "Show links and quorum in corosync's formats.",
+    description: "Show links and quorum in corosync's formats.",
     load: async () => (await import("../corosync.js")).COROSYNC,
   },
   history: {
-    about: "Query the journal of cluster events.",
+    description: "Query the journal of cluster events.",
     load: async () => (await import("../history/commands.js")).HISTORY,
   },
-  ra: { about: "List and inspect the installed resource agents.", load: async () => (await import("../ra.js")).RA },
+  ra: {
+    description: "List and inspect the installed resource agents.",
+    load: async () => (await import("../ra.js")).RA,
+  },
   maintenance: {
-    about: "Suspend and resume resource management.",
+    description: "Suspend and resume resource management.",
     load: async () => (await import("../maintenance.js")).MAINTENANCE,
   },
   options: {
-    about: "Set preferences such as the editor, pager and colors.",
+    description: "Set preferences such as the editor, pager and colors.",
     load: async () => (await import("../options.js")).OPTIONS,
   },
 };
@@ -56,11 +59,11 @@ export const LEVELS_HERE: Readonly<Record<string, Level>> = {
 /** Loads the top-level commands if `level` is undefined. An unsupported level has no commands. */
 export async function loadLevel(level: string | undefined): Promise<Commands> {
   if (level === undefined) return (await import("../top-level.js")).TOP_LEVEL;
-  return (await LEVELS_HERE[level]?.load()) ?? {};
+  return (await SUPPORTED_LEVELS[level]?.load()) ?? {};
 }
 
 export async function loadCommand(level: string | undefined, name: string): Promise<Command> {
   const command = (await loadLevel(level))[name];
-  if (!command) throw (await import("./unsupported.js")).refusal(level, name);
+  if (!command) throw (await import("./unsupported.js")).unsupportedCommandError(level, name);
   return command;
 }

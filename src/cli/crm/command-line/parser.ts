@@ -12,17 +12,17 @@ import { notSupported, usageError } from "../../common/command-error.js";
 import { createParser, runParser } from "../../common/command-line.js";
 import type { CommonOptions } from "../../operations/session.js";
 import type { Command, CommandOption } from "../command.js";
-import { DISPLAYS, givePreferences, preference } from "../preferences.js";
+import { DISPLAYS, overridePreferences, preference } from "../preferences.js";
 import { matchWord } from "./abbreviations.js";
-import { LEVELS, SHELL_WORDS, spellings, TOP_COMMANDS, type Words } from "./command-table.js";
+import { type AliasTable, LEVELS, SHELL_COMMANDS, spellings, TOP_COMMANDS } from "./command-table.js";
 
 /** The common options as given on the command line, before preferences are applied. */
-export interface GivenOptions extends Omit<CommonOptions, "colour"> {
+export interface ParsedOptions extends Omit<CommonOptions, "colour"> {
   readonly display?: string;
 }
 
 export interface GlobalLine {
-  readonly options: GivenOptions;
+  readonly options: ParsedOptions;
   readonly words: readonly string[];
   /** The script to read commands from. */
   readonly file?: string;
@@ -38,13 +38,13 @@ export type Target =
   | { readonly kind: "leave" };
 
 export interface CommandLine {
-  readonly words: readonly string[];
-  readonly own: Readonly<Record<string, unknown>>;
-  readonly common: GivenOptions;
+  readonly args: readonly string[];
+  readonly commandOptions: Readonly<Record<string, unknown>>;
+  readonly common: ParsedOptions;
   readonly help: boolean;
 }
 
-const COMMON: readonly CommandOption[] = [
+const COMMON_OPTIONS: readonly CommandOption[] = [
   { flags: "-F, --force", summary: "Answer yes to all prompts and skip safety checks." },
   { flags: "-y, --yes", summary: "Answer yes to all prompts." },
   { flags: "-n, --no", summary: "Answer no to all prompts." },
@@ -55,7 +55,7 @@ const COMMON: readonly CommandOption[] = [
 ];
 
 /** Options that are accepted only before the level. */
-const BEFORE: readonly CommandOption[] = [
+const GLOBAL_OPTIONS: readonly CommandOption[] = [
   { flags: "-f, --file <file>", summary: "Read commands from a file (- for standard input)." },
   { flags: "-c, --cib <shadow>", summary: "Use a shadow CIB (see `crm cib new`) instead of the live configuration." },
   {
@@ -67,7 +67,7 @@ const BEFORE: readonly CommandOption[] = [
   { flags: "--version", summary: "Show the version." },
 ];
 
-const INSTEAD: Readonly<Record<string, string>> = {
+const UNSUPPORTED_OPTIONS: Readonly<Record<string, string>> = {
   "-R, --regression-tests": "it is specific to crmsh's own test suite",
   "-X, --profile <file>": "use -d to see how long each request takes",
   "--scriptdir <dir>": "adapt a file from examples/ and load it with `crm configure load update FILE`",
@@ -76,27 +76,27 @@ const INSTEAD: Readonly<Record<string, string>> = {
 export function parseGlobalLine(argv: readonly string[]): GlobalLine {
   for (const word of argv) refuseControlCharacters(word);
   const parser = createParser("crm").argument("[words...]").passThroughOptions();
-  addOptions(parser, [...COMMON, ...BEFORE]);
-  for (const flags of Object.keys(INSTEAD)) parser.option(flags);
+  addOptions(parser, [...COMMON_OPTIONS, ...GLOBAL_OPTIONS]);
+  for (const flags of Object.keys(UNSUPPORTED_OPTIONS)) parser.option(flags);
   runParser(parser, argv);
-  const given = parser.opts();
+  const parsed = parser.opts();
   for (const option of parser.options) {
-    const advice = INSTEAD[option.flags];
-    if (advice && given[option.attributeName()] !== undefined) throw notSupported(`the option ${option.long}`, advice);
+    const advice = UNSUPPORTED_OPTIONS[option.flags];
+    if (advice && parsed[option.attributeName()] !== undefined) throw notSupported(`the option ${option.long}`, advice);
   }
   // Checked here as well as on connecting, because commands such as `cluster stop` act without the daemon's socket.
-  if (!given.help && !given.version) refuseUnsupportedEnvironment(process.env);
-  givePreferences(given.opt ?? []);
+  if (!parsed.help && !parsed.version) refuseUnsupportedEnvironment(process.env);
+  overridePreferences(parsed.opt ?? []);
   // Pacemaker's tools also honour CIB_shadow.
-  const cib = given.cib ?? process.env.CIB_shadow;
+  const cib = parsed.cib ?? process.env.CIB_shadow;
   const options = {
-    ...givenOptions(given),
+    ...readCommonOptions(parsed),
     ...(typeof cib === "string" && cib !== "" ? { cib } : {}),
-    ...(typeof given.history === "string" ? { history: given.history } : {}),
+    ...(typeof parsed.history === "string" ? { history: parsed.history } : {}),
   };
-  const base = { options, words: parser.args, ...(typeof given.file === "string" ? { file: given.file } : {}) };
-  if (given.version) return { ...base, show: "version" };
-  return given.help ? { ...base, show: "help" } : base;
+  const base = { options, words: parser.args, ...(typeof parsed.file === "string" ? { file: parsed.file } : {}) };
+  if (parsed.version) return { ...base, show: "version" };
+  return parsed.help ? { ...base, show: "help" } : base;
 }
 
 /** Resolves `words` to a command or a shell action. `at` is the current level, or undefined at the top. */
@@ -105,14 +105,14 @@ export function findTarget(words: readonly string[], at?: string): Target {
   if (first === undefined) return { kind: "go", ...(at && { level: at }) };
   const commands = at === undefined ? undefined : LEVELS[at];
   if (at === undefined || !commands) return findAtTop(first, rest);
-  const isElsewhere = (word: string) => EVERYWHERE.has(word) && !spellings(commands).has(word);
-  if (!isElsewhere(first)) return findInLevel(at, commands, words);
-  if (EVERYWHERE.get(first) !== "help") return findAtTop(first, rest, at);
-  return { kind: "help", words: isElsewhere(rest[0] ?? "") ? rest : [at, ...rest] };
+  const isGlobalWord = (word: string) => GLOBAL_WORDS.has(word) && !spellings(commands).has(word);
+  if (!isGlobalWord(first)) return findInLevel(at, commands, words);
+  if (GLOBAL_WORDS.get(first) !== "help") return findAtTop(first, rest, at);
+  return { kind: "help", words: isGlobalWord(rest[0] ?? "") ? rest : [at, ...rest] };
 }
 
 function findAtTop(first: string, rest: readonly string[], at?: string): Target {
-  const name = chooseWord("", first, EVERYWHERE);
+  const name = resolveWord("", first, GLOBAL_WORDS);
   switch (name) {
     case "help":
       return { kind: "help", words: rest };
@@ -135,7 +135,7 @@ function followPath(path: string, at?: string): Target {
   const last = path.split("/").at(-1) ?? "";
   if (last === "." && at !== undefined) return { kind: "go", level: at };
   if (["", ".", ".."].includes(last)) return { kind: "go" };
-  return { kind: "go", level: chooseWord("", last, spellings(plainLevels())) };
+  return { kind: "go", level: resolveWord("", last, spellings(levelAliasTable())) };
 }
 
 export type HelpTopic =
@@ -155,20 +155,20 @@ export function findHelpTopic(words: readonly string[]): HelpTopic {
   }
 }
 
-function findInLevel(level: string, words: Words, typed: readonly string[]): Target {
-  const [first = "", ...rest] = typed;
+function findInLevel(level: string, words: AliasTable, input: readonly string[]): Target {
+  const [first = "", ...rest] = input;
   if (["-h", "--help", "help"].includes(first)) return { kind: "help", words: [level, ...rest] };
-  return { kind: "command", level, name: chooseWord(level, first, spellings(words)), rest };
+  return { kind: "command", level, name: resolveWord(level, first, spellings(words)), rest };
 }
 
-function plainLevels(): Words {
+function levelAliasTable(): AliasTable {
   return Object.fromEntries(Object.keys(LEVELS).map((level) => [level, []]));
 }
 
 /** The words accepted at the top level. They also work unabbreviated at any level that has no command of that name. */
-const EVERYWHERE = spellings({ ...TOP_COMMANDS, ...plainLevels(), ...SHELL_WORDS });
+const GLOBAL_WORDS = spellings({ ...TOP_COMMANDS, ...levelAliasTable(), ...SHELL_COMMANDS });
 
-function chooseWord(level: string, word: string, all: ReadonlyMap<string, string>): string {
+function resolveWord(level: string, word: string, all: ReadonlyMap<string, string>): string {
   const match = matchWord(word, all);
   const where = level ? ` of \`crm ${level}\`` : "";
   switch (match.kind) {
@@ -177,7 +177,7 @@ function chooseWord(level: string, word: string, all: ReadonlyMap<string, string
     case "ambiguous":
       throw usageError(`ambiguous command '${word}'${where}: it could be ${match.candidates.join(", ")}`);
     case "unknown": {
-      const levels = level ? [] : levelsWith(word);
+      const levels = level ? [] : levelsWithCommand(word);
       const hint =
         levels.length > 0
           ? `: use ${levels.map((each) => `\`crm ${each} ${word}\``).join(" or ")}`
@@ -190,7 +190,7 @@ function chooseWord(level: string, word: string, all: ReadonlyMap<string, string
 }
 
 /** The levels that have a command with exactly this name. */
-function levelsWith(word: string): readonly string[] {
+function levelsWithCommand(word: string): readonly string[] {
   return Object.keys(LEVELS).filter((level) => Object.hasOwn(LEVELS[level] ?? {}, word));
 }
 
@@ -199,22 +199,27 @@ export function parseCommandLine(name: string, command: Command, rest: readonly 
   const parser = commandParser(name, command);
   // Missing arguments are not an error when help is requested.
   if (rest.some((word) => word === "-h" || word === "--help")) {
-    return { words: [], own: {}, common: givenOptions({}), help: true };
+    return { args: [], commandOptions: {}, common: readCommonOptions({}), help: true };
   }
-  runParser(parser, rest.map(guarded));
-  const given = parser.opts();
-  return { words: parser.args.map(unguarded), own: given, common: givenOptions(given), help: false };
+  runParser(parser, rest.map(escapeScore));
+  const parsed = parser.opts();
+  return {
+    args: parser.args.map(unescapeScore),
+    commandOptions: parsed,
+    common: readCommonOptions(parsed),
+    help: false,
+  };
 }
 
 /** Prefixed to negative scores (`-inf:`) so that commander does not treat them as options. Input never contains it. */
-const GUARD = "\0";
+const SCORE_ESCAPE = "\0";
 
-function guarded(word: string): string {
-  return /^-(\d|inf)/i.test(word) ? `${GUARD}${word}` : word;
+function escapeScore(word: string): string {
+  return /^-(\d|inf)/i.test(word) ? `${SCORE_ESCAPE}${word}` : word;
 }
 
-function unguarded(word: string): string {
-  return word.startsWith(GUARD) ? word.slice(GUARD.length) : word;
+function unescapeScore(word: string): string {
+  return word.startsWith(SCORE_ESCAPE) ? word.slice(SCORE_ESCAPE.length) : word;
 }
 
 export function commandHelp(name: string, command: Command): string {
@@ -224,13 +229,13 @@ export function commandHelp(name: string, command: Command): string {
 /** The usage line and the options that may precede the level. */
 export function globalHelp(): string {
   const parser = createParser("crm").usage("[OPTIONS] [LEVEL] COMMAND [ARGUMENTS]");
-  addOptions(parser, [...COMMON, ...BEFORE]);
+  addOptions(parser, [...COMMON_OPTIONS, ...GLOBAL_OPTIONS]);
   return parser.helpInformation().trimEnd();
 }
 
 /** The long options that a command accepts, such as `--force`. */
 export function optionNames(command: Command): readonly string[] {
-  const options = [...(command.options ?? []), ...COMMON];
+  const options = [...(command.options ?? []), ...COMMON_OPTIONS];
   return options.flatMap(({ flags }) => /--[\w-]+/.exec(flags)?.[0] ?? []);
 }
 
@@ -238,7 +243,7 @@ function commandParser(name: string, command: Command): Parser {
   const parser = createParser(name).description(command.summary).allowExcessArguments(false);
   if (command.arguments) parser.arguments(command.arguments);
   const own = command.options ?? [];
-  addOptions(parser, [...own, ...commonBeside(own)]);
+  addOptions(parser, [...own, ...commonOptionsFor(own)]);
   return parser;
 }
 
@@ -255,55 +260,55 @@ function collect(value: string, before: readonly string[] = []): readonly string
 }
 
 /** The common options, without the short forms that the command uses itself (`crm cluster init -n NAME`). */
-function commonBeside(own: readonly CommandOption[]): readonly CommandOption[] {
+function commonOptionsFor(own: readonly CommandOption[]): readonly CommandOption[] {
   const letters = own.map(({ flags }) => /^-\w, /.exec(flags)?.[0]);
-  return COMMON.map(({ flags, summary }) => {
+  return COMMON_OPTIONS.map(({ flags, summary }) => {
     const taken = letters.find((letter) => letter !== undefined && flags.startsWith(letter));
     return { flags: taken === undefined ? flags : flags.slice(taken.length), summary };
   });
 }
 
-function givenOptions(given: Readonly<Record<string, unknown>>): GivenOptions {
+function readCommonOptions(parsed: Readonly<Record<string, unknown>>): ParsedOptions {
   return {
-    force: given.force === true,
-    yes: given.yes === true,
-    no: given.no === true,
-    wait: given.wait === true,
-    ...(given.debug === true ? { debug: true } : {}),
-    ...(typeof given.comment === "string" ? { comment: given.comment } : {}),
-    ...(given.display === undefined ? {} : { display: readDisplay(String(given.display)) }),
+    force: parsed.force === true,
+    yes: parsed.yes === true,
+    no: parsed.no === true,
+    wait: parsed.wait === true,
+    ...(parsed.debug === true ? { debug: true } : {}),
+    ...(typeof parsed.comment === "string" ? { comment: parsed.comment } : {}),
+    ...(parsed.display === undefined ? {} : { display: parseDisplay(String(parsed.display)) }),
   };
 }
 
-function readDisplay(display: string): string {
+function parseDisplay(display: string): string {
   if (DISPLAYS.includes(display)) return display;
   if (display === "uppercase") throw notSupported("the display uppercase", "the display style uppercase");
   throw usageError(`unknown display style '${display}': use plain, color or color-always`);
 }
 
 /** Combines the options given before the level with those given after the command. */
-export function bothSides(before: GivenOptions, behind: GivenOptions): GivenOptions {
+export function mergeOptions(before: ParsedOptions, after: ParsedOptions): ParsedOptions {
   return {
     ...before,
-    ...behind,
-    force: before.force || behind.force,
-    yes: before.yes || behind.yes,
-    no: before.no || behind.no,
-    wait: before.wait || behind.wait,
+    ...after,
+    force: before.force || after.force,
+    yes: before.yes || after.yes,
+    no: before.no || after.no,
+    wait: before.wait || after.wait,
   };
 }
 
 /** Fills in the user's preferences for options that were not given. */
 export function effectiveOptions(
-  { display, ...given }: GivenOptions,
+  { display, ...parsed }: ParsedOptions,
   stdoutIsTty = process.stdout.isTTY === true,
 ): CommonOptions {
-  const how = display ?? preference("output");
-  const canShow = stdoutIsTty && !process.env.NO_COLOR && process.env.TERM !== "dumb";
+  const style = display ?? preference("output");
+  const supportsColour = stdoutIsTty && !process.env.NO_COLOR && process.env.TERM !== "dumb";
   return {
-    ...given,
-    wait: given.wait || parseBoolean(preference("wait")) === true,
-    colour: how === "color-always" || (how === "color" && canShow),
+    ...parsed,
+    wait: parsed.wait || parseBoolean(preference("wait")) === true,
+    colour: style === "color-always" || (style === "color" && supportsColour),
   };
 }
 

@@ -4,10 +4,10 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { commandName } from "../command.js";
 
 const EXAMPLES = "adapt a file from examples/ and load it with `crm configure load update FILE`";
-const SAME_EVERYWHERE = "the configuration is replicated to all nodes automatically";
+const REPLICATED = "the configuration is replicated to all nodes automatically";
 
 /** Keyed by level, or by level and command. */
-const INSTEAD: Readonly<Record<string, string>> = {
+const ALTERNATIVES: Readonly<Record<string, string>> = {
   site: SITES,
   script: EXAMPLES,
   template: EXAMPLES,
@@ -25,22 +25,22 @@ const INSTEAD: Readonly<Record<string, string>> = {
   "cluster geo_join": SITES,
   "cluster geo_init_arbitrator": "use quorate-witness as the arbitrator",
   "corosync edit": "use `crm corosync set PATH VALUE`",
-  "corosync diff": SAME_EVERYWHERE,
-  "corosync push": SAME_EVERYWHERE,
-  "corosync pull": SAME_EVERYWHERE,
+  "corosync diff": REPLICATED,
+  "corosync push": REPLICATED,
+  "corosync pull": REPLICATED,
   "corosync log": "use `crm history log`, or `journalctl -u quorated` for the daemon's log",
   "corosync add-node": "use `crm cluster add NODE ADDRESSES`",
   "corosync del-node": "use `crm node delete NODE`",
   "history session": "save the journal with `crm report NAME`, and read it with `crm -H NAME.tar.gz history`",
 };
 
-export function refusal(level: string | undefined, name: string): CommandError {
-  const what = `\`${commandName(level, name)}\``;
-  const instead = insteadOf(level, name);
-  if (instead === undefined) return notSupported(what);
-  return new CommandError(ExitCode.unimplemented, `${what} is not supported: ${instead}`);
+export function unsupportedCommandError(level: string | undefined, name: string): CommandError {
+  const command = `\`${commandName(level, name)}\``;
+  const alternative = findAlternative(level, name);
+  if (alternative === undefined) return notSupported(command);
+  return new CommandError(ExitCode.unimplemented, `${command} is not supported: ${alternative}`);
 }
 
-function insteadOf(level = "", name = ""): string | undefined {
-  return INSTEAD[`${level} ${name}`] ?? INSTEAD[level];
+function findAlternative(level = "", name = ""): string | undefined {
+  return ALTERNATIVES[`${level} ${name}`] ?? ALTERNATIVES[level];
 }

@@ -4,7 +4,7 @@ import { diffConfigurations } from "../../../core/cib/editing/diff.js";
 import { constraintLine } from "../../../formats/crm/print-constraints.js";
 import { ruleWords } from "../../../formats/crm/print-options.js";
 
-export function changeLines(before: Configuration, after: Configuration): readonly string[] {
+export function formatChanges(before: Configuration, after: Configuration): readonly string[] {
   return diffConfigurations(before, after, {
     constraint: (constraint) => constraintLine(constraint).replace(` ${constraint.id} `, " "),
     rule: (rule) => ruleWords(rule).join(" "),

@@ -6,14 +6,14 @@
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { issuesIn, issueText } from "../../operations/configuration-issues.js";
-import type { Call, Command, Commands } from "../command.js";
+import type { Command, Commands, Invocation } from "../command.js";
 import { edit } from "./edit.js";
 import { modifyGroup } from "./group-members.js";
 import { history } from "./history.js";
 import { load } from "./load.js";
-import { addStatement, defineNode, defining } from "./objects.js";
+import { addStatement, defineNode, definitionCommand } from "./objects.js";
 import { defaultTimeouts, monitor, validateAll } from "./operations.js";
-import { getProperty, type OptionKeyword, options } from "./options.js";
+import { getProperty, type OptionKeyword, runOptionsCommand } from "./options.js";
 import { agentIssues } from "./reader.js";
 import { deleteObjects, erase, rename } from "./removal.js";
 import { diff, rollback } from "./revisions.js";
@@ -29,34 +29,42 @@ const SIMULATE: Command = {
 };
 
 export const CONFIGURE: Commands = {
-  primitive: defining("primitive", `ID [CLASS:[PROVIDER:]]TYPE ${BODY}`, "Define a resource"),
-  rsc_template: defining(
+  primitive: definitionCommand("primitive", `ID [CLASS:[PROVIDER:]]TYPE ${BODY}`, "Define a resource"),
+  rsc_template: definitionCommand(
     "rsc_template",
     `ID [CLASS:[PROVIDER:]]TYPE ${BODY}`,
     "Define a template with settings that primitives can share",
   ),
-  group: defining(
+  group: definitionCommand(
     "group",
     "ID RSC... [meta NAME=VALUE...]",
     "Define a group of resources that run on one node and start in order",
   ),
-  clone: defining(
+  clone: definitionCommand(
     "clone",
     "ID RSC [meta NAME=VALUE...]",
     "Define a clone, which runs instances of a resource on several nodes",
   ),
-  ms: defining("ms", "ID RSC [meta NAME=VALUE...]", "Define a promotable clone"),
-  location: defining("location", "ID RSC SCORE: NODE", "Define a location constraint"),
-  colocation: defining(
+  ms: definitionCommand("ms", "ID RSC [meta NAME=VALUE...]", "Define a promotable clone"),
+  location: definitionCommand("location", "ID RSC SCORE: NODE", "Define a location constraint"),
+  colocation: definitionCommand(
     "colocation",
     "ID SCORE: RSC WITH",
     "Define a colocation constraint, which places RSC relative to WITH",
   ),
-  order: defining("order", "ID [Mandatory|Optional|Serialize:] FIRST THEN", "Define an ordering constraint"),
-  tag: defining("tag", "ID: RSC...", "Define a tag, which names a set of objects"),
-  role: defining("role", "ID {read|write|deny} {cib|status|meta:RSC[:NAME]|ref:ID...}...", "Define an ACL role"),
-  acl_target: defining("acl_target", "USER ROLE...", "Assign ACL roles to a user (effective when enable-acl is true)"),
-  alert: defining(
+  order: definitionCommand("order", "ID [Mandatory|Optional|Serialize:] FIRST THEN", "Define an ordering constraint"),
+  tag: definitionCommand("tag", "ID: RSC...", "Define a tag, which names a set of objects"),
+  role: definitionCommand(
+    "role",
+    "ID {read|write|deny} {cib|status|meta:RSC[:NAME]|ref:ID...}...",
+    "Define an ACL role",
+  ),
+  acl_target: definitionCommand(
+    "acl_target",
+    "USER ROLE...",
+    "Assign ACL roles to a user (effective when enable-acl is true)",
+  ),
+  alert: definitionCommand(
     "alert",
     "ID PATH [select nodes|fencing|resources|attributes...] [to RECIPIENT]...",
     "Define an alert agent and its recipients",
@@ -71,9 +79,9 @@ export const CONFIGURE: Commands = {
     summary: "Define fencing levels. Syntax: [NODE:] DEVICE[,DEVICE] [DEVICE]...",
     run: (call) => addStatement("fencing_topology", call),
   },
-  property: settings("property", "cluster properties"),
-  rsc_defaults: settings("rsc_defaults", "default meta-attributes of resources"),
-  op_defaults: settings("op_defaults", "default options of operations"),
+  property: optionsCommand("property", "cluster properties"),
+  rsc_defaults: optionsCommand("rsc_defaults", "default meta-attributes of resources"),
+  op_defaults: optionsCommand("op_defaults", "default options of operations"),
   get_property: {
     arguments: "[name]",
     summary: "Show the value of a cluster property, or list all property names.",
@@ -178,15 +186,15 @@ export const CONFIGURE: Commands = {
   },
 };
 
-function settings(keyword: OptionKeyword, what: string): Command {
+function optionsCommand(keyword: OptionKeyword, subject: string): Command {
   return {
     arguments: "[settings...]",
-    summary: `Show or set ${what}. NAME= restores the default. Syntax: [SET:] [rule ...] NAME=VALUE...`,
-    run: (call) => options(keyword, call),
+    summary: `Show or set ${subject}. NAME= restores the default. Syntax: [SET:] [rule ...] NAME=VALUE...`,
+    run: (call) => runOptionsCommand(keyword, call),
   };
 }
 
-async function verify({ session }: Call): Promise<number> {
+async function verify({ session }: Invocation): Promise<number> {
   const state = await session.draft.state();
   const { configuration } = state.revision;
   const issues = [
@@ -199,8 +207,8 @@ async function verify({ session }: Call): Promise<number> {
 }
 
 /** `force` and `replace` are accepted for crmsh compatibility and ignored: a concurrent change is never overwritten. */
-async function commit({ words, session }: Call): Promise<number> {
-  const surplus = words.find((word) => word !== "force" && word !== "replace");
+async function commit({ args, session }: Invocation): Promise<number> {
+  const surplus = args.find((word) => word !== "force" && word !== "replace");
   if (surplus !== undefined) throw usageError(`expected: commit [force] [replace], not '${surplus}'`);
   const { isChanged } = session.draft;
   await session.draft.commit();
@@ -208,7 +216,7 @@ async function commit({ words, session }: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-async function refresh({ session }: Call): Promise<number> {
+async function refresh({ session }: Invocation): Promise<number> {
   if (session.draft.isChanged && !(await session.confirm("Do you want to discard all pending changes")))
     return ExitCode.error;
   session.draft.discard();
@@ -216,9 +224,9 @@ async function refresh({ session }: Call): Promise<number> {
 }
 
 /** Only one schema is supported. Older ones are upgraded when they are read. */
-async function schema({ words, session }: Call): Promise<number> {
+async function schema({ args, session }: Invocation): Promise<number> {
   const { SCHEMA } = await import("../../../formats/cib-xml/printer.js");
-  const [name = SCHEMA] = words.filter((word) => word !== "force");
+  const [name = SCHEMA] = args.filter((word) => word !== "force");
   if (name !== SCHEMA) throw usageError(`cannot switch to schema ${name}: the configuration always uses ${SCHEMA}`);
   session.print([SCHEMA]);
   return ExitCode.ok;

@@ -12,18 +12,18 @@ import { definedIds } from "../../../formats/crm/parser.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
-import type { Call } from "../command.js";
+import type { Invocation } from "../command.js";
 import { readConfiguration } from "./reader.js";
-import { removal } from "./removal.js";
-import { select } from "./selection.js";
+import { planRemoval } from "./removal.js";
+import { selectObjects } from "./selection.js";
 import { configurationText } from "./show.js";
-import { takeChecked } from "./staging.js";
+import { stageChange } from "./staging.js";
 
-export async function edit(call: Call): Promise<number> {
-  const { words, session } = call;
+export async function edit(call: Invocation): Promise<number> {
+  const { args, session } = call;
   const state = await session.draft.state();
-  const ids = select(words, state, await session.draft.before());
-  const before = await configurationText(words, session, "hidden");
+  const ids = selectObjects(args, state, await session.draft.before());
+  const before = await configurationText(args, session, "hidden");
   const directory = await mkdtemp(join(tmpdir(), "crm-"));
   const file = join(directory, "configuration.crm");
   await writeFile(file, before, { mode: 0o600 });
@@ -31,12 +31,12 @@ export async function edit(call: Call): Promise<number> {
     await runEditor(file);
     const text = await readFile(file, "utf8");
     try {
-      const exitCode = text === before ? unchanged(session) : await takeEdited(call, state, text, ids);
+      const exitCode = text === before ? reportUnchanged(session) : await stageEdited(call, state, text, ids);
       await rm(directory, { recursive: true });
       return exitCode;
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
-      if (!(await wantsToMend(session, error)))
+      if (!(await shouldEditAgain(session, error)))
         throw new CommandError(
           error.exitCode,
           `${error.message}\nnothing was changed; your edits are saved in ${file}`,
@@ -45,40 +45,41 @@ export async function edit(call: Call): Promise<number> {
   }
 }
 
-function unchanged(session: Session): number {
+function reportUnchanged(session: Session): number {
   session.info("nothing was changed");
   return ExitCode.ok;
 }
 
 /** Asks only on a terminal and without --yes or --force: a script would repeat the same error forever. */
-async function wantsToMend(session: Session, { message }: CommandError): Promise<boolean> {
+async function shouldEditAgain(session: Session, { message }: CommandError): Promise<boolean> {
   const { yes, force } = session.options;
   if (!session.terminal.isTty || yes || force) return false;
   return session.confirm("Do you want to edit it again", message.split("\n"));
 }
 
 /** `ids` lists the objects that were edited, or is undefined for the whole configuration. */
-async function takeEdited(
-  call: Call,
+async function stageEdited(
+  call: Invocation,
   state: ClusterState,
   text: string,
   ids: readonly string[] | undefined,
 ): Promise<number> {
-  const reading = { file: "edited", askAgents: !call.session.options.force, form: "crm" } as const;
+  const readOptions = { file: "edited", checkAgents: !call.session.options.force, format: "crm" } as const;
   if (!ids) {
-    const { configuration, warnings } = await readConfiguration(text, state, { ...reading, method: "replace" });
-    return takeChecked(call, state, configuration, warnings);
+    const { configuration, warnings } = await readConfiguration(text, state, { ...readOptions, method: "replace" });
+    return stageChange(call, state, configuration, warnings);
   }
   // Empty the edited option sets first, so that options removed from the text are deleted.
   const { configuration: all } = state.revision;
   const sections = sectionIds(all).filter((id) => ids.includes(id));
   const base = withConfiguration(state, removeObjects(all, sections).configuration);
-  const { configuration, warnings } = await readConfiguration(text, base, { ...reading, method: "update" });
+  const { configuration, warnings } = await readConfiguration(text, base, { ...readOptions, method: "update" });
   const defined = definedIds(text);
-  const gone = ids.filter((id) => !defined.includes(id) && !sections.includes(id));
+  const removed = ids.filter((id) => !defined.includes(id) && !sections.includes(id));
   const edited = withConfiguration(state, configuration);
-  const left = gone.length > 0 ? removal(gone, edited, call.session.options.force).configuration : configuration;
-  return takeChecked(call, state, left, warnings);
+  const remaining =
+    removed.length > 0 ? planRemoval(removed, edited, call.session.options.force).configuration : configuration;
+  return stageChange(call, state, remaining, warnings);
 }
 
 function withConfiguration(

@@ -5,25 +5,26 @@ import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { knownResource } from "../../operations/object-names.js";
-import type { Call } from "../command.js";
-import { changeDraft } from "./staging.js";
+import type { Invocation } from "../command.js";
+import { validateAndStage } from "./staging.js";
 
 /** `ID add RSC [after|before RSC]`, `ID remove RSC` */
-export async function modifyGroup(call: Call): Promise<number> {
+export async function modifyGroup(call: Invocation): Promise<number> {
   const state = await call.session.draft.state();
-  return changeDraft(call, state, modifiedGroup(state, call.words));
+  return validateAndStage(call, state, modifiedGroup(state, call.args));
 }
 
-function modifiedGroup(state: ClusterState, words: readonly string[]): Configuration {
-  const [id = "", action = "", member = "", where, neighbour, ...surplus] = words;
+function modifiedGroup(state: ClusterState, args: readonly string[]): Configuration {
+  const [id = "", action = "", member = "", where, neighbour, ...surplus] = args;
   const { configuration } = state.revision;
   const all = allResources(configuration);
   const group = all.find((each) => each.id === knownResource(state, id));
   if (group?.kind !== "group") throw usageError(`${id} is a ${group?.kind}, not a group`);
   const resource = all.find((each) => each.id === knownResource(state, member));
   if (action === "remove" && where === undefined) return withoutMember(configuration, group, member);
-  const isPlaced = where === undefined || ((where === "after" || where === "before") && neighbour !== undefined);
-  if (action !== "add" || !isPlaced || surplus.length > 0)
+  const hasValidPosition =
+    where === undefined || ((where === "after" || where === "before") && neighbour !== undefined);
+  if (action !== "add" || !hasValidPosition || surplus.length > 0)
     throw usageError("expected: modgroup ID add RSC [after|before RSC], or modgroup ID remove RSC");
   if (resource?.kind !== "primitive")
     throw usageError(`${member} is a ${resource?.kind}; a group can contain only primitives`);
@@ -31,12 +32,12 @@ function modifiedGroup(state: ClusterState, words: readonly string[]): Configura
     throw usageError(`${member} belongs to another group or clone; remove it from there first`);
   const members = group.members.filter((each) => each !== resource);
   const at =
-    neighbour === undefined ? members.length : placeIn(group, members, neighbour) + (where === "after" ? 1 : 0);
+    neighbour === undefined ? members.length : memberIndex(group, members, neighbour) + (where === "after" ? 1 : 0);
   const rest = { ...configuration, resources: configuration.resources.filter((each) => each !== resource) };
   return withMembers(rest, id, [...members.slice(0, at), resource, ...members.slice(at)]);
 }
 
-function placeIn(group: Group, members: readonly Primitive[], neighbour: string): number {
+function memberIndex(group: Group, members: readonly Primitive[], neighbour: string): number {
   const at = members.findIndex(({ id }) => id === neighbour);
   if (at >= 0) return at;
   const nearest = nearestName(
@@ -48,15 +49,15 @@ function placeIn(group: Group, members: readonly Primitive[], neighbour: string)
 
 /** The removed member becomes a top-level resource. */
 function withoutMember(configuration: Configuration, group: Group, id: string): Configuration {
-  const at = placeIn(group, group.members, id);
+  const at = memberIndex(group, group.members, id);
   if (group.members.length === 1)
     throw usageError(`${id} is the only member of ${group.id}; run \`crm configure delete ${group.id}\` instead`);
-  const left = withMembers(
+  const remaining = withMembers(
     configuration,
     group.id,
     group.members.filter((_, index) => index !== at),
   );
-  return { ...left, resources: [...left.resources, ...group.members.slice(at, at + 1)] };
+  return { ...remaining, resources: [...remaining.resources, ...group.members.slice(at, at + 1)] };
 }
 
 function withMembers(configuration: Configuration, id: string, members: readonly Primitive[]): Configuration {

@@ -5,34 +5,39 @@ import { formatDate } from "../../../status/text/date.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { formatTable } from "../columns.js";
-import { type Call, wantsJson } from "../command.js";
+import { type Invocation, wantsJson } from "../command.js";
 
-export async function history({ words, session, options }: Call): Promise<number> {
-  if (words.length > 0) throw usageError(`history takes no arguments: '${words[0]}'`);
+export async function history({ args, session, options }: Invocation): Promise<number> {
+  if (args.length > 0) throw usageError(`history takes no arguments: '${args[0]}'`);
   const revisions = (await session.revisions()).filter(({ version }) => !isEmptyVersion(version));
-  if (wantsJson(options)) session.print([historyJson(revisions)]);
-  else session.print(historyLines(revisions));
+  if (wantsJson(options)) session.print([formatHistoryJson(revisions)]);
+  else session.print(formatHistory(revisions));
   return ExitCode.ok;
 }
 
-function historyLines(revisions: readonly Revision[]): readonly string[] {
+function formatHistory(revisions: readonly Revision[]): readonly string[] {
   if (revisions.length === 0) return ["The cluster has never been configured."];
   const orphans = findOrphans(revisions);
   const rows = [...revisions].reverse().map((revision) => {
     const { version, time, author, comment } = revision;
-    return [formatVersion(version), formatDate(time), author, `${comment}${flag(revision, revisions, orphans)}`];
+    return [
+      formatVersion(version),
+      formatDate(time),
+      author,
+      `${comment}${revisionMarker(revision, revisions, orphans)}`,
+    ];
   });
   return formatTable([["VERSION", "TIME", "AUTHOR", "COMMENT"], ...rows]);
 }
 
-function flag(revision: Revision, revisions: readonly Revision[], orphans: readonly Orphan[]): string {
+function revisionMarker(revision: Revision, revisions: readonly Revision[], orphans: readonly Orphan[]): string {
   if (revision === revisions.at(-1)) return " (current)";
   const orphan = orphans.find((each) => each.revision === revision);
   return orphan ? ` (orphaned: superseded by ${formatVersion(orphan.supersededBy.version)})` : "";
 }
 
 /** The version in `format` increases with every incompatible change. Times are ISO 8601 in UTC. */
-function historyJson(revisions: readonly Revision[]): string {
+function formatHistoryJson(revisions: readonly Revision[]): string {
   const orphans = findOrphans(revisions);
   const entries = [...revisions].reverse().map((revision) => {
     const orphan = orphans.find((each) => each.revision === revision);

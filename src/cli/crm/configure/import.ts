@@ -17,18 +17,18 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { ALERT_AGENTS } from "../../common/installation.js";
 import { readText, textForm } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
-import type { Call } from "../command.js";
-import { includedFiles, scriptText } from "./keepalived-files.js";
-import { takeText } from "./load.js";
+import type { Invocation } from "../command.js";
+import { readIncludedFiles, readScript } from "./keepalived-files.js";
+import { loadText } from "./load.js";
 import { readConfiguration } from "./reader.js";
 
-export async function importFiles(call: Call): Promise<number> {
-  const files = await Promise.all(call.words.map(readNamed));
+export async function importFiles(call: Invocation): Promise<number> {
+  const files = await Promise.all(call.args.map(readNamedFile));
   const [first] = files;
   const text = first?.text ?? "";
   if (/^\s*(totem|nodelist)\s*\{/m.test(text)) return importMembership(call, files);
   if (/^\s*(global_defs|vrrp_\w+|virtual_server\w*|static_\w+|include\w?)\b/m.test(text) && textForm(text) !== "xml")
-    return importMachines(call, files);
+    return importKeepalivedFiles(call, files);
   return importConfiguration(call, files);
 }
 
@@ -39,7 +39,7 @@ interface NamedFile {
 }
 
 /** `NODE=FILE` or `FILE`. */
-async function readNamed(word: string): Promise<NamedFile> {
+async function readNamedFile(word: string): Promise<NamedFile> {
   const [, node, rest] = /^([^=/]+)=(.+)$/.exec(word) ?? [];
   const file = rest ?? word;
   if (node !== undefined && !isNodeName(node)) throw usageError(`'${node}' in '${word}' is not a valid node name`);
@@ -48,7 +48,7 @@ async function readNamed(word: string): Promise<NamedFile> {
 
 // ---- keepalived ----
 
-async function importMachines(call: Call, files: readonly NamedFile[]): Promise<number> {
+async function importKeepalivedFiles(call: Invocation, files: readonly NamedFile[]): Promise<number> {
   const { session } = call;
   const { importKeepalived } = await import("../../../formats/keepalived/translation.js");
   const { printWithSources } = await import("../../../formats/cluster-yaml/parser.js");
@@ -59,14 +59,14 @@ async function importMachines(call: Call, files: readonly NamedFile[]): Promise<
     problems,
     notes: remarks,
   } = importKeepalived(machineFiles(files), {
-    include: includedFiles,
-    readScript: scriptText,
+    include: readIncludedFiles,
+    readScript,
     alertAgents: ALERT_AGENTS,
   });
-  refuse(session, problems);
-  say(session, remarks);
+  checkProblems(session, problems);
+  printNotes(session, remarks);
   const text = printWithSources(configuration, (path) => sources.find(path));
-  if (call.options.apply) return takeText(call, text, { method: "replace", askAgents: !session.options.force });
+  if (call.options.apply) return loadText(call, text, { method: "replace", checkAgents: !session.options.force });
   session.print([...(layout ? await membershipComment(layout) : []), ...text.trimEnd().split("\n")]);
   return ExitCode.ok;
 }
@@ -98,30 +98,30 @@ function machineFiles(files: readonly NamedFile[]): readonly NodeFile[] {
 
 // ---- corosync ----
 
-const KNOWN =
+const COROSYNC_APPLIED =
   "Wrote the node configuration. Copy /etc/quorate/quorate.yaml and /etc/quorate/key to the other nodes, then run `crm cluster start` on each node.";
 
-async function importMembership(call: Call, files: readonly NamedFile[]): Promise<number> {
+async function importMembership(call: Invocation, files: readonly NamedFile[]): Promise<number> {
   const { session } = call;
-  const { file, text } = only(files);
+  const { file, text } = singleFile(files);
   const { importCorosync } = await import("../../../formats/corosync/corosync-conf.js");
-  const addresses = await addressesOf(
+  const addresses = await resolveAddresses(
     [...text.matchAll(/^\s*(?:ring\d+_addr|host)\s*:\s*(\S+)/gm)].map(([, name = ""]) => name),
   );
   const imported = importCorosync(text, file, (name) => addresses.get(name));
-  refuse(session, imported.problems);
-  say(session, imported.notes);
+  checkProblems(session, imported.problems);
+  printNotes(session, imported.notes);
   if (call.options.apply) {
-    const { writeFirstFiles } = await import("../cluster/node-files.js");
-    await writeFirstFiles(imported.text);
-    session.print([KNOWN]);
+    const { createNodeFiles } = await import("../cluster/node-files.js");
+    await createNodeFiles(imported.text);
+    session.print([COROSYNC_APPLIED]);
     return ExitCode.ok;
   }
   session.print(imported.text.trimEnd().split("\n"));
   return ExitCode.ok;
 }
 
-async function addressesOf(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
+async function resolveAddresses(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
   const found = await Promise.all(
     names.map(async (name) => {
       const address = await lookup(name).catch(() => undefined);
@@ -134,24 +134,24 @@ async function addressesOf(names: readonly string[]): Promise<ReadonlyMap<string
 // ---- crm syntax and CIB XML ----
 
 /** Fails with all problems or, with --force, skips the objects that have problems. */
-async function importConfiguration(call: Call, files: readonly NamedFile[]): Promise<number> {
+async function importConfiguration(call: Invocation, files: readonly NamedFile[]): Promise<number> {
   const { session } = call;
-  const { text, file } = only(files);
+  const { text, file } = singleFile(files);
   const { force } = session.options;
-  const reading = { file, method: "replace", askAgents: !force, dropInvalid: force } as const;
-  if (call.options.apply) return takeText(call, text, reading);
-  const { configuration, warnings, place } = await readConfiguration(text, await session.draft.state(), reading);
+  const readOptions = { file, method: "replace", checkAgents: !force, dropInvalid: force } as const;
+  if (call.options.apply) return loadText(call, text, readOptions);
+  const { configuration, warnings, locate } = await readConfiguration(text, await session.draft.state(), readOptions);
   for (const warning of warnings) session.warn(warning);
   const { printWithSources } = await import("../../../formats/cluster-yaml/parser.js");
   const name = file.replace(/^.*\//, "");
   const printed = printWithSources(configuration, (path) =>
-    path.length > 1 ? { at: `${name}:${place(path).line}` } : undefined,
+    path.length > 1 ? { at: `${name}:${locate(path).line}` } : undefined,
   );
   session.print(printed.trimEnd().split("\n"));
   return ExitCode.ok;
 }
 
-function only(files: readonly NamedFile[]): NamedFile {
+function singleFile(files: readonly NamedFile[]): NamedFile {
   const [first, second] = files;
   if (!first || second) throw usageError("specify one file; only a keepalived import takes several (one per node)");
   return first;
@@ -160,14 +160,14 @@ function only(files: readonly NamedFile[]): NamedFile {
 // ---- diagnostics ----
 
 /** Throws if there are problems. With --force, prints them as warnings instead. */
-function refuse(session: Session, problems: readonly Problem[]): void {
+function checkProblems(session: Session, problems: readonly Problem[]): void {
   if (problems.length === 0) return;
   const lines = problems.map(formatProblem);
   if (!session.options.force) throw new CommandError(ExitCode.invalidConfiguration, lines.join("\n"));
   for (const line of lines) session.warn(line);
 }
 
-function say(session: Session, remarks: readonly ImportNote[]): void {
+function printNotes(session: Session, remarks: readonly ImportNote[]): void {
   for (const { kind, text } of formatImportNotes(remarks)) {
     if (kind === "unneeded") session.info(text);
     else session.warn(text);

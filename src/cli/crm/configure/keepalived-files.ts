@@ -4,26 +4,26 @@ import { dirname, join, resolve } from "node:path";
 import { compilePattern } from "../../../core/model/pattern.js";
 import type { TextFile } from "../../../formats/keepalived/statements.js";
 
-const LARGEST_BYTES = 1024 * 1024;
+const MAX_FILE_BYTES = 1024 * 1024;
 
 /** Reads the files that match a glob (`*`, `?`, `[...]`), sorted by name. The glob is relative to the file `from`. */
-export function includedFiles(pattern: string, from: string): readonly TextFile[] {
-  return matching(resolve(dirname(from), pattern)).flatMap((file) => {
-    const text = textOf(file);
+export function readIncludedFiles(pattern: string, from: string): readonly TextFile[] {
+  return expandGlob(resolve(dirname(from), pattern)).flatMap((file) => {
+    const text = readTextFile(file);
     return text === undefined ? [] : [{ file, text }];
   });
 }
 
-function matching(pattern: string): readonly string[] {
+function expandGlob(pattern: string): readonly string[] {
   const [first = "", ...parts] = pattern.split("/");
   return parts.reduce(
     (folders: readonly string[], part) =>
-      folders.flatMap((folder) => (/[*?[]/.test(part) ? entriesLike(folder, part) : [`${folder}/${part}`])),
+      folders.flatMap((folder) => (/[*?[]/.test(part) ? matchingEntries(folder, part) : [`${folder}/${part}`])),
     [first],
   );
 }
 
-function entriesLike(folder: string, part: string): readonly string[] {
+function matchingEntries(folder: string, part: string): readonly string[] {
   const plain = part.replace(/[.+^${}()|\\]/g, "\\$&");
   const name = compilePattern(`^${plain.replace(/\[!/g, "[^").replace(/\*/g, ".*").replace(/\?/g, ".")}$`);
   try {
@@ -39,19 +39,19 @@ function entriesLike(folder: string, part: string): readonly string[] {
 /**
  * Reads the script that `command` runs. Looks next to `from` first, since the files may be copies from another machine.
  */
-export function scriptText(command: string, from: string): string | undefined {
+export function readScript(command: string, from: string): string | undefined {
   const [, path] = /^\s*(?:(?:ba)?sh\s+)?(\/\S+)/.exec(command) ?? [];
   if (path === undefined) return undefined;
-  const beside = join(dirname(from), path.replace(/^\/etc\/keepalived\//, ""));
-  const text = textOf(beside) ?? textOf(path);
+  const localCopy = join(dirname(from), path.replace(/^\/etc\/keepalived\//, ""));
+  const text = readTextFile(localCopy) ?? readTextFile(path);
   return text?.startsWith("#!") ? text : undefined;
 }
 
 /** Returns undefined if the file is missing, too large or binary. */
-function textOf(file: string): string | undefined {
+function readTextFile(file: string): string | undefined {
   try {
     const found = statSync(file);
-    if (!found.isFile() || found.size > LARGEST_BYTES) return undefined;
+    if (!found.isFile() || found.size > MAX_FILE_BYTES) return undefined;
     const text = readFileSync(file, "utf8");
     return text.includes("\0") ? undefined : text;
   } catch {

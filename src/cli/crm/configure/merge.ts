@@ -112,40 +112,40 @@ function replaceById<T extends { readonly id: string }>(base: readonly T[], upda
 
 function withResource(resources: readonly Resource[], added: Resource): readonly Resource[] {
   if (added.kind === "primitive" || added.kind === "group") {
-    const nested = resources.map((resource) => withinResource(resource, added));
+    const nested = resources.map((resource) => replaceInResource(resource, added));
     if (nested.some((resource, index) => resource !== resources[index])) return nested;
   }
-  const below = new Set(idsOf(added).filter((id) => id !== added.id));
+  const descendantIds = new Set(nestedIds(added).filter((id) => id !== added.id));
   return replaceById(
-    resources.filter((resource) => !below.has(resource.id)),
+    resources.filter((resource) => !descendantIds.has(resource.id)),
     [added],
   );
 }
 
 /** Replaces the member or child that has the id of `added`, if there is one and the nesting is valid. */
-function withinResource(resource: Resource, added: Primitive | Group): Resource {
+function replaceInResource(resource: Resource, added: Primitive | Group): Resource {
   switch (resource.kind) {
     case "primitive":
       return resource;
     case "group":
-      return added.kind === "primitive" ? withinGroup(resource, added) : resource;
+      return added.kind === "primitive" ? replaceInGroup(resource, added) : resource;
     case "clone":
-      return withinClone(resource, added);
+      return replaceInClone(resource, added);
   }
 }
 
-function withinGroup(group: Group, added: Primitive): Group {
+function replaceInGroup(group: Group, added: Primitive): Group {
   if (!group.members.some((member) => member.id === added.id)) return group;
   return { ...group, members: group.members.map((member) => (member.id === added.id ? added : member)) };
 }
 
-function withinClone(clone: Clone, added: Primitive | Group): Clone {
+function replaceInClone(clone: Clone, added: Primitive | Group): Clone {
   if (clone.child.id === added.id) return { ...clone, child: added };
   if (clone.child.kind === "primitive" || added.kind === "group") return clone;
-  const child = withinGroup(clone.child, added);
+  const child = replaceInGroup(clone.child, added);
   return child === clone.child ? clone : { ...clone, child };
 }
 
-function idsOf(resource: Resource): string[] {
+function nestedIds(resource: Resource): string[] {
   return allResources({ ...EMPTY_CONFIGURATION, resources: [resource] }).map(({ id }) => id);
 }

@@ -12,68 +12,72 @@ import { CommandError, notSupported } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { issuesIn } from "../../operations/configuration-issues.js";
 import { objectIds } from "../../operations/object-names.js";
-import type { Call, Command } from "../command.js";
-import { crmLine } from "../command-line/join-arguments.js";
+import type { Command, Invocation } from "../command.js";
+import { joinAsCrmSyntax } from "../command-line/join-arguments.js";
 import { mergeConfiguration } from "./merge.js";
 import { readConfiguration } from "./reader.js";
-import { takeChecked } from "./staging.js";
+import { stageChange } from "./staging.js";
 
 /** Defines the command for the statement that starts with `keyword`. `expected` is its syntax, for the help text. */
-export function defining(keyword: string, expected: string, summary: string): Command {
+export function definitionCommand(keyword: string, syntax: string, summary: string): Command {
   return {
     arguments: "<id> [words...]",
-    summary: `${summary}. Syntax: ${expected}`,
+    summary: `${summary}. Syntax: ${syntax}`,
     run: (call) => define(keyword, call),
   };
 }
 
-async function define(keyword: string, call: Call): Promise<number> {
+async function define(keyword: string, call: Invocation): Promise<number> {
   const state = await call.session.draft.state();
   const before = state.revision.configuration;
-  const { configuration, warnings } = await readLine([keyword, ...call.words], call, state);
-  const id = (call.words[0] ?? "").replace(/:$/, "");
+  const { configuration, warnings } = await mergeStatement([keyword, ...call.args], call, state);
+  const id = (call.args[0] ?? "").replace(/:$/, "");
   const isTaken = objectIds(before).includes(id) && !isDeepStrictEqual(configuration, before);
   if (isTaken && !call.session.options.force) {
     const advice = `change it with \`crm configure edit ${id}\` or \`crm configure set\`, or add --force to replace it`;
     throw new CommandError(ExitCode.alreadySo, `${id} already exists; ${advice}`);
   }
-  return takeChecked(call, state, configuration, warnings);
+  return stageChange(call, state, configuration, warnings);
 }
 
-const NO_REMOTE =
+const REMOTE_NODE_ADVICE =
   "add the machine with `crm cluster join TOKEN`; to exclude it from quorum, run `crm node votes NODE 0`";
 
 /** `node [ID:] NAME...`: merges the given attributes with the node's existing ones. */
-export async function defineNode(call: Call): Promise<number> {
-  const remote = call.words.find((word) => /^[\w.-]+:remote$/.test(word));
-  if (remote !== undefined) throw notSupported(`a remote node (${remote})`, NO_REMOTE);
+export async function defineNode(call: Invocation): Promise<number> {
+  const remote = call.args.find((word) => /^[\w.-]+:remote$/.test(word));
+  if (remote !== undefined) throw notSupported(`a remote node (${remote})`, REMOTE_NODE_ADVICE);
   const state = await call.session.draft.state();
   const before = state.revision.configuration;
-  const { configuration, warnings } = await readLine(["node", ...call.words], call, state);
+  const { configuration, warnings } = await mergeStatement(["node", ...call.args], call, state);
   const nodes = Object.entries(configuration.nodes).filter(([name, node]) => node !== before.nodes[name]);
   const update = { ...EMPTY_CONFIGURATION, nodes: Object.fromEntries(nodes) };
-  return takeChecked(call, state, mergeConfiguration(before, update), warnings);
+  return stageChange(call, state, mergeConfiguration(before, update), warnings);
 }
 
 /** Merges a statement that has no id or that extends an existing object. */
-export async function addStatement(keyword: string, call: Call): Promise<number> {
+export async function addStatement(keyword: string, call: Invocation): Promise<number> {
   const state = await call.session.draft.state();
-  const { configuration, warnings } = await readLine([keyword, ...call.words], call, state);
-  return takeChecked(call, state, configuration, warnings);
+  const { configuration, warnings } = await mergeStatement([keyword, ...call.args], call, state);
+  return stageChange(call, state, configuration, warnings);
 }
 
 /** Returns the configuration with the statement merged in, and any new warnings. */
-async function readLine(words: readonly string[], { session }: Call, state: ClusterState): Promise<ReadLine> {
+async function mergeStatement(
+  args: readonly string[],
+  { session }: Invocation,
+  state: ClusterState,
+): Promise<MergedStatement> {
   const known = issuesIn(state.revision.configuration, state).map(problemText);
-  const { configuration, warnings } = await readConfiguration(crmLine(words), state, {
+  const { configuration, warnings } = await readConfiguration(joinAsCrmSyntax(args), state, {
     method: "update",
-    askAgents: !session.options.force,
-    form: "crm",
+    checkAgents: !session.options.force,
+    format: "crm",
   });
   return { configuration, warnings: warnings.filter((warning) => !known.includes(warning)) };
 }
 
-interface ReadLine {
+interface MergedStatement {
   readonly configuration: Configuration;
   readonly warnings: readonly string[];
 }

@@ -7,59 +7,58 @@ import { parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { knownResource } from "../../operations/object-names.js";
-import type { Call } from "../command.js";
-import { changeDraft } from "./staging.js";
+import type { Invocation } from "../command.js";
+import { validateAndStage } from "./staging.js";
 
 /** `RSC[:ROLE] INTERVAL[:TIMEOUT]` */
-export async function monitor(call: Call): Promise<number> {
-  const [what = "", how = ""] = call.words;
-  const [id = "", role] = what.split(":");
-  const [interval = "", timeout] = how.split(":");
+export async function monitor(call: Invocation): Promise<number> {
+  const [target = "", timing = ""] = call.args;
+  const [id = "", role] = target.split(":");
+  const [interval = "", timeout] = timing.split(":");
   const state = await call.session.draft.state();
   const { configuration } = state.revision;
   knownPrimitive(state, id);
   const options = { ...(timeout === undefined ? {} : { timeout }), ...(role === undefined ? {} : { role }) };
-  const ms = duration(interval);
+  const ms = requireDuration(interval);
   const after = withPrimitive(configuration, id, (primitive) => ({
     ...primitive,
     operations: withOperation(primitive.operations, "monitor", ms, options),
   }));
-  return changeDraft(call, state, after);
+  return validateAndStage(call, state, after);
 }
 
 /** Applies the agent's recommended timeouts to start, stop and every configured operation. */
-export async function defaultTimeouts(call: Call): Promise<number> {
+export async function defaultTimeouts(call: Invocation): Promise<number> {
   const { readAgentMetadata } = await import("../../../agents/metadata-run.js");
   const state = await call.session.draft.state();
   let { configuration } = state.revision;
-  for (const id of call.words) {
+  for (const id of call.args) {
     const { agent } = knownPrimitive(state, id);
-    const knowledge = await readAgentMetadata(agent);
-    if (knowledge.kind !== "metadata")
-      throw noSuchObject(`cannot read the recommended timeouts from the agent of ${id}`);
-    const advised = knowledge.metadata.actions;
-    configuration = withPrimitive(configuration, id, (primitive) => withAdvice(primitive, advised));
+    const result = await readAgentMetadata(agent);
+    if (result.kind !== "metadata") throw noSuchObject(`cannot read the recommended timeouts from the agent of ${id}`);
+    const recommended = result.metadata.actions;
+    configuration = withPrimitive(configuration, id, (primitive) => withRecommendedTimeouts(primitive, recommended));
   }
-  return changeDraft(call, state, configuration);
+  return validateAndStage(call, state, configuration);
 }
 
 /** Runs the agent's validate-all action on this node with the resource's parameters. */
-export async function validateAll({ words, session }: Call): Promise<number> {
+export async function validateAll({ args, session }: Invocation): Promise<number> {
   const state = await session.draft.state();
-  const primitive = knownPrimitive(state, words[0] ?? "");
+  const primitive = knownPrimitive(state, args[0] ?? "");
   const { params } = plainOptions(primitive, state.revision.configuration);
-  return (await import("../ra.js")).askAgent(primitive.agent, params, session);
+  return (await import("../ra.js")).validateWithAgent(primitive.agent, params, session);
 }
 
-interface Advice {
+interface RecommendedAction {
   readonly name: string;
   readonly timeout?: string;
 }
 
-function withAdvice(primitive: Primitive, advised: readonly Advice[]): Primitive {
-  const timeoutOf = (name: string) => advised.find((action) => action.name === name)?.timeout;
-  const once = ["start", "stop"].filter((name) => !primitive.operations.some((each) => each.name === name));
-  const all = [...once.map((name) => ({ name, interval: 0, options: {} })), ...primitive.operations];
+function withRecommendedTimeouts(primitive: Primitive, recommended: readonly RecommendedAction[]): Primitive {
+  const timeoutOf = (name: string) => recommended.find((action) => action.name === name)?.timeout;
+  const missing = ["start", "stop"].filter((name) => !primitive.operations.some((each) => each.name === name));
+  const all = [...missing.map((name) => ({ name, interval: 0, options: {} })), ...primitive.operations];
   const operations = all.flatMap((operation) => {
     const timeout = timeoutOf(operation.name);
     if (timeout !== undefined) return [withOption(operation, "timeout", timeout)];
@@ -75,7 +74,7 @@ function knownPrimitive(state: ClusterState, id: string): Primitive {
   throw usageError(`${id} is a ${found?.kind}; only a primitive has an agent`);
 }
 
-export function duration(text: string): number {
+export function requireDuration(text: string): number {
   const ms = parseDuration(text);
   if (ms === undefined) throw usageError(`'${text}' is not a valid duration; examples: 10s, 500ms`);
   return ms;

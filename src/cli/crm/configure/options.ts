@@ -12,36 +12,36 @@ import { parseBoolean } from "../../../core/model/boolean.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import type { Call } from "../command.js";
+import type { Invocation } from "../command.js";
 import { addStatement } from "./objects.js";
-import { changeDraft } from "./staging.js";
+import { validateAndStage } from "./staging.js";
 
-const USUAL_SETS = {
+const DEFAULT_SET_IDS = {
   property: "cib-bootstrap-options",
   rsc_defaults: "rsc-options",
   op_defaults: "op-options",
 } as const;
 
-export type OptionKeyword = keyof typeof USUAL_SETS;
+export type OptionKeyword = keyof typeof DEFAULT_SET_IDS;
 
-export async function options(keyword: OptionKeyword, call: Call): Promise<number> {
-  const settings = call.words[0] === `${USUAL_SETS[keyword]}:` ? call.words.slice(1) : call.words;
+export async function runOptionsCommand(keyword: OptionKeyword, call: Invocation): Promise<number> {
+  const settings = call.args[0] === `${DEFAULT_SET_IDS[keyword]}:` ? call.args.slice(1) : call.args;
   const state = await call.session.draft.state();
   const { configuration } = state.revision;
   if (settings.length === 0) {
-    call.session.print(settingLines(optionsOf(configuration, keyword)));
+    call.session.print(formatSettings(currentOptions(configuration, keyword)));
     return ExitCode.ok;
   }
   if (settings.some((word) => /^(rule|.*:|\$id=.*)$/.test(word))) return addStatement(keyword, call);
-  const changes = readSettings(settings);
-  return changeDraft(call, state, changedOptions(configuration, keyword, changes));
+  const changes = parseSettings(settings);
+  return validateAndStage(call, state, changedOptions(configuration, keyword, changes));
 }
 
-function settingLines(values: Values): string[] {
+function formatSettings(values: Values): string[] {
   return Object.entries(values).map(([name, value]) => `${name}=${value}`);
 }
 
-function optionsOf(configuration: Configuration, keyword: OptionKeyword): Values {
+function currentOptions(configuration: Configuration, keyword: OptionKeyword): Values {
   switch (keyword) {
     case "property":
       return plainProperties(configuration);
@@ -81,7 +81,7 @@ function changedProperties(configuration: Configuration, { set, remove }: ValueC
 }
 
 /** Parses `NAME=VALUE` arguments. `NAME=` removes the option. */
-export function readSettings(settings: readonly string[]): ValueChanges {
+export function parseSettings(settings: readonly string[]): ValueChanges {
   const set: Record<string, string> = {};
   const remove: string[] = [];
   for (const setting of settings) {
@@ -106,8 +106,8 @@ function knownProperty(name: string): string {
   throw new CommandError(ExitCode.invalidConfiguration, `unknown property '${name}'${hint}`);
 }
 
-export async function getProperty({ words, session, options: own }: Call): Promise<number> {
-  const [name] = words;
+export async function getProperty({ args, session, options: own }: Invocation): Promise<number> {
+  const [name] = args;
   if (name === undefined) {
     session.print(CLUSTER_PROPERTIES.map((option) => option.name));
     return ExitCode.ok;

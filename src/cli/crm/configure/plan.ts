@@ -18,12 +18,12 @@ import type { Session } from "../../operations/session.js";
 import { readSimulateOptions } from "../../operations/simulation/options.js";
 import { simulation } from "../../operations/simulation/simulation.js";
 import { readSource } from "../../operations/simulation/source.js";
-import type { Call } from "../command.js";
-import { changeLines } from "./change-lines.js";
-import { takeOver } from "./load.js";
+import type { Invocation } from "../command.js";
+import { formatChanges } from "./change-lines.js";
+import { loadFile } from "./load.js";
 import { readConfiguration } from "./reader.js";
 
-const SHOWN: Readonly<Record<string, readonly string[]>> = {
+const SIMULATE_FLAGS: Readonly<Record<string, readonly string[]>> = {
   nograph: [],
   scores: ["--show-scores"],
   utilization: ["--show-utilization"],
@@ -31,62 +31,66 @@ const SHOWN: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** `[nograph] [v...] [scores] [actions] [utilization]` */
-export async function simulate({ words, session }: Call): Promise<number> {
-  const flags = words.flatMap((word) => {
-    const shown = /^v+$/.test(word) ? [] : SHOWN[word];
+export async function simulate({ args, session }: Invocation): Promise<number> {
+  const flags = args.flatMap((word) => {
+    const shown = /^v+$/.test(word) ? [] : SIMULATE_FLAGS[word];
     if (shown) return shown;
-    throw usageError(`unknown argument '${word}': use ${Object.keys(SHOWN).join(", ")}`);
+    throw usageError(`unknown argument '${word}': use ${Object.keys(SIMULATE_FLAGS).join(", ")}`);
   });
-  session.print(await simulated(session, ["--run", "--why", ...flags]));
+  session.print(await runSimulation(session, ["--run", "--why", ...flags]));
   return ExitCode.ok;
 }
 
 /** Runs crm_simulate with `flags` on the pending configuration and the events injected with `crm cibstatus`. */
-export async function simulated(
+export async function runSimulation(
   { draft, statusFile, whatIf }: Session,
   flags: readonly string[],
 ): Promise<readonly string[]> {
   const options = readSimulateOptions([...whatIf, ...flags]);
   const live = schedulerInput(await draft.state(), Date.now());
   const input =
-    statusFile === undefined ? live : { ...(await statusIn(statusFile)), configuration: live.configuration };
+    statusFile === undefined ? live : { ...(await readStatusFile(statusFile)), configuration: live.configuration };
   return (await simulation(options, { input, document: undefined })).lines;
 }
 
 /** Reads the scheduler input from a CIB file. Throws CommandError if the file is not a CIB. */
-export async function statusIn(path: string): Promise<ScheduleInput> {
+export async function readStatusFile(path: string): Promise<ScheduleInput> {
   return (await readSource({ kind: "file", path }, false)).input;
 }
 
 /** Previews replacing the configuration with a file or, without a file, committing the pending changes. */
-export async function plan(call: Call): Promise<number> {
-  const { words, session } = call;
-  const [file] = words;
+export async function plan(call: Invocation): Promise<number> {
+  const { args, session } = call;
+  const [file] = args;
   const state = await session.draft.state();
   const before = file === undefined ? await session.draft.before() : state.revision.configuration;
-  const after = file === undefined ? state.revision.configuration : await planned(call, file, state);
-  const changes = changeLines(before, after);
+  const after = file === undefined ? state.revision.configuration : await readPlannedConfiguration(call, file, state);
+  const changes = formatChanges(before, after);
   const version = formatVersion(state.revision.version);
   if (changes.length === 0) {
     session.print([`The configuration (${version}) is already up to date; nothing would change.`]);
     return ExitCode.ok;
   }
-  const then = { ...state, revision: { ...state.revision, configuration: after } };
+  const plannedState = { ...state, revision: { ...state.revision, configuration: after } };
   session.print([`Changes to the configuration (${version}):`, ...changes.map((line) => `  ${line}`), ""]);
-  session.print(consequences(then));
+  session.print(formatImpact(plannedState));
   if (file !== undefined && file !== "-")
     session.print(["", `To apply these changes, run: crm configure apply ${file} --base ${version}`]);
   return ExitCode.ok;
 }
 
-async function planned({ session }: Call, file: string, state: ClusterState): Promise<Configuration> {
-  const reading = { file, method: "replace", askAgents: !session.options.force } as const;
-  const { configuration, warnings } = await readConfiguration(await readText(file), state, reading);
+async function readPlannedConfiguration(
+  { session }: Invocation,
+  file: string,
+  state: ClusterState,
+): Promise<Configuration> {
+  const readOptions = { file, method: "replace", checkAgents: !session.options.force } as const;
+  const { configuration, warnings } = await readConfiguration(await readText(file), state, readOptions);
   for (const warning of warnings) session.warn(warning);
   return configuration;
 }
 
-function consequences(state: ClusterState): readonly string[] {
+function formatImpact(state: ClusterState): readonly string[] {
   const run = runScheduler(schedulerInput(state, Date.now()));
   const summary = transitionSummary(run, { why: true });
   if (summary.length === 0) return ["The cluster would take no action."];
@@ -96,14 +100,14 @@ function consequences(state: ClusterState): readonly string[] {
 }
 
 /** Like `load replace`. With `--base`, fails if the configuration is no longer at that version. */
-export async function apply(call: Call): Promise<number> {
-  const { words, session, options } = call;
-  const [file = ""] = words;
+export async function apply(call: Invocation): Promise<number> {
+  const { args, session, options } = call;
+  const [file = ""] = args;
   const state = await session.draft.state();
   const version = formatVersion(state.revision.version);
   if (options.base !== undefined && options.base !== version) {
-    const why = `the configuration changed from version ${options.base} to ${version}`;
-    throw new CommandError(ExitCode.older, `${why}; to preview the change again, run: crm configure plan ${file}`);
+    const reason = `the configuration changed from version ${options.base} to ${version}`;
+    throw new CommandError(ExitCode.older, `${reason}; to preview the change again, run: crm configure plan ${file}`);
   }
-  return takeOver(call, { file, method: "replace", askAgents: !session.options.force });
+  return loadFile(call, { file, method: "replace", checkAgents: !session.options.force });
 }

@@ -26,44 +26,44 @@ export interface ReadOptions {
   readonly file?: string;
   readonly method: LoadMethod;
   /** Whether to check parameters against the metadata of the locally installed agents. */
-  readonly askAgents: boolean;
+  readonly checkAgents: boolean;
   /** Whether to skip unsupported or invalid objects with a warning instead of failing. */
   readonly dropInvalid?: boolean;
   /** The required format. By default it is detected from the text. */
-  readonly form?: TextForm;
+  readonly format?: TextForm;
 }
 
-export interface ReadConfiguration {
+export interface ParsedConfiguration {
   readonly configuration: Configuration;
   readonly warnings: readonly string[];
   /** Finds the source position of a part of the configuration. */
-  readonly place: (path: Path) => Problem;
+  readonly locate: (path: Path) => Problem;
 }
 
 /** Throws CommandError with one line per error. */
 export async function readConfiguration(
   text: string,
   state: ClusterState,
-  { file, method, askAgents, dropInvalid = false, form }: ReadOptions,
-): Promise<ReadConfiguration> {
+  { file, method, checkAgents, dropInvalid = false, format }: ReadOptions,
+): Promise<ParsedConfiguration> {
   const base = state.revision.configuration;
   const merge = method === "update" ? { merge: (read: Configuration) => mergeConfiguration(base, read) } : {};
   const context = { nodeIds: nodeIdsByName(state.layout), base, dropInvalid, ...merge };
-  const written = file === undefined ? problemText : formatProblem;
-  const result = await parse(text, file === "-" ? "stdin" : (file ?? ""), form ?? textForm(text), context);
+  const formatter = file === undefined ? problemText : formatProblem;
+  const result = await parse(text, file === "-" ? "stdin" : (file ?? ""), format ?? textForm(text), context);
   if (result.kind === "problems")
-    throw refusal(result.problems, written, result.wrongFormat ? ExitCode.data : undefined);
-  const configuration = method === "push" ? pushed(base, result.configuration) : result.configuration;
-  const issues = askAgents ? await agentIssues(changedResources(configuration, base), configuration) : [];
+    throw problemsError(result.problems, formatter, result.wrongFormat ? ExitCode.data : undefined);
+  const configuration = method === "push" ? applyPush(base, result.configuration) : result.configuration;
+  const issues = checkAgents ? await agentIssues(changedResources(configuration, base), configuration) : [];
   const errors = issues.filter(({ severity }) => severity === "error");
-  if (errors.length > 0) throw refusal(errors.map(result.locate), written);
+  if (errors.length > 0) throw problemsError(errors.map(result.locate), formatter);
   const warnings = [...result.warnings, ...issues.map(result.locate)];
-  const place = (path: Path) => result.locate({ severity: "warning", path, part: "key", message: "" });
-  return { configuration, warnings: sortedProblems(warnings).map(written), place };
+  const locate = (path: Path) => result.locate({ severity: "warning", path, part: "key", message: "" });
+  return { configuration, warnings: sortedProblems(warnings).map(formatter), locate };
 }
 
 /** Keeps the options and node attributes of `base`, and takes all other objects from `read`. */
-function pushed(base: Configuration, read: Configuration): Configuration {
+function applyPush(base: Configuration, read: Configuration): Configuration {
   const { templates: _1, tags: _2, alerts: _3, aclRoles: _4, aclTargets: _5, ...options } = base;
   return mergeConfiguration({ ...options, resources: [], constraints: [], fencingTopology: [] }, read);
 }
@@ -71,10 +71,10 @@ function pushed(base: Configuration, read: Configuration): Configuration {
 async function parse(
   text: string,
   file: string,
-  form: TextForm,
+  format: TextForm,
   context: ConfigurationContext,
 ): Promise<ConfigurationResult> {
-  switch (form) {
+  switch (format) {
     case "yaml": {
       const { parseClusterYaml } = await import("../../../formats/cluster-yaml/parser.js");
       return parseClusterYaml(text, file, context);
@@ -90,12 +90,12 @@ async function parse(
   }
 }
 
-function refusal(
+function problemsError(
   problems: readonly Problem[],
-  written: (problem: Problem) => string,
+  formatter: (problem: Problem) => string,
   exitCode: number = ExitCode.invalidConfiguration,
 ): CommandError {
-  const lines = sortedProblems(problems).map(written);
+  const lines = sortedProblems(problems).map(formatter);
   return new CommandError(exitCode, lines.join("\n"));
 }
 

@@ -9,15 +9,15 @@ import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { objectIds, unknownObject } from "../../operations/object-names.js";
 import { placesOf } from "../../operations/resource-location.js";
-import type { Call } from "../command.js";
-import { changeDraft } from "./staging.js";
+import type { Invocation } from "../command.js";
+import { validateAndStage } from "./staging.js";
 
-export async function deleteObjects(call: Call): Promise<number> {
-  const { words, session } = call;
+export async function deleteObjects(call: Invocation): Promise<number> {
+  const { args, session } = call;
   const state = await session.draft.state();
-  const { configuration, notes, stopped } = removal(words, state, session.options.force);
-  if (!(await mayStop(stopped, state, call))) return ExitCode.error;
-  const exitCode = await changeDraft(call, state, configuration);
+  const { configuration, notes, stopped } = planRemoval(args, state, session.options.force);
+  if (!(await confirmStop(stopped, state, call))) return ExitCode.error;
+  const exitCode = await validateAndStage(call, state, configuration);
   for (const note of notes) session.info(note);
   return exitCode;
 }
@@ -26,16 +26,16 @@ export async function deleteObjects(call: Call): Promise<number> {
  * Deletes all of `ids`, or throws. Returns the new configuration, notes on other affected objects, and the removed
  * primitives.
  */
-export function removal(ids: readonly string[], state: ClusterState, force: boolean) {
+export function planRemoval(ids: readonly string[], state: ClusterState, force: boolean) {
   const { configuration } = state.revision;
   const known = objectIds(configuration);
   for (const id of ids) checkDeletion(id, [...known, ...sectionIds(configuration)], state);
   const { emptied, referring, configuration: without } = removeObjects(configuration, ids);
   if (referring.length > 0 && !force) {
-    const why = `still used by ${referring.join(", ")}`;
-    throw new CommandError(ExitCode.unsafe, `${ids.join(" ")}: ${why}; delete those as well, or add --force`);
+    const reason = `still used by ${referring.join(", ")}`;
+    throw new CommandError(ExitCode.unsafe, `${ids.join(" ")}: ${reason}; delete those as well, or add --force`);
   }
-  const left = objectIds(without);
+  const remaining = objectIds(without);
   const primitives = allResources(configuration).filter(({ kind }) => kind === "primitive");
   return {
     configuration: without,
@@ -43,10 +43,10 @@ export function removal(ids: readonly string[], state: ClusterState, force: bool
       ...emptied.map((id) => `also deleted ${id}, which became empty`),
       ...referring.map(
         (what) =>
-          `also ${left.includes(what.split(" ").at(-1) ?? "") ? "changed" : "deleted"} ${what}, which referred to it`,
+          `also ${remaining.includes(what.split(" ").at(-1) ?? "") ? "changed" : "deleted"} ${what}, which referred to it`,
       ),
     ],
-    stopped: primitives.flatMap(({ id }) => (left.includes(id) ? [] : [id])),
+    stopped: primitives.flatMap(({ id }) => (remaining.includes(id) ? [] : [id])),
   };
 }
 
@@ -57,45 +57,49 @@ function checkDeletion(id: string, known: readonly string[], { layout }: Cluster
 }
 
 /** Asks for confirmation on a terminal. Otherwise only warns that the resources will stop. */
-async function mayStop(ids: readonly string[], state: ClusterState, { words, session }: Call): Promise<boolean> {
-  const running = runningOf(ids, state).map(([id, places]) => `${id} is running on ${places.join(" ")}`);
+async function confirmStop(
+  ids: readonly string[],
+  state: ClusterState,
+  { args, session }: Invocation,
+): Promise<boolean> {
+  const running = findRunning(ids, state).map(([id, nodes]) => `${id} is running on ${nodes.join(" ")}`);
   if (running.length === 0) return true;
   if (!session.terminal.isTty) {
     for (const line of running) session.warn(`${line} and will be stopped`);
     return true;
   }
-  const isMeant = await session.confirm(`Do you want to stop and delete ${words.join(" ")}`, running);
-  if (!isMeant) session.info("nothing was done");
-  return isMeant;
+  const confirmed = await session.confirm(`Do you want to stop and delete ${args.join(" ")}`, running);
+  if (!confirmed) session.info("nothing was done");
+  return confirmed;
 }
 
-function runningOf(ids: readonly string[], state: ClusterState): readonly (readonly [string, readonly string[]])[] {
+function findRunning(ids: readonly string[], state: ClusterState): readonly (readonly [string, readonly string[]])[] {
   return ids.flatMap((id) => {
-    const places = placesOf(id, state, Date.now());
-    return places.length > 0 ? [[id, places] as const] : [];
+    const nodes = placesOf(id, state, Date.now());
+    return nodes.length > 0 ? [[id, nodes] as const] : [];
   });
 }
 
 /** The cluster treats a renamed resource as a new one, so renaming a running resource restarts it. */
-export async function rename(call: Call): Promise<number> {
-  const { words, session } = call;
-  const [from = "", to = ""] = words;
+export async function rename(call: Invocation): Promise<number> {
+  const { args, session } = call;
+  const [from = "", to = ""] = args;
   const state = await session.draft.state();
   const { configuration } = state.revision;
   const known = objectIds(configuration);
   if (!known.includes(from)) throw unknownObject(from, known);
   if (known.includes(to)) throw new CommandError(ExitCode.alreadySo, `${to} already exists`);
-  const [running] = runningOf([from], state);
+  const [running] = findRunning([from], state);
   if (running && !session.options.force) {
-    const why = `${from} is running on ${running[1].join(" ")} and would be restarted as ${to}`;
-    throw new CommandError(ExitCode.unsafe, `${why}; stop it first, or add --force`);
+    const reason = `${from} is running on ${running[1].join(" ")} and would be restarted as ${to}`;
+    throw new CommandError(ExitCode.unsafe, `${reason}; stop it first, or add --force`);
   }
-  return changeDraft(call, state, renameObject(configuration, from, to));
+  return validateAndStage(call, state, renameObject(configuration, from, to));
 }
 
-export async function erase(call: Call): Promise<number> {
-  const { words, session } = call;
-  const [what] = words;
+export async function erase(call: Invocation): Promise<number> {
+  const { args, session } = call;
+  const [what] = args;
   if (what !== undefined && what !== "nodes") throw usageError(`expected: erase [nodes], not '${what}'`);
   const question = "Do you want to delete all resources, constraints and options";
   if (!(await session.confirm(question))) {
@@ -104,5 +108,5 @@ export async function erase(call: Call): Promise<number> {
   }
   const state = await session.draft.state();
   const { nodes } = state.revision.configuration;
-  return changeDraft(call, state, { ...EMPTY_CONFIGURATION, nodes: what === "nodes" ? {} : nodes }, true);
+  return validateAndStage(call, state, { ...EMPTY_CONFIGURATION, nodes: what === "nodes" ? {} : nodes }, true);
 }

@@ -14,21 +14,21 @@ import { noSuchObject, usageError } from "../../common/command-error.js";
 import { objectIds, unknownObject } from "../../operations/object-names.js";
 
 /** Returns the ids that match, or undefined if there are no filters. `changed` compares with `before`. */
-export function select(
+export function selectObjects(
   words: readonly string[],
   { revision, layout }: ClusterState,
   before: Configuration,
 ): readonly string[] | undefined {
   if (words.length === 0) return undefined;
   const nodeIds = nodeIdsByName(layout);
-  const facts = {
+  const context = {
     statements: crmStatements(revision.configuration, nodeIds),
     before: crmStatements(before, nodeIds),
     tags: revision.configuration.tags ?? [],
     objects: objectIds(revision.configuration),
   };
-  const all = facts.statements.map(({ id }) => id);
-  const found = alternatives(words).map((filters) => filters.map((word) => idsOf(word, facts)));
+  const all = context.statements.map(({ id }) => id);
+  const found = alternatives(words).map((filters) => filters.map((word) => applyFilter(word, context)));
   return all.filter((id) => found.some((lists) => lists.every((ids) => ids.includes(id))));
 }
 
@@ -48,7 +48,7 @@ function alternatives(words: readonly string[]): readonly (readonly string[])[] 
   return groups;
 }
 
-interface Facts {
+interface FilterContext {
   readonly statements: readonly PrintedStatement[];
   readonly before: readonly PrintedStatement[];
   readonly tags: NonNullable<Configuration["tags"]>;
@@ -57,40 +57,41 @@ interface Facts {
 
 const FILTERS = ["type", "tag", "related", "obscure"];
 
-function idsOf(word: string, { statements, before, tags, objects }: Facts): readonly string[] {
+function applyFilter(word: string, { statements, before, tags, objects }: FilterContext): readonly string[] {
   const [, filter = "", value = ""] = /^([a-z]+):(.+)$/.exec(word) ?? [];
-  const named = (wanted: (statement: PrintedStatement) => boolean) => statements.filter(wanted).map(({ id }) => id);
+  const idsWhere = (matches: (statement: PrintedStatement) => boolean) =>
+    statements.filter(matches).map(({ id }) => id);
   switch (filter) {
     case "type":
-      return named(({ lines }) => keywordOf(lines) === knownType(value));
+      return idsWhere(({ lines }) => statementKeyword(lines) === knownType(value));
     case "tag": {
       const tag = tags.find(({ id }) => id === value);
       if (tag) return [tag.id, ...tag.members];
       throw noSuchObject(
-        `there is no tag ${value}${hint(
+        `there is no tag ${value}${formatSuggestion(
           value,
           tags.map(({ id }) => id),
         )}`,
       );
     }
     case "related":
-      return named(({ id, lines }) => id === value || names(lines).includes(value));
+      return idsWhere(({ id, lines }) => id === value || referencedNames(lines).includes(value));
     case "": {
-      if (word === "changed") return named(({ id, lines }) => textOf(before, id) !== lines.join("\n"));
-      const ids = named(({ id }) => id === word);
+      if (word === "changed") return idsWhere(({ id, lines }) => statementText(before, id) !== lines.join("\n"));
+      const ids = idsWhere(({ id }) => id === word);
       if (ids.length > 0) return ids;
-      throw unknownObject(word, [...objects, ...named(() => true)]);
+      throw unknownObject(word, [...objects, ...idsWhere(() => true)]);
     }
     default:
-      throw usageError(`unknown filter '${filter}:'${hint(filter, FILTERS)}; known: ${FILTERS.join(", ")}`);
+      throw usageError(`unknown filter '${filter}:'${formatSuggestion(filter, FILTERS)}; known: ${FILTERS.join(", ")}`);
   }
 }
 
-function textOf(statements: readonly PrintedStatement[], id: string): string | undefined {
+function statementText(statements: readonly PrintedStatement[], id: string): string | undefined {
   return statements.find((statement) => statement.id === id)?.lines.join("\n");
 }
 
-function keywordOf([first = ""]: readonly string[]): string {
+function statementKeyword([first = ""]: readonly string[]): string {
   return first.split(" ")[0] ?? "";
 }
 
@@ -98,22 +99,22 @@ const TYPES = [
   ...["node", "rsc_template", "primitive", "group", "clone", "tag", "colocation", "location", "order"],
   ...["fencing_topology", "rsc_ticket", "property", "rsc_defaults", "op_defaults", "role", "acl_target", "alert"],
 ];
-const OTHER_NAMES: Readonly<Record<string, string>> = { ms: "clone", master: "clone", resource: "primitive" };
+const TYPE_ALIASES: Readonly<Record<string, string>> = { ms: "clone", master: "clone", resource: "primitive" };
 
 function knownType(word: string): string {
-  const type = OTHER_NAMES[word] ?? word;
+  const type = TYPE_ALIASES[word] ?? word;
   if (TYPES.includes(type)) return type;
-  throw usageError(`unknown type '${word}'${hint(word, TYPES)}`);
+  throw usageError(`unknown type '${word}'${formatSuggestion(word, TYPES)}`);
 }
 
-function hint(word: string, known: readonly string[]): string {
+function formatSuggestion(word: string, known: readonly string[]): string {
   const nearest = nearestName(word, known);
   return nearest === undefined ? "" : `, nearest: ${nearest}`;
 }
 
 /** The identifiers that a statement refers to, ignoring NAME=VALUE pairs. */
-function names(lines: readonly string[]): readonly string[] {
-  const isTopology = keywordOf(lines) === "fencing_topology";
+function referencedNames(lines: readonly string[]): readonly string[] {
+  const isTopology = statementKeyword(lines) === "fencing_topology";
   const words = (isTopology ? lines : lines.slice(0, 1)).flatMap((line) => line.split(/[\s,]+/));
   return words
     .slice(1)

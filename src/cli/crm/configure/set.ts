@@ -19,15 +19,15 @@ import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { unknownObject } from "../../operations/object-names.js";
-import type { Call } from "../command.js";
-import { duration, withOption } from "./operations.js";
+import type { Invocation } from "../command.js";
+import { requireDuration, withOption } from "./operations.js";
 import { changedOptions, type OptionKeyword } from "./options.js";
-import { changeDraft } from "./staging.js";
+import { validateAndStage } from "./staging.js";
 
-export async function set(call: Call): Promise<number> {
-  const [path = "", value = ""] = call.words;
+export async function set(call: Invocation): Promise<number> {
+  const [path = "", value = ""] = call.args;
   const state = await call.session.draft.state();
-  return changeDraft(call, state, withValue(state, path, value));
+  return validateAndStage(call, state, withValue(state, path, value));
 }
 
 const OPTION_SETS: Readonly<Record<string, OptionKeyword>> = {
@@ -57,12 +57,12 @@ function withValue(state: ClusterState, path: string, value: string): Configurat
   if (names.length > 1) throw usageError(`${id} has no operations: expected ${id}.NAME`);
   if (keyword) return changedOptions(configuration, keyword, { set: { [name]: value }, remove: [] });
   const changes = { set: { [name]: value }, remove: [] };
-  if (!resource) return edited(configuration, { kind: "node-attribute", node: id, ...changes }, nodes);
+  if (!resource) return applyOrThrow(configuration, { kind: "node-attribute", node: id, ...changes }, nodes);
   const kind = isParameter(resource, name) ? "resource-params" : "resource-meta";
-  return edited(configuration, { kind, resource: id, ...changes }, nodes);
+  return applyOrThrow(configuration, { kind, resource: id, ...changes }, nodes);
 }
 
-function edited(configuration: Configuration, edit: Edit, nodes: readonly string[]): Configuration {
+function applyOrThrow(configuration: Configuration, edit: Edit, nodes: readonly string[]): Configuration {
   const result = applyEdit(configuration, edit, nodes);
   if (result.kind === "refused") throw usageError(result.message);
   return result.configuration;
@@ -89,24 +89,25 @@ function withOperationValue(
   const [operation, interval, option] = names.length === 3 ? names : [names[0], undefined, names[1]];
   if (operation === undefined || option === undefined || names.length > 3)
     throw usageError(`too many path components after ${resource.id}: expected ${resource.id}.OP.INTERVAL.NAME`);
-  const found = theOperation(resource, operation, interval);
-  const changed = option === "interval" ? { ...found, interval: duration(value) } : withOption(found, option, value);
+  const found = findOperation(resource, operation, interval);
+  const changed =
+    option === "interval" ? { ...found, interval: requireDuration(value) } : withOption(found, option, value);
   return withPrimitive(configuration, resource.id, (primitive) => ({
     ...primitive,
     operations: primitive.operations.map((each) => (each === found ? changed : each)),
   }));
 }
 
-function theOperation({ id, operations }: Primitive, name: string, interval: string | undefined): OperationConfig {
+function findOperation({ id, operations }: Primitive, name: string, interval: string | undefined): OperationConfig {
   const named = operations.filter((each) => each.name === name);
-  const found = interval === undefined ? named : named.filter((each) => each.interval === duration(interval));
+  const found = interval === undefined ? named : named.filter((each) => each.interval === requireDuration(interval));
   const [only, ...more] = found;
   if (only && more.length === 0) return only;
   const known = operations.map((each) => each.name);
-  const every = named.map((each) => formatDuration(each.interval)).join(", ");
-  if (only) throw usageError(`${id} has several ${name} operations; specify one of the intervals ${every}`);
+  const intervals = named.map((each) => formatDuration(each.interval)).join(", ");
+  if (only) throw usageError(`${id} has several ${name} operations; specify one of the intervals ${intervals}`);
   if (named.length > 0)
-    throw noSuchObject(`${id} has no ${name} with interval ${interval}; configured intervals: ${every}`);
+    throw noSuchObject(`${id} has no ${name} with interval ${interval}; configured intervals: ${intervals}`);
   const nearest = nearestName(name, known);
   throw noSuchObject(`${id} has no operation ${name}${nearest === undefined ? "" : `, nearest: ${nearest}`}`);
 }

@@ -13,55 +13,55 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
-import type { Call } from "../command.js";
-import { select } from "./selection.js";
+import type { Invocation } from "../command.js";
+import { selectObjects } from "./selection.js";
 
-export async function show({ words, session }: Pick<Call, "words" | "session">): Promise<number> {
-  const text = await configurationText(words, session, "hidden");
+export async function show({ args, session }: Pick<Invocation, "args" | "session">): Promise<number> {
+  const text = await configurationText(args, session, "hidden");
   session.print(text === "" ? [] : text.replace(/\n$/, "").split("\n"));
   return ExitCode.ok;
 }
 
 /** A saved file must be loadable again, so it includes passwords and is readable by its owner only. */
-export async function save({ words, session }: Call): Promise<number> {
-  const file = words.at(-1) ?? "";
-  if (file === "-") return show({ words: words.slice(0, -1), session });
-  const text = await configurationText(words.slice(0, -1), session, "written");
+export async function save({ args, session }: Invocation): Promise<number> {
+  const file = args.at(-1) ?? "";
+  if (file === "-") return show({ args: args.slice(0, -1), session });
+  const text = await configurationText(args.slice(0, -1), session, "written");
   await writeFile(file, text, { mode: 0o600 }).catch((error: Error) => {
     throw new CommandError(ExitCode.cannotCreate, `cannot write ${file}: ${error.message}`);
   });
   return ExitCode.ok;
 }
 
-/** Formats the configuration. `words` is `[xml|yaml] [FILTER...]`, plus `obscure:GLOB` to mask more parameters. */
+/** Formats the configuration. `args` is `[xml|yaml] [FILTER...]`, plus `obscure:GLOB` to mask more parameters. */
 export async function configurationText(
-  words: readonly string[],
+  args: readonly string[],
   session: Session,
   secrets: "hidden" | "written",
 ): Promise<string> {
-  const form = words.find((word) => word === "yaml" || word === "xml");
-  const globs = words.flatMap((word) => (word.startsWith("obscure:") ? [globPattern(word.slice(8))] : []));
-  const filters = words.filter((word) => word !== form && !word.startsWith("obscure:"));
+  const format = args.find((word) => word === "yaml" || word === "xml");
+  const globs = args.flatMap((word) => (word.startsWith("obscure:") ? [globPattern(word.slice(8))] : []));
+  const filters = args.filter((word) => word !== format && !word.startsWith("obscure:"));
   const state = await session.draft.state();
-  const ids = select(filters, state, await session.draft.before());
+  const ids = selectObjects(filters, state, await session.draft.before());
   const isHidden = (name: string) =>
     (secrets === "hidden" && isSecretName(name)) || globs.some((glob) => glob.test(name));
-  return printed(obscureSecrets(state.revision.configuration, isHidden), state, form, ids);
+  return formatConfiguration(obscureSecrets(state.revision.configuration, isHidden), state, format, ids);
 }
 
-async function printed(
+async function formatConfiguration(
   configuration: Configuration,
   { layout }: ClusterState,
-  form: string | undefined,
+  format: string | undefined,
   ids: readonly string[] | undefined,
 ): Promise<string> {
   const nodeIds = nodeIdsByName(layout);
-  if (form === undefined) {
+  if (format === undefined) {
     const { printCrmText } = await import("../../../formats/crm/printer.js");
     return printCrmText(configuration, nodeIds, { secrets: true, ...(ids ? { ids } : {}) });
   }
   const chosen = ids ? onlyObjects(configuration, ids) : configuration;
-  if (form === "yaml") return (await import("../../../formats/cluster-yaml/printer.js")).printClusterYaml(chosen);
+  if (format === "yaml") return (await import("../../../formats/cluster-yaml/printer.js")).printClusterYaml(chosen);
   const { printCib } = await import("../../../formats/cib-xml/printer.js");
   return printCib(chosen, { nodeIds: ids ? {} : nodeIds });
 }
@@ -71,7 +71,7 @@ function onlyObjects(configuration: Configuration, ids: readonly string[]): Conf
   const { templates = [], tags = [], alerts = [], aclRoles = [], aclTargets = [], nodes } = configuration;
   const isChosen = ({ id }: { readonly id: string }) => ids.includes(id);
   const resources = allResources(configuration).filter(isChosen);
-  const inside = new Set(resources.flatMap((resource) => below(resource).map(({ id }) => id)));
+  const inside = new Set(resources.flatMap((resource) => descendants(resource).map(({ id }) => id)));
   const options = (id: string, part: Partial<Configuration>) => (ids.includes(id) ? part : {});
   const { properties, rscDefaults, opDefaults, fencingTopology } = configuration;
   return {
@@ -91,7 +91,7 @@ function onlyObjects(configuration: Configuration, ids: readonly string[]): Conf
   };
 }
 
-function below(resource: Resource): readonly Resource[] {
+function descendants(resource: Resource): readonly Resource[] {
   return allResources({ ...EMPTY_CONFIGURATION, resources: [resource] }).slice(1);
 }
 

@@ -11,46 +11,46 @@ import { problemText } from "../../../formats/common/problem.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { issuesIn } from "../../operations/configuration-issues.js";
-import type { Call } from "../command.js";
+import type { Invocation } from "../command.js";
 import { agentIssues, changedResources } from "./reader.js";
 
 /**
  * Validates and stages `after`. Throws CommandError with all new errors. `before` is the state that `after` was derived
  * from. With `whole`, `after` replaces the configuration instead of being merged with concurrent changes.
  */
-export async function changeDraft(
-  call: Call,
+export async function validateAndStage(
+  call: Invocation,
   before: ClusterState,
   after: Configuration,
-  whole = false,
+  replaceAll = false,
 ): Promise<number> {
   const issues = await newIssues(before, after, !call.session.options.force);
   const errors = issues.filter(({ severity }) => severity === "error");
   if (errors.length > 0) throw new CommandError(ExitCode.invalidConfiguration, errors.map(problemText).join("\n"));
-  return takeChecked(call, before, after, issues.map(problemText), whole);
+  return stageChange(call, before, after, issues.map(problemText), replaceAll);
 }
 
 /** Omits issues that existed before, so that they do not block an unrelated change. */
-async function newIssues(before: ClusterState, after: Configuration, askAgents: boolean): Promise<readonly Issue[]> {
+async function newIssues(before: ClusterState, after: Configuration, checkAgents: boolean): Promise<readonly Issue[]> {
   const { configuration } = before.revision;
-  const asked = askAgents ? await agentIssues(changedResources(after, configuration), after) : [];
-  const old = asked.length > 0 ? await agentIssues(configuration) : [];
+  const fromAgents = checkAgents ? await agentIssues(changedResources(after, configuration), after) : [];
+  const old = fromAgents.length > 0 ? await agentIssues(configuration) : [];
   const known = new Set([...issuesIn(configuration, before), ...old].map(problemText));
-  return [...issuesIn(after, before), ...asked].filter((issue) => !known.has(problemText(issue)));
+  return [...issuesIn(after, before), ...fromAgents].filter((issue) => !known.has(problemText(issue)));
 }
 
 /** Stages a configuration that has already been validated, and prints its warnings. */
-export async function takeChecked(
-  { session, line }: Call,
+export async function stageChange(
+  { session, line }: Invocation,
   before: ClusterState,
   after: Configuration,
   warnings: readonly string[],
-  whole = false,
+  replaceAll = false,
 ): Promise<number> {
   for (const warning of warnings) session.warn(warning);
   if (isDeepStrictEqual(after, before.revision.configuration)) {
     session.draft.keep(before);
     session.info("the configuration is already up to date; nothing was changed");
-  } else session.draft.change(before, after, line, whole);
+  } else session.draft.change(before, after, line, replaceAll);
   return ExitCode.ok;
 }

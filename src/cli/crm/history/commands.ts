@@ -10,60 +10,60 @@ import { formatDate } from "../../../status/text/date.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { knownNode } from "../../operations/object-names.js";
-import { type Call, type CommandOption, type Commands, wantsJson } from "../command.js";
+import { type CommandOption, type Commands, type Invocation, wantsJson } from "../command.js";
 import { concernsNode, concernsResource, isNotable } from "./filters.js";
-import { iso, json } from "./format.js";
-import { readJournal, show } from "./journal.js";
+import { formatIsoTime, formatJson } from "./format.js";
+import { readJournal, showEntries } from "./journal.js";
 import { latest, transition, transitionNames, transitions } from "./transitions.js";
 
-const FORM: CommandOption = { flags: "--output-as <form>", summary: "Output format: text or json." };
+const OUTPUT_FORMAT: CommandOption = { flags: "--output-as <form>", summary: "Output format: text or json." };
 const DETAIL: CommandOption = { flags: "--detail", summary: "Include the scheduler's reasons." };
-const WINDOW: readonly CommandOption[] = [
+const TIME_RANGE: readonly CommandOption[] = [
   {
     flags: "--from <time>",
     summary: "Start time, such as 2026-11-21T09:28, 09:28, or 2h for two hours ago (default: 1h).",
   },
   { flags: "--to <time>", summary: "End time (default: now)." },
   DETAIL,
-  FORM,
+  OUTPUT_FORMAT,
 ];
 
 export const HISTORY: Commands = {
   info: {
     arguments: "",
     summary: "Show the period that the journal covers and the number of entries.",
-    options: [FORM],
+    options: [OUTPUT_FORMAT],
     run: info,
   },
   latest: {
     arguments: "",
     summary: "Show the latest transition with its trigger, actions and results.",
-    options: [FORM],
+    options: [OUTPUT_FORMAT],
     run: latest,
   },
   limit: {
     arguments: "[from] [to]",
     summary:
       "Set the time range for later commands and show its entries. Without arguments, reset it to the last hour.",
-    options: [DETAIL, FORM],
+    options: [DETAIL, OUTPUT_FORMAT],
     run: limit,
   },
-  transitions: { arguments: "", summary: "List the transitions, one per line.", options: WINDOW, run: transitions },
+  transitions: { arguments: "", summary: "List the transitions, one per line.", options: TIME_RANGE, run: transitions },
   transition: {
     arguments: "[words...]",
     summary: "Show a transition: N, -N (Nth most recent) or VIEW#N. Syntax: [N] [scores], or log|tags|save|showdot [N]",
-    options: [FORM],
+    options: [OUTPUT_FORMAT],
     run: transition,
   },
   graph: {
     arguments: "[transition]",
     summary: "Print the graph of a transition in Graphviz format. To draw it, pipe it to `dot -Tsvg`.",
-    run: async (call) => (await import("./replay.js")).showGraph(call.words[0] ?? "-1", call),
+    run: async (call) => (await import("./replay.js")).showGraph(call.args[0] ?? "-1", call),
   },
   peinputs: {
     arguments: "[words...]",
     summary: "List transition names for use with `show` and `diff`. Syntax: [A:B|N]... [v]",
-    options: WINDOW.slice(0, 2),
+    options: TIME_RANGE.slice(0, 2),
     run: transitionNames,
   },
   show: {
@@ -71,39 +71,39 @@ export const HISTORY: Commands = {
     summary: "Show the configuration at the time of a transition or, with `status`, the cluster status.",
     run: async (call) => (await import("./configurations.js")).showConfiguration(call),
   },
-  diff: difference(
+  diff: diffCommand(
     "Compare the configuration at two transitions (or `live`). With `status`, also list the operations in between.",
   ),
-  wdiff: difference("Same as `diff`."),
+  wdiff: diffCommand("Same as `diff`."),
   log: {
     arguments: "[node...]",
     summary: "Show all journal entries, or those that concern the given nodes.",
-    options: WINDOW,
+    options: TIME_RANGE,
     run: (call) =>
-      show(call, (entry) => call.words.length === 0 || call.words.some((node) => concernsNode(entry, node))),
+      showEntries(call, (entry) => call.args.length === 0 || call.args.some((node) => concernsNode(entry, node))),
   },
   events: {
     arguments: "",
     summary: "Show notable events: membership, quorum, fencing, failures, configuration changes and stalls.",
-    options: WINDOW,
-    run: (call) => show(call, isNotable),
+    options: TIME_RANGE,
+    run: (call) => showEntries(call, isNotable),
   },
   resource: {
     arguments: "<rsc...>",
     summary: "Show the entries that concern the given resources.",
-    options: WINDOW,
-    run: (call) => show(call, (entry) => call.words.some((resource) => concernsResource(entry, resource))),
+    options: TIME_RANGE,
+    run: (call) => showEntries(call, (entry) => call.args.some((resource) => concernsResource(entry, resource))),
   },
   node: {
     arguments: "<node...>",
     summary: "Show the entries that concern the given nodes.",
-    options: WINDOW,
+    options: TIME_RANGE,
     run: node,
   },
   detail: {
     arguments: "[level]",
     summary: "Set the level of detail and show all entries: 1 includes the scheduler's reasons, 0 omits them.",
-    options: WINDOW,
+    options: TIME_RANGE,
     run: detail,
   },
   exclude: {
@@ -116,82 +116,82 @@ export const HISTORY: Commands = {
     summary: "Read the journal from an archive made by `crm report`, or from the cluster (`live`).",
     run: source,
   },
-  refresh: { arguments: "[force]", summary: "Has no effect: the journal is always up to date.", run: isCurrent },
-  setnodes: { arguments: "[node...]", summary: "Has no effect: the journal covers all nodes.", run: isCurrent },
+  refresh: { arguments: "[force]", summary: "Has no effect: the journal is always up to date.", run: reportUpToDate },
+  setnodes: { arguments: "[node...]", summary: "Has no effect: the journal covers all nodes.", run: reportUpToDate },
 };
 
-function difference(summary: string) {
+function diffCommand(summary: string) {
   return {
     arguments: "<from> <to> [what...]",
     summary,
-    run: async (call: Call) => (await import("./configurations.js")).diff(call),
+    run: async (call: Invocation) => (await import("./configurations.js")).diff(call),
   };
 }
 
-async function info({ session, options }: Call): Promise<number> {
+async function info({ session, options }: Invocation): Promise<number> {
   const entries = await readJournal(session);
   const [first, last] = [entries[0], entries.at(-1)];
   const count = (kind: JournalEvent["kind"]) => entries.filter(({ event }) => event.kind === kind).length;
-  const facts = {
+  const summary = {
     entries: entries.length,
-    from: first ? iso(first.time) : null,
-    to: last ? iso(last.time) : null,
+    from: first ? formatIsoTime(first.time) : null,
+    to: last ? formatIsoTime(last.time) : null,
     views: count("view"),
     transitions: count("decided"),
     commands: count("command"),
   };
-  if (wantsJson(options)) session.print([json(facts)]);
+  if (wantsJson(options)) session.print([formatJson(summary)]);
   else if (!first || !last) session.print(["The journal is empty."]);
   else {
     session.print([
       ...(session.report === undefined ? [] : [`Source: ${session.report}`]),
       `Period: ${formatDate(first.time)} - ${formatDate(last.time)}`,
-      `Entries: ${facts.entries}`,
-      `Views: ${facts.views}`,
-      `Transitions: ${facts.transitions}`,
-      `Commands: ${facts.commands}`,
+      `Entries: ${summary.entries}`,
+      `Views: ${summary.views}`,
+      `Transitions: ${summary.transitions}`,
+      `Commands: ${summary.commands}`,
     ]);
   }
   return ExitCode.ok;
 }
 
-async function limit(call: Call): Promise<number> {
-  const { words, session } = call;
-  const [from, to] = words;
+async function limit(call: Invocation): Promise<number> {
+  const { args, session } = call;
+  const [from, to] = args;
   const { from: _from, to: _to, ...others } = session.looking;
   session.looking = { ...others, ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) };
-  return from === undefined ? info(call) : show(call, () => true);
+  return from === undefined ? info(call) : showEntries(call, () => true);
 }
 
-async function detail(call: Call): Promise<number> {
-  const [level = "1"] = call.words;
+async function detail(call: Invocation): Promise<number> {
+  const [level = "1"] = call.args;
   if (level !== "0" && level !== "1") throw usageError(`invalid detail level '${level}': use 0 or 1`);
   call.session.looking = { ...call.session.looking, detail: level === "1" };
-  return show(call, () => true);
+  return showEntries(call, () => true);
 }
 
-async function exclude(call: Call): Promise<number> {
-  const { words, session } = call;
-  const [pattern] = words;
+async function exclude(call: Invocation): Promise<number> {
+  const { args, session } = call;
+  const [pattern] = args;
   const { exclude: before, ...others } = session.looking;
   if (pattern === undefined) session.print(before ? [before.source] : []);
   else if (pattern === "clear") session.looking = others;
   else {
-    session.looking = { ...others, exclude: asPattern(pattern) };
-    return show(call, () => true);
+    session.looking = { ...others, exclude: parsePattern(pattern) };
+    return showEntries(call, () => true);
   }
   return ExitCode.ok;
 }
 
-function asPattern(text: string): Pattern {
+function parsePattern(text: string): Pattern {
   const pattern = compilePattern(text);
   if (!pattern) throw usageError(`'${text}' is not a valid regular expression`);
   return pattern;
 }
 
-async function source(call: Call): Promise<number> {
-  const { words, session } = call;
-  const [name] = words;
+async function source(call: Invocation): Promise<number> {
+  const { args, session } = call;
+  const [name] = args;
   if (name === "live") session.report = undefined;
   else if (name !== undefined) {
     const before = session.report;
@@ -205,14 +205,14 @@ async function source(call: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-async function isCurrent({ session }: Call): Promise<number> {
+async function reportUpToDate({ session }: Invocation): Promise<number> {
   session.info("nothing to do: the journal covers all nodes and is always up to date");
   return ExitCode.ok;
 }
 
-async function node(call: Call): Promise<number> {
+async function node(call: Invocation): Promise<number> {
   // A report may come from another cluster, so its node names cannot be checked.
   const state = call.session.report === undefined ? await call.session.state() : undefined;
-  if (state) for (const name of call.words) knownNode(state, name);
-  return show(call, (entry) => call.words.some((name) => concernsNode(entry, name)));
+  if (state) for (const name of call.args) knownNode(state, name);
+  return showEntries(call, (entry) => call.args.some((name) => concernsNode(entry, name)));
 }

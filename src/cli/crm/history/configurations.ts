@@ -11,48 +11,48 @@ import { escapeText } from "../../../formats/xml/printer.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
-import type { Call } from "../command.js";
-import { changeLines } from "../configure/change-lines.js";
-import { readJournal, show } from "./journal.js";
+import type { Invocation } from "../command.js";
+import { formatChanges } from "../configure/change-lines.js";
 import { findTransition } from "./find-transition.js";
+import { readJournal, showEntries } from "./journal.js";
 
-const NOW = "live";
+const LIVE = "live";
 
-interface Moment {
+interface HistoryPoint {
   readonly entry: JournalEntry | undefined;
   readonly revision: Revision;
 }
 
-async function momentOf(which: string, session: Session): Promise<Moment> {
+async function resolvePoint(reference: string, session: Session): Promise<HistoryPoint> {
   const revisions = (await session.revisions()).filter(({ version }) => !isEmptyVersion(version));
   const last = revisions.at(-1);
   if (!last) throw noSuchObject("the cluster has never been configured");
-  if (which === NOW) return { entry: undefined, revision: last };
+  if (reference === LIVE) return { entry: undefined, revision: last };
   const journal = await readJournal(session);
-  const entry = findTransition(which, journal);
-  const written = journal.slice(0, journal.indexOf(entry)).findLast(isInForce)?.event;
-  const known = written?.kind === "revision" ? findRevision(revisions, written.version) : undefined;
+  const entry = findTransition(reference, journal);
+  const revisionEvent = journal.slice(0, journal.indexOf(entry)).findLast(isCommittedRevision)?.event;
+  const known = revisionEvent?.kind === "revision" ? findRevision(revisions, revisionEvent.version) : undefined;
   // Fall back to timestamps for a revision that is older than the journal.
   const revision = known ?? revisions.findLast(({ time }) => time <= entry.time);
   if (revision) return { entry, revision };
   throw noSuchObject(
-    `the configuration of transition ${which} is no longer stored; see \`crm configure history\` for the stored revisions`,
+    `the configuration of transition ${reference} is no longer stored; see \`crm configure history\` for the stored revisions`,
   );
 }
 
-function isInForce({ event }: JournalEntry): boolean {
+function isCommittedRevision({ event }: JournalEntry): boolean {
   return event.kind === "revision" && !event.orphaned;
 }
 
 /** `show N [status]`. With `status`, shows the cluster status instead of the configuration. */
-export async function showConfiguration(call: Call): Promise<number> {
+export async function showConfiguration(call: Invocation): Promise<number> {
   const {
-    words: [which = "", status],
+    args: [reference = "", status],
     session,
   } = call;
-  if (status === "status") return (await import("./replay.js")).showStatus(which, call);
-  if (status !== undefined) throw usageError(`unexpected argument '${status}' after ${which}`);
-  const { revision } = await momentOf(which, session);
+  if (status === "status") return (await import("./replay.js")).showStatus(reference, call);
+  if (status !== undefined) throw usageError(`unexpected argument '${status}' after ${reference}`);
+  const { revision } = await resolvePoint(reference, session);
   const { printCrmText } = await import("../../../formats/crm/printer.js");
   const { layout } = await session.liveState();
   session.info(`revision ${formatVersion(revision.version)} by ${revision.author}: ${revision.comment}`);
@@ -61,20 +61,20 @@ export async function showConfiguration(call: Call): Promise<number> {
 }
 
 /** `diff A B [status] [html]`, where A and B are transitions or `live`. `status` adds the operations in between. */
-export async function diff(call: Call): Promise<number> {
-  const { words, session } = call;
-  const [from = "", to = "", ...more] = words;
+export async function diff(call: Invocation): Promise<number> {
+  const { args, session } = call;
+  const [from = "", to = "", ...more] = args;
   const unknown = more.find((word) => word !== "status" && word !== "html");
   if (unknown !== undefined) throw usageError(`unknown argument '${unknown}': use status or html`);
-  const [before, after] = [await momentOf(from, session), await momentOf(to, session)];
+  const [before, after] = [await resolvePoint(from, session), await resolvePoint(to, session)];
   const versions = [before, after].map(({ revision }) => formatVersion(revision.version));
-  const lines = changeLines(before.revision.configuration, after.revision.configuration);
+  const lines = formatChanges(before.revision.configuration, after.revision.configuration);
   if (lines.length === 0) session.info(`the configurations are identical (${versions.join(", ")})`);
-  session.print(more.includes("html") ? await asPage(`Changes from ${versions.join(" to ")}`, lines) : lines);
-  return more.includes("status") ? showDoneBetween(before, after, call) : ExitCode.ok;
+  session.print(more.includes("html") ? await formatHtml(`Changes from ${versions.join(" to ")}`, lines) : lines);
+  return more.includes("status") ? showOperationsBetween(before, after, call) : ExitCode.ok;
 }
 
-async function asPage(title: string, lines: readonly string[]): Promise<readonly string[]> {
+async function formatHtml(title: string, lines: readonly string[]): Promise<readonly string[]> {
   return [
     "<!DOCTYPE html>",
     `<meta charset="utf-8"><title>${escapeText(title)}</title>`,
@@ -83,21 +83,27 @@ async function asPage(title: string, lines: readonly string[]): Promise<readonly
   ];
 }
 
-async function showDoneBetween(a: Moment, b: Moment, { session, options }: Call): Promise<number> {
+async function showOperationsBetween(
+  a: HistoryPoint,
+  b: HistoryPoint,
+  { session, options }: Invocation,
+): Promise<number> {
   const journal = await readJournal(session);
-  const places = [a, b].map(({ entry }) => (entry ? journal.findIndex(({ id }) => id === entry.id) : journal.length));
-  const between = new Set(journal.slice(Math.min(...places), Math.max(...places)).map(({ id }) => id));
-  return show(
+  const positions = [a, b].map(({ entry }) =>
+    entry ? journal.findIndex(({ id }) => id === entry.id) : journal.length,
+  );
+  const between = new Set(journal.slice(Math.min(...positions), Math.max(...positions)).map(({ id }) => id));
+  return showEntries(
     { session, options: { ...options, from: "1970-01-01" } },
     ({ id, event }) => between.has(id) && event.kind === "operation" && event.operation !== "monitor",
   );
 }
 
 /** `transition save [N] [NAME]`: saves the configuration of a transition as a shadow CIB. */
-export async function saveAsShadow(which: string, { words, session }: Call): Promise<number> {
+export async function saveAsShadow(reference: string, { args, session }: Invocation): Promise<number> {
   const { Shadow, shadowNames } = await import("../../operations/shadow-cib.js");
-  const { revision } = await momentOf(which, session);
-  const name = words[0] ?? `revision-${formatVersion(revision.version)}`;
+  const { revision } = await resolvePoint(reference, session);
+  const name = args[0] ?? `revision-${formatVersion(revision.version)}`;
   if ((await shadowNames()).includes(name) && !session.options.force)
     throw usageError(`shadow CIB ${name} already exists; choose another name or add --force`);
   const live = await session.liveState();

@@ -19,23 +19,25 @@ export function isNotable({ event }: JournalEntry): boolean {
 
 /** A clone instance such as `api:0` also matches `api`. */
 export function concernsResource({ event }: JournalEntry, resource: string): boolean {
-  const isIt = (id: string | undefined) => id === resource || id?.replace(/:\d+$/, "") === resource;
+  const matches = (id: string | undefined) => id === resource || id?.replace(/:\d+$/, "") === resource;
   switch (event.kind) {
     case "decided":
-      return event.summary.some(({ subject, change }) => change !== "fence" && change !== "unfence" && isIt(subject));
+      return event.summary.some(
+        ({ subject, change }) => change !== "fence" && change !== "unfence" && matches(subject),
+      );
     case "ordered":
-      return event.actions.some((action) => isIt(action.resource));
+      return event.actions.some((action) => matches(action.resource));
     case "operation":
     case "repair":
-      return isIt(event.resource);
+      return matches(event.resource);
     case "command":
-      return isIt(event.command.resource);
+      return matches(event.command.resource);
     default:
       return false;
   }
 }
 
-export function concernsNode({ event, node: where }: JournalEntry, name: string): boolean {
+export function concernsNode({ event, node: origin }: JournalEntry, name: string): boolean {
   switch (event.kind) {
     case "view":
       return [event.joined, event.lost, event.left].some((nodes) => nodes.includes(name));
@@ -51,7 +53,7 @@ export function concernsNode({ event, node: where }: JournalEntry, name: string)
       return [event.command.node, event.command.to, event.command.from].includes(name);
     case "link":
     case "fault":
-      return where === name || event.peer === name;
+      return origin === name || event.peer === name;
     case "awaited":
       return event.peer === name;
     case "stall":
@@ -59,7 +61,7 @@ export function concernsNode({ event, node: where }: JournalEntry, name: string)
     case "scheduler":
     case "repair":
     case "stopping":
-      return where === name;
+      return origin === name;
     case "quorum":
     case "transition-ended":
     case "revision":

@@ -4,36 +4,36 @@ import { type FindEntry, tell } from "../../../status/text/journal-words.js";
 import { colouredText, type Line, line, plainText, styled } from "../../../status/text/lines.js";
 import type { Session } from "../../operations/session.js";
 
-export function entryLines(entries: readonly JournalEntry[], find: FindEntry, detailed: boolean): Line[] {
+export function formatEntries(entries: readonly JournalEntry[], find: FindEntry, detailed: boolean): Line[] {
   return entries.flatMap((entry) => {
     const { text, style, details } = tell(entry, find);
-    const head = `${stamp(entry.time)}  ${entry.node}  `;
+    const head = `${formatTimestamp(entry.time)}  ${entry.node}  `;
     const more = detailed ? details.map((each) => line(" ".repeat(head.length), styled(each, "quiet"))) : [];
     return [line(head, style ? styled(text, style) : text), ...more];
   });
 }
 
-export function print(session: Session, lines: readonly Line[]): void {
+export function printLines(session: Session, lines: readonly Line[]): void {
   const { exclude } = session.looking;
   const shown = exclude ? lines.filter((each) => !exclude.test(plainText(each))) : lines;
   session.print(shown.map(session.options.colour ? colouredText : plainText));
 }
 
 /** Formats local time as `2026-11-21 09:28:33.512`. Failover events are only milliseconds apart. */
-export function stamp(time: number): string {
+export function formatTimestamp(time: number): string {
   const local = new Date(time - new Date(time).getTimezoneOffset() * 60_000);
   return local.toISOString().slice(0, 23).replace("T", " ");
 }
 
 /** The version in `format` increases with every incompatible change. Times are ISO 8601 in UTC. */
-export function json(content: object): string {
+export function formatJson(content: object): string {
   return JSON.stringify({ format: "quorate-journal/1", ...content }, undefined, 2);
 }
 
 export function entryJson({ id, time, node: where, cause, event }: JournalEntry): object {
   return {
     id: formatEntryId(id),
-    time: iso(time),
+    time: formatIsoTime(time),
     where,
     cause: cause ? formatEntryId(cause) : null,
     ...event,
@@ -43,6 +43,6 @@ export function entryJson({ id, time, node: where, cause, event }: JournalEntry)
   };
 }
 
-export function iso(time: number): string {
+export function formatIsoTime(time: number): string {
   return new Date(time).toISOString();
 }

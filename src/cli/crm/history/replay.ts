@@ -7,31 +7,31 @@ import type { ScheduleInput } from "../../../core/scheduler/input.js";
 import { tableInput } from "../../../core/scheduler/table-input.js";
 import { CommandError, noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import type { Call } from "../command.js";
+import type { Invocation } from "../command.js";
+import { findTransition, isTransitionEntry } from "./find-transition.js";
 import { readJournal } from "./journal.js";
-import { findTransition, isDecision } from "./find-transition.js";
 
-export async function showScores(which: string, call: Call): Promise<number> {
+export async function showScores(reference: string, call: Invocation): Promise<number> {
   const { scoreLines } = await import("../../../core/scheduler/explain/scores.js");
   const { runScheduler } = await import("../../../core/scheduler/pipeline.js");
-  const lines = scoreLines(runScheduler(await inputOf(which, call)));
+  const lines = scoreLines(runScheduler(await loadSchedulerInput(reference, call)));
   call.session.print(["Assignment Scores:", ...lines.map((text) => `  * ${text}`)]);
   return ExitCode.ok;
 }
 
-export async function showGraph(which: string, call: Call): Promise<number> {
+export async function showGraph(reference: string, call: Invocation): Promise<number> {
   const { printDot } = await import("../../operations/simulation/graph-formats.js");
   const { runScheduler } = await import("../../../core/scheduler/pipeline.js");
-  const { graph } = runScheduler(await inputOf(which, call));
+  const { graph } = runScheduler(await loadSchedulerInput(reference, call));
   call.session.print(printDot(graph).trimEnd().split("\n"));
   return ExitCode.ok;
 }
 
-export async function showStatus(which: string, call: Call): Promise<number> {
+export async function showStatus(reference: string, call: Invocation): Promise<number> {
   const { simulation } = await import("../../operations/simulation/simulation.js");
   const { readSimulateOptions } = await import("../../operations/simulation/options.js");
   const { lines } = await simulation(readSimulateOptions([]), {
-    input: await inputOf(which, call),
+    input: await loadSchedulerInput(reference, call),
     document: undefined,
   });
   call.session.print(lines);
@@ -39,21 +39,19 @@ export async function showStatus(which: string, call: Call): Promise<number> {
 }
 
 /** The input of a transition is the one saved between the previous transition and this one. */
-async function inputOf(which: string, { session }: Call): Promise<ScheduleInput> {
+async function loadSchedulerInput(reference: string, { session }: Invocation): Promise<ScheduleInput> {
   if (session.report !== undefined)
     throw noSuchObject("reports do not include scheduler inputs; run this command on the live cluster");
   const all = await readJournal(session);
-  const decision = findTransition(which, all);
-  const before = all.slice(0, all.indexOf(decision)).findLast(isDecision);
-  const facts = await readSavedSchedulerInput(before?.time ?? 0, decision.time).catch(
-    (error: NodeJS.ErrnoException) => {
-      if (error.code === undefined) throw new CommandError(ExitCode.data, error.message);
-      throw new CommandError(ExitCode.notPermitted, `only root can read saved scheduler inputs: ${error.message}`);
-    },
-  );
-  if (facts) return tableInput(facts);
+  const entry = findTransition(reference, all);
+  const before = all.slice(0, all.indexOf(entry)).findLast(isTransitionEntry);
+  const saved = await readSavedSchedulerInput(before?.time ?? 0, entry.time).catch((error: NodeJS.ErrnoException) => {
+    if (error.code === undefined) throw new CommandError(ExitCode.data, error.message);
+    throw new CommandError(ExitCode.notPermitted, `only root can read saved scheduler inputs: ${error.message}`);
+  });
+  if (saved) return tableInput(saved);
   const { self } = await session.liveState();
-  const where =
-    decision.node === self ? "only the last 100 are kept" : `run this command on ${decision.node}, which was the DC`;
-  throw noSuchObject(`the scheduler input of transition ${which} is not on this node; ${where}`);
+  const remedy =
+    entry.node === self ? "only the last 100 are kept" : `run this command on ${entry.node}, which was the DC`;
+  throw noSuchObject(`the scheduler input of transition ${reference} is not on this node; ${remedy}`);
 }

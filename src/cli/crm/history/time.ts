@@ -6,7 +6,7 @@ import { parseDuration } from "../../../core/model/duration.js";
 import { usageError } from "../../common/command-error.js";
 
 /** Returns milliseconds since the epoch. Throws CommandError for an invalid time. */
-export function parseTime(text: string, now: number): number {
+export function parseTimeArgument(text: string, now: number): number {
   if (text === "now") return now;
   const clock = /^(\d{1,2}):(\d{2})(?::(\d{2}))?$/.exec(text);
   if (clock) return new Date(now).setHours(Number(clock[1]), Number(clock[2]), Number(clock[3] ?? 0), 0);

@@ -10,8 +10,8 @@ import { CommandError, noSuchObject, usageError } from "../../common/command-err
 import { ExitCode } from "../../common/exit-codes.js";
 import { permanentAttribute, standbyRequest, withoutAttribute } from "../../operations/node-attributes.js";
 import { knownNode } from "../../operations/object-names.js";
-import { membershipChangeRequest, wholeNumber } from "../cluster/membership-requests.js";
-import { type Call, type Commands, reportDeclined } from "../command.js";
+import { membershipChangeRequest, parseWholeNumber } from "../cluster/membership-requests.js";
+import { type Commands, type Invocation, reportDeclined } from "../command.js";
 import { removeNode } from "./removal.js";
 
 const ALL = [{ flags: "--all", summary: "Apply to all nodes." }];
@@ -22,8 +22,8 @@ export const NODE: Commands = {
     summary:
       "Move all resources off the given nodes (default: this node). Add `reboot` to end standby when the node restarts.",
     options: ALL,
-    run: async ({ words, options, session, line }) => {
-      const { nodes, reboot } = readNodes(words, options.all === true, await session.state());
+    run: async ({ args, options, session, line }) => {
+      const { nodes, reboot } = parseNodeArguments(args, options.all === true, await session.state());
       for (const node of nodes) {
         await session.request(standbyRequest(node, reboot, line));
         session.info(`standby node ${node}`);
@@ -35,9 +35,9 @@ export const NODE: Commands = {
     arguments: "[nodes...]",
     summary: "Take the given nodes (default: this node) out of standby.",
     options: ALL,
-    run: async ({ words, options, session, line }) => {
+    run: async ({ args, options, session, line }) => {
       const state = await session.state();
-      for (const node of readNodes(words, options.all === true, state).nodes) {
+      for (const node of parseNodeArguments(args, options.all === true, state).nodes) {
         for (const request of withoutAttribute(state, node, "standby", line)) await session.request(request);
         session.info(`online node ${node}`);
       }
@@ -47,8 +47,8 @@ export const NODE: Commands = {
   maintenance: {
     arguments: "[node]",
     summary: "Stop managing the resources on a node (default: this node), leaving them running.",
-    run: async ({ words, session, line }) => {
-      const node = oneNode(words, await session.state());
+    run: async ({ args, session, line }) => {
+      const node = nodeOrLocal(args, await session.state());
       await session.request(permanentAttribute(node, { maintenance: "on" }, [], line));
       return ExitCode.ok;
     },
@@ -64,26 +64,30 @@ export const NODE: Commands = {
     arguments: "<node>",
     summary:
       "Remove a stopped node from the cluster. Asks for confirmation. With --force, also delete references to it.",
-    run: (call) => removeNode(call, call.words[0] ?? ""),
+    run: (call) => removeNode(call, call.args[0] ?? ""),
   },
   votes: {
     arguments: "<node> <votes>",
     summary: "Set the number of quorum votes of a node.",
-    run: async ({ words, session, line }) => {
-      const node = knownNode(await session.state(), words[0] ?? "");
-      const edit = { kind: "node-votes", node, votes: wholeNumber("the number of votes", words[1] ?? "") } as const;
-      const said = await session.request(membershipChangeRequest(edit, line, session.options.force));
-      if (said) session.info(said);
+    run: async ({ args, session, line }) => {
+      const node = knownNode(await session.state(), args[0] ?? "");
+      const edit = {
+        kind: "node-votes",
+        node,
+        votes: parseWholeNumber("the number of votes", args[1] ?? ""),
+      } as const;
+      const message = await session.request(membershipChangeRequest(edit, line, session.options.force));
+      if (message) session.info(message);
       return ExitCode.ok;
     },
   },
   show: {
     arguments: "[node]",
     summary: "Show nodes and their attributes.",
-    run: async ({ words, session }) => {
+    run: async ({ args, session }) => {
       const state = await session.state();
-      const nodes = words[0] === undefined ? sortedKeys(state.layout.nodes) : [knownNode(state, words[0])];
-      session.print(nodes.flatMap((node) => nodeDescription(node, state)));
+      const nodes = args[0] === undefined ? sortedKeys(state.layout.nodes) : [knownNode(state, args[0])];
+      session.print(nodes.flatMap((node) => formatNode(node, state)));
       return ExitCode.ok;
     },
   },
@@ -105,34 +109,34 @@ export const NODE: Commands = {
   server: {
     arguments: "[nodes...]",
     summary: "Show the link addresses of the given nodes, or list all node names.",
-    run: async ({ words, session }) => {
+    run: async ({ args, session }) => {
       const state = await session.state();
       const { nodes } = state.layout;
-      const lines = words.flatMap((word) => nodes[knownNode(state, word)]?.addresses ?? []);
-      session.print(words.length > 0 ? lines : sortedKeys(nodes));
+      const lines = args.flatMap((word) => nodes[knownNode(state, word)]?.addresses ?? []);
+      session.print(args.length > 0 ? lines : sortedKeys(nodes));
       return ExitCode.ok;
     },
   },
 };
 
 /** Parses `[--all | NODE...] [reboot|forever]`. The default is the local node. */
-export function readNodes(words: readonly string[], all: boolean, state: ClusterState) {
-  const last = words.at(-1);
+export function parseNodeArguments(args: readonly string[], all: boolean, state: ClusterState) {
+  const last = args.at(-1);
   const lifetime = last === "reboot" || last === "forever" ? last : undefined;
-  const names = lifetime ? words.slice(0, -1) : words;
+  const names = lifetime ? args.slice(0, -1) : args;
   if (all && names.length > 0) throw usageError(`--all cannot be combined with a node name ('${names[0]}')`);
   const nodes = all ? sortedKeys(state.layout.nodes) : names.map((name) => knownNode(state, name));
   return { nodes: nodes.length > 0 ? [...new Set(nodes)] : [state.self], reboot: lifetime === "reboot" };
 }
 
-function oneNode(words: readonly string[], state: ClusterState): NodeName {
-  return words[0] === undefined ? state.self : knownNode(state, words[0]);
+function nodeOrLocal(args: readonly string[], state: ClusterState): NodeName {
+  return args[0] === undefined ? state.self : knownNode(state, args[0]);
 }
 
-async function ready({ words, session, line }: Call): Promise<number> {
+async function ready({ args, session, line }: Invocation): Promise<number> {
   const state = await session.state();
-  const node = oneNode(words, state);
-  for (const { id, name } of ownFlags(state)) {
+  const node = nodeOrLocal(args, state);
+  for (const { id, name } of unmanagedFlags(state)) {
     if (
       !(await session.offer(
         `Resource ${id} has its own ${name} setting and would stay unmanaged. Do you want to remove the setting`,
@@ -149,34 +153,34 @@ async function ready({ words, session, line }: Call): Promise<number> {
 }
 
 /** Finds the meta-attributes that keep a resource unmanaged regardless of its node's maintenance mode. */
-export function ownFlags(state: ClusterState): { readonly id: string; readonly name: string }[] {
+export function unmanagedFlags(state: ClusterState): { readonly id: string; readonly name: string }[] {
   return allResources(state.revision.configuration).flatMap(({ id, meta }) => [
     ...(parseBoolean(meta["is-managed"] ?? "") === false ? [{ id, name: "is-managed" }] : []),
     ...(parseBoolean(meta.maintenance ?? "") === true ? [{ id, name: "maintenance" }] : []),
   ]);
 }
 
-async function fence({ words, session }: Call): Promise<number> {
-  const node = knownNode(await session.state(), words[0] ?? "");
+async function fence({ args, session }: Invocation): Promise<number> {
+  const node = knownNode(await session.state(), args[0] ?? "");
   const notice = [`Fencing stops ${node} immediately. Its resources will be recovered on other nodes.`];
   if (!(await session.confirm(`Do you want to fence ${node}`, notice))) return reportDeclined(session);
   session.info(await session.request({ kind: "fence", node }));
   return ExitCode.ok;
 }
 
-async function clearState({ words, session }: Call): Promise<number> {
+async function clearState({ args, session }: Invocation): Promise<number> {
   const state = await session.state();
-  const node = oneNode(words, state);
-  const { nodeEvidence } = await import("./last-known-state.js");
-  const danger = `If ${node} is still running, its resources will run on two nodes and data may be lost.`;
-  const notice = [...nodeEvidence(node, state, Date.now()), danger];
+  const node = nodeOrLocal(args, state);
+  const { formatLastKnownState } = await import("./last-known-state.js");
+  const warning = `If ${node} is still running, its resources will run on two nodes and data may be lost.`;
+  const notice = [...formatLastKnownState(node, state, Date.now()), warning];
   if (!(await session.confirm(`Do you confirm that ${node} is off`, notice))) return reportDeclined(session);
   session.info(await session.request({ kind: "confirm-off", node }));
   return ExitCode.ok;
 }
 
 /** Formats a node as `lb1(1): member`, followed by its permanent attributes. */
-export function nodeDescription(node: NodeName, state: ClusterState): string[] {
+export function formatNode(node: NodeName, state: ClusterState): string[] {
   const status = state.status.nodes[node]?.state;
   const offline = status === "member" ? "" : "(offline)";
   const attributes = state.revision.configuration.nodes[node]?.attributes ?? {};
@@ -188,23 +192,23 @@ export function nodeDescription(node: NodeName, state: ClusterState): string[] {
 
 type Scope = "nodes" | "status" | "utilization";
 
-async function attribute({ words, session, line }: Call, scope: Scope): Promise<number> {
-  const [nodeWord = "", action = "", name = "", value] = words;
+async function attribute({ args, session, line }: Invocation, scope: Scope): Promise<number> {
+  const [nodeName = "", action = "", name = "", value] = args;
   const state = await session.state();
-  const node = knownNode(state, nodeWord);
-  if (action === "show") session.print([shownAttribute(state, node, name, scope)]);
+  const node = knownNode(state, nodeName);
+  if (action === "show") session.print([formatAttribute(state, node, name, scope)]);
   else await session.request(attributeRequest(node, action, name, value, scope, line));
   return ExitCode.ok;
 }
 
-export function shownAttribute(state: ClusterState, node: NodeName, name: string, scope: Scope): string {
-  const values = valuesOf(state, node, scope);
+export function formatAttribute(state: ClusterState, node: NodeName, name: string, scope: Scope): string {
+  const values = attributesInScope(state, node, scope);
   const value = Object.hasOwn(values, name) ? values[name] : undefined;
   if (value === undefined) throw noSuchObject(`Attribute '${name}' not found for '${node}'`);
   return `scope=${scope === "status" ? scope : "nodes"}  name=${name} value=${value}`;
 }
 
-function valuesOf({ revision, status }: ClusterState, node: NodeName, scope: Scope): Values {
+function attributesInScope({ revision, status }: ClusterState, node: NodeName, scope: Scope): Values {
   const config = revision.configuration.nodes[node];
   switch (scope) {
     case "nodes":

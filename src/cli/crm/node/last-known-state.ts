@@ -10,13 +10,13 @@ import { plainText } from "../../../status/text/lines.js";
 import { nodeLines } from "../../../status/text/node-lines.js";
 import { resourcesOnNode } from "../../../status/text/resource-lines.js";
 
-export function nodeEvidence(node: NodeName, state: ClusterState, now: number): string[] {
-  const picture = takePicture(state, now);
+export function formatLastKnownState(node: NodeName, state: ClusterState, now: number): string[] {
+  const model = takePicture(state, now);
   const options = { ...withFencingLevel(DEFAULT_DISPLAY, 3), onlyNode: node };
-  const active = resourcesOnNode(node, picture, options);
+  const active = resourcesOnNode(node, model, options);
   return [
-    ...nodeLines(picture, options),
+    ...nodeLines(model, options),
     ...(active.length > 0 ? [[{ text: "Resources that may still be active there:" }], ...active] : []),
-    ...fencingLines(picture, options),
+    ...fencingLines(model, options),
   ].map(plainText);
 }

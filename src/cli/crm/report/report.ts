@@ -6,13 +6,6 @@
  * cannot be collected, its file holds the error, because reports are needed most when something is broken.
  */
 
-import { findTarget, parseCommandLine } from "../command-line/parser.js";
-import { CONFIGURE } from "../configure/commands.js";
-import { COROSYNC } from "../corosync.js";
-import { FENCE } from "../fence.js";
-import { HISTORY } from "../history/commands.js";
-import { verify } from "../preview.js";
-import { STATUS } from "../status.js";
 import { spawnSync } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { arch, hostname, release } from "node:os";
@@ -23,50 +16,57 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { packageVersion } from "../../common/installation.js";
 import { JOURNAL_FILE } from "../../operations/saved-journal.js";
 import { Session } from "../../operations/session.js";
-import type { Call, Commands } from "../command.js";
-import { parseTime } from "../history/time.js";
+import type { Commands, Invocation } from "../command.js";
+import { findTarget, parseCommandLine } from "../command-line/parser.js";
+import { CONFIGURE } from "../configure/commands.js";
+import { COROSYNC } from "../corosync.js";
+import { FENCE } from "../fence.js";
+import { HISTORY } from "../history/commands.js";
+import { parseTimeArgument } from "../history/time.js";
+import { verify } from "../preview.js";
+import { STATUS } from "../status.js";
 import { reportProjection } from "./redaction.js";
 import { secretMask } from "./secret-mask.js";
 
 /** A time range in local time, in a format that both `crm history` and journalctl accept. */
-interface Window {
+interface TimeRange {
   readonly from: string;
   readonly to: string;
 }
 
 /** Maps file names to their contents. */
-type Parts = Readonly<Record<string, string>>;
+type ReportFiles = Readonly<Record<string, string>>;
 
-const OTHER_NODES = "one report covers the whole cluster; for another node's daemon log, run `crm report` there";
-const REFUSED: Readonly<Record<string, string>> = {
-  nodes: OTHER_NODES,
-  user: OTHER_NODES,
+const OTHER_NODES_ADVICE = "one report covers the whole cluster; for another node's daemon log, run `crm report` there";
+const UNSUPPORTED_OPTIONS: Readonly<Record<string, string>> = {
+  nodes: OTHER_NODES_ADVICE,
+  user: OTHER_NODES_ADVICE,
   lookFor: "search the log in the report with grep",
 };
 
-export async function report({ words, options, session }: Call): Promise<number> {
-  for (const [option, instead] of Object.entries(REFUSED)) {
+export async function report({ args, options, session }: Invocation): Promise<number> {
+  for (const [option, alternative] of Object.entries(UNSUPPORTED_OPTIONS)) {
     if (options[option] !== undefined)
-      throw notSupported(`the option --${option.replace("lookFor", "look-for")}`, instead);
+      throw notSupported(`the option --${option.replace("lookFor", "look-for")}`, alternative);
   }
-  const window = readWindow(options);
+  const range = parseTimeRange(options);
   const mask = secretMask(list(options.secret));
-  const folder = resolve(words[0] ?? `crm_report-${hostname()}-${localTime(Date.now()).replaceAll(":", "")}`);
+  const folder = resolve(args[0] ?? `crm_report-${hostname()}-${localTime(Date.now()).replaceAll(":", "")}`);
   const archive = `${folder}.tar.gz`;
   for (const path of [folder, archive])
     if (existsSync(path)) throw usageError(`${path} already exists; specify another destination`);
   const files = [...list(options.log), ...list(options.extra)];
   const projection = await projectionFor(session);
   const maskLog = projection === PUBLIC ? (text: string) => text : projection.output;
-  const parts: Parts = {
-    ...(await saidByCommands(window, projection)),
-    [JOURNAL_FILE]: await journalOf(session, projection),
+  const contents: ReportFiles = {
+    ...(await collectCommandOutput(range, projection)),
+    [JOURNAL_FILE]: await exportJournal(session, projection),
     "versions.txt": await versions(),
-    ...(options.ownLog === false ? {} : { "quorated.log": maskLog(daemonLog(window)) }),
-    ...Object.fromEntries(files.map((file) => [basename(file), maskLog(readOther(file))])),
+    ...(options.ownLog === false ? {} : { "quorated.log": maskLog(daemonLog(range)) }),
+    ...Object.fromEntries(files.map((file) => [basename(file), maskLog(readFileOrError(file))])),
   };
   mkdirSync(folder, { mode: 0o700 });
-  for (const [name, text] of Object.entries(parts)) writeFileSync(join(folder, name), mask(text), { mode: 0o600 });
+  for (const [name, text] of Object.entries(contents)) writeFileSync(join(folder, name), mask(text), { mode: 0o600 });
   if (options.directory !== true) pack(folder, archive);
   session.info(`saved the report to ${options.directory === true ? folder : archive}`);
   return ExitCode.ok;
@@ -87,9 +87,9 @@ function list(option: unknown): readonly string[] {
   return Array.isArray(option) ? option.map(String) : [];
 }
 
-function readWindow({ from = "12h", to = "now" }: Call["options"]): Window {
+function parseTimeRange({ from = "12h", to = "now" }: Invocation["options"]): TimeRange {
   const now = Date.now();
-  const [since, until] = [parseTime(String(from), now), parseTime(String(to), now)];
+  const [since, until] = [parseTimeArgument(String(from), now), parseTimeArgument(String(to), now)];
   if (since >= until) throw usageError("the start time (-f) must be earlier than the end time (-t)");
   return { from: localTime(since), to: localTime(until + 1000) };
 }
@@ -101,7 +101,7 @@ function localTime(time: number): string {
 
 // ---- output of crm commands ----
 
-function commandsOf({ from, to }: Window): Parts {
+function commandsByFile({ from, to }: TimeRange): ReportFiles {
   const journal = `history log --from ${from} --to ${to}`;
   return {
     "status.txt": "status full",
@@ -120,14 +120,15 @@ function commandsOf({ from, to }: Window): Parts {
   };
 }
 
-async function saidByCommands(window: Window, projection: Projection): Promise<Parts> {
-  const said: Record<string, string> = {};
-  for (const [file, line] of Object.entries(commandsOf(window))) said[file] = await output(line, projection);
-  return said;
+async function collectCommandOutput(range: TimeRange, projection: Projection): Promise<ReportFiles> {
+  const outputs: Record<string, string> = {};
+  for (const [file, line] of Object.entries(commandsByFile(range)))
+    outputs[file] = await captureOutput(line, projection);
+  return outputs;
 }
 
 /** Runs a command without prompts and returns its output, including errors. */
-async function output(line: string, projection: Projection): Promise<string> {
+async function captureOutput(line: string, projection: Projection): Promise<string> {
   const lines: string[] = [];
   const write = (text: string) => void lines.push(text);
   const terminal = { isTty: false, print: write, complain: write, ask: async () => undefined };
@@ -156,12 +157,12 @@ async function runCommand(line: string, session: Session): Promise<void> {
   const target = findTarget(line.split(" "));
   const command = target.kind === "command" && LEVELS[target.level ?? ""]?.[target.name];
   if (!command) throw new Error(`the report cannot run 'crm ${line}'`);
-  const { words, own } = parseCommandLine(line, command, target.rest);
-  await command.run({ words, line, options: own, session });
+  const { args, commandOptions } = parseCommandLine(line, command, target.rest);
+  await command.run({ args, line, options: commandOptions, session });
 }
 
 /** The journal in the form that `crm -H` reads. */
-async function journalOf(session: Session, projection: Projection): Promise<string> {
+async function exportJournal(session: Session, projection: Projection): Promise<string> {
   try {
     return JSON.stringify(projectJournal(await session.journal(), projection));
   } catch (error) {
@@ -176,24 +177,24 @@ async function versions(): Promise<string> {
     `quorate ${await packageVersion()}`,
     `node ${process.version}`,
     `kernel ${release()} ${arch()}`,
-    readOther("/etc/os-release"),
-    printed("dpkg-query", ["-W", "resource-agents*", "fence-agents*", "haproxy", "nginx*", "keepalived"]),
+    readFileOrError("/etc/os-release"),
+    runProgram("dpkg-query", ["-W", "resource-agents*", "fence-agents*", "haproxy", "nginx*", "keepalived"]),
   ].join("\n");
 }
 
-function daemonLog({ from, to }: Window): string {
+function daemonLog({ from, to }: TimeRange): string {
   const span = ["--since", from.replace("T", " "), "--until", to.replace("T", " ")];
-  return printed("journalctl", ["--unit", "quorated", "--no-pager", "--output", "short-iso-precise", ...span]);
+  return runProgram("journalctl", ["--unit", "quorated", "--no-pager", "--output", "short-iso-precise", ...span]);
 }
 
-const LARGEST_OUTPUT = 256 * 1024 * 1024;
+const MAX_OUTPUT_BYTES = 256 * 1024 * 1024;
 
-function printed(program: string, args: readonly string[]): string {
-  const { stdout, stderr, error } = spawnSync(program, args, { encoding: "utf8", maxBuffer: LARGEST_OUTPUT });
+function runProgram(program: string, args: readonly string[]): string {
+  const { stdout, stderr, error } = spawnSync(program, args, { encoding: "utf8", maxBuffer: MAX_OUTPUT_BYTES });
   return error ? `cannot run ${program}: ${error.message}\n` : stdout + stderr;
 }
 
-function readOther(file: string): string {
+function readFileOrError(file: string): string {
   try {
     return readFileSync(file, "utf8");
   } catch (error) {

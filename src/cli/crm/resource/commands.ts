@@ -17,9 +17,9 @@ import { knownNode, knownResource } from "../../operations/object-names.js";
 import { locationLines } from "../../operations/resource-location.js";
 import type { ValueKind } from "../../operations/resource-values.js";
 import type { Session } from "../../operations/session.js";
-import type { Call, Command, Commands } from "../command.js";
+import type { Command, Commands, Invocation } from "../command.js";
 import { EXPLAIN, WHY } from "./explain.js";
-import { onlyPlace, readEnd, readPlacement } from "./placement-arguments.js";
+import { onlyActiveNode, parseExpiry, parsePlacement } from "./placement-arguments.js";
 import { TRACING } from "./tracing.js";
 
 const PROMOTED = { flags: "--promoted", summary: "Apply only to the promoted instance of a promotable clone." };
@@ -96,12 +96,12 @@ export const RESOURCE: Commands = {
   cleanup: {
     arguments: "[rsc] [node] [force]",
     summary: "Clear failures and probe the failed resources again.",
-    run: (call) => forget(call, "cleanup"),
+    run: (call) => clearHistory(call, "cleanup"),
   },
   refresh: {
     arguments: "[rsc] [node] [force]",
     summary: "Clear the operation history and probe the resources again.",
-    run: (call) => forget(call, "refresh"),
+    run: (call) => clearHistory(call, "refresh"),
   },
   ...TRACING,
   secret: {
@@ -115,16 +115,16 @@ export const RESOURCE: Commands = {
     summary: "Show, set or delete the fail count of a resource on a node.",
     run: async (call) => (await import("./fail-counts.js")).failCountCommand(call),
   },
-  param: valueCommands("Show, set or delete a parameter of a resource.", "param"),
-  meta: valueCommands("Show, set or delete a meta-attribute of a resource.", "meta"),
-  utilization: valueCommands("Show, set or delete a utilization requirement of a resource.", "utilization"),
+  param: valueSubcommand("Show, set or delete a parameter of a resource.", "param"),
+  meta: valueSubcommand("Show, set or delete a meta-attribute of a resource.", "meta"),
+  utilization: valueSubcommand("Show, set or delete a utilization requirement of a resource.", "utilization"),
   constraints: {
     arguments: "<rsc>",
     summary: "Show the location and colocation constraints of a resource.",
-    run: async ({ words, session }) => {
+    run: async ({ args, session }) => {
       const { constraintsAnswer } = await import("../../operations/resource-constraints.js");
-      const { lines } = constraintsAnswer(await session.state(), words[0] ?? "", false);
-      if (lines.length === 0) session.info(`${words[0]} has no constraints`);
+      const { lines } = constraintsAnswer(await session.state(), args[0] ?? "", false);
+      if (lines.length === 0) session.info(`${args[0]} has no constraints`);
       session.print(lines);
       return ExitCode.ok;
     },
@@ -132,7 +132,7 @@ export const RESOURCE: Commands = {
   operations: {
     arguments: "[rsc] [node]",
     summary: "Show the start and monitor operations of active resources.",
-    run: async ({ words: [resource, node], session }) => {
+    run: async ({ args: [resource, node], session }) => {
       const { operationsAnswer } = await import("../../operations/resource-operations.js");
       session.print(operationsAnswer(await session.state(), { resource, node, all: false }).lines);
       return ExitCode.ok;
@@ -143,7 +143,7 @@ export const RESOURCE: Commands = {
   why: WHY,
 };
 
-function valueCommands(summary: string, kind: ValueKind): Command {
+function valueSubcommand(summary: string, kind: ValueKind): Command {
   return {
     arguments: "<rsc> <show|set|delete> <name> [value]",
     summary,
@@ -151,21 +151,21 @@ function valueCommands(summary: string, kind: ValueKind): Command {
   };
 }
 
-async function scores({ session }: Call): Promise<number> {
+async function scores({ session }: Invocation): Promise<number> {
   const { scoreLines } = await import("../../../core/scheduler/explain/scores.js");
   session.print(scoreLines(await currentRun(await session.state())));
   return ExitCode.ok;
 }
 
-async function status({ words, session }: Call): Promise<number> {
+async function status({ args, session }: Invocation): Promise<number> {
   const state = await session.state();
   const picture = takePicture(state, Date.now());
-  if (words.length === 0) {
+  if (args.length === 0) {
     const print = session.options.colour ? colouredText : plainText;
     session.print(resourceLines(picture, { ...DEFAULT_DISPLAY, inactive: true }).map(print));
     return ExitCode.ok;
   }
-  for (const id of words.map((word) => knownResource(state, word))) {
+  for (const id of args.map((word) => knownResource(state, word))) {
     const resource = findResource(picture.view.resources, id);
     if (resource) session.print(locationLines(id, resource));
   }
@@ -176,10 +176,10 @@ const TARGET_ROLE = "target-role";
 const IS_MANAGED = "is-managed";
 
 /** Sets target-role on the clone, even if its child was named. */
-async function setRole(call: Call, role: "Promoted" | "Unpromoted"): Promise<number> {
+async function setRole(call: Invocation, role: "Promoted" | "Unpromoted"): Promise<number> {
   const state = await call.session.state();
-  const words = call.words.map((word) => promotableClone(state, knownResource(state, word)));
-  return setOption({ ...call, words }, TARGET_ROLE, role);
+  const args = call.args.map((word) => promotableClone(state, knownResource(state, word)));
+  return setOption({ ...call, args }, TARGET_ROLE, role);
 }
 
 function promotableClone({ revision }: ClusterState, id: string): string {
@@ -191,11 +191,11 @@ function promotableClone({ revision }: ClusterState, id: string): string {
   throw new CommandError(ExitCode.error, `${id} is not a promotable resource`);
 }
 
-async function setOption({ words, session, line }: Call, option: string, value: string): Promise<number> {
+async function setOption({ args, session, line }: Invocation, option: string, value: string): Promise<number> {
   const state = await session.state();
-  const ids = words.map((word) => knownResource(state, word));
+  const ids = args.map((word) => knownResource(state, word));
   for (const id of ids) {
-    for (const child of contraryChildren(state, id, option, value)) {
+    for (const child of conflictingChildren(state, id, option, value)) {
       if (await session.offer(`Do you want to override ${option} for child resource ${child} of ${id}`)) {
         await session.request(editRequest({ kind: "resource-meta", resource: child, set: {}, remove: [option] }, line));
       } else session.warn(`${child} keeps its own ${option} setting`);
@@ -205,11 +205,11 @@ async function setOption({ words, session, line }: Call, option: string, value: 
   return ExitCode.ok;
 }
 
-export function maintenance(call: Call): Promise<number> {
-  const [rsc = "", word = "on"] = call.words;
+export function maintenance(call: Invocation): Promise<number> {
+  const [rsc = "", word = "on"] = call.args;
   const state = parseBoolean(word);
   if (state === undefined) throw usageError(`invalid state '${word}': use on or off`);
-  return setOption({ ...call, words: [rsc] }, "maintenance", String(state));
+  return setOption({ ...call, args: [rsc] }, "maintenance", String(state));
 }
 
 export function optionRequest(resource: string, option: string, value: string, comment: string): Request {
@@ -221,19 +221,19 @@ function editRequest(edit: Edit, comment: string): Request {
 }
 
 /** The descendants of a group or clone that override `option` with a different value. */
-export function contraryChildren(state: ClusterState, id: string, option: string, value: string): string[] {
+export function conflictingChildren(state: ClusterState, id: string, option: string, value: string): string[] {
   const configuration = state.revision.configuration;
   const resource = allResources(configuration).find((candidate) => candidate.id === id);
   if (!resource) return [];
-  const isContrary = (own: string | undefined) => own !== undefined && !isSameValue(own, value);
+  const conflicts = (own: string | undefined) => own !== undefined && !isSameValue(own, value);
   return childrenOf(resource)
-    .filter(({ meta }) => isContrary(meta[option]))
+    .filter(({ meta }) => conflicts(meta[option]))
     .map((child) => child.id);
 }
 
 function isSameValue(a: string, b: string): boolean {
-  const meaning = (text: string) => parseBoolean(text) ?? text.toLowerCase();
-  return meaning(a) === meaning(b);
+  const normalize = (text: string) => parseBoolean(text) ?? text.toLowerCase();
+  return normalize(a) === normalize(b);
 }
 
 function childrenOf(resource: Resource): readonly Resource[] {
@@ -247,20 +247,20 @@ function childrenOf(resource: Resource): readonly Resource[] {
   }
 }
 
-async function restart({ words, session }: Call): Promise<number> {
+async function restart({ args, session }: Invocation): Promise<number> {
   const { restartResource } = await import("./restart.js");
-  for (const word of words) {
+  for (const word of args) {
     const state = await session.state();
     await restartResource(knownResource(state, word), state, session);
   }
   return ExitCode.ok;
 }
 
-async function move({ words, options, session, line }: Call): Promise<number> {
-  const wanted = readMove(words, options, await session.state(), session.options.force, Date.now());
+async function move({ args, options, session, line }: Invocation): Promise<number> {
+  const request = parseMove(args, options, await session.state(), session.options.force, Date.now());
   try {
-    if (wanted.kind === "pin") tellOfPin(await session.request(editRequest(wanted, line)), wanted, session);
-    else session.info(`${await session.request(wanted)}; no constraint was added`);
+    if (request.kind === "pin") reportConstraint(await session.request(editRequest(request, line)), request, session);
+    else session.info(`${await session.request(request)}; no constraint was added`);
   } catch (error) {
     if (!(error instanceof CommandError) || error.exitCode !== ExitCode.alreadySo) throw error;
     throw new CommandError(error.exitCode, `${error.message} (Requested item already exists)`);
@@ -272,21 +272,21 @@ async function move({ words, options, session, line }: Call): Promise<number> {
  * Returns a location constraint if --pin, --promoted or a lifetime is given, and a one-shot move otherwise. Without a
  * node, the resource moves off its current node.
  */
-export function readMove(
-  words: readonly string[],
+export function parseMove(
+  args: readonly string[],
   options: Readonly<Record<string, unknown>>,
   state: ClusterState,
   forced: boolean,
   now: number,
-): PinEdit | Extract<Request, { kind: "move" }> {
-  const { resource, node, force, until: typed } = readPlacement(words, state, now);
-  const until = typeof options.for === "string" ? readEnd(options.for, now) : typed;
+): LocationEdit | Extract<Request, { kind: "move" }> {
+  const { resource, node, force, until: positionalExpiry } = parsePlacement(args, state, now);
+  const until = typeof options.for === "string" ? parseExpiry(options.for, now) : positionalExpiry;
   if (node === undefined && !force && !forced) throw usageError("Move requires either a target node or 'force'");
-  const from = node === undefined ? onlyPlace(resource, state, now) : undefined;
+  const from = node === undefined ? onlyActiveNode(resource, state, now) : undefined;
   if (options.pin !== true && until === undefined && options.promoted !== true) {
     return from === undefined ? { kind: "move", resource, to: node } : { kind: "move", resource, from };
   }
-  return pinEdit(
+  return locationEdit(
     resource,
     node ?? from ?? "",
     from === undefined ? INFINITY : -INFINITY,
@@ -295,54 +295,70 @@ export function readMove(
   );
 }
 
-async function ban({ words, options, session, line }: Call): Promise<number> {
-  const edit = readBan(words, options, await session.state(), Date.now());
-  tellOfPin(await session.request(editRequest(edit, line)), edit, session);
+async function ban({ args, options, session, line }: Invocation): Promise<number> {
+  const edit = parseBan(args, options, await session.state(), Date.now());
+  reportConstraint(await session.request(editRequest(edit, line)), edit, session);
   return ExitCode.ok;
 }
 
-export function readBan(
-  words: readonly string[],
+export function parseBan(
+  args: readonly string[],
   options: Readonly<Record<string, unknown>>,
   state: ClusterState,
   now: number,
-): PinEdit {
-  const { resource, node, until: typed } = readPlacement(words, state, now);
-  const until = typeof options.for === "string" ? readEnd(options.for, now) : typed;
-  return pinEdit(resource, node ?? onlyPlace(resource, state, now), -INFINITY, until, options.promoted === true);
+): LocationEdit {
+  const { resource, node, until: positionalExpiry } = parsePlacement(args, state, now);
+  const until = typeof options.for === "string" ? parseExpiry(options.for, now) : positionalExpiry;
+  return locationEdit(
+    resource,
+    node ?? onlyActiveNode(resource, state, now),
+    -INFINITY,
+    until,
+    options.promoted === true,
+  );
 }
 
-type PinEdit = Extract<Edit, { kind: "pin" }>;
+type LocationEdit = Extract<Edit, { kind: "pin" }>;
 
-function pinEdit(resource: string, node: string, score: number, until: string | undefined, promoted: boolean): PinEdit {
+function locationEdit(
+  resource: string,
+  node: string,
+  score: number,
+  until: string | undefined,
+  promoted: boolean,
+): LocationEdit {
   const role = promoted ? { role: "Promoted" as const } : {};
   return { kind: "pin", resource, node, score, ...(until === undefined ? {} : { until }), ...role };
 }
 
-function tellOfPin(message: string, { resource, until }: PinEdit, session: Session): void {
+function reportConstraint(message: string, { resource, until }: LocationEdit, session: Session): void {
   session.info(until === undefined ? message : `${message}, until ${until}`);
   session.info(`Use \`crm resource clear ${resource}\` to remove this constraint`);
 }
 
-async function clear({ words, options, session, line }: Call): Promise<number> {
+async function clear({ args, options, session, line }: Invocation): Promise<number> {
   const state = await session.state();
   const edit: Edit = {
     kind: "clear-pins",
-    resource: knownResource(state, words[0] ?? ""),
-    ...(words[1] === undefined ? {} : { node: knownNode(state, words[1]) }),
+    resource: knownResource(state, args[0] ?? ""),
+    ...(args[1] === undefined ? {} : { node: knownNode(state, args[1]) }),
     ...(options.expired === true ? { endedBy: Date.now() } : {}),
   };
   session.info(await session.request(editRequest(edit, line)));
   return ExitCode.ok;
 }
 
-async function forget({ words, session }: Call, kind: "cleanup" | "refresh"): Promise<number> {
-  session.info(await session.request(forgetRequest(kind, words, await session.state())));
+async function clearHistory({ args, session }: Invocation, kind: "cleanup" | "refresh"): Promise<number> {
+  session.info(await session.request(clearHistoryRequest(kind, args, await session.state())));
   return ExitCode.ok;
 }
 
-export function forgetRequest(kind: "cleanup" | "refresh", words: readonly string[], state: ClusterState): Request {
-  const names = words.at(-1) === "force" ? words.slice(0, -1) : words;
+export function clearHistoryRequest(
+  kind: "cleanup" | "refresh",
+  args: readonly string[],
+  state: ClusterState,
+): Request {
+  const names = args.at(-1) === "force" ? args.slice(0, -1) : args;
   const [id, name, surplus] = names;
   if (surplus !== undefined) throw usageError(`too much: '${surplus}'; expected [RSC] [NODE] [force]`);
   return forgetting(kind, { resource: id, node: name }, state);

@@ -7,7 +7,7 @@
 import { ExitCode } from "../../common/exit-codes.js";
 import { currentRun, explanationLines, whyAnswer } from "../../operations/explanation.js";
 import { knownHistory, knownNode } from "../../operations/object-names.js";
-import type { Call, Command } from "../command.js";
+import type { Command, Invocation } from "../command.js";
 
 export const EXPLAIN: Command = {
   arguments: "<rsc> [node]",
@@ -21,17 +21,17 @@ export const WHY: Command = {
   run: why,
 };
 
-async function explain({ words, session }: Call): Promise<number> {
+async function explain({ args, session }: Invocation): Promise<number> {
   const state = await session.state();
-  const resource = knownHistory(state, words[0] ?? "");
-  const node = words[1] === undefined ? undefined : knownNode(state, words[1]);
+  const resource = knownHistory(state, args[0] ?? "");
+  const node = args[1] === undefined ? undefined : knownNode(state, args[1]);
   const { explainNode, explainPlacement } = await import("../../../core/scheduler/explain/explain.js");
   const run = await currentRun(state);
   session.print(explanationLines(node ? explainNode(run, resource, node) : explainPlacement(run, resource)));
   return ExitCode.ok;
 }
 
-async function why({ words, session }: Call): Promise<number> {
-  session.print((await whyAnswer(await session.state(), words[0] ?? "")).lines);
+async function why({ args, session }: Invocation): Promise<number> {
+  session.print((await whyAnswer(await session.state(), args[0] ?? "")).lines);
   return ExitCode.ok;
 }

@@ -12,14 +12,14 @@ import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { countedResource, failCount, failedOperation } from "../../operations/fail-counts.js";
 import { knownNode } from "../../operations/object-names.js";
-import type { Call } from "../command.js";
+import type { Invocation } from "../command.js";
 
 /** `RSC show|delete NODE`, `RSC set NODE COUNT [OPERATION] [INTERVAL]`. */
-export async function failCountCommand({ words, session }: Call): Promise<number> {
-  const [id = "", action = "", nodeWord = "", ...more] = words;
+export async function failCountCommand({ args, session }: Invocation): Promise<number> {
+  const [id = "", action = "", nodeName = "", ...more] = args;
   const state = await session.state();
   const resource = countedResource(state, id);
-  const node = knownNode(state, nodeWord);
+  const node = knownNode(state, nodeName);
   if (action !== "set" && more.length > 0) throw usageError(`unexpected argument '${more[0]}' after ${action} ${node}`);
   switch (action) {
     case "show":
@@ -36,12 +36,12 @@ export async function failCountCommand({ words, session }: Call): Promise<number
   }
 }
 
-function countRequest(state: ClusterState, resource: string, node: string, words: readonly string[]): Request {
-  const [text, operation, interval] = words;
+function countRequest(state: ClusterState, resource: string, node: string, args: readonly string[]): Request {
+  const [text, operation, interval] = args;
   const count = text === undefined ? undefined : parseScore(text);
   if (count === undefined || count < 0)
     throw usageError(`invalid fail count '${text ?? ""}': use a non-negative integer or INFINITY`);
-  const key = failedOperation(operation, interval) ?? monitorOf(state, resource);
+  const key = failedOperation(operation, interval) ?? firstMonitorKey(state, resource);
   const { count: name } = failureAttributes(`${resource}#${key}`);
   const before = failCountAttributes(state.status.nodes[node]?.attributes ?? {}, (id) => id === resource);
   const set = count === 0 ? {} : { [name]: formatScore(count) };
@@ -49,7 +49,7 @@ function countRequest(state: ClusterState, resource: string, node: string, words
 }
 
 /** The key of the resource's first monitor, which gets the count when no operation is given. */
-function monitorOf({ revision }: ClusterState, id: string): string {
+function firstMonitorKey({ revision }: ClusterState, id: string): string {
   const resource = allResources(revision.configuration).find((each) => each.id === id);
   const monitors = resource?.kind === "primitive" ? resource.operations.filter(({ name }) => name === "monitor") : [];
   return `monitor_${monitors[0]?.interval ?? 0}`;

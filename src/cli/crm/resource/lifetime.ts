@@ -12,14 +12,14 @@ export function isLifetime(word: string): boolean {
 }
 
 /** Returns the expiry time as ISO 8601 in UTC, or undefined if it is invalid or in the past. `now` is in epoch ms. */
-export function endOfLifetime(word: string, now: number): string | undefined {
-  const end = endOfDuration(word, now) ?? endOfDate(word) ?? endOfPlainTime(word, now);
+export function lifetimeExpiry(word: string, now: number): string | undefined {
+  const end = isoDurationExpiry(word, now) ?? dateExpiry(word) ?? plainDurationExpiry(word, now);
   if (end === undefined || !(end > now) || end > Date.UTC(9999, 11, 31)) return undefined;
   return new Date(end).toISOString().replace(/\.\d+Z$/, "Z");
 }
 
 /** Years and months follow the calendar, whereas `parseDuration` gives them a fixed length. */
-function endOfDuration(word: string, now: number): number | undefined {
+function isoDurationExpiry(word: string, now: number): number | undefined {
   const fields = parseIsoDurationFields(word.replace(/T$/, ""));
   if (!fields) return undefined;
   const [years = 0, months = 0, weeks = 0, days = 0, hours = 0, minutes = 0, seconds = 0] = fields;
@@ -29,12 +29,12 @@ function endOfDuration(word: string, now: number): number | undefined {
 }
 
 /** A date without a time zone is in local time. */
-function endOfDate(word: string): number | undefined {
+function dateExpiry(word: string): number | undefined {
   const end = DATE.test(word) ? Date.parse(word.includes(":") ? word : `${word}T00:00`) : Number.NaN;
   return Number.isNaN(end) ? undefined : end;
 }
 
-function endOfPlainTime(word: string, now: number): number | undefined {
+function plainDurationExpiry(word: string, now: number): number | undefined {
   const ms = parseDuration(word);
   return ms === undefined ? undefined : now + ms;
 }

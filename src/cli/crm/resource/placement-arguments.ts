@@ -5,9 +5,9 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { usageError } from "../../common/command-error.js";
 import { knownNode, knownResource } from "../../operations/object-names.js";
 import { placesOf } from "../../operations/resource-location.js";
-import { endOfLifetime, isLifetime } from "./lifetime.js";
+import { isLifetime, lifetimeExpiry } from "./lifetime.js";
 
-export interface PlacementWords {
+export interface PlacementArguments {
   readonly resource: string;
   readonly node?: NodeName;
   /** The expiry time in ISO 8601. */
@@ -15,30 +15,30 @@ export interface PlacementWords {
   readonly force: boolean;
 }
 
-export function readPlacement(words: readonly string[], state: ClusterState, now: number): PlacementWords {
-  const [id = "", ...rest] = words;
+export function parsePlacement(args: readonly string[], state: ClusterState, now: number): PlacementArguments {
+  const [id = "", ...rest] = args;
   const resource = knownResource(state, id);
-  let read: PlacementWords = { resource, force: false };
+  let parsed: PlacementArguments = { resource, force: false };
   for (const word of rest) {
-    if (word === "force" && !read.force) read = { ...read, force: true };
-    else if (isLifetime(word) && !read.until) read = { ...read, until: readEnd(word, now) };
-    else if (!read.node) read = { ...read, node: knownNode(state, word) };
+    if (word === "force" && !parsed.force) parsed = { ...parsed, force: true };
+    else if (isLifetime(word) && !parsed.until) parsed = { ...parsed, until: parseExpiry(word, now) };
+    else if (!parsed.node) parsed = { ...parsed, node: knownNode(state, word) };
     else throw usageError(`unexpected argument '${word}'; expected RSC [NODE] [LIFETIME] [force]`);
   }
-  return read;
+  return parsed;
 }
 
-export function readEnd(word: string, now: number): string {
-  const until = endOfLifetime(word, now);
+export function parseExpiry(word: string, now: number): string {
+  const until = lifetimeExpiry(word, now);
   if (until !== undefined) return until;
   throw usageError(`lifetime '${word}' is invalid or in the past; examples: PT10M, P1D, 1h, 2026-12-24T18:00`);
 }
 
 /** The node on which the resource is active. Throws CommandError unless there is exactly one. */
-export function onlyPlace(resource: string, state: ClusterState, now: number): NodeName {
-  const [place, ...more] = placesOf(resource, state, now);
-  if (place === undefined) throw usageError(`${resource} is not running; specify a node`);
+export function onlyActiveNode(resource: string, state: ClusterState, now: number): NodeName {
+  const [node, ...more] = placesOf(resource, state, now);
+  if (node === undefined) throw usageError(`${resource} is not running; specify a node`);
   if (more.length > 0)
-    throw usageError(`${resource} is running on ${[place, ...more].join(" ")}; specify one of these nodes`);
-  return place;
+    throw usageError(`${resource} is running on ${[node, ...more].join(" ")}; specify one of these nodes`);
+  return node;
 }

@@ -14,38 +14,38 @@ export async function restartResource(id: string, before: ClusterState, session:
     throw new CommandError(ExitCode.error, `${id} is not running; to start it, run: crm resource start ${id}`);
   }
   session.info(await session.request({ kind: "restart", resource: id }));
-  const progress = new Progress(id, before);
+  const progress = new RestartProgress(id, before);
   const after = await followStates(session, (state) => {
-    for (const step of progress.news(state)) session.info(step);
-    return restartUnderWay(id, state) ?? underWay(state);
+    for (const step of progress.newSteps(state)) session.info(step);
+    return pendingRestart(id, state) ?? underWay(state);
   });
-  const places = placesOf(id, after, Date.now());
-  if (places.length === 0)
+  const nodes = placesOf(id, after, Date.now());
+  if (nodes.length === 0)
     throw new CommandError(ExitCode.error, `${id} did not start again; for the reason, run: crm why ${id}`);
-  session.info(`${id} is running on ${places.join(" ")}`);
+  session.info(`${id} is running on ${nodes.join(" ")}`);
 }
 
-function restartUnderWay(id: string, state: ClusterState): string | undefined {
-  const wished = state.status.wishes.some((wish) => wish.kind === "restart" && wish.resource === id);
-  return wished ? `restart ${id}` : undefined;
+function pendingRestart(id: string, state: ClusterState): string | undefined {
+  const isRequested = state.status.wishes.some((request) => request.kind === "restart" && request.resource === id);
+  return isRequested ? `restart ${id}` : undefined;
 }
 
 /** Tracks the starts and stops of a resource's primitives since construction, and reports each one once. */
-export class Progress {
+export class RestartProgress {
   private readonly ids: ReadonlySet<string>;
-  private readonly told = new Set<string>();
+  private readonly reported = new Set<string>();
 
   constructor(id: string, before: ClusterState) {
     const resource = allResources(before.revision.configuration).find((candidate) => candidate.id === id);
     this.ids = new Set(resource ? primitivesOf(resource).map((primitive) => primitive.id) : []);
-    this.news(before);
+    this.newSteps(before);
   }
 
-  news(state: ClusterState): string[] {
+  newSteps(state: ClusterState): string[] {
     return this.steps(state)
-      .filter(({ key }) => !this.told.has(key))
+      .filter(({ key }) => !this.reported.has(key))
       .map(({ key, text }) => {
-        this.told.add(key);
+        this.reported.add(key);
         return text;
       });
   }

@@ -11,11 +11,11 @@ import { CommandError, noSuchObject, usageError } from "../../common/command-err
 import { ExitCode } from "../../common/exit-codes.js";
 import { readText } from "../../operations/configuration-text.js";
 import { knownResource } from "../../operations/object-names.js";
-import type { Call } from "../command.js";
+import type { Invocation } from "../command.js";
 
-export async function secretCommand({ words, session }: Call): Promise<number> {
-  const [id = "", action = "", name = "", typed, ...surplus] = words;
-  if (surplus.length > 0 || (typed !== undefined) !== (action === "set")) {
+export async function secretCommand({ args, session }: Invocation): Promise<number> {
+  const [id = "", action = "", name = "", argument, ...surplus] = args;
+  if (surplus.length > 0 || (argument !== undefined) !== (action === "set")) {
     throw usageError(
       action === "set" ? "expected: set NAME VALUE (quote a value that contains spaces)" : `expected: ${action} NAME`,
     );
@@ -23,14 +23,14 @@ export async function secretCommand({ words, session }: Call): Promise<number> {
   const state = await session.state();
   const resource = knownResource(state, id);
   if (action === "show" || action === "check") {
-    const value = secretIn(state, resource, name);
+    const value = readSecret(state, resource, name);
     session.print(action === "show" ? [value] : []);
     return ExitCode.ok;
   }
   const change = SECRET_CHANGES.find((each) => each === action);
   if (!change) throw unknownAction(action);
-  const value = typed === "-" ? ((await readText("-")).split("\n")[0] ?? "") : typed;
-  const line = ["crm resource secret", resource, action, name, ...(typed === undefined ? [] : [OBSCURED])].join(" ");
+  const value = argument === "-" ? ((await readText("-")).split("\n")[0] ?? "") : argument;
+  const line = ["crm resource secret", resource, action, name, ...(argument === undefined ? [] : [OBSCURED])].join(" ");
   const request = { kind: "change-secret", resource, name, change, comment: session.options.comment ?? line } as const;
   await session.request(value === undefined ? request : { ...request, value });
   return ExitCode.ok;
@@ -42,7 +42,7 @@ function unknownAction(action: string): CommandError {
   return usageError(`unknown action '${action}'${nearest ? `, nearest: ${nearest}` : ""}; known: ${known.join(", ")}`);
 }
 
-function secretIn({ revision }: ClusterState, resource: string, name: string): string {
+function readSecret({ revision }: ClusterState, resource: string, name: string): string {
   if (!secretNames(revision.configuration, resource).includes(name)) {
     throw noSuchObject(`parameter ${name} of ${resource} is not a secret`);
   }

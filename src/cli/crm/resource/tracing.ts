@@ -21,7 +21,7 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { knownResource } from "../../operations/object-names.js";
-import type { Call, Commands } from "../command.js";
+import type { Commands, Invocation } from "../command.js";
 
 export const TRACING: Commands = {
   trace: {
@@ -36,87 +36,90 @@ export const TRACING: Commands = {
   },
 };
 
-const DEFAULT_PLACE = "/var/lib/quorate/trace";
+const DEFAULT_TRACE_DIRECTORY = "/var/lib/quorate/trace";
 
-async function trace(call: Call): Promise<number> {
+async function trace(call: Invocation): Promise<number> {
   const state = await call.session.state();
-  const words = [...call.words];
-  const directory = words.at(-1)?.startsWith("/") ? words.pop() : undefined;
-  const [id = "", operation, ...more] = words;
-  for (const primitive of primitivesOf(state, id)) {
-    const run = readRun(primitive, state, operation, more);
-    const known = runsOf(primitive, state);
-    const runs = run === ALL_RUNS || known.includes(ALL_RUNS) ? [ALL_RUNS] : [...new Set([...known, run])];
+  const args = [...call.args];
+  const directory = args.at(-1)?.startsWith("/") ? args.pop() : undefined;
+  const [id = "", operation, ...more] = args;
+  for (const primitive of containedPrimitives(state, id)) {
+    const run = parseRun(primitive, state, operation, more);
+    const current = currentRuns(primitive, state);
+    const runs = run === ALL_RUNS || current.includes(ALL_RUNS) ? [ALL_RUNS] : [...new Set([...current, run])];
     await setRuns(call, primitive, runs, directory);
-    const place = directory ?? metaOf(primitive, state)[TRACE_DIRECTORY] ?? `${DEFAULT_PLACE}/${primitive.id}`;
-    call.session.info(`Trace for ${nameOf(primitive, run)} is written to ${place} on each node that runs it`);
+    const location =
+      directory ?? effectiveMeta(primitive, state)[TRACE_DIRECTORY] ?? `${DEFAULT_TRACE_DIRECTORY}/${primitive.id}`;
+    call.session.info(`Trace for ${traceName(primitive, run)} is written to ${location} on each node that runs it`);
   }
   return ExitCode.ok;
 }
 
-async function untrace(call: Call): Promise<number> {
+async function untrace(call: Invocation): Promise<number> {
   const state = await call.session.state();
-  const [id = "", operation, ...more] = call.words;
-  for (const primitive of primitivesOf(state, id)) {
-    const run = readRun(primitive, state, operation, more);
-    const known = runsOf(primitive, state);
-    if (run !== ALL_RUNS && !known.includes(run)) throw notTraced(primitive, run, known);
-    await setRuns(call, primitive, run === ALL_RUNS ? [] : known.filter((each) => each !== run));
-    call.session.info(`Stop tracing ${nameOf(primitive, run)}`);
+  const [id = "", operation, ...more] = call.args;
+  for (const primitive of containedPrimitives(state, id)) {
+    const run = parseRun(primitive, state, operation, more);
+    const current = currentRuns(primitive, state);
+    if (run !== ALL_RUNS && !current.includes(run)) throw notTraced(primitive, run, current);
+    await setRuns(call, primitive, run === ALL_RUNS ? [] : current.filter((each) => each !== run));
+    call.session.info(`Stop tracing ${traceName(primitive, run)}`);
   }
   return ExitCode.ok;
 }
 
-function notTraced({ id }: Primitive, run: string, known: readonly string[]): CommandError {
-  const hint = known.length > 0 ? `; traced operations: ${known.join(" ")}` : "";
+function notTraced({ id }: Primitive, run: string, current: readonly string[]): CommandError {
+  const hint = current.length > 0 ? `; traced operations: ${current.join(" ")}` : "";
   return new CommandError(ExitCode.alreadySo, `${run} of ${id} is not traced individually${hint}`);
 }
 
-function nameOf({ id }: Primitive, run: string): string {
+function traceName({ id }: Primitive, run: string): string {
   return run === ALL_RUNS ? id : `${id}:${run}`;
 }
 
-function runsOf(primitive: Primitive, state: ClusterState): readonly string[] {
-  return parseTraceSelectors(metaOf(primitive, state)[TRACE]);
+function currentRuns(primitive: Primitive, state: ClusterState): readonly string[] {
+  return parseTraceSelectors(effectiveMeta(primitive, state)[TRACE]);
 }
 
-function metaOf(primitive: Primitive, { revision }: ClusterState): Values {
+function effectiveMeta(primitive: Primitive, { revision }: ClusterState): Values {
   return plainOptions(primitive, revision.configuration).meta;
 }
 
 async function setRuns(
-  { session, line }: Call,
+  { session, line }: Invocation,
   { id: resource }: Primitive,
   runs: readonly string[],
   directory?: string,
 ): Promise<void> {
-  const place = directory === undefined ? {} : { [TRACE_DIRECTORY]: directory };
-  const set = runs.length > 0 ? { [TRACE]: runs.join(" "), ...place } : {};
+  const location = directory === undefined ? {} : { [TRACE_DIRECTORY]: directory };
+  const set = runs.length > 0 ? { [TRACE]: runs.join(" "), ...location } : {};
   const remove = runs.length > 0 ? [] : [TRACE, TRACE_DIRECTORY];
   await session.request({ kind: "edit", edit: { kind: "resource-meta", resource, set, remove }, comment: line });
 }
 
-function primitivesOf(state: ClusterState, id: string): readonly Primitive[] {
+function containedPrimitives(state: ClusterState, id: string): readonly Primitive[] {
   const { configuration } = state.revision;
-  const known = knownResource(state, id);
-  const found = allResources(configuration).filter((resource) => resource.id === known);
+  const current = knownResource(state, id);
+  const found = allResources(configuration).filter((resource) => resource.id === current);
   return allResources({ ...configuration, resources: found }).filter((resource) => resource.kind === "primitive");
 }
 
 /** Returns the name of the traced run. A monitor with interval 0 is a probe. */
-function readRun(
+function parseRun(
   primitive: Primitive,
   state: ClusterState,
   operation: string | undefined,
-  [every, surplus]: readonly string[],
+  [intervalText, surplus]: readonly string[],
 ): string {
   if (operation === undefined) return ALL_RUNS;
   if (!TRACEABLE.includes(operation)) throw unknownOperation(operation);
-  const interval = parseDuration(every ?? "0");
+  const interval = parseDuration(intervalText ?? "0");
   if (interval === undefined || surplus !== undefined)
-    throw usageError(`'${surplus ?? every}' is neither an interval (such as 10s) nor an absolute directory path`);
+    throw usageError(
+      `'${surplus ?? intervalText}' is neither an interval (such as 10s) nor an absolute directory path`,
+    );
   if (interval > 0) checkInterval(primitive, state, operation, interval);
-  return operation === "monitor" && every !== undefined && interval === 0
+  return operation === "monitor" && intervalText !== undefined && interval === 0
     ? "probe"
     : formatTraceSelector(operation, interval);
 }
@@ -130,7 +133,8 @@ function checkInterval(primitive: Primitive, { revision }: ClusterState, operati
   const template = revision.configuration.templates?.find(({ id }) => id === primitive.template);
   const recurring = [...primitive.operations, ...(template?.operations ?? [])].filter((each) => each.interval > 0);
   if (recurring.some((each) => each.name === operation && each.interval === interval)) return;
-  const known = recurring.map((each) => `${each.name} ${formatDuration(each.interval)}`);
-  const hint = known.length > 0 ? `its recurring operations are ${known.join(", ")}` : "it has no recurring operations";
+  const current = recurring.map((each) => `${each.name} ${formatDuration(each.interval)}`);
+  const hint =
+    current.length > 0 ? `its recurring operations are ${current.join(", ")}` : "it has no recurring operations";
   throw noSuchObject(`${primitive.id} has no ${operation} with interval ${formatDuration(interval)}; ${hint}`);
 }

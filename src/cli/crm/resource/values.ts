@@ -3,11 +3,11 @@
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { changeValue, type ValueKind, valueAnswer } from "../../operations/resource-values.js";
-import type { Call } from "../command.js";
+import type { Invocation } from "../command.js";
 
 /** `RSC show|delete NAME` and `RSC set NAME VALUE`. */
-export async function valueCommand({ words, session, line }: Call, kind: ValueKind): Promise<number> {
-  const [id = "", action = "", name = "", value] = words;
+export async function valueCommand({ args, session, line }: Invocation, kind: ValueKind): Promise<number> {
+  const [id = "", action = "", name = "", value] = args;
   if (action === "set") {
     if (value === undefined) throw usageError(`the value of ${name} is missing: set ${name} VALUE`);
     session.print(await changeValue(session, { kind, id, name, value }, line));

@@ -10,7 +10,7 @@ import type { Session } from "../../operations/session.js";
 import { shadowNames } from "../../operations/shadow-cib.js";
 
 /** The source of the names that can be completed. */
-export interface Names {
+export interface CompletionSource {
   readonly nodes: readonly string[];
   readonly configuration: Configuration;
   /** Full agent names, such as `ocf:heartbeat:IPaddr2`. */
@@ -19,11 +19,11 @@ export interface Names {
   /** The names of the shadow CIBs. */
   shadows(): Promise<readonly string[]>;
   /** The entries of the directory part of a path. Directories end in `/`. */
-  files(begun: string): readonly string[];
+  files(prefix: string): readonly string[];
 }
 
 /** If the cluster is unreachable, agents and files can still be completed. */
-export async function clusterNames(session: Session): Promise<Names> {
+export async function completionSource(session: Session): Promise<CompletionSource> {
   const { installedAgents } = await import("../../../agents/agent-files.js");
   const state = await session.draft.state().catch((error: unknown) => {
     if (error instanceof CommandError) return undefined;
@@ -45,9 +45,9 @@ async function metadata(name: string): Promise<AgentMetadata | undefined> {
   return answer?.kind === "metadata" ? answer.metadata : undefined;
 }
 
-function files(begun: string): readonly string[] {
-  const folder = begun.endsWith("/") ? begun : dirname(begun);
-  const shown = begun.includes("/") ? folder : "";
+function files(prefix: string): readonly string[] {
+  const folder = prefix.endsWith("/") ? prefix : dirname(prefix);
+  const shown = prefix.includes("/") ? folder : "";
   try {
     return readdirSync(folder, { withFileTypes: true }).map(
       (entry) => join(shown, entry.name) + (entry.isDirectory() ? "/" : ""),

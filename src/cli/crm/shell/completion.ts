@@ -4,60 +4,66 @@
  *
  * All I/O goes through `names`. An invalid line has no candidates and never causes an error.
  */
-import type { Names } from "./completion-source.js";
+
 import { allResources } from "../../../core/cib/configuration.js";
 import { sortedNames } from "../../../core/model/names.js";
 import { splitStatements } from "../../../formats/crm/lexer.js";
 import { CommandError } from "../../common/command-error.js";
 import type { Command } from "../command.js";
-import { LEVELS, SHELL_WORDS, spellings, TOP_COMMANDS } from "../command-line/command-table.js";
-import { LEVELS_HERE, loadLevel } from "../command-line/levels.js";
+import { LEVELS, SHELL_COMMANDS, spellings, TOP_COMMANDS } from "../command-line/command-table.js";
+import { loadLevel, SUPPORTED_LEVELS } from "../command-line/levels.js";
 import { findTarget, optionNames, type Target } from "../command-line/parser.js";
+import type { CompletionSource } from "./completion-source.js";
 import { configurationCandidates } from "./configuration-completion.js";
 
 /** Completes `line`, the text up to the cursor. Returns the candidates and the partial word, as readline expects. */
-export async function complete(line: string, level: string | undefined, names: Names): Promise<[string[], string]> {
-  const begun = /[^\s"']*$/.exec(line)?.[0] ?? "";
-  const before = wordsOf(line.slice(0, line.length - begun.length));
-  const candidates = before ? await candidatesAfter(before, begun, level, names) : [];
-  const fitting = sortedNames(new Set(candidates.filter((candidate) => candidate.startsWith(begun))));
-  const [only = "", ...others] = fitting;
-  const isWhole = only !== "" && others.length === 0 && !/[=:./]$/.test(only);
-  return [isWhole ? [`${only} `] : fitting, begun];
+export async function complete(
+  line: string,
+  level: string | undefined,
+  source: CompletionSource,
+): Promise<[string[], string]> {
+  const prefix = /[^\s"']*$/.exec(line)?.[0] ?? "";
+  const before = splitWords(line.slice(0, line.length - prefix.length));
+  const candidates = before ? await candidatesAfter(before, prefix, level, source) : [];
+  const matches = sortedNames(new Set(candidates.filter((candidate) => candidate.startsWith(prefix))));
+  const [only = "", ...others] = matches;
+  const isComplete = only !== "" && others.length === 0 && !/[=:./]$/.test(only);
+  return [isComplete ? [`${only} `] : matches, prefix];
 }
 
 /** Returns undefined if the text ends inside quotes. */
-function wordsOf(text: string): string[] | undefined {
-  let isWhole = true;
+function splitWords(text: string): string[] | undefined {
+  let isComplete = true;
   const [statement = []] = splitStatements(text, () => {
-    isWhole = false;
+    isComplete = false;
   });
-  return isWhole ? statement.map((word) => word.text) : undefined;
+  return isComplete ? statement.map((word) => word.text) : undefined;
 }
 
 async function candidatesAfter(
   before: readonly string[],
-  begun: string,
+  prefix: string,
   level: string | undefined,
-  names: Names,
+  source: CompletionSource,
 ): Promise<readonly string[]> {
-  if (before.length === 0) return [...(await commandNames(level, begun)), ...spelled(SHELL_WORDS, begun), "help"];
-  const target = targetOf(before, level);
+  if (before.length === 0)
+    return [...(await commandNames(level, prefix)), ...offeredSpellings(SHELL_COMMANDS, prefix), "help"];
+  const target = tryFindTarget(before, level);
   switch (target?.kind) {
     case "go":
       if (before[0] === "cd")
-        return before.length === 1 ? ["..", ...Object.keys(LEVELS_HERE).map((name) => `../${name}`)] : [];
-      return target.level === undefined ? [] : commandNames(target.level, begun);
+        return before.length === 1 ? ["..", ...Object.keys(SUPPORTED_LEVELS).map((name) => `../${name}`)] : [];
+      return target.level === undefined ? [] : commandNames(target.level, prefix);
     case "help":
-      return target.words.length > 1 ? [] : commandNames(target.words[0], begun);
+      return target.words.length > 1 ? [] : commandNames(target.words[0], prefix);
     case "command":
-      return argumentsOf(target, begun, names);
+      return argumentCandidates(target, prefix, source);
     default:
       return [];
   }
 }
 
-function targetOf(words: readonly string[], level: string | undefined): Target | undefined {
+function tryFindTarget(words: readonly string[], level: string | undefined): Target | undefined {
   try {
     return findTarget(words, level);
   } catch (error) {
@@ -66,55 +72,59 @@ function targetOf(words: readonly string[], level: string | undefined): Target |
   }
 }
 
-async function commandNames(level: string | undefined, begun: string): Promise<string[]> {
+async function commandNames(level: string | undefined, prefix: string): Promise<string[]> {
   const supported = await loadLevel(level);
   const all = level === undefined ? TOP_COMMANDS : (LEVELS[level] ?? {});
-  const here = Object.fromEntries(Object.entries(all).filter(([name]) => Object.hasOwn(supported, name)));
-  return [...spelled(here, begun), ...(level === undefined ? Object.keys(LEVELS_HERE) : [])];
+  const available = Object.fromEntries(Object.entries(all).filter(([name]) => Object.hasOwn(supported, name)));
+  return [...offeredSpellings(available, prefix), ...(level === undefined ? Object.keys(SUPPORTED_LEVELS) : [])];
 }
 
 /** Aliases are offered only after the first letter has been typed. */
-function spelled(words: Readonly<Record<string, readonly string[]>>, begun: string): string[] {
-  return begun === "" ? Object.keys(words) : [...spellings(words).keys()];
+function offeredSpellings(words: Readonly<Record<string, readonly string[]>>, prefix: string): string[] {
+  return prefix === "" ? Object.keys(words) : [...spellings(words).keys()];
 }
 
 // ---- arguments ----
 
-async function argumentsOf(
+async function argumentCandidates(
   { level, name, rest }: Extract<Target, { kind: "command" }>,
-  begun: string,
-  names: Names,
+  prefix: string,
+  source: CompletionSource,
 ): Promise<readonly string[]> {
   const command = (await loadLevel(level))[name];
   if (!command) return [];
-  if (begun.startsWith("-")) return optionNames(command);
+  if (prefix.startsWith("-")) return optionNames(command);
   const words = rest.filter((word) => !word.startsWith("-"));
-  if (level === "configure") return configurationCandidates(name, words, begun, names);
+  if (level === "configure") return configurationCandidates(name, words, prefix, source);
   const argument = argumentAt(command, words.length);
-  return level === "cib" && argument === "name" ? names.shadows() : named(argument, words, names);
+  return level === "cib" && argument === "name" ? source.shadows() : candidatesByName(argument, words, source);
 }
 
 /** The name of the argument at a position. A variadic last argument covers all later positions. */
-function argumentAt(command: Command, place: number): string {
+function argumentAt(command: Command, position: number): string {
   const all = [...command.arguments.matchAll(/[<[]([^>\]]+)[>\]]/g)].map((match) => match[1] ?? "");
   const last = all.at(-1) ?? "";
-  return (all[place] ?? (last.endsWith("...") ? last : "")).replace("...", "");
+  return (all[position] ?? (last.endsWith("...") ? last : "")).replace("...", "");
 }
 
-async function named(argument: string, words: readonly string[], names: Names): Promise<readonly string[]> {
+async function candidatesByName(
+  argument: string,
+  words: readonly string[],
+  source: CompletionSource,
+): Promise<readonly string[]> {
   if (argument.includes("|")) return argument.split("|");
   switch (argument) {
     case "node":
     case "nodes":
-      return names.nodes;
+      return source.nodes;
     case "rsc":
-      return allResources(names.configuration).map(({ id }) => id);
+      return allResources(source.configuration).map(({ id }) => id);
     case "force":
       return ["force"];
     case "agent":
-      return names.agents();
+      return source.agents();
     case "attribute":
-      return Object.keys(names.configuration.nodes[words[0] ?? ""]?.attributes ?? {});
+      return Object.keys(source.configuration.nodes[words[0] ?? ""]?.attributes ?? {});
     default:
       return [];
   }

@@ -15,13 +15,13 @@ import {
   propertyNames,
   RESOURCE_META,
 } from "../../../core/cib/options/registry.js";
-import type { Names } from "./completion-source.js";
+import type { CompletionSource } from "./completion-source.js";
 
-interface Begun {
+interface PartialStatement {
   /** The complete words after the command name. */
   readonly words: readonly string[];
   readonly word: string;
-  readonly names: Names;
+  readonly names: CompletionSource;
 }
 
 type Candidates = readonly string[] | Promise<readonly string[]>;
@@ -30,17 +30,17 @@ export async function configurationCandidates(
   command: string,
   words: readonly string[],
   word: string,
-  names: Names,
+  names: CompletionSource,
 ): Promise<readonly string[]> {
-  return LINES[command]?.({ words, word, names }) ?? [];
+  return COMPLETERS[command]?.({ words, word, names }) ?? [];
 }
 
-const LINES: Readonly<Record<string, (begun: Begun) => Candidates>> = {
+const COMPLETERS: Readonly<Record<string, (begun: PartialStatement) => Candidates>> = {
   primitive,
   rsc_template: primitive,
   group: (begun) => (begun.words.length === 0 ? [] : withOptions(begun, resources(begun.names), RESOURCE_META)),
-  clone: cloned,
-  ms: cloned,
+  clone,
+  ms: clone,
   modgroup: ({ words, names }) =>
     [resources(names), ["add", "remove"], resources(names), ["after", "before"], resources(names)][words.length] ?? [],
   location,
@@ -86,7 +86,7 @@ const SYMMETRICAL: OptionSpec = {
 
 const SECTIONS = ["params", "meta", "utilization", "op"];
 
-async function primitive({ words, word, names }: Begun): Promise<readonly string[]> {
+async function primitive({ words, word, names }: PartialStatement): Promise<readonly string[]> {
   const [id, agent] = words;
   if (id === undefined) return [];
   if (agent === undefined) return agentNames(names.agents(), word);
@@ -135,39 +135,39 @@ function operationNames(metadata: AgentMetadata | undefined): readonly string[] 
 
 /** Completes the options of an operation, offering the interval and timeout that the agent recommends. */
 function operation([name = "", ...given]: readonly string[], word: string, metadata: AgentMetadata | undefined) {
-  const advice = metadata?.actions.find((action) => action.name === name);
+  const recommended = metadata?.actions.find((action) => action.name === name);
   const interval: OptionSpec = {
     name: "interval",
     value: { kind: "text" },
-    defaultValue: advice?.interval ?? "10s",
+    defaultValue: recommended?.interval ?? "10s",
     description: "",
   };
   const options = OPERATION_OPTIONS.map((option) =>
-    option.name === "timeout" && advice?.timeout ? { ...option, defaultValue: advice.timeout } : option,
+    option.name === "timeout" && recommended?.timeout ? { ...option, defaultValue: recommended.timeout } : option,
   );
   return pairs([interval, ...options], given, word);
 }
 
-function cloned(begun: Begun): readonly string[] {
+function clone(begun: PartialStatement): readonly string[] {
   const { words, names } = begun;
   if (words.length < 2) return [[], resources(names)][words.length] ?? [];
   return withOptions(begun, [], [...CLONE_META, ...RESOURCE_META]);
 }
 
-function withOptions({ words, word }: Begun, members: readonly string[], options: readonly OptionSpec[]) {
+function withOptions({ words, word }: PartialStatement, members: readonly string[], options: readonly OptionSpec[]) {
   return words.includes("meta") ? pairs(options, words, word) : ["meta", ...members];
 }
 
 // ---- constraints, options, objects ----
 
-function location({ words, names }: Begun): readonly string[] {
+function location({ words, names }: PartialStatement): readonly string[] {
   if (words.length < 2) return [[], resources(names)][words.length] ?? [];
   if (words.at(-1)?.endsWith(":")) return names.nodes;
   return ["inf:", "-inf:", "rule", "role=", "resource-discovery="];
 }
 
 /** Completes the path of `set`, such as `vip.ip`. */
-async function settings({ words, word, names }: Begun): Promise<readonly string[]> {
+async function settings({ words, word, names }: PartialStatement): Promise<readonly string[]> {
   if (words.length > 0) return [];
   const [id = "", ...more] = word.split(".");
   if (more.length === 0) return resources(names).map((resource) => `${resource}.`);
@@ -177,16 +177,16 @@ async function settings({ words, word, names }: Begun): Promise<readonly string[
   return [...own, ...RESOURCE_META].map(({ name }) => `${id}.${name}`);
 }
 
-function resources({ configuration }: Names): readonly string[] {
+function resources({ configuration }: CompletionSource): readonly string[] {
   return allResources(configuration).map(({ id }) => id);
 }
 
-function fenceDevices({ configuration }: Names): readonly string[] {
+function fenceDevices({ configuration }: CompletionSource): readonly string[] {
   const all = configuration.resources.flatMap(primitivesOf);
   return all.filter(({ agent }) => agent.class === "stonith").map(({ id }) => id);
 }
 
-function objects(names: Names): readonly string[] {
+function objects(names: CompletionSource): readonly string[] {
   return [...resources(names), ...names.configuration.constraints.map(({ id }) => id)];
 }
 

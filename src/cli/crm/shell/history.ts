@@ -6,19 +6,19 @@
 import { appendFileSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
-import type { KeptLines } from "./readline-input.js";
+import type { CommandHistory } from "./readline-input.js";
 
-const MOST_LINES = 1000;
-const LONGEST_LINE = 4096;
+const MAX_LINES = 1000;
+const MAX_LINE_LENGTH = 4096;
 
-export function keptLines(file = join(stateDirectory(), "quorate", "crm_history")): KeptLines {
+export function loadHistory(file = join(stateDirectory(), "quorate", "crm_history")): CommandHistory {
   const lines = read(file);
-  if (lines.length > MOST_LINES) attempt(() => replace(file, lines.slice(-MOST_LINES)));
+  if (lines.length > MAX_LINES) ignoreErrors(() => replace(file, lines.slice(-MAX_LINES)));
   return {
-    lines: lines.slice(-MOST_LINES).reverse(),
+    lines: lines.slice(-MAX_LINES).reverse(),
     add: (line) => {
-      if (line.length > LONGEST_LINE || /passw|secret|\bjoin\b.*[\w-]{30}/i.test(line)) return;
-      attempt(() => {
+      if (line.length > MAX_LINE_LENGTH || /passw|secret|\bjoin\b.*[\w-]{30}/i.test(line)) return;
+      ignoreErrors(() => {
         mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
         appendFileSync(file, `${line}\n`, { mode: 0o600 });
       });
@@ -31,17 +31,17 @@ function stateDirectory(): string {
 }
 
 function read(file: string): string[] {
-  return attempt(() => readFileSync(file, "utf8").split("\n").filter(Boolean)) ?? [];
+  return ignoreErrors(() => readFileSync(file, "utf8").split("\n").filter(Boolean)) ?? [];
 }
 
 /** Replaces the file atomically, because another shell may be reading it. */
 function replace(file: string, lines: readonly string[]): void {
-  const draft = `${file}.${process.pid}`;
-  writeFileSync(draft, lines.map((line) => `${line}\n`).join(""), { mode: 0o600 });
-  renameSync(draft, file);
+  const temporary = `${file}.${process.pid}`;
+  writeFileSync(temporary, lines.map((line) => `${line}\n`).join(""), { mode: 0o600 });
+  renameSync(temporary, file);
 }
 
-function attempt<T>(work: () => T): T | undefined {
+function ignoreErrors<T>(work: () => T): T | undefined {
   try {
     return work();
   } catch {

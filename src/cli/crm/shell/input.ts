@@ -6,31 +6,31 @@ import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { refuseControlCharacters } from "../command-line/parser.js";
 
-export interface Lines {
+export interface LineSource {
   /** Returns undefined at the end of input. `begun` is the text of the lines that this one continues. */
-  next(prompt: string, begun: string): Promise<string | undefined>;
+  next(prompt: string, previousLines: string): Promise<string | undefined>;
   close(): void;
 }
 
 /** Returned in place of a line that was cancelled with Ctrl-C. */
-export const GIVEN_UP = "\u0003";
+export const CANCELLED = "\u0003";
 
-const CONTINUED = "> ";
+const CONTINUATION_PROMPT = "> ";
 
 /** Reads the next command. Returns no words for a blank or cancelled line, and undefined at the end of input. */
-export async function nextWords(lines: Lines, prompt: string): Promise<readonly string[] | undefined> {
+export async function readCommand(lines: LineSource, prompt: string): Promise<readonly string[] | undefined> {
   let text = "";
   for (let open = true; open; ) {
-    const line = await lines.next(text === "" ? prompt : CONTINUED, text);
-    if (line === GIVEN_UP) return [];
+    const line = await lines.next(text === "" ? prompt : CONTINUATION_PROMPT, text);
+    if (line === CANCELLED) return [];
     if (line === undefined && text === "") return undefined;
     open = line !== undefined && continuesStatement(line, text !== "");
     text += `${line ?? ""}\n`;
   }
-  return wordsOf(text);
+  return splitWords(text);
 }
 
-function wordsOf(text: string): readonly string[] {
+function splitWords(text: string): readonly string[] {
   const [statement = []] = splitStatements(text, (_at, message) => {
     throw usageError(message);
   });
@@ -40,7 +40,7 @@ function wordsOf(text: string): readonly string[] {
 }
 
 /** Reads lines from a file (`-` for standard input) without prompting. */
-export function linesOf(file: string): Lines {
+export function fileInput(file: string): LineSource {
   const input = file === "-" ? process.stdin : createReadStream(file);
   const reader = createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY });
   const each = reader[Symbol.asyncIterator]();

@@ -5,42 +5,45 @@ import { processTerminal } from "../../common/terminal.js";
 import { Session } from "../../operations/session.js";
 import { effectiveOptions } from "../command-line/parser.js";
 import { complete } from "./completion.js";
-import { clusterNames } from "./completion-source.js";
-import { keptLines } from "./history.js";
-import { TypedLines } from "./readline-input.js";
-import { Shell, type Start } from "./shell.js";
+import { completionSource } from "./completion-source.js";
+import { loadHistory } from "./history.js";
+import { ReadlineInput } from "./readline-input.js";
+import { Shell, type ShellOptions } from "./shell.js";
 
 /** Always returns 0, because the user has already seen any errors. */
-export async function openTypedShell(start: Start): Promise<number> {
-  let here = start.level;
-  const lines = new TypedLines(async (line) => complete(line, here, await clusterNames(session)), keptLines());
+export async function runInteractiveShell(start: ShellOptions): Promise<number> {
+  let currentLevel = start.level;
+  const lines = new ReadlineInput(
+    async (line) => complete(line, currentLevel, await completionSource(session)),
+    loadHistory(),
+  );
   const session = new Session(lines.terminal(processTerminal()), effectiveOptions(start.options));
-  const node = new OwnNode(session);
-  const manner = {
+  const label = new PromptLabel(session);
+  const mode = {
     stopsAtErrors: false,
     prompt: async (at?: string) => {
-      here = at;
-      return `crm(${await node.place()})${at ?? ""}# `;
+      currentLevel = at;
+      return `crm(${await label.text()})${at ?? ""}# `;
     },
-    uncommitted: () => askWhatToDo(session),
+    uncommitted: () => askToCommit(session),
   };
   const interrupt = () => {
     session.info("interrupted; requests already sent to the cluster will still be carried out");
     session.close();
   };
   process.on("SIGINT", interrupt);
-  await new Shell(lines, manner, session, start).run();
+  await new Shell(lines, mode, session, start).run();
   process.off("SIGINT", interrupt);
   return ExitCode.ok;
 }
 
-class OwnNode {
+class PromptLabel {
   private name: string | undefined;
 
   constructor(private readonly session: Session) {}
 
   /** The part of the prompt in parentheses. While the daemon is unreachable, every prompt tries to connect again. */
-  async place(): Promise<string> {
+  async text(): Promise<string> {
     if (this.session.shadow !== undefined) return this.session.shadow;
     this.name ??= await this.session.liveState().then(
       ({ self }) => self,
@@ -50,14 +53,14 @@ class OwnNode {
   }
 }
 
-const QUESTION = "There are changes pending. Do you want to commit them (y/n/c)? ";
+const COMMIT_PROMPT = "There are changes pending. Do you want to commit them (y/n/c)? ";
 
 /** End of input counts as "no". */
-async function askWhatToDo({ terminal, options }: Session): Promise<"commit" | "drop" | "stay"> {
+async function askToCommit({ terminal, options }: Session): Promise<"commit" | "drop" | "stay"> {
   if (options.yes || options.force) return "commit";
   if (options.no) return "drop";
   for (;;) {
-    const answer = (await terminal.ask(QUESTION))?.trim().toLowerCase() ?? "n";
+    const answer = (await terminal.ask(COMMIT_PROMPT))?.trim().toLowerCase() ?? "n";
     if (["y", "yes"].includes(answer)) return "commit";
     if (["n", "no"].includes(answer)) return "drop";
     if (["c", "cancel"].includes(answer)) return "stay";

@@ -8,12 +8,12 @@ const LESS_OPTIONS = "FRX";
 export function showPage(lines: readonly string[]): void {
   const text = lines.map((line) => `${line}\n`).join("");
   const { rows } = process.stdout;
-  if (rows > 0 && lines.length >= rows && isPaged(text)) return;
+  if (rows > 0 && lines.length >= rows && runPager(text)) return;
   process.stdout.write(text);
 }
 
 /** Runs the pager. Returns false if it cannot be started. */
-function isPaged(text: string): boolean {
+function runPager(text: string): boolean {
   const pager = preference("pager") || process.env.PAGER || "less";
   const env = { LESS: LESS_OPTIONS, ...process.env };
   const { status } = spawnSync("/bin/sh", ["-c", pager], { input: text, stdio: ["pipe", "inherit", "inherit"], env });

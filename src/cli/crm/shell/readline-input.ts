@@ -6,31 +6,31 @@
  */
 import { createInterface, type Interface } from "node:readline";
 import type { Terminal } from "../../common/terminal.js";
-import { GIVEN_UP, type Lines } from "./input.js";
+import { CANCELLED, type LineSource } from "./input.js";
 import { showPage } from "./pager.js";
 
-export interface KeptLines {
+export interface CommandHistory {
   /** Newest first. */
   readonly lines: readonly string[];
   add(line: string): void;
 }
 
 /** A readline completer. `line` is the whole statement up to the cursor, including continued lines. */
-export type Complete = (line: string) => Promise<[candidates: string[], word: string]>;
+export type Completer = (line: string) => Promise<[candidates: string[], word: string]>;
 
-export class TypedLines implements Lines {
+export class ReadlineInput implements LineSource {
   private reader: Interface | undefined;
   private history: string[];
-  private readonly ahead: string[] = [];
-  private take: ((line: string | undefined) => void) | undefined;
-  private begun = "";
+  private readonly queued: string[] = [];
+  private resolveLine: ((line: string | undefined) => void) | undefined;
+  private previousLines = "";
   private isAnswer = false;
 
   constructor(
-    private readonly complete: Complete,
-    private readonly kept: KeptLines,
+    private readonly complete: Completer,
+    private readonly savedHistory: CommandHistory,
   ) {
-    this.history = [...kept.lines];
+    this.history = [...savedHistory.lines];
   }
 
   /** Wraps a terminal so that prompts use this reader and long output is paged. */
@@ -38,18 +38,18 @@ export class TypedLines implements Lines {
     return { ...plain, ask: (question) => this.answer(question), page: showPage };
   }
 
-  async next(prompt: string, begun: string): Promise<string | undefined> {
-    this.begun = begun;
-    const ahead = this.ahead.shift();
-    if (ahead !== undefined) return ahead;
+  async next(prompt: string, previousLines: string): Promise<string | undefined> {
+    this.previousLines = previousLines;
+    const queued = this.queued.shift();
+    if (queued !== undefined) return queued;
     this.reader ??= this.open();
     process.stdin.setRawMode(true);
     this.reader.setPrompt(prompt);
     this.reader.prompt(true);
     const line = await new Promise<string | undefined>((resolve) => {
-      this.take = resolve;
+      this.resolveLine = resolve;
     });
-    this.take = undefined;
+    this.resolveLine = undefined;
     this.reader?.pause();
     process.stdin.setRawMode(false);
     return line;
@@ -63,7 +63,7 @@ export class TypedLines implements Lines {
     this.isAnswer = true;
     const answer = await this.next(question, "");
     this.isAnswer = false;
-    return answer === GIVEN_UP ? undefined : answer;
+    return answer === CANCELLED ? undefined : answer;
   }
 
   private open(): Interface {
@@ -74,44 +74,44 @@ export class TypedLines implements Lines {
       historySize: 1000,
       removeHistoryDuplicates: true,
       completer: (line: string, done: (error: Error | null, result: [string[], string]) => void) => {
-        this.complete(this.begun + line).then(
+        this.complete(this.previousLines + line).then(
           (result) => done(null, result),
           () => done(null, [[], line]),
         );
       },
     });
-    reader.on("history", (lines) => this.remember(lines));
-    reader.on("line", (line) => this.arrived(line));
-    reader.on("SIGINT", () => this.giveUp(reader));
-    reader.once("close", () => this.ended());
+    reader.on("history", (lines) => this.onHistory(lines));
+    reader.on("line", (line) => this.onLine(line));
+    reader.on("SIGINT", () => this.onInterrupt(reader));
+    reader.once("close", () => this.onClose());
     return reader;
   }
 
   /** Saves commands in the history, but not answers to prompts. */
-  private remember(lines: string[]): void {
+  private onHistory(lines: string[]): void {
     if (this.isAnswer) lines.shift();
-    else if (lines[0] !== undefined) this.kept.add(lines[0]);
+    else if (lines[0] !== undefined) this.savedHistory.add(lines[0]);
     this.history = lines;
   }
 
-  private arrived(line: string): void {
-    if (this.take) this.take(line);
-    else this.ahead.push(line);
-    this.take = undefined;
+  private onLine(line: string): void {
+    if (this.resolveLine) this.resolveLine(line);
+    else this.queued.push(line);
+    this.resolveLine = undefined;
   }
 
-  private giveUp(reader: Interface): void {
+  private onInterrupt(reader: Interface): void {
     reader.write(null, { ctrl: true, name: "e" });
     reader.write(null, { ctrl: true, name: "u" });
     process.stdout.write("^C\n");
-    this.ahead.length = 0;
-    this.arrived(GIVEN_UP);
+    this.queued.length = 0;
+    this.onLine(CANCELLED);
   }
 
   /** Handles Ctrl-D. A later prompt, such as the one about pending changes, opens a new reader. */
-  private ended(): void {
+  private onClose(): void {
     this.reader = undefined;
     process.stdout.write("\n");
-    this.take?.(undefined);
+    this.resolveLine?.(undefined);
   }
 }

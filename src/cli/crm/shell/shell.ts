@@ -8,19 +8,19 @@
 import { ExitCode } from "../../common/exit-codes.js";
 import { processTerminal } from "../../common/terminal.js";
 import { Session } from "../../operations/session.js";
-import { complain, type Outcome, runLine, waitIfAsked } from "../command-line/dispatch.js";
-import { effectiveOptions, type GivenOptions } from "../command-line/parser.js";
-import { type Lines, linesOf, nextWords } from "./input.js";
+import { type LineOutcome, reportError, runLine, waitIfRequested } from "../command-line/dispatch.js";
+import { effectiveOptions, type ParsedOptions } from "../command-line/parser.js";
+import { fileInput, type LineSource, readCommand } from "./input.js";
 
-export interface Start {
-  readonly options: GivenOptions;
+export interface ShellOptions {
+  readonly options: ParsedOptions;
   readonly level?: string | undefined;
   /** The script to run. `-` is standard input, which is also the default when that is not a terminal. */
   readonly file?: string;
 }
 
 /** The behaviour that differs between interactive use and scripts. */
-export interface Manner {
+export interface ShellMode {
   readonly stopsAtErrors: boolean;
   /** A script cannot correct changes whose implicit commit failed, so they are discarded instead of committed again. */
   readonly isScript?: boolean;
@@ -30,27 +30,27 @@ export interface Manner {
 }
 
 /** Runs the commands of a file or a pipe. Returns the exit code of the process. */
-export async function runScript(start: Start): Promise<number> {
-  const { options, file } = start;
-  const manner: Manner = {
+export async function runScript(shellOptions: ShellOptions): Promise<number> {
+  const { options, file } = shellOptions;
+  const manner: ShellMode = {
     stopsAtErrors: !options.force,
     isScript: true,
     prompt: async () => "",
     uncommitted: async () => (options.no ? "drop" : "commit"),
   };
   const session = new Session(processTerminal(), effectiveOptions(options));
-  return new Shell(linesOf(file ?? "-"), manner, session, start).run();
+  return new Shell(fileInput(file ?? "-"), manner, session, shellOptions).run();
 }
 
 export class Shell {
-  private readonly options: GivenOptions;
+  private readonly options: ParsedOptions;
   private level: string | undefined;
 
   constructor(
-    private readonly lines: Lines,
-    private readonly manner: Manner,
+    private readonly lines: LineSource,
+    private readonly mode: ShellMode,
     private readonly session: Session,
-    { options, level }: Start,
+    { options, level }: ShellOptions,
   ) {
     this.options = options;
     this.level = level;
@@ -66,7 +66,7 @@ export class Shell {
         if (outcome.kind === "go") this.level = outcome.level;
         else if (outcome.exitCode !== ExitCode.ok) {
           if (failure === ExitCode.ok || outcome.exitCode === ExitCode.outcomeUnknown) failure = outcome.exitCode;
-          if (this.manner.stopsAtErrors) return failure;
+          if (this.mode.stopsAtErrors) return failure;
         }
       }
     } finally {
@@ -76,27 +76,27 @@ export class Shell {
     }
   }
 
-  private async next(): Promise<Outcome> {
+  private async next(): Promise<LineOutcome> {
     try {
-      const words = await nextWords(this.lines, await this.manner.prompt(this.level));
+      const words = await readCommand(this.lines, await this.mode.prompt(this.level));
       if (words?.length === 0) return { kind: "done", exitCode: ExitCode.ok };
-      const place = { options: this.options, ...(this.level === undefined ? {} : { level: this.level }) };
-      const outcome = words ? await runLine(words, place, this.session) : ({ kind: "leave" } as const);
+      const context = { options: this.options, ...(this.level === undefined ? {} : { level: this.level }) };
+      const outcome = words ? await runLine(words, context, this.session) : ({ kind: "leave" } as const);
       const stays = outcome.kind === "done" || (outcome.kind === "go" && outcome.level === this.level);
-      return stays || (await this.settleChanges()) ? outcome : { kind: "done", exitCode: ExitCode.ok };
+      return stays || (await this.resolvePendingChanges()) ? outcome : { kind: "done", exitCode: ExitCode.ok };
     } catch (error) {
-      return { kind: "done", exitCode: complain(error, this.level ?? "crm", this.session.terminal) };
+      return { kind: "done", exitCode: reportError(error, this.level ?? "crm", this.session.terminal) };
     }
   }
 
   /** Commits or discards pending changes before leaving the level. Returns false if the user chooses to stay. */
-  private async settleChanges(): Promise<boolean> {
+  private async resolvePendingChanges(): Promise<boolean> {
     const { draft } = this.session;
     this.session.begin(effectiveOptions(this.options));
-    const choice = draft.isChanged ? await this.manner.uncommitted() : "commit";
+    const choice = draft.isChanged ? await this.mode.uncommitted() : "commit";
     if (choice === "commit") {
-      await draft.commit().finally(() => this.manner.isScript && draft.discard());
-      await this.session.runCommand(() => waitIfAsked(this.session));
+      await draft.commit().finally(() => this.mode.isScript && draft.discard());
+      await this.session.runCommand(() => waitIfRequested(this.session));
     }
     if (choice === "drop") draft.discard();
     return choice !== "stay";

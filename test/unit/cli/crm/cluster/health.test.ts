@@ -1,20 +1,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { healthFindings, type MachineFacts } from "../../../../../src/cli/crm/cluster/health.js";
+import { checkHealth, type LocalHealth } from "../../../../../src/cli/crm/cluster/health.js";
 import type { ClusterState } from "../../../../../src/core/protocol/client-api.js";
 import { clusterState } from "../../../tui/cluster-states.js";
 
-const WELL: MachineFacts = { config: undefined, keyTrouble: "", freeBytes: 1e9, clockIsKept: true };
+const HEALTHY: LocalHealth = { config: undefined, keyProblem: "", freeBytes: 1e9, clockSynchronized: true };
 
-function troubles(change: Partial<ClusterState>, facts: Partial<MachineFacts> = {}): readonly string[] {
-  const findings = healthFindings({ ...clusterState(), ...change }, { ...WELL, ...facts });
-  return findings.flatMap(({ subject, troubles: all }) => all.map((trouble) => `${subject}: ${trouble}`));
+function problems(change: Partial<ClusterState>, local: Partial<LocalHealth> = {}): readonly string[] {
+  const findings = checkHealth({ ...clusterState(), ...change }, { ...HEALTHY, ...local });
+  return findings.flatMap(({ subject, problems: all }) => all.map((problem) => `${subject}: ${problem}`));
 }
 
 test("a good cluster has no troubles; one whose fencing was never proved has that one", () => {
-  assert.deepEqual(troubles({}), []);
+  assert.deepEqual(problems({}), []);
   const status = { ...clusterState().status, fencing: [] };
-  assert.deepEqual(troubles({ status }), ["fencing: never tested on lb1 lb2 lb3 (crm fence test lb1)"]);
+  assert.deepEqual(problems({ status }), ["fencing: never tested on lb1 lb2 lb3 (crm fence test lb1)"]);
 });
 
 test("clocks, versions, links, key, disk and nodes are named with what to do", () => {
@@ -23,7 +23,7 @@ test("clocks, versions, links, key, disk and nodes are named with what to do", (
     { node: "lb3", version: "0.1.0", clockAheadMs: -90_000 },
   ];
   const links = [{ peer: "lb2", link: 1, address: "198.18.1.2", up: false, since: 0 }];
-  const found = troubles({ machines, links }, { keyTrouble: "open", freeBytes: 5e6, clockIsKept: false });
+  const found = problems({ machines, links }, { keyProblem: "open", freeBytes: 5e6, clockSynchronized: false });
   for (const expected of [
     "links: link 1 to lb2 (198.18.1.2) is down; check the cable, switch and firewall",
     "clocks: lb3 is 90 s behind lb1; run a time service such as chrony on both",

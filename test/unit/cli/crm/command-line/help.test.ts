@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { LEVELS } from "../../../../../src/cli/crm/command-line/command-table.js";
 import { EXAMPLES } from "../../../../../src/cli/crm/command-line/examples.js";
-import { helpLines } from "../../../../../src/cli/crm/command-line/help.js";
-import { LEVELS_HERE, loadCommand } from "../../../../../src/cli/crm/command-line/levels.js";
+import { formatHelp } from "../../../../../src/cli/crm/command-line/help.js";
+import { loadCommand, SUPPORTED_LEVELS } from "../../../../../src/cli/crm/command-line/levels.js";
 import { findTarget, parseCommandLine } from "../../../../../src/cli/crm/command-line/parser.js";
 
 test("every level and every word of it has help, or an answer why not", async () => {
   for (const [level, words] of Object.entries(LEVELS)) {
     for (const name of ["", ...Object.keys(words)]) {
-      const [first = ""] = await helpLines([level, name].filter(Boolean));
+      const [first = ""] = await formatHelp([level, name].filter(Boolean));
       assert.match(
         first,
         name === "" ? /^ {2}\w|is not supported/ : /^Usage: crm|is not supported/,
@@ -18,13 +18,13 @@ test("every level and every word of it has help, or an answer why not", async ()
       );
     }
   }
-  const overview = (await helpLines([])).join("\n");
-  for (const level of Object.keys(LEVELS_HERE)) assert.match(overview, new RegExp(`^ {2}${level} +\\w`, "m"));
+  const overview = (await formatHelp([])).join("\n");
+  for (const level of Object.keys(SUPPORTED_LEVELS)) assert.match(overview, new RegExp(`^ {2}${level} +\\w`, "m"));
 });
 
 test("what will not come names what to use instead", async () => {
   for (const words of [["site"], ["script", "run"], ["configure", "rsctest"], ["corosync", "push"]]) {
-    assert.match((await helpLines(words)).join(), /^`crm [\w ]+` is not supported: \w/);
+    assert.match((await formatHelp(words)).join(), /^`crm [\w ]+` is not supported: \w/);
   }
 });
 

@@ -12,7 +12,7 @@ import {
 } from "../../../../../src/cli/crm/command-line/parser.js";
 import { NODE } from "../../../../../src/cli/crm/node/commands.js";
 
-function typed(line: string, at?: string): string {
+function resolveLine(line: string, at?: string): string {
   try {
     const target = findTarget(parseGlobalLine(line.split(" ").filter(Boolean)).words, at);
     if (target.kind === "command")
@@ -48,7 +48,7 @@ test("levels and commands, whole and shortened", () => {
     ["node", "go node"],
     ["quit", "leave"],
   ];
-  for (const [line, command] of lines) assert.equal(typed(line), command, line);
+  for (const [line, command] of lines) assert.equal(resolveLine(line), command, line);
 });
 
 test("at a level its own commands come first, then whatever can be typed at the top", () => {
@@ -75,8 +75,8 @@ test("at a level its own commands come first, then whatever can be typed at the 
     ["bye", "leave"],
     ["stnadby", "64: unknown command 'stnadby' of `crm node`, nearest: standby"],
   ];
-  for (const [line, command] of lines) assert.equal(typed(line, "node"), command, line);
-  assert.equal(typed("node lb1 attributes rack=r1", "configure"), "configure node lb1 attributes rack=r1");
+  for (const [line, command] of lines) assert.equal(resolveLine(line, "node"), command, line);
+  assert.equal(resolveLine("node lb1 attributes rack=r1", "configure"), "configure node lb1 attributes rack=r1");
 });
 
 test("what is typed wrongly is refused before anything is asked", () => {
@@ -93,13 +93,13 @@ test("what is typed wrongly is refused before anything is asked", () => {
     ["-D uppercase status", /^3: the display style uppercase is not supported yet: use plain, color, color-always$/],
     ["node standby l\u0007b1", /^64: control character at position 2 of "l\\u0007b1"$/],
   ];
-  for (const [line, refusal] of lines) assert.match(typed(line), refusal, line);
+  for (const [line, error] of lines) assert.match(resolveLine(line), error, line);
 });
 
 test("every command of the contract is known by its own name", () => {
   for (const [level, words] of Object.entries(LEVELS)) {
     for (const [name, aliases] of Object.entries(words)) {
-      for (const word of [name, ...aliases]) assert.equal(typed(`${level} ${word}`), `${level} ${name}`);
+      for (const word of [name, ...aliases]) assert.equal(resolveLine(`${level} ${word}`), `${level} ${name}`);
     }
   }
 });
@@ -108,7 +108,7 @@ test("options stand before the level or behind the command", () => {
   const fence = NODE.fence;
   assert.ok(fence);
   const line = parseCommandLine("crm node fence", fence, ["lb1", "--yes", "-w"]);
-  assert.deepEqual(line.words, ["lb1"]);
+  assert.deepEqual(line.args, ["lb1"]);
   assert.equal(line.common.yes, true);
   assert.equal(line.common.wait, true);
   assert.equal(line.common.force, false);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mergeConfiguration } from "../../../../../src/cli/crm/configure/merge.js";
-import { readSettings } from "../../../../../src/cli/crm/configure/options.js";
+import { parseSettings } from "../../../../../src/cli/crm/configure/options.js";
 import { textForm } from "../../../../../src/cli/operations/configuration-text.js";
 import { EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
 import { API, CONFIGURATION, FENCE, HAPROXY, VIP, WEB } from "../../../tui/cluster-states.js";
@@ -25,13 +25,13 @@ test("YAML, crm lines and XML are told apart by how they begin", () => {
 });
 
 test("settings of the cluster", () => {
-  assert.deepEqual(readSettings(["no-quorum-policy=freeze", "stonith-action="]), {
+  assert.deepEqual(parseSettings(["no-quorum-policy=freeze", "stonith-action="]), {
     set: { "no-quorum-policy": "freeze" },
     remove: ["stonith-action"],
   });
-  assert.throws(() => readSettings(["no-quorum-policy"]), /invalid setting 'no-quorum-policy': expected NAME=VALUE/);
-  assert.throws(() => readSettings(["=x"]), /invalid setting/);
-  assert.throws(() => readSettings(["batch-limit=1", "batch-limit="]), /batch-limit is set twice/);
+  assert.throws(() => parseSettings(["no-quorum-policy"]), /invalid setting 'no-quorum-policy': expected NAME=VALUE/);
+  assert.throws(() => parseSettings(["=x"]), /invalid setting/);
+  assert.throws(() => parseSettings(["batch-limit=1", "batch-limit="]), /batch-limit is set twice/);
 });
 
 test("an update is laid over what is there", () => {

@@ -3,29 +3,29 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
   attributeRequest,
-  nodeDescription,
-  ownFlags,
-  readNodes,
-  shownAttribute,
+  formatAttribute,
+  formatNode,
+  parseNodeArguments,
+  unmanagedFlags,
 } from "../../../../../src/cli/crm/node/commands.js";
-import { nodeEvidence } from "../../../../../src/cli/crm/node/last-known-state.js";
+import { formatLastKnownState } from "../../../../../src/cli/crm/node/last-known-state.js";
 import { standbyRequest, withoutAttribute } from "../../../../../src/cli/operations/node-attributes.js";
 import { CONFIGURATION, clusterState, member, NOW, running, VIP } from "../../../tui/cluster-states.js";
 
 const STATE = clusterState();
 
 test("which nodes are meant, and for how long", () => {
-  assert.deepEqual(readNodes([], false, STATE), { nodes: ["lb1"], reboot: false });
-  assert.deepEqual(readNodes(["lb2", "lb3", "lb2"], false, STATE), { nodes: ["lb2", "lb3"], reboot: false });
-  assert.deepEqual(readNodes(["lb2", "reboot"], false, STATE), { nodes: ["lb2"], reboot: true });
-  assert.deepEqual(readNodes(["forever"], false, STATE), { nodes: ["lb1"], reboot: false });
-  assert.deepEqual(readNodes([], true, STATE), { nodes: ["lb1", "lb2", "lb3"], reboot: false });
-  assert.throws(() => readNodes(["lb9"], false, STATE), {
+  assert.deepEqual(parseNodeArguments([], false, STATE), { nodes: ["lb1"], reboot: false });
+  assert.deepEqual(parseNodeArguments(["lb2", "lb3", "lb2"], false, STATE), { nodes: ["lb2", "lb3"], reboot: false });
+  assert.deepEqual(parseNodeArguments(["lb2", "reboot"], false, STATE), { nodes: ["lb2"], reboot: true });
+  assert.deepEqual(parseNodeArguments(["forever"], false, STATE), { nodes: ["lb1"], reboot: false });
+  assert.deepEqual(parseNodeArguments([], true, STATE), { nodes: ["lb1", "lb2", "lb3"], reboot: false });
+  assert.throws(() => parseNodeArguments(["lb9"], false, STATE), {
     exitCode: 105,
     message: 'Node "lb9" is not a cluster node, nearest: lb1',
   });
-  assert.throws(() => readNodes(["lb1"], true, STATE), { exitCode: 64 });
-  assert.throws(() => readNodes(["__proto__"], false, STATE), { exitCode: 105 });
+  assert.throws(() => parseNodeArguments(["lb1"], true, STATE), { exitCode: 64 });
+  assert.throws(() => parseNodeArguments(["__proto__"], false, STATE), { exitCode: 105 });
 });
 
 test("standby is permanent, or lasts until the node restarts", () => {
@@ -61,8 +61,8 @@ test("online takes standby away wherever it is", () => {
 test("resources that stay as they are when a node is ready again", () => {
   const vip = { ...VIP, meta: { "is-managed": "false" } };
   const state = clusterState({ configuration: { ...CONFIGURATION, resources: [vip] } });
-  assert.deepEqual(ownFlags(state), [{ id: "vip", name: "is-managed" }]);
-  assert.deepEqual(ownFlags(STATE), []);
+  assert.deepEqual(unmanagedFlags(state), [{ id: "vip", name: "is-managed" }]);
+  assert.deepEqual(unmanagedFlags(STATE), []);
 });
 
 test("a node with its attributes", () => {
@@ -70,8 +70,8 @@ test("a node with its attributes", () => {
     configuration: { ...CONFIGURATION, nodes: { lb2: { attributes: { standby: "on", rack: "r1" } } } },
     nodes: { lb3: { ...member([]), state: "lost" } },
   });
-  assert.deepEqual(nodeDescription("lb2", state), ["lb2(2): member", "\track=r1", "\tstandby=on"]);
-  assert.deepEqual(nodeDescription("lb3", state), ["lb3(3): member(offline)"]);
+  assert.deepEqual(formatNode("lb2", state), ["lb2(2): member", "\track=r1", "\tstandby=on"]);
+  assert.deepEqual(formatNode("lb3", state), ["lb3(3): member(offline)"]);
 });
 
 test("attributes: set, delete, show", () => {
@@ -91,13 +91,13 @@ test("attributes: set, delete, show", () => {
   assert.throws(() => attributeRequest("lb1", "delete", "rack", "r1", "nodes", "x"), /unexpected argument 'r1'/);
   assert.throws(() => attributeRequest("lb1", "get", "rack", undefined, "nodes", "x"), /unknown action 'get'/);
   const state = clusterState({ configuration: { ...CONFIGURATION, nodes: { lb1: { attributes: { rack: "r1" } } } } });
-  assert.equal(shownAttribute(state, "lb1", "rack", "nodes"), "scope=nodes  name=rack value=r1");
-  assert.throws(() => shownAttribute(state, "lb1", "toString", "nodes"), { exitCode: 105 });
+  assert.equal(formatAttribute(state, "lb1", "rack", "nodes"), "scope=nodes  name=rack value=r1");
+  assert.throws(() => formatAttribute(state, "lb1", "toString", "nodes"), { exitCode: 105 });
 });
 
 test("the evidence before a node is said to be off", () => {
   const lost = { ...member(running(VIP)), state: "lost" as const };
-  const evidence = nodeEvidence("lb1", clusterState({ nodes: { lb1: lost } }), NOW).join("\n");
+  const evidence = formatLastKnownState("lb1", clusterState({ nodes: { lb1: lost } }), NOW).join("\n");
   assert.match(evidence, /Node lb1: UNCLEAN \(offline\)/);
   assert.match(evidence, /Resources that may still be active there:\n {6}\* vip/);
   assert.doesNotMatch(evidence, /of lb2|Node lb2/);

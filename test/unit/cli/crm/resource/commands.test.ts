@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
-  contraryChildren,
-  forgetRequest,
+  clearHistoryRequest,
+  conflictingChildren,
   optionRequest,
-  readBan,
-  readMove,
+  parseBan,
+  parseMove,
 } from "../../../../../src/cli/crm/resource/commands.js";
-import { endOfLifetime } from "../../../../../src/cli/crm/resource/lifetime.js";
-import { Progress } from "../../../../../src/cli/crm/resource/restart.js";
+import { lifetimeExpiry } from "../../../../../src/cli/crm/resource/lifetime.js";
+import { RestartProgress } from "../../../../../src/cli/crm/resource/restart.js";
 import { locationLines } from "../../../../../src/cli/operations/resource-location.js";
 import { takePicture } from "../../../../../src/status/model.js";
 import { findResource } from "../../../../../src/status/text/resource-lines.js";
@@ -29,7 +29,7 @@ import {
 const STATE = clusterState();
 
 function move(words: string, options: Readonly<Record<string, unknown>> = {}, forced = false) {
-  return readMove(words.split(" "), options, STATE, forced, NOW);
+  return parseMove(words.split(" "), options, STATE, forced, NOW);
 }
 
 test("a move goes once and is no change of the configuration", () => {
@@ -62,8 +62,8 @@ test("moves that cannot be meant", () => {
 
 test("a ban keeps off the node that is named, else off where it runs", () => {
   const edit = { kind: "pin", resource: "g-web", node: "lb1", score: -1_000_000 };
-  assert.deepEqual(readBan(["g-web"], {}, STATE, NOW), edit);
-  assert.deepEqual(readBan(["g-web", "lb3"], {}, STATE, NOW), { ...edit, node: "lb3" });
+  assert.deepEqual(parseBan(["g-web"], {}, STATE, NOW), edit);
+  assert.deepEqual(parseBan(["g-web", "lb3"], {}, STATE, NOW), { ...edit, node: "lb3" });
 });
 
 test("lifetimes", () => {
@@ -83,7 +83,7 @@ test("lifetimes", () => {
     ["0", undefined],
     ["tomorrow", undefined],
   ];
-  for (const [word, end] of ends) assert.equal(endOfLifetime(word, NOW), end, word);
+  for (const [word, end] of ends) assert.equal(lifetimeExpiry(word, NOW), end, word);
 });
 
 test("where resources are", () => {
@@ -108,42 +108,42 @@ test("start and stop, and children that say otherwise", () => {
   });
   const vip = { ...VIP, meta: { "target-role": "Stopped" } };
   const state = clusterState({ configuration: { ...CONFIGURATION, resources: [{ ...WEB, members: [vip] }] } });
-  assert.deepEqual(contraryChildren(state, "g-web", "target-role", "Started"), ["vip"]);
-  assert.deepEqual(contraryChildren(state, "g-web", "target-role", "Stopped"), []);
-  assert.deepEqual(contraryChildren(state, "vip", "target-role", "Started"), []);
+  assert.deepEqual(conflictingChildren(state, "g-web", "target-role", "Started"), ["vip"]);
+  assert.deepEqual(conflictingChildren(state, "g-web", "target-role", "Stopped"), []);
+  assert.deepEqual(conflictingChildren(state, "vip", "target-role", "Started"), []);
 });
 
 test("a child's own word for is-managed is contrary only if it means something else", () => {
   const vip = { ...VIP, meta: { "is-managed": "no" } };
   const state = clusterState({ configuration: { ...CONFIGURATION, resources: [{ ...WEB, members: [vip] }] } });
-  assert.deepEqual(contraryChildren(state, "g-web", "is-managed", "true"), ["vip"]);
-  assert.deepEqual(contraryChildren(state, "g-web", "is-managed", "false"), []);
+  assert.deepEqual(conflictingChildren(state, "g-web", "is-managed", "true"), ["vip"]);
+  assert.deepEqual(conflictingChildren(state, "g-web", "is-managed", "false"), []);
 });
 
 test("cleanup and refresh of all, of one, on one node", () => {
-  assert.deepEqual(forgetRequest("cleanup", [], STATE), { kind: "cleanup" });
-  assert.deepEqual(forgetRequest("cleanup", ["force"], STATE), { kind: "cleanup" });
-  assert.deepEqual(forgetRequest("refresh", ["vip", "lb2", "force"], STATE), {
+  assert.deepEqual(clearHistoryRequest("cleanup", [], STATE), { kind: "cleanup" });
+  assert.deepEqual(clearHistoryRequest("cleanup", ["force"], STATE), { kind: "cleanup" });
+  assert.deepEqual(clearHistoryRequest("refresh", ["vip", "lb2", "force"], STATE), {
     kind: "refresh",
     resource: "vip",
     node: "lb2",
   });
-  assert.throws(() => forgetRequest("cleanup", ["vpi"], STATE), /Resource 'vpi' not found, nearest: vip/);
+  assert.throws(() => clearHistoryRequest("cleanup", ["vpi"], STATE), /Resource 'vpi' not found, nearest: vip/);
   const orphaned = clusterState({ configuration: { ...CONFIGURATION, resources: [FENCE] } });
-  assert.deepEqual(forgetRequest("cleanup", ["vip"], orphaned), { kind: "cleanup", resource: "vip" });
+  assert.deepEqual(clearHistoryRequest("cleanup", ["vip"], orphaned), { kind: "cleanup", resource: "vip" });
 });
 
 test("the progress of a restart: each start and stop once, of this resource only", () => {
   const before = running(VIP, FENCE);
-  const progress = new Progress("g-web", clusterState({ nodes: { lb1: member(before) } }));
-  assert.deepEqual(progress.news(clusterState({ nodes: { lb1: member(before) } })), []);
+  const progress = new RestartProgress("g-web", clusterState({ nodes: { lb1: member(before) } }));
+  assert.deepEqual(progress.newSteps(clusterState({ nodes: { lb1: member(before) } })), []);
   const stop = record(VIP, "stop", { callId: 50, outcome: "pending" });
   const stopping = clusterState({ nodes: { lb1: member([...before, stop]) } });
-  assert.deepEqual(progress.news(stopping), ["stopping vip on lb1"]);
+  assert.deepEqual(progress.newSteps(stopping), ["stopping vip on lb1"]);
   const fence = record(FENCE, "start", { callId: 52 });
   const started = clusterState({
     nodes: { lb1: member([{ ...stop, outcome: "complete" }, { ...record(VIP, "start"), callId: 51 }, fence]) },
   });
-  assert.deepEqual(progress.news(started), ["starting vip on lb1"]);
-  assert.deepEqual(progress.news(started), []);
+  assert.deepEqual(progress.newSteps(started), ["starting vip on lb1"]);
+  assert.deepEqual(progress.newSteps(started), []);
 });

@@ -1,14 +1,15 @@
 /** What TAB offers: a line up to the cursor, the level where it is typed, and the candidates. */
-import type { Names } from "../../../../../src/cli/crm/shell/completion-source.js";
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { complete } from "../../../../../src/cli/crm/shell/completion.js";
+import type { CompletionSource } from "../../../../../src/cli/crm/shell/completion-source.js";
 import { agentNames, configurationCandidates } from "../../../../../src/cli/crm/shell/configuration-completion.js";
 import { clusterState } from "../../../tui/cluster-states.js";
 
 const { configuration } = clusterState().revision;
 
-const NAMES: Names = {
+const NAMES: CompletionSource = {
   nodes: ["lb1", "lb2", "lb3"],
   configuration: {
     ...configuration,
@@ -36,7 +37,7 @@ const NAMES: Names = {
         }
       : undefined,
   shadows: async () => ["trial"],
-  files: (begun) => [`${begun}web.yaml`],
+  files: (prefix) => [`${prefix}web.yaml`],
 };
 
 async function offered(line: string, level?: string): Promise<string> {
@@ -111,15 +112,15 @@ test("parts of a resource, as its agent describes itself", async () => {
   ];
   for (const [line, candidates] of cases) {
     const words = line.split(" ");
-    const [command = "", begun = ""] = [words.shift(), words.pop()];
-    const all = await configurationCandidates(command, words, begun, NAMES);
-    assert.equal([...new Set(all)].filter((each) => each.startsWith(begun)).join(" "), candidates, line);
+    const [command = "", prefix = ""] = [words.shift(), words.pop()];
+    const all = await configurationCandidates(command, words, prefix, NAMES);
+    assert.equal([...new Set(all)].filter((each) => each.startsWith(prefix)).join(" "), candidates, line);
   }
 });
 
 test("an agent is found step by step, or by its type alone", () => {
-  const offers = (begun: string) =>
-    [...new Set(agentNames(NAMES.agents(), begun))].filter((name) => name.startsWith(begun)).join(" ");
+  const offers = (prefix: string) =>
+    [...new Set(agentNames(NAMES.agents(), prefix))].filter((name) => name.startsWith(prefix)).join(" ");
   assert.equal(offers(""), "systemd: lsb: service: ocf: stonith: IPaddr2 Dummy");
   assert.equal(offers("ocf:"), "ocf:heartbeat: ocf:quorate:");
   assert.equal(offers("ocf:heartbeat:"), "ocf:heartbeat:IPaddr2 ocf:heartbeat:Dummy");
