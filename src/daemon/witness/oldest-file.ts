@@ -1,8 +1,8 @@
 /**
- * What a witness must not forget: by cluster, how new a revision one must have to be given votes
- * (core/witness/arbiter.ts). One small file, replaced as a whole, synced before an answer that rests on it goes out.
+ * Persists, per cluster, the minimum revision that a partition needs to get the witness's votes
+ * (core/witness/arbiter.ts). The file is replaced atomically and synced before any response that depends on it is sent.
  *
- * A file that is damaged is refused: going on without it could lend votes to nodes that lack what others have confirmed.
+ * A damaged file prevents startup. Ignoring it could give votes to nodes that lack committed revisions.
  */
 
 import { readFile } from "node:fs/promises";
@@ -26,7 +26,7 @@ export class OldestFile {
     private wanted = saved,
   ) {}
 
-  /** Makes the directory. Throws OldestFileRefused, or what the file system says. */
+  /** Creates the directory if needed. Rejects with CorruptRevisionsFile or a file system error. */
   static async open(directory: string): Promise<OldestFile> {
     await claimDirectory(directory, 0o700);
     const path = join(directory, NAME);
@@ -49,7 +49,7 @@ export class OldestFile {
     this.wanted = oldest;
   }
 
-  /** Resolves when all is on disk; rejects when it could not be written. To be asked again until it is. */
+  /** Resolves when the latest values are on disk. After a rejection, the next call tries again. */
   async save(): Promise<void> {
     while (!this.isSaved) {
       this.writing ??= this.write().finally(() => {
