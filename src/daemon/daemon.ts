@@ -116,13 +116,13 @@ export class Daemon {
       journal: () => loop.journal(),
       invite: () => newToken({ ...config, self }, loop.state().layout),
     };
-    const commands = await this.register(IpcProxy.open(config.runDir, host, this.logger));
+    const ipc = await this.register(IpcProxy.open(config.runDir, host, this.logger));
     await executor.open();
     const joinHost = {
-      layout: () => loop.state().layout,
+      membership: () => loop.state().layout,
       credentials: () => loop.credentials(),
       keyring: () => loop.keyring(),
-      request: (author: string, request: Request) => commands.request(author, request),
+      request: (author: string, request: Request) => ipc.request(author, request),
     };
     this.joinServer = new JoinServer({ ...config, self }, joinHost, this.logger);
     const witness = this.openWitness(toLinkKeys(loop.keyring()));
@@ -131,7 +131,7 @@ export class Daemon {
     this.logger.info(fields, `quorated ${version} starts`);
     const file = new MembershipFileSync(configFile, config.membership, loop.state().layout, this.logger);
     this.closers.unshift(() => file.close());
-    loop.run(this.effectHost({ store, ...links, executor, lifetimes, ipc: commands, witness, watchdog, file }));
+    loop.run(this.effectHost({ store, ...links, executor, lifetimes, ipc, witness, watchdog, file }));
   }
 
   /** Agents run in a worker process. Lease renewals are as urgent as heartbeats and stay in this one. */
@@ -202,46 +202,46 @@ export class Daemon {
   }
 
   private effectHost(components: Components): EffectHost {
-    const { store, messages, heartbeats, carriers, executor, ipc: commands, witness, watchdog, file } = components;
+    const { store, messages, heartbeats, carriers, executor, ipc, witness, watchdog, file } = components;
     const { config, clusterKey } = this.settings;
     const keyFile = new KeyFile(config.keyFile, clusterKey, this.logger);
     this.closers.unshift(() => keyFile.close());
     return {
-      heartbeat: (to, heartbeat) => heartbeats.send(to, heartbeat),
+      sendHeartbeat: (to, heartbeat) => heartbeats.send(to, heartbeat),
       send: (to, message) => messages.send(to, message),
       persist: (record) => store.persist(record),
       runOperation: (operation) => executor.runOperation(operation),
       runFenceAgent: (run) => executor.runFenceAgent(run),
-      think: (question) => store.think(question),
-      reply: (id, response) => commands.reply(id, response),
+      runScheduler: (job) => store.think(job),
+      reply: (id, response) => ipc.reply(id, response),
       askWitness: (options, question) => witness.ask(options, question),
       updateWitnessKey: (update) => witness.updateKey(update),
-      keyring: (keyring) => {
+      setKeyring: (keyring) => {
         const keys = toLinkKeys(keyring);
         heartbeats.setKeys(keys);
         messages.setKeys(keys);
         witness.setKey(witnessKey(config.cluster, keys.clusterKey));
         keyFile.update(keys.clusterKey);
       },
-      layout: (layout) => {
-        const { nodes } = layout;
-        file.update(layout);
+      setMembership: (membership) => {
+        const { nodes } = membership;
+        file.update(membership);
         this.logger.info({ nodes }, "applied the membership configuration");
         heartbeats.setNodes(nodes);
         messages.setNodes(nodes);
         carriers.setNodes(nodes);
       },
-      watchdog: (act, empty) => watchdog?.act(act, empty),
+      controlWatchdog: (act, empty) => watchdog?.act(act, empty),
       reboot: () => {
         const { reboot } = this.settings.config;
         if (reboot) rebootMachine(reboot, this.logger);
       },
-      route: (peer, links) => messages.route(peer, links),
-      announce: () => executor.notify("announceAddresses"),
-      lease: (resource, seconds) => components.lifetimes.set(resource, seconds),
-      bequest: (resource, text) => executor.notify("storeHandoverData", resource, text),
-      alert: (run) => executor.notify("alert", run),
-      changed: () => commands.changed(),
+      setRoute: (peer, links) => messages.route(peer, links),
+      announceAddresses: () => executor.notify("announceAddresses"),
+      setAddressLifetime: (resource, seconds) => components.lifetimes.set(resource, seconds),
+      storeHandoverData: (resource, text) => executor.notify("storeHandoverData", resource, text),
+      runAlert: (run) => executor.notify("alert", run),
+      notifyChanged: () => ipc.changed(),
       trace: (event) => logTrace(this.logger, event),
       exit: (reason, final) => void this.close().then(() => this.callbacks.onExit(reason, final)),
       fatal: (error) => this.callbacks.onFatal(error),

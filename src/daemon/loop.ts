@@ -47,28 +47,28 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** Executes the node's effects. */
 export interface EffectHost {
-  readonly heartbeat: (to: readonly NodeName[], heartbeat: Heartbeat) => void;
+  readonly sendHeartbeat: (to: readonly NodeName[], heartbeat: Heartbeat) => void;
   readonly send: (to: readonly NodeName[], message: PeerMessage) => void;
   /** Resolves with an error message, or undefined on success. Never rejects. */
   readonly persist: (record: DiskRecord) => Promise<string | undefined>;
   readonly runOperation: (operation: OperationRun) => Promise<OperationResult>;
   readonly runFenceAgent: (run: FenceAgentSpec) => Promise<FenceAgentResult>;
-  readonly think: (question: SchedulerJob) => Promise<SchedulerResult>;
+  readonly runScheduler: (job: SchedulerJob) => Promise<SchedulerResult>;
   readonly reply: (id: number, response: Response) => void;
   readonly askWitness: (witness: WitnessOptions, question: WitnessQuestion) => Promise<AskOutcome>;
   /** Resolves with whether the witness has stored the update. */
   readonly updateWitnessKey: (update: WitnessKeyUpdate) => Promise<boolean>;
-  readonly keyring: (keyring: Keyring) => void;
-  readonly layout: (layout: MembershipConfig) => void;
-  readonly route: (peer: NodeName, links: readonly number[]) => void;
-  readonly announce: () => void;
-  readonly lease: (resource: ResourceId, seconds: number) => void;
-  readonly bequest: (resource: ResourceId, text: string) => void;
-  readonly alert: (run: AlertRun) => void;
+  readonly setKeyring: (keyring: Keyring) => void;
+  readonly setMembership: (membership: MembershipConfig) => void;
+  readonly setRoute: (peer: NodeName, links: readonly number[]) => void;
+  readonly announceAddresses: () => void;
+  readonly setAddressLifetime: (resource: ResourceId, seconds: number) => void;
+  readonly storeHandoverData: (resource: ResourceId, text: string) => void;
+  readonly runAlert: (run: AlertRun) => void;
   /** Returns an error message, or undefined on success. */
-  readonly watchdog: (act: WatchdogAct, empty: boolean) => string | undefined;
+  readonly controlWatchdog: (act: WatchdogAct, empty: boolean) => string | undefined;
   readonly reboot: () => void;
-  readonly changed: () => void;
+  readonly notifyChanged: () => void;
   readonly trace: (event: TraceEvent) => void;
   /** `final` means that the daemon must not be restarted automatically. */
   readonly exit: (reason: string, final: boolean) => void;
@@ -185,7 +185,7 @@ export class Loop {
   private execute(effect: NodeEffect, host: EffectHost): void {
     switch (effect.kind) {
       case "heartbeat":
-        host.heartbeat(effect.to, effect.heartbeat);
+        host.sendHeartbeat(effect.to, effect.heartbeat);
         break;
       case "send":
         host.send(effect.to, effect.message);
@@ -206,7 +206,7 @@ export class Loop {
         });
         break;
       case "think":
-        this.inputWhenDone(host.think(effect.question), (answer) => {
+        this.inputWhenDone(host.runScheduler(effect.question), (answer) => {
           return { kind: "thought", ticket: effect.ticket, answer };
         });
         break;
@@ -224,28 +224,28 @@ export class Loop {
         this.input({ kind: "key-generated", key: randomBytes(32).toString("hex") });
         break;
       case "keyring":
-        host.keyring(effect.keyring);
+        host.setKeyring(effect.keyring);
         break;
       case "reply":
         host.reply(effect.id, effect.response);
         break;
       case "layout":
-        host.layout(effect.layout);
+        host.setMembership(effect.layout);
         break;
       case "route":
-        host.route(effect.peer, effect.links);
+        host.setRoute(effect.peer, effect.links);
         break;
       case "network-healed":
-        host.announce();
+        host.announceAddresses();
         break;
       case "lease":
-        host.lease(effect.resource, effect.seconds);
+        host.setAddressLifetime(effect.resource, effect.seconds);
         break;
       case "bequest":
-        host.bequest(effect.resource, effect.text);
+        host.storeHandoverData(effect.resource, effect.text);
         break;
       case "alert":
-        host.alert(effect.run);
+        host.runAlert(effect.run);
         break;
       case "watchdog":
         this.watchdog(effect.act, effect.empty ?? false, host);
@@ -254,7 +254,7 @@ export class Loop {
         host.reboot();
         break;
       case "changed":
-        host.changed();
+        host.notifyChanged();
         break;
       case "trace":
         host.trace(effect.event);
@@ -269,7 +269,7 @@ export class Loop {
   }
 
   private watchdog(act: WatchdogAct, empty: boolean, host: EffectHost): void {
-    const error = host.watchdog(act, empty);
+    const error = host.controlWatchdog(act, empty);
     if (act === "open") this.waiting.push({ kind: "watchdog-opened", ...(error === undefined ? {} : { error }) });
   }
 

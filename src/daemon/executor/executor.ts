@@ -236,9 +236,9 @@ export class Executor {
   }
 
   private async runUnitOperation(spec: OperationSpec): Promise<AgentResult> {
-    const { result: end, pids } = await this.systemd.run(spec);
+    const { result, pids } = await this.systemd.run(spec);
     this.processes.watch(spec.resource, pids);
-    return end;
+    return result;
   }
 
   private async runDeviceOperation(spec: OperationSpec): Promise<AgentResult> {

@@ -95,8 +95,8 @@ export class Bindings<T extends Bound> {
 
   private retryNow(): void {
     clearTimeout(this.retry);
-    const missing = this.slots.flatMap((slot, link) => (slot.bound ? [] : [{ place: slot, link }]));
-    void Promise.allSettled(missing.map((each) => this.retrySlot(each.place, each.link))).then(() => {
+    const missing = this.slots.flatMap((slot, link) => (slot.bound ? [] : [{ slot, link }]));
+    void Promise.allSettled(missing.map((each) => this.retrySlot(each.slot, each.link))).then(() => {
       if (this.slots.every(({ bound }) => bound) || this.closed) return;
       this.retry = setTimeout(() => this.retryNow(), RETRY_MS);
     });

@@ -36,7 +36,7 @@ export interface JoinServerSettings extends Pick<Welcome, "cluster" | "tokenMs" 
 }
 
 export interface JoinServerHost {
-  readonly layout: () => MembershipConfig;
+  readonly membership: () => MembershipConfig;
   readonly credentials: () => Credentials;
   readonly keyring: () => Keyring;
   readonly request: (author: string, request: Request) => Promise<Response>;
@@ -120,7 +120,7 @@ export class JoinServer implements ListenerHost {
     const { cluster, tokenMs, port, linkMode } = this.settings;
     const key = Buffer.from(this.host.keyring().current, "hex");
     const knownKeyIds = knownKeys(this.host.credentials().keys).map((known) => keyId(Buffer.from(known, "hex")));
-    return { kind: "welcome", cluster, key, knownKeyIds, tokenMs, port, linkMode, layout: this.host.layout() };
+    return { kind: "welcome", cluster, key, knownKeyIds, tokenMs, port, linkMode, layout: this.host.membership() };
   }
 }
 

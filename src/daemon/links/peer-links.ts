@@ -441,10 +441,10 @@ export class PeerLinks {
     const info = this.connectionInfo.get(connection);
     const refused = this.checkHello(hello, peer);
     if (refused !== undefined || !peer || !info) return refused ?? "unknown";
-    const { streamKey: conversation } = peer.session;
+    const { streamKey } = peer.session;
     const resumeError = peer.session.resume(hello, info.announced ?? peer.session.outgoing.stream);
     // Frames of the previous streams may still be in flight and must not be mistaken for new ones.
-    if (peer.session.streamKey !== conversation) this.disconnect(peer, "the peer has restarted");
+    if (peer.session.streamKey !== streamKey) this.disconnect(peer, "the peer has restarted");
     if (resumeError !== undefined) return resumeError;
     peer.connections.get(info.link)?.close("replaced by a newer connection");
     info.peer = peer;

@@ -50,7 +50,7 @@ export class WitnessKeyStore {
   }
 
   find(cluster: string, id: string): Buffer | undefined {
-    const entry = this.entryOf(cluster);
+    const entry = this.currentEntry(cluster);
     const keys = [entry?.current, entry?.next].flatMap((key) => (key ? [Buffer.from(key, "hex")] : []));
     return keys.find((key) => keyId(key) === id);
   }
@@ -61,7 +61,7 @@ export class WitnessKeyStore {
    */
   update(cluster: string, provedId: string, action: "stage-key" | "commit-key", key: Uint8Array): Promise<void> {
     const done = this.writing.then(async () => {
-      const entry = this.entryOf(cluster);
+      const entry = this.currentEntry(cluster);
       const hex = Buffer.from(key).toString("hex");
       if (!entry || !this.find(cluster, provedId)) throw new Error("the connection's key has been retired");
       if (key.length !== KEY_BYTES) throw new Error(`a key must have ${KEY_BYTES} bytes`);
@@ -77,7 +77,7 @@ export class WitnessKeyStore {
     return done;
   }
 
-  private entryOf(cluster: string): Entry | undefined {
+  private currentEntry(cluster: string): Entry | undefined {
     const key = this.configured.get(cluster);
     if (!key) return undefined;
     const [configured, current] = [keyId(key), key.toString("hex")];

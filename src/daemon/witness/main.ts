@@ -14,7 +14,7 @@ import {
   StartupError,
 } from "../program.js";
 import { setRealtimePriority } from "../system/priority.js";
-import { OldestFileRefused } from "./oldest-file.js";
+import { CorruptRevisionsFile } from "./revisions-file.js";
 import { WitnessServer, type WitnessSettings } from "./server.js";
 
 const DEFAULT_CONFIG = "/etc/quorate/witness.yaml";
@@ -64,7 +64,7 @@ async function run(config: WitnessConfig, keys: WitnessSettings["keys"]): Promis
   const { listen, port, longestLeaseMs, stateDir } = config;
   const settings = { listen, port, longestLeaseMs, stateDir, keys };
   const witness = await WitnessServer.open(settings, log.logger).catch((error: NodeJS.ErrnoException) => {
-    if (error instanceof OldestFileRefused) throw new StartupError(ExitCode.configuration, error.message);
+    if (error instanceof CorruptRevisionsFile) throw new StartupError(ExitCode.configuration, error.message);
     throw new StartupError(
       ExitCode.system,
       `quorate-witness: cannot start: ${error.message}${hintFor(error.code, port)}`,

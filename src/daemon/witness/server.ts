@@ -21,7 +21,7 @@ import type { PskIdentity } from "../../wire/psk.js";
 import { type ListenerHost, PskListener } from "../links/psk-listener.js";
 import { type Logger, RateLimitedLog } from "../log.js";
 import { WitnessKeyStore } from "./key-store.js";
-import { OldestFile } from "./oldest-file.js";
+import { RevisionsFile } from "./revisions-file.js";
 import type { ClientIdentity } from "./tls.js";
 import { WitnessStream } from "./witness-stream.js";
 
@@ -48,17 +48,17 @@ export class WitnessServer {
 
   private constructor(
     settings: WitnessSettings,
-    private readonly oldest: OldestFile,
+    private readonly revisionsFile: RevisionsFile,
     private readonly keys: WitnessKeyStore,
     private readonly logger: Logger,
   ) {
     this.limitedLog = new RateLimitedLog(logger);
-    this.arbiter = createArbiter(settings.longestLeaseMs, oldest.oldest, performance.now());
+    this.arbiter = createArbiter(settings.longestLeaseMs, revisionsFile.oldest, performance.now());
   }
 
   /** Rejects if the address cannot be bound or the state directory is unusable. */
   static async open(settings: WitnessSettings, logger: Logger): Promise<WitnessServer> {
-    const oldest = await OldestFile.open(settings.stateDir);
+    const oldest = await RevisionsFile.open(settings.stateDir);
     const keys = await WitnessKeyStore.open(settings.stateDir, settings.keys);
     const witness = new WitnessServer(settings, oldest, keys, logger);
     const host: ListenerHost = {
@@ -123,8 +123,8 @@ export class WitnessServer {
       this.step({ kind: "asked", ...client, question: frame });
       return;
     }
-    const refusal = frame.kind === "hello" ? versionRefusal(frame) : `unexpected ${frame.kind} frame from a node`;
-    if (refusal) stream.refuse(refusal);
+    const error = frame.kind === "hello" ? versionRefusal(frame) : `unexpected ${frame.kind} frame from a node`;
+    if (error) stream.refuse(error);
   }
 
   private handleClosed(client: ClientIdentity, stream: WitnessStream, reason: string): void {
@@ -150,10 +150,10 @@ export class WitnessServer {
         );
         return;
       case "remember":
-        this.oldest.remember(effect.oldest);
+        this.revisionsFile.update(effect.oldest);
         return;
       case "answer":
-        if (this.oldest.isSaved) this.answer(effect);
+        if (this.revisionsFile.isSaved) this.answer(effect);
         else void this.answerWhenSaved(effect);
         return;
       default:
@@ -167,7 +167,7 @@ export class WitnessServer {
 
   private async answerWhenSaved(effect: Extract<ArbiterEffect, { kind: "answer" }>): Promise<void> {
     try {
-      await this.oldest.save();
+      await this.revisionsFile.save();
       this.answer(effect);
     } catch (error) {
       const text = `cannot answer requests because the state directory is not writable: ${(error as Error).message}`;

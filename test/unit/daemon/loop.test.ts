@@ -28,36 +28,36 @@ function setUp(change: Partial<EffectHost> = {}) {
   const exits = new Inbox<string>();
   const noop = () => undefined;
   const host: EffectHost = {
-    heartbeat: noop,
+    sendHeartbeat: noop,
     send: noop,
     persist: (record) => new Promise((done) => writes.put({ record, done })),
     runOperation: () => Promise.reject(new Error("unexpected operation")),
     runFenceAgent: () => Promise.reject(new Error("unexpected fence agent run")),
-    think: (question) => Promise.resolve(runSchedulerJob(question)),
+    runScheduler: (question) => Promise.resolve(runSchedulerJob(question)),
     reply: noop,
-    keyring: () => undefined,
+    setKeyring: () => undefined,
     updateWitnessKey: async () => false,
     askWitness: () => Promise.reject(new Error("unexpected witness request")),
-    layout: () => undefined,
-    route: noop,
-    alert: () => undefined,
-    announce: noop,
-    lease: noop,
-    bequest: noop,
-    watchdog: noop,
+    setMembership: () => undefined,
+    setRoute: noop,
+    runAlert: () => undefined,
+    announceAddresses: noop,
+    setAddressLifetime: noop,
+    storeHandoverData: noop,
+    controlWatchdog: noop,
     reboot: noop,
-    changed: noop,
+    notifyChanged: noop,
     trace: (event) => traces.put(event.text),
     exit: (why) => exits.put(`exit: ${why}`),
     fatal: (error) => exits.put(`fatal: ${(error as Error).message}`),
     ...change,
   };
   const loop = new Loop(SETTINGS, { epoch: 0, revisions: [] });
-  return { loop, world: host, writes, traces, ends: exits };
+  return { loop, host, writes, traces, exits };
 }
 
 test("the node installs a view only after its epoch is on disk, and exits on request", async () => {
-  const { loop, world: host, writes, traces, ends: exits } = setUp();
+  const { loop, host, writes, traces, exits } = setUp();
   loop.run(host);
   const { record, done } = await writes.take();
   assert.equal(record.kind, "epoch");
@@ -71,7 +71,7 @@ test("the node installs a view only after its epoch is on disk, and exits on req
 });
 
 test("a failed write is reported to the node, which retries", async () => {
-  const { loop, world: host, writes, ends: exits } = setUp();
+  const { loop, host, writes, exits } = setUp();
   loop.run(host);
   (await writes.take()).done("ENOSPC: no space left on device");
   const again = await writes.take();
@@ -82,7 +82,7 @@ test("a failed write is reported to the node, which retries", async () => {
 });
 
 test("inputs are queued until the loop runs", async () => {
-  const { loop, world: host, writes, traces } = setUp();
+  const { loop, host, writes, traces } = setUp();
   loop.input({ kind: "shutdown" });
   assert.equal(traces.size, 0);
   loop.run(host);
@@ -95,7 +95,7 @@ test("an exception during a step is reported once and stops the loop", async () 
   const broken = () => {
     throw new Error("broken on purpose");
   };
-  const { loop, world: host, traces, ends: exits } = setUp({ persist: broken });
+  const { loop, host, traces, exits } = setUp({ persist: broken });
   loop.run(host);
   assert.equal(await exits.take(), "fatal: broken on purpose");
   const before = traces.size;
@@ -111,7 +111,7 @@ test("a backlog of inputs is handled in order over several event-loop turns", as
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
     replies.put(id);
   };
-  const { loop, world: host } = setUp({ reply });
+  const { loop, host } = setUp({ reply });
   context.after(() => loop.stop());
   loop.run(host);
   const ids = Array.from({ length: 20 }, (_, id) => id);

@@ -43,7 +43,7 @@ async function member(context: TestContext, response: Response = { kind: "done",
   };
   const requests: Request[] = [];
   const host: JoinServerHost = {
-    layout: () => layout,
+    membership: () => layout,
     credentials: () => ({ tokens: [record], rotationRequested: false, excluded: [] }),
     keyring: () => ({ current: KEY.toString("hex") }),
     request: async (_author, request) => {

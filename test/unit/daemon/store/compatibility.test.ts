@@ -10,7 +10,7 @@ import { readReportJournal } from "../../../../src/cli/operations/saved-journal.
 import { readSavedSchedulerInput } from "../../../../src/client/saved-scheduler-input.js";
 import { Store } from "../../../../src/daemon/store/store.js";
 import { WitnessKeyStore } from "../../../../src/daemon/witness/key-store.js";
-import { OldestFile } from "../../../../src/daemon/witness/oldest-file.js";
+import { RevisionsFile } from "../../../../src/daemon/witness/revisions-file.js";
 import { keyId } from "../../../../src/wire/psk.js";
 import { logLines } from "../log-lines.js";
 import { temporaryDirectory } from "../temporary-directory.js";
@@ -44,7 +44,7 @@ test("the journal of a report loads", () => {
 
 test("a witness loads its minimum revisions and rotated keys", async (context) => {
   const directory = copyFixture(context, "witness");
-  const { oldest } = await OldestFile.open(directory);
+  const { oldest } = await RevisionsFile.open(directory);
   assert.deepEqual(oldest, { web: { epoch: 4, number: 2 }, mail: { epoch: 1, number: 7 } });
 
   const [retired, current, staged] = [Buffer.alloc(32, 1), Buffer.alloc(32, 2), Buffer.alloc(32, 3)];

@@ -209,12 +209,12 @@ async function eavesdropper(context: TestContext, port: number) {
   });
   await new Promise<void>((resolve) => proxy.listen(0, "127.0.0.1", resolve));
   context.after(() => proxy.close());
-  return { heard: recorded, port: (proxy.address() as { port: number }).port };
+  return { recorded, port: (proxy.address() as { port: number }).port };
 }
 
 test("replaying a recorded connection fails", async (context) => {
   const { options, lines } = await witness(context);
-  const { heard: recorded, port } = await eavesdropper(context, options.port);
+  const { recorded, port } = await eavesdropper(context, options.port);
   const a = client(context, "a");
   await askUntil(a, { ...options, port }, 2, /^granted/, "a");
   a.close();

@@ -13,40 +13,40 @@ import { replaceFile } from "../store/durable-file.js";
 import { revisionVersionSchema } from "../store/schemas.js";
 import { claimDirectory } from "../system/claim-directory.js";
 
-const NAME = "revisions.json";
+const FILE_NAME = "revisions.json";
 
-export class OldestFileRefused extends Error {}
+export class CorruptRevisionsFile extends Error {}
 
-export class OldestFile {
+export class RevisionsFile {
   private writing: Promise<void> | undefined;
 
   private constructor(
     private readonly path: string,
     private saved: OldestRevisions,
-    private wanted = saved,
+    private latest = saved,
   ) {}
 
   /** Creates the directory if needed. Rejects with CorruptRevisionsFile or a file system error. */
-  static async open(directory: string): Promise<OldestFile> {
+  static async open(directory: string): Promise<RevisionsFile> {
     await claimDirectory(directory, 0o700);
-    const path = join(directory, NAME);
+    const path = join(directory, FILE_NAME);
     const text = await readFile(path, "utf8").catch((error: NodeJS.ErrnoException) => {
       if (error.code === "ENOENT") return undefined;
       throw error;
     });
-    return new OldestFile(path, text === undefined ? {} : parse(path, text));
+    return new RevisionsFile(path, text === undefined ? {} : parse(path, text));
   }
 
   get oldest(): OldestRevisions {
-    return this.wanted;
+    return this.latest;
   }
 
   get isSaved(): boolean {
-    return this.saved === this.wanted;
+    return this.saved === this.latest;
   }
 
-  remember(oldest: OldestRevisions): void {
-    this.wanted = oldest;
+  update(oldest: OldestRevisions): void {
+    this.latest = oldest;
   }
 
   /** Resolves when the latest values are on disk. After a rejection, the next call tries again. */
@@ -60,9 +60,9 @@ export class OldestFile {
   }
 
   private async write(): Promise<void> {
-    const { wanted } = this;
-    await replaceFile(this.path, `${JSON.stringify(wanted)}\n`);
-    this.saved = wanted;
+    const { latest } = this;
+    await replaceFile(this.path, `${JSON.stringify(latest)}\n`);
+    this.saved = latest;
   }
 }
 
@@ -70,11 +70,11 @@ function parse(path: string, text: string): OldestRevisions {
   try {
     return z.record(z.string(), revisionVersionSchema).parse(JSON.parse(text));
   } catch {
-    throw refusal(path);
+    throw corruptFileError(path);
   }
 }
 
-function refusal(path: string): OldestFileRefused {
+function corruptFileError(path: string): CorruptRevisionsFile {
   const safe = "remove it when all nodes of the clusters that are served here are up and show the same list of nodes";
-  return new OldestFileRefused(`${path} is damaged: ${safe}`);
+  return new CorruptRevisionsFile(`${path} is damaged: ${safe}`);
 }

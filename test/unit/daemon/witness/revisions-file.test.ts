@@ -3,21 +3,21 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { OldestFile, OldestFileRefused } from "../../../../src/daemon/witness/oldest-file.js";
+import { CorruptRevisionsFile, RevisionsFile } from "../../../../src/daemon/witness/revisions-file.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
 test("saved revisions are loaded again", async (context) => {
   const directory = join(temporaryDirectory(context), "deep", "state");
-  const file = await OldestFile.open(directory);
+  const file = await RevisionsFile.open(directory);
   assert.deepEqual(file.oldest, {});
   assert.ok(file.isSaved);
-  file.remember({ web: { epoch: 3, number: 9 } });
+  file.update({ web: { epoch: 3, number: 9 } });
   assert.equal(file.isSaved, false);
   const saving = [file.save(), file.save()];
-  file.remember({ web: { epoch: 3, number: 9 }, db: { epoch: 1, number: 2 } });
+  file.update({ web: { epoch: 3, number: 9 }, db: { epoch: 1, number: 2 } });
   await Promise.all(saving);
   assert.ok(file.isSaved);
-  assert.deepEqual((await OldestFile.open(directory)).oldest, {
+  assert.deepEqual((await RevisionsFile.open(directory)).oldest, {
     web: { epoch: 3, number: 9 },
     db: { epoch: 1, number: 2 },
   });
@@ -25,9 +25,9 @@ test("saved revisions are loaded again", async (context) => {
 
 test("a failed write is retried", async (context) => {
   const directory = join(temporaryDirectory(context), "state");
-  const file = await OldestFile.open(directory);
+  const file = await RevisionsFile.open(directory);
   rmSync(directory, { recursive: true });
-  file.remember({ web: { epoch: 3, number: 9 } });
+  file.update({ web: { epoch: 3, number: 9 } });
   await assert.rejects(file.save(), /ENOENT/);
   assert.equal(file.isSaved, false);
   mkdirSync(directory);
@@ -39,8 +39,8 @@ for (const text of ["", "{", "[]", "null", '{"web":3}', '{"web":{"epoch":-1,"num
   test(`a damaged file is refused, with advice: ${text}`, async (context) => {
     const directory = temporaryDirectory(context);
     writeFileSync(join(directory, "revisions.json"), text);
-    await assert.rejects(OldestFile.open(directory), (error) => {
-      assert.ok(error instanceof OldestFileRefused);
+    await assert.rejects(RevisionsFile.open(directory), (error) => {
+      assert.ok(error instanceof CorruptRevisionsFile);
       assert.match(error.message, /revisions.json is damaged: remove it when all nodes/);
       return true;
     });
