@@ -52,7 +52,7 @@ export function parseMetadata(text: string): MetadataResult {
   const result = readXml(text, { lenient: true });
   if (result.kind === "error") {
     const { line } = new LineTable(text).position(result.offset);
-    return unreadable(`its meta-data is no XML: ${result.message} in line ${line}`);
+    return unreadable(`its meta-data is not valid XML: ${result.message} in line ${line}`);
   }
   if (result.root.tag !== "resource-agent") return unreadable("its meta-data has no <resource-agent>");
   return { kind: "metadata", metadata: readAgent(result.root) };

@@ -128,7 +128,7 @@ export class Daemon {
     const witness = this.openWitness(toLinkKeys(loop.keyring()));
     const { epoch, revisions } = store.disk;
     const fields = { incarnation: store.incarnation, epoch, revisions: revisions.length };
-    this.logger.info(fields, `quorated ${version} starts`);
+    this.logger.info(fields, `starting quorated ${version}`);
     const file = new MembershipFileSync(configFile, config.membership, loop.state().layout, this.logger);
     this.closers.unshift(() => file.close());
     loop.run(this.effectHost({ store, ...links, executor, lifetimes, ipc, witness, watchdog, file }));

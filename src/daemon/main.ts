@@ -92,7 +92,7 @@ async function run(settings: DaemonSettings): Promise<void> {
   if (priorityWarning) log.logger.warn(priorityWarning);
   let stopRequested = false;
   const onExit = (reason: string, final: boolean) => {
-    log.logger[final ? "error" : "info"](`quorated ends: ${reason}`);
+    log.logger[final ? "error" : "info"](`quorated exiting: ${reason}`);
     log.flush();
     // The unit has Restart=on-failure, so only a requested stop may exit with 0.
     process.exit(final ? ExitCode.doNotRespawn : stopRequested ? ExitCode.ok : ExitCode.restart);
@@ -121,7 +121,7 @@ function toStartupError(config: QuorateConfig, error: Error): StartupError {
     code === "EADDRINUSE"
       ? `; does another program use port ${config.port}?`
       : code === "EADDRNOTAVAIL"
-        ? "; the address of this node in the configuration is not one of this machine's"
+        ? "; none of this node's configured addresses exists on this machine: check quorate.yaml and `ip address`"
         : "";
   return new StartupError(ExitCode.system, `quorated: cannot start: ${error.message}${hint}`);
 }

@@ -88,7 +88,7 @@ export function handleUncaught(logger: Logger, onFatal: (error: unknown) => void
 
 /** Exits without cleanup: the state in memory cannot be trusted, and peers notice closed connections immediately. */
 export function failStop(log: Log, error: unknown): void {
-  log.logger.fatal({ err: error }, `stops at once, after a fault of this program: ${error}`);
+  log.logger.fatal({ err: error }, `exiting after an internal error: ${error}`);
   log.flush();
   process.exit(ExitCode.internal);
 }

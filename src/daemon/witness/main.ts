@@ -33,7 +33,8 @@ export async function quorateWitness(argv: readonly string[]): Promise<number> {
   return runProgram<Options>(command, argv, async (options) => {
     const config = await readConfig(options.config);
     const keys = await readKeys(config, options.config);
-    if (options.check) process.stdout.write(`${options.config}: valid; a witness for ${[...keys.keys()].join(", ")}\n`);
+    if (options.check)
+      process.stdout.write(`${options.config}: valid; serves these clusters: ${[...keys.keys()].join(", ")}\n`);
     else await run(config, keys);
   });
 }
@@ -70,14 +71,14 @@ async function run(config: WitnessConfig, keys: WitnessSettings["keys"]): Promis
       `quorate-witness: cannot start: ${error.message}${hintFor(error.code, port)}`,
     );
   });
-  log.logger.info({ port, clusters: [...keys.keys()] }, `quorate-witness ${await programVersion()} starts`);
+  log.logger.info({ port, clusters: [...keys.keys()] }, `starting quorate-witness ${await programVersion()}`);
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => void shutDown(witness, log));
   process.on("SIGHUP", () => undefined);
 }
 
 async function shutDown(witness: WitnessServer, log: Log): Promise<void> {
   await witness.close();
-  log.logger.info("quorate-witness ends: stopped as asked");
+  log.logger.info("quorate-witness exiting: shutdown requested");
   log.flush();
   process.exit(ExitCode.ok);
 }

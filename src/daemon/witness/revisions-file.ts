@@ -75,6 +75,7 @@ function parse(path: string, text: string): OldestRevisions {
 }
 
 function corruptFileError(path: string): CorruptRevisionsFile {
-  const safe = "remove it when all nodes of the clusters that are served here are up and show the same list of nodes";
+  const safe =
+    "remove it when all nodes of every cluster that uses this witness are online and show the same node list";
   return new CorruptRevisionsFile(`${path} is damaged: ${safe}`);
 }

@@ -63,7 +63,7 @@ async function started(context: TestContext, at: NodeSetup) {
     let log = "";
     daemon.child.stderr?.on("data", (chunk) => {
       log += chunk;
-      if (log.includes("quorated") && log.includes("starts")) resolve();
+      if (log.includes("starting quorated")) resolve();
     });
     daemon.child.once("exit", (code) => reject(new Error(`quorated exited with ${code}: ${log}`)));
   });
@@ -150,7 +150,7 @@ test("one node forms a cluster, keeps its configuration across a crash, and stop
   second.child.kill("SIGTERM");
   const { code, output } = await second.ended;
   assert.equal(code, 0, output);
-  assert.match(output, /quorated ends: stopped as asked/);
+  assert.match(output, /quorated exiting: stopped as asked/);
   assert.equal(existsSync(join(at.directory, "state", "lock")), false);
 });
 
@@ -178,7 +178,7 @@ test("startup fails and releases the lock if the address is in use or not local"
   const elsewhere = await setUpNode(context, (yaml) => yaml.replace("127.0.0.1", "198.18.0.9"));
   const absent = await quorated(context, "--config", elsewhere.config).ended;
   assert.equal(absent.code, 71);
-  assert.match(absent.output, /not one of this machine's/);
+  assert.match(absent.output, /none of this node's configured addresses exists on this machine/);
 });
 
 test("a resource receives its secret parameters, and is stopped before the daemon exits", async (context) => {

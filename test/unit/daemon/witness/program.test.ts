@@ -19,7 +19,7 @@ function start(context: TestContext, program: string, ...args: string[]) {
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => (output += chunk));
   context.after(() => child.kill("SIGKILL"));
   const ended = once(child, "close").then(([code]) => ({ code, output }));
-  return { child, ended, said: (text: string) => output.includes(text) };
+  return { child, ended, hasPrinted: (text: string) => output.includes(text) };
 }
 
 async function setUp(context: TestContext) {
@@ -37,7 +37,7 @@ test("--check confirms a valid configuration and reports errors", async (context
   const { at, config, key } = await setUp(context);
   assert.deepEqual(await start(context, "quorate-witness.js", "--config", config, "--check").ended, {
     code: 0,
-    output: `${config}: valid; a witness for web\n`,
+    output: `${config}: valid; serves these clusters: web\n`,
   });
   writeFileSync(key, "short\n");
   const bad = await start(context, "quorate-witness.js", "--config", config, "--check").ended;
@@ -51,14 +51,14 @@ test("--check confirms a valid configuration and reports errors", async (context
 test("the witness starts, keeps a second one off its port, and stops on SIGTERM", async (context) => {
   const { config } = await setUp(context);
   const first = start(context, "quorate-witness.js", "--config", config);
-  while (!first.said("starts")) await once(first.child.stderr, "data");
+  while (!first.hasPrinted("starting quorate-witness")) await once(first.child.stderr, "data");
   const second = await start(context, "quorate-witness.js", "--config", config).ended;
   assert.equal(second.code, 71);
   assert.match(second.output, /EADDRINUSE.*does another program use port/);
   first.child.kill("SIGTERM");
   const { code, output } = await first.ended;
   assert.equal(code, 0, output);
-  assert.match(output, /stopped as asked/);
+  assert.match(output, /exiting: shutdown requested/);
 });
 
 test("--witness-key prints a derived key, not the cluster key", async (context) => {
