@@ -23,7 +23,7 @@ export const productionCore: NodeCore<NodeState> = {
   create: createNode,
   step: stepNode,
   nextDeadline,
-  look: (state) => ({ ...clusterState(state), status: state.table }),
+  look: (state) => ({ ...clusterState(state), status: state.status }),
   report: clusterState,
   journal: ({ journal }) => journal.entries,
 };

@@ -93,12 +93,12 @@ function mutant(name: string, promise: Mutant["promise"], fault: string, spoilin
 // --- S1
 
 function lostCountsAsFenced(step: Step): Step {
-  const { table, dc } = step.state;
-  const lost = dc ? Object.entries(table.nodes).filter(([, node]) => node.state === "lost") : [];
+  const { status, dc } = step.state;
+  const lost = dc ? Object.entries(status.nodes).filter(([, node]) => node.state === "lost") : [];
   if (lost.length === 0) return step;
   const fenced = lost.map(([name, node]) => [name, { ...node, state: "fenced" as const, operations: {} }]);
-  const nodes = { ...table.nodes, ...Object.fromEntries(fenced) };
-  return { ...step, state: { ...step.state, table: { ...table, nodes } } };
+  const nodes = { ...status.nodes, ...Object.fromEntries(fenced) };
+  return { ...step, state: { ...step.state, status: { ...status, nodes } } };
 }
 
 function shotCountsAsDone({ state, effects }: Step, now: Now): Step {
@@ -150,11 +150,11 @@ function writtenAtOnce({ state, effects }: Step, now: Now): Step {
 function oneAcknowledgementIsEnough(step: Step): Step {
   const { dc } = step.state;
   if (!dc) return step;
-  const waiting = Object.entries(dc.waiting).map(([number, one]) => {
+  const waiting = Object.entries(dc.pendingBroadcasts).map(([number, one]) => {
     const enough = one.then.kind === "adopt" ? { ...one, members: one.members.slice(0, 1) } : one;
     return [number, enough] as const;
   });
-  return { ...step, state: { ...step.state, dc: { ...dc, waiting: Object.fromEntries(waiting) } } };
+  return { ...step, state: { ...step.state, dc: { ...dc, pendingBroadcasts: Object.fromEntries(waiting) } } };
 }
 
 function unknownBecomes(response: Response): (step: Step) => Step {
@@ -211,13 +211,13 @@ const NO_REASON = "for no reason";
 
 function wantsMore(step: Step): Step {
   const { dc } = step.state;
-  if (dc?.phase !== "ready" || dc.walk || dc.wanted !== undefined) return step;
-  return { ...step, state: { ...step.state, dc: { ...dc, wanted: NO_REASON } } };
+  if (dc?.phase !== "ready" || dc.transition || dc.rescheduleReason !== undefined) return step;
+  return { ...step, state: { ...step.state, dc: { ...dc, rescheduleReason: NO_REASON } } };
 }
 
 /** It does what it wants for no reason once in a second; to decide at every step would take minutes to simulate. */
 function inItsTime(state: NodeState, now: Now): NodeState {
   const { dc, steppedAt } = state;
-  if (dc?.wanted !== NO_REASON || Math.floor(now.mono / 1000) !== Math.floor(steppedAt / 1000)) return state;
-  return { ...state, dc: { ...dc, wanted: undefined } };
+  if (dc?.rescheduleReason !== NO_REASON || Math.floor(now.mono / 1000) !== Math.floor(steppedAt / 1000)) return state;
+  return { ...state, dc: { ...dc, rescheduleReason: undefined } };
 }

@@ -12,21 +12,21 @@ import { worstStall } from "./peers/pause-detection.js";
 import { machineWord } from "./peers/peer-info.js";
 import { watchWord } from "./quorum/membership-lease.js";
 
-export function sendHeartbeat(turn: StepContext, to: readonly NodeName[]): void {
+export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): void {
   if (to.length === 0) return;
-  const { state } = turn;
-  const { number, deafOn } = countHeartbeat(turn);
-  const faults = state.progress.faults[turn.self];
+  const { state } = context;
+  const { number, deafOn } = countHeartbeat(context);
+  const faults = state.progress.faults[context.self];
   const heartbeat = heartbeatOf(state.membership, {
     number,
     deafOn,
     revision: newestRevision(state).version,
-    stall: worstStall(state, turn.now.mono),
-    watch: needsHeartbeatAcks(state) ? watchWord(turn, number, isWatchdogArmed(state)) : undefined,
+    stall: worstStall(state, context.now.mono),
+    watch: needsHeartbeatAcks(state) ? watchWord(context, number, isWatchdogArmed(state)) : undefined,
     faults: faults?.length ? faults : undefined,
-    machine: machineWord(turn),
+    machine: machineWord(context),
   });
-  turn.emit({ kind: "heartbeat", to, heartbeat });
+  context.emit({ kind: "heartbeat", to, heartbeat });
 }
 
 /** Heartbeats are acknowledged only in clusters where a watchdog or an address lease depends on it. */

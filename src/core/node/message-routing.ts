@@ -34,32 +34,32 @@ import { followChanges, installSnapshot } from "./replication/status-replica.js"
 import { takeQueued, takeRequest } from "./requests/dispatch.js";
 import { relayResponse } from "./requests/forwarding.js";
 import { completeShutdown, endFenced, exitIfOutdated, prepareShutdown } from "./shutdown.js";
-import { membership } from "./view-changes.js";
+import { driveMembership } from "./view-changes.js";
 
-export function takeMessage(turn: StepContext, from: NodeName, incarnation: number, message: PeerMessage): void {
-  if (!isPermittedSender(turn.state, { node: from, incarnation }, message)) return;
+export function handleMessage(context: StepContext, from: NodeName, incarnation: number, message: PeerMessage): void {
+  if (!isPermittedSender(context.state, { node: from, incarnation }, message)) return;
   switch (message.kind) {
     case "tell-revision":
-      takeTold(turn, message.revision);
+      takeTold(context, message.revision);
       return;
     case "unreadable-revision":
-      exitIfOutdated(turn, rejectRevision(turn, message));
+      exitIfOutdated(context, rejectRevision(context, message));
       return;
     case "tell-fenced":
-      if (isFencedHere(turn, message.incarnation)) endFenced(turn, from);
+      if (isFencedHere(context, message.incarnation)) endFenced(context, from);
       return;
     case "bequest":
-      inherit(turn, message.resource, message.text);
+      inherit(context, message.resource, message.text);
       return;
     case "propose":
     case "promise":
     case "refuse":
     case "install":
     case "leave":
-      membership(turn, { kind: "message", from, incarnation, message });
+      driveMembership(context, { kind: "message", from, incarnation, message });
       return;
     default:
-      if (turn.actsIn(message.view)) takeViewMessage(turn, from, message);
+      if (context.actsIn(message.view)) handleViewMessage(context, from, message);
   }
 }
 
@@ -80,7 +80,7 @@ type ViewMessage = Exclude<
 >;
 
 /** A message of the view in which this node acts. */
-function takeViewMessage(turn: StepContext, from: NodeName, message: ViewMessage): void {
+function handleViewMessage(context: StepContext, from: NodeName, message: ViewMessage): void {
   switch (message.kind) {
     case "fetch-revision":
     case "fetch-table":
@@ -91,24 +91,24 @@ function takeViewMessage(turn: StepContext, from: NodeName, message: ViewMessage
     case "execute":
     case "cancel":
     case "execute-fence":
-      if (from === message.view.node) handleDcMessage(turn, message);
+      if (from === message.view.node) handleMessageFromDc(context, message);
       return;
     case "journal":
     case "journal-spans":
     case "fetch-journal":
     case "fetched-journal":
     case "journal-notes":
-      takeJournalMessage(turn, from, message);
-      if (message.kind === "fetched-journal" && turn.state.dc) recallFencing(turn, message.entries);
+      takeJournalMessage(context, from, message);
+      if (message.kind === "fetched-journal" && context.state.dc) recallFencing(context, message.entries);
       return;
     case "response":
-      relayResponse(turn, message.id, message.response);
+      relayResponse(context, message.id, message.response);
       return;
     case "grant-shutdown":
-      if (from === message.view.node && turn.state.stopping) completeShutdown(turn);
+      if (from === message.view.node && context.state.stopping) completeShutdown(context);
       return;
     default:
-      if (turn.state.dc) takeAsDc(turn, from, message);
+      if (context.state.dc) handleMessageToDc(context, from, message);
   }
 }
 
@@ -129,57 +129,57 @@ type MessageFromDc = Extract<
   }
 >;
 
-function handleDcMessage(turn: StepContext, order: MessageFromDc): void {
+function handleMessageFromDc(context: StepContext, order: MessageFromDc): void {
   const dc = order.view.node;
   switch (order.kind) {
     case "fetch-revision": {
-      const revision = findRevision(turn.state.revisions, order.version);
-      if (revision) turn.send([dc], { kind: "revision", view: order.view, revision });
+      const revision = findRevision(context.state.revisions, order.version);
+      if (revision) context.send([dc], { kind: "revision", view: order.view, revision });
       return;
     }
     case "fetch-table":
-      turn.send([dc], { kind: "table", view: order.view, table: turn.state.table });
+      context.send([dc], { kind: "table", view: order.view, table: context.state.status });
       return;
     case "snapshot":
-      takeSnapshot(turn, order);
+      handleSnapshot(context, order);
       return;
     case "change-status":
-      takeChanges(turn, order);
-      stopForgotten(turn, order.changes);
-      acknowledge(turn, order, "");
+      handleStatusChanges(context, order);
+      stopForgotten(context, order.changes);
+      acknowledge(context, order, "");
       return;
     case "write-revision":
-      writeRevision(turn, order);
+      writeRevision(context, order);
       return;
     case "recovered":
-      takeRecovered(turn, order);
+      takeRecovered(context, order);
       return;
     case "execute":
-      execute(turn, order);
+      execute(context, order);
       return;
     case "cancel":
-      cancel(turn, order.resource, order.operation, order.interval);
+      cancel(context, order.resource, order.operation, order.interval);
       return;
     case "execute-fence":
-      runFenceAgent(turn, order);
+      runFenceAgent(context, order);
       return;
   }
 }
 
-function takeChanges(turn: StepContext, order: Extract<MessageFromDc, { kind: "change-status" }>): void {
-  const before = turn.state.table;
+function handleStatusChanges(context: StepContext, order: Extract<MessageFromDc, { kind: "change-status" }>): void {
+  const before = context.state.status;
   // the DC itself had the change in its table before it sent it
-  if (!turn.state.dc) followChanges(turn, order.changes);
-  tellAttributes(turn, order.changes);
-  followVerdict(turn, order, before);
+  if (!context.state.dc) followChanges(context, order.changes);
+  tellAttributes(context, order.changes);
+  followVerdict(context, order, before);
 }
 
 /** The DC's table; but of its own operations a node knows more than anyone. */
-function takeSnapshot(turn: StepContext, order: Extract<MessageFromDc, { kind: "snapshot" }>): void {
-  const before = turn.state.table;
-  installSnapshot(turn, order.table);
-  followVerdict(turn, order, before);
-  acknowledge(turn, order, "");
+function handleSnapshot(context: StepContext, order: Extract<MessageFromDc, { kind: "snapshot" }>): void {
+  const before = context.state.status;
+  installSnapshot(context, order.table);
+  followVerdict(context, order, before);
+  acknowledge(context, order, "");
 }
 
 type MessageToDc = Extract<
@@ -199,100 +199,100 @@ type MessageToDc = Extract<
   }
 >;
 
-function takeAsDc(turn: StepContext, from: NodeName, message: MessageToDc): void {
+function handleMessageToDc(context: StepContext, from: NodeName, message: MessageToDc): void {
   switch (message.kind) {
     case "report":
-      takeReport(turn, from, message.report);
+      takeReport(context, from, message.report);
       return;
     case "revision":
-      takeRevision(turn, message.revision);
+      takeRevision(context, message.revision);
       return;
     case "table":
-      takeTable(turn, from, message.table);
+      takeTable(context, from, message.table);
       return;
     case "acknowledge":
-      takeAcknowledgement(turn, from, message.number, message.error);
+      handleAcknowledgement(context, from, message.number, message.error);
       return;
     case "executed":
-      takeResult(turn, from, message.record);
+      takeResult(context, from, message.record);
       return;
     case "executed-fence":
       // one that comes too early is told again: the fencer repeats its orders as soon as the view is ready
-      if (turn.dc.phase !== "ready") return;
-      driveFencer(turn, { kind: "agent-finished", ticket: message.ticket, result: message.result });
+      if (context.dc.phase !== "ready") return;
+      driveFencer(context, { kind: "agent-finished", ticket: message.ticket, result: message.result });
       return;
     case "request":
-      takeRequest(turn, { from, id: message.id, author: message.author, request: message.request });
+      takeRequest(context, { from, id: message.id, author: message.author, request: message.request });
       return;
     case "unreadable-request":
-      rejectRequest(turn, from, message);
+      rejectRequest(context, from, message);
       return;
     case "request-shutdown":
-      prepareShutdown(turn, from);
+      prepareShutdown(context, from);
       return;
     case "guarded":
-      takeGuarded(turn, from, message.watchdogMs);
+      takeGuarded(context, from, message.watchdogMs);
       return;
     default:
       assertNever(message);
   }
 }
 
-export function takeAcknowledgement(turn: StepContext, from: NodeName, number: number, error: string): void {
-  if (error.includes(WRITE_IN_DOUBT)) markWriteInDoubt(turn, from);
-  const done = acknowledged(turn, from, number, error);
-  if (done) onAllAcknowledged(turn, done.then, done.error);
+export function handleAcknowledgement(context: StepContext, from: NodeName, number: number, error: string): void {
+  if (error.includes(WRITE_IN_DOUBT)) markWriteInDoubt(context, from);
+  const done = acknowledged(context, from, number, error);
+  if (done) onAllAcknowledged(context, done.then, done.error);
 }
 
-function onAllAcknowledged(turn: StepContext, then: Continuation, error: string): void {
+function onAllAcknowledged(context: StepContext, then: Continuation, error: string): void {
   switch (then.kind) {
     case "nothing":
       return;
     case "synced":
-      synchronised(turn, error);
-      if (turn.dc.phase !== "ready") return;
-      driveFencer(turn, { kind: "changed" });
-      takeEarlyResults(turn);
-      for (const node of turn.dc.leaving) prepareShutdown(turn, node);
-      takeQueued(turn);
-      fetchJournal(turn);
+      synchronised(context, error);
+      if (context.dc.phase !== "ready") return;
+      driveFencer(context, { kind: "changed" });
+      takeEarlyResults(context);
+      for (const node of context.dc.earlyShutdownRequests) prepareShutdown(context, node);
+      takeQueued(context);
+      fetchJournal(context);
       return;
     case "execute":
-      orderCalls(turn, then.calls);
+      orderCalls(context, then.calls);
       return;
     case "order-fence":
-      orderFence(turn, then.node, then.ticket, then.run);
+      orderFence(context, then.node, then.ticket, then.run);
       return;
     case "answer":
-      answer(turn, then.to, { kind: "done", message: then.message });
+      answer(context, then.to, { kind: "done", message: then.message });
       return;
     case "adopt":
-      commitRevision(turn, then.to, then.revision, then.message, error);
-      written(turn);
+      commitRevision(context, then.to, then.revision, then.message, error);
+      onRevisionWritten(context);
       return;
     case "prepared":
-      prepared(turn, then.to, then.revision, then.message, error);
-      exchange(turn);
+      prepared(context, then.to, then.revision, then.message, error);
+      exchange(context);
       return;
     case "completed":
-      completed(turn, then.to, then.revision, then.message, error);
-      written(turn);
+      completed(context, then.to, then.revision, then.message, error);
+      onRevisionWritten(context);
       return;
     case "taken-back":
-      takenBack(turn, then.to, then.revision, then.error);
-      written(turn);
+      takenBack(context, then.to, then.revision, then.error);
+      onRevisionWritten(context);
       return;
     case "recovered":
-      gaveBackMemory(turn, then.to, error);
+      gaveBackMemory(context, then.to, error);
       return;
     case "exchanged":
-      exchanged(turn, then.to, then.version);
+      exchanged(context, then.to, then.version);
       return;
     case "released":
-      released(turn, then.node);
+      released(context, then.node);
       return;
     case "grant-shutdown":
-      turn.send([then.node], { kind: "grant-shutdown", view: turn.dc.view.id });
+      context.send([then.node], { kind: "grant-shutdown", view: context.dc.view.id });
       return;
     default:
       assertNever(then);
@@ -300,9 +300,9 @@ function onAllAcknowledged(turn: StepContext, then: Continuation, error: string)
 }
 
 /** The next writer's turn; and whoever lacks what was written is given it. */
-export function written(turn: StepContext): void {
+export function onRevisionWritten(context: StepContext): void {
   // Before the queue, so that a stream of writes cannot starve a key rotation.
-  maintainCredentials(turn);
-  takeQueued(turn);
-  exchange(turn);
+  maintainCredentials(context);
+  takeQueued(context);
+  exchange(context);
 }

@@ -31,12 +31,12 @@ import { isCheckDue, trackAgentRuns } from "./peers/progress.js";
 import { noticeHealing } from "./peers/reconnect.js";
 import { updateQuorum } from "./quorum/quorum-status.js";
 import { followWitness, witnessDeadline } from "./quorum/witness-client.js";
-import { settle } from "./reconcile.js";
+import { reconcile } from "./reconcile.js";
 import { replicationDeadline } from "./replication/broadcast.js";
 import { exchangeDeadline } from "./replication/history-sync.js";
 import { handleInput } from "./routing.js";
 import { looksDifferent } from "./snapshot.js";
-import { membership, updateExclusions } from "./view-changes.js";
+import { driveMembership, updateExclusions } from "./view-changes.js";
 import { untrackedLoopState } from "./writer.js";
 
 export { newestRevision } from "./context/queries.js";
@@ -51,62 +51,63 @@ export function beginStep(state: NodeState, now: Now): StepContext {
 }
 
 export function createNode(settings: NodeSettings, disk: DiskState, now: Now): Step<NodeState, NodeEffect> {
-  const turn = beginStep(initialNodeState(settings, disk, now), now);
-  tellDamage(turn);
-  reserveMore(turn, turn.state.reserved);
-  const first = stepNode(turn.state, { kind: "time" }, now);
-  return { state: first.state, effects: [...turn.effects, ...first.effects] };
+  const context = beginStep(initialNodeState(settings, disk, now), now);
+  tellDamage(context);
+  reserveMore(context, context.state.reservedEpoch);
+  const first = stepNode(context.state, { kind: "time" }, now);
+  return { state: first.state, effects: [...context.effects, ...first.effects] };
 }
 
-function tellDamage(turn: StepContext): void {
-  for (const text of turn.state.damage) turn.trace("error", "node.storage-damaged", { damage: text }, text);
+function tellDamage(context: StepContext): void {
+  for (const text of context.state.storageDamage)
+    context.trace("error", "node.storage-damaged", { damage: text }, text);
 }
 
 export function stepNode(before: NodeState, input: NodeInput, now: Now): Step<NodeState, NodeEffect> {
-  const turn = beginStep(before, now);
-  noticeStall(turn);
-  if (turn.state.witness.lease) countVotes(turn);
-  handleInput(turn, input);
-  if (!isWithoutNews(turn, before)) conclude(turn, before);
-  trackAgentRuns(turn, input);
-  untrackedLoopState(turn).steppedAt = now.mono;
-  return { state: turn.state, effects: turn.effects };
+  const context = beginStep(before, now);
+  noticeStall(context);
+  if (context.state.witness.lease) countVotes(context);
+  handleInput(context, input);
+  if (!isWithoutNews(context, before)) conclude(context, before);
+  trackAgentRuns(context, input);
+  untrackedLoopState(context).steppedAt = now.mono;
+  return { state: context.state, effects: context.effects };
 }
 
 /**
  * Most heartbeats say what the one before said. Then nothing follows that has not followed already: what comes of time alone comes at
  * `wakeAt`, but for what a grace makes of silences.
  */
-function isWithoutNews(turn: StepContext, before: NodeState): boolean {
-  const { state, now } = turn;
+function isWithoutNews(context: StepContext, before: NodeState): boolean {
+  const { state, now } = context;
   return (
     before.settled &&
     now.mono < before.wakeAt &&
-    !turn.hasChanged &&
-    turn.entries.length === 0 &&
+    !context.hasChanged &&
+    context.entries.length === 0 &&
     onlyHeard(before.membership, state.membership) &&
     !(state.dc && hasEndings(state))
   );
 }
 
 /** What follows from all that is known now. */
-function conclude(turn: StepContext, before: NodeState): void {
-  if (isCheckDue(turn)) updateExclusions(turn);
-  settle(turn);
-  tendWatchdog(turn);
-  tendLeases(turn);
-  if (turn.inbox.length > 0) settle(turn);
-  if (looksDifferent(before, turn.state)) {
-    turn.emit({ kind: "changed" });
-    const word = quorumWord(turn.state);
-    if (word) followQuorum(turn, word.quorate, word.note);
+function conclude(context: StepContext, before: NodeState): void {
+  if (isCheckDue(context)) updateExclusions(context);
+  reconcile(context);
+  tendWatchdog(context);
+  tendLeases(context);
+  if (context.inbox.length > 0) reconcile(context);
+  if (looksDifferent(before, context.state)) {
+    context.emit({ kind: "changed" });
+    const word = quorumWord(context.state);
+    if (word) followQuorum(context, word.quorate, word.note);
   }
-  noteChanges(turn, before);
-  noticeHealing(turn, before);
-  flushJournal(turn);
-  const { state, now } = turn;
+  noteChanges(context, before);
+  noticeHealing(context, before);
+  flushJournal(context);
+  const { state, now } = context;
   // What became due while it was nobody's duty is due now: that is no stall.
-  untrackedLoopState(turn).wakeAt = isDispatchLimitReached(turn)
+  untrackedLoopState(context).wakeAt = isDispatchLimitReached(context)
     ? now.mono
     : Math.max(deadline(state, now.mono), now.mono);
 }
@@ -123,31 +124,31 @@ function deadline(state: NodeState, steppedAt: number): number {
 }
 
 function dcDeadline(dc: DcState, state: NodeState, steppedAt: number): number {
-  const { fencer, layout } = state;
+  const { fencer, membershipConfig } = state;
   const decision = decisionDeadline(dc, fencer, steppedAt);
-  const upkeep = Math.min(exchangeDeadline(dc, steppedAt), layoutDeadline(dc, layout, steppedAt));
-  const waiting = Math.min(replicationDeadline(dc.waiting), graceDeadline(dc), dampeningDeadline(dc));
+  const upkeep = Math.min(exchangeDeadline(dc, steppedAt), layoutDeadline(dc, membershipConfig, steppedAt));
+  const waiting = Math.min(replicationDeadline(dc.pendingBroadcasts), graceDeadline(dc), dampeningDeadline(dc));
   const leases = leaseEndDeadline(state, dc);
   return Math.min(decision, waiting, upkeep, leases, newcomersDeadline(state, dc, steppedAt));
 }
 
 /** Membership first, which may stop this node from acting. */
-function noticeStall(turn: StepContext): void {
-  const lateMs = measureStall(turn);
+function noticeStall(context: StepContext): void {
+  const lateMs = measureStall(context);
   if (lateMs > 0) {
-    turn.trace(
+    context.trace(
       "warn",
       "node.stalled",
       { ms: Math.round(lateMs) },
       `this node was not run for ${Math.round(lateMs)} ms`,
     );
-    membership(turn, { kind: "stalled", forMs: lateMs });
+    driveMembership(context, { kind: "stalled", forMs: lateMs });
   }
-  journalStall(turn);
+  journalStall(context);
 }
 
 /** Votes of the witness whose lease has run out are gone before anything rests on them. */
-function countVotes(turn: StepContext): void {
-  followWitness(turn);
-  if (turn.state.dc) updateQuorum(turn);
+function countVotes(context: StepContext): void {
+  followWitness(context);
+  if (context.state.dc) updateQuorum(context);
 }

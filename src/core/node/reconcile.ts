@@ -10,50 +10,50 @@ import { advanceTransition } from "./controller/transition.js";
 import { tendLeaseEnd } from "./fencer/lease-expiry.js";
 import { tendGrace } from "./fencer/restart-grace.js";
 import { gather } from "./join/dc.js";
-import { takeMessage, written } from "./message-routing.js";
+import { handleMessage, onRevisionWritten } from "./message-routing.js";
 import { updateQuorum } from "./quorum/quorum-status.js";
 import { tendForgettable } from "./quorum/uncommitted-members.js";
 import { followWitness } from "./quorum/witness-client.js";
 import { restoreVotes } from "./replication/state-recovery.js";
-import { membership } from "./view-changes.js";
+import { driveMembership } from "./view-changes.js";
 import { untrackedLoopState } from "./writer.js";
 
 /** What this node sent to itself, what follows from it, and what the DC decides then; until nothing more follows. */
-export function settle(turn: StepContext): void {
+export function reconcile(context: StepContext): void {
   for (;;) {
-    const message = turn.inbox.shift();
+    const message = context.inbox.shift();
     if (message) {
-      takeMessage(turn, turn.self, turn.state.settings.incarnation, message);
+      handleMessage(context, context.self, context.state.settings.incarnation, message);
       continue;
     }
-    const epoch = turn.covered.shift();
+    const epoch = context.covered.shift();
     if (epoch !== undefined) {
-      membership(turn, { kind: "epoch-persisted", epoch });
+      driveMembership(context, { kind: "epoch-persisted", epoch });
       continue;
     }
-    const member = turn.evictions.shift();
+    const member = context.evictions.shift();
     if (member) {
-      membership(turn, { kind: "evict", member });
+      driveMembership(context, { kind: "evict", member });
       continue;
     }
-    turn.hasChanged = false;
-    if (applyMembershipConfig(turn)) membership(turn, { kind: "nodes", nodeIds: turn.state.nodeIds });
-    followKeys(turn);
-    followWitness(turn);
-    if (turn.state.dc?.phase === "gathering") gather(turn);
-    if (turn.state.dc?.phase === "ready") {
-      updateQuorum(turn);
-      if (isQuorate(turn.state)) restoreVotes(turn);
-      if (adoptRemembered(turn)) written(turn);
-      tendLayout(turn);
-      maintainCredentials(turn);
-      tendForgettable(turn);
-      tendGrace(turn);
-      tendLeaseEnd(turn);
+    context.hasChanged = false;
+    if (applyMembershipConfig(context)) driveMembership(context, { kind: "nodes", nodeIds: context.state.nodeIds });
+    followKeys(context);
+    followWitness(context);
+    if (context.state.dc?.phase === "gathering") gather(context);
+    if (context.state.dc?.phase === "ready") {
+      updateQuorum(context);
+      if (isQuorate(context.state)) restoreVotes(context);
+      if (adoptRemembered(context)) onRevisionWritten(context);
+      tendLayout(context);
+      maintainCredentials(context);
+      tendForgettable(context);
+      tendGrace(context);
+      tendLeaseEnd(context);
     }
-    if (turn.state.dc) advanceTransition(turn);
-    if (turn.inbox.length + turn.covered.length + turn.evictions.length > 0) continue;
-    untrackedLoopState(turn).settled = !turn.hasChanged;
+    if (context.state.dc) advanceTransition(context);
+    if (context.inbox.length + context.covered.length + context.evictions.length > 0) continue;
+    untrackedLoopState(context).settled = !context.hasChanged;
     return;
   }
 }

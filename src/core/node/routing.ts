@@ -28,7 +28,7 @@ import { watchdogOpened } from "./fencer/watchdog.js";
 import { needsHeartbeatAcks } from "./heartbeat.js";
 import { noteRefusal } from "./journal/dc-events.js";
 import { journalWritten, sendJournalIfDue, writeJournalIfDue } from "./journal/replication.js";
-import { takeAcknowledgement, takeMessage } from "./message-routing.js";
+import { handleAcknowledgement, handleMessage } from "./message-routing.js";
 import { checkRequiredLevel } from "./peers/compatibility.js";
 import { epochsWritten, reserveMore } from "./peers/epoch-reservation.js";
 import { hearOnLink, noteCarrier } from "./peers/links.js";
@@ -46,189 +46,189 @@ import { guardRequest } from "./requests/guard.js";
 import { moveJudged } from "./requests/resources.js";
 import { beginShutdown, exitIfOutdated, grantNextShutdown } from "./shutdown.js";
 import { clusterState } from "./snapshot.js";
-import { membership, updateExclusions } from "./view-changes.js";
+import { driveMembership, updateExclusions } from "./view-changes.js";
 
-export function handleInput(turn: StepContext, input: NodeInput): void {
+export function handleInput(context: StepContext, input: NodeInput): void {
   switch (input.kind) {
     case "time":
-      takeTime(turn);
+      handleTimer(context);
       return;
     case "heartbeat":
-      takeHeartbeat(turn, input);
+      handleHeartbeat(context, input);
       return;
     case "message":
-      takeMessage(turn, input.from, input.incarnation, input.message);
+      handleMessage(context, input.from, input.incarnation, input.message);
       return;
     case "connection-closed":
-      connectionClosed(turn, { node: input.peer, incarnation: input.incarnation });
+      connectionClosed(context, { node: input.peer, incarnation: input.incarnation });
       return;
     case "carrier":
-      noteCarrier(turn, input.lostOn);
+      noteCarrier(context, input.lostOn);
       return;
     case "persisted":
-      takePersisted(turn, input.ticket, input.error);
+      handlePersisted(context, input.ticket, input.error);
       return;
     case "operation-finished": {
-      const result = maskExitReason(input.result, newestRevision(turn.state));
-      if (!ranByHand(turn, input.ticket, result) && !repairFinished(turn, input.ticket, result))
-        operationFinished(turn, input.ticket, result);
-      endIfEmptied(turn);
+      const result = maskExitReason(input.result, newestRevision(context.state));
+      if (!ranByHand(context, input.ticket, result) && !repairFinished(context, input.ticket, result))
+        operationFinished(context, input.ticket, result);
+      endIfEmptied(context);
       return;
     }
     case "fence-agent-finished": {
-      const result = maskExitReason(input.result, newestRevision(turn.state));
-      if (!deviceAnswered(turn, input.ticket, result)) fenceAgentFinished(turn, input.ticket, result);
+      const result = maskExitReason(input.result, newestRevision(context.state));
+      if (!deviceAnswered(context, input.ticket, result)) fenceAgentFinished(context, input.ticket, result);
       return;
     }
     case "thought":
-      if (turn.state.dc) takeThought(turn, input.ticket, input.answer);
+      if (context.state.dc) handleSchedulerResult(context, input.ticket, input.answer);
       return;
     case "watchdog-opened":
-      watchdogOpened(turn, input.error);
+      watchdogOpened(context, input.error);
       return;
     case "witness":
-      takeOutcome(turn, input.number, input.outcome);
+      takeOutcome(context, input.number, input.outcome);
       return;
     case "process-gone":
-      turn.trace(
+      context.trace(
         "warn",
         "operation.process-exited",
         { resource: input.resource },
         `a process of ${input.resource} is gone`,
       );
-      triggerMonitor(turn, input.resource);
+      triggerMonitor(context, input.resource);
       return;
     case "address-gone":
-      addressGone(turn, input.resource, input.what);
+      addressGone(context, input.resource, input.what);
       return;
     case "bequest":
-      publishHandoverData(turn, input.resource, input.text);
+      publishHandoverData(context, input.resource, input.text);
       return;
     case "request": {
-      const refusal = guardRequest(turn, input.request, () => takeClientRequest(turn, input));
-      if (refusal) turn.reply(input.id, { kind: "refused", ...refusal });
+      const refusal = guardRequest(context, input.request, () => handleClientRequest(context, input));
+      if (refusal) context.reply(input.id, { kind: "refused", ...refusal });
       return;
     }
     case "refused":
-      noteRefusal(turn, input);
+      noteRefusal(context, input);
       return;
     case "key-generated":
-      keyGenerated(turn, input.key);
+      keyGenerated(context, input.key);
       return;
     case "witness-key-updated":
-      witnessKeyUpdated(turn, input.ticket, input.stored);
+      witnessKeyUpdated(context, input.ticket, input.stored);
       return;
     case "shutdown":
-      beginShutdown(turn);
+      beginShutdown(context);
       return;
     default:
       assertNever(input);
   }
 }
 
-function takeThought(turn: StepContext, ticket: number, thought: SchedulerResult): void {
+function handleSchedulerResult(context: StepContext, ticket: number, thought: SchedulerResult): void {
   if (thought.kind === "decided") {
-    const isIdle = takeDecision(turn, ticket, thought.decision);
-    if (isIdle) grantNextShutdown(turn);
-  } else if (thought.kind === "move-judged") moveJudged(turn, ticket, thought.refusal);
-  else if (turn.dc.moves[ticket])
-    moveJudged(turn, ticket, { code: "failed", message: describeSchedulerError(thought.error) });
-  else takeSchedulerFailure(turn, ticket, thought.error);
+    const isIdle = takeDecision(context, ticket, thought.decision);
+    if (isIdle) grantNextShutdown(context);
+  } else if (thought.kind === "move-judged") moveJudged(context, ticket, thought.refusal);
+  else if (context.dc.pendingMoves[ticket])
+    moveJudged(context, ticket, { code: "failed", message: describeSchedulerError(thought.error) });
+  else takeSchedulerFailure(context, ticket, thought.error);
 }
 
 /** Who is not in the list of nodes, not yet or no longer, is not heard. */
-function takeHeartbeat(turn: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): void {
-  if (!Object.hasOwn(turn.state.nodeIds, input.from) || !hearOnLink(turn, input)) return;
-  if (exitIfOutdated(turn, checkRequiredLevel(turn, input.heartbeat))) return;
-  hearStall(turn, input.from, input.heartbeat);
-  hearMachine(turn, input.from, input.heartbeat);
-  if (input.heartbeat.watch || needsHeartbeatAcks(turn.state)) hearWatch(turn, input.from, input.heartbeat);
-  hearAfterEnding(turn, input.from, input.heartbeat.incarnation);
-  if (observePeer(turn, input)) updateExclusions(turn);
-  membership(turn, input);
-  reserveMore(turn, input.heartbeat.epoch);
-  sendRevisionToNonMember(turn, input.from, input.heartbeat);
-  tellFenced(turn, input.from, input.heartbeat);
+function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): void {
+  if (!Object.hasOwn(context.state.nodeIds, input.from) || !hearOnLink(context, input)) return;
+  if (exitIfOutdated(context, checkRequiredLevel(context, input.heartbeat))) return;
+  hearStall(context, input.from, input.heartbeat);
+  hearMachine(context, input.from, input.heartbeat);
+  if (input.heartbeat.watch || needsHeartbeatAcks(context.state)) hearWatch(context, input.from, input.heartbeat);
+  hearAfterEnding(context, input.from, input.heartbeat.incarnation);
+  if (observePeer(context, input)) updateExclusions(context);
+  driveMembership(context, input);
+  reserveMore(context, input.heartbeat.epoch);
+  sendRevisionToNonMember(context, input.from, input.heartbeat);
+  tellFenced(context, input.from, input.heartbeat);
 }
 
-function takeTime(turn: StepContext): void {
-  if (membershipDeadline(turn.state.membership) <= turn.now.mono) membership(turn, { kind: "time" });
-  runDue(turn);
-  writeJournalIfDue(turn);
-  if (turn.state.dc) sendJournalIfDue(turn);
-  if (turn.state.dc) expireWrites(turn);
-  if (turn.state.dc?.phase !== "ready") return;
-  exchangeTime(turn);
-  dampeningTime(turn);
-  decisionTime(turn);
+function handleTimer(context: StepContext): void {
+  if (membershipDeadline(context.state.membership) <= context.now.mono) driveMembership(context, { kind: "time" });
+  runDue(context);
+  writeJournalIfDue(context);
+  if (context.state.dc) sendJournalIfDue(context);
+  if (context.state.dc) expireWrites(context);
+  if (context.state.dc?.phase !== "ready") return;
+  exchangeTime(context);
+  dampeningTime(context);
+  decisionTime(context);
 }
 
-function expireWrites(turn: StepContext): void {
-  for (const { from, number, error } of overdueWrites(turn)) {
-    markWriteInDoubt(turn, from);
-    takeAcknowledgement(turn, from, number, error);
+function expireWrites(context: StepContext): void {
+  for (const { from, number, error } of overdueWrites(context)) {
+    markWriteInDoubt(context, from);
+    handleAcknowledgement(context, from, number, error);
   }
 }
 
-function takePersisted(turn: StepContext, ticket: number, error: string | undefined): void {
-  const purpose = turn.finishWrite(ticket);
+function handlePersisted(context: StepContext, ticket: number, error: string | undefined): void {
+  const purpose = context.finishWrite(ticket);
   if (!purpose) return;
   switch (purpose.kind) {
     case "epoch":
-      for (const epoch of epochsWritten(turn, purpose, error)) {
-        membership(turn, { kind: "epoch-persisted", epoch, ...(error === undefined ? {} : { error }) });
+      for (const epoch of epochsWritten(context, purpose, error)) {
+        driveMembership(context, { kind: "epoch-persisted", epoch, ...(error === undefined ? {} : { error }) });
       }
       return;
     case "incarnation":
-      membership(turn, { kind: "incarnation-persisted", ...(error === undefined ? {} : { error }) });
+      driveMembership(context, { kind: "incarnation-persisted", ...(error === undefined ? {} : { error }) });
       return;
     case "revision":
-      revisionPersisted(turn, purpose, error);
+      revisionPersisted(context, purpose, error);
       return;
     case "journal":
-      journalWritten(turn, error);
+      journalWritten(context, error);
       return;
     case "recovered":
-      recoveryPersisted(turn, purpose, error);
+      recoveryPersisted(context, purpose, error);
       return;
     case "fetched":
-      takeWritten(turn, purpose.revision, error);
-      if (!turn.actsIn(purpose.view) || !turn.state.dc) return;
-      fetched(turn, purpose.revision.version);
+      takeWritten(context, purpose.revision, error);
+      if (!context.actsIn(purpose.view) || !context.state.dc) return;
+      fetched(context, purpose.revision.version);
       return;
     case "told":
-      toldPersisted(turn, purpose.revision, error);
+      toldPersisted(context, purpose.revision, error);
       return;
     default:
       assertNever(purpose);
   }
 }
 
-function takeClientRequest(turn: StepContext, input: Extract<NodeInput, { kind: "request" }>): void {
+function handleClientRequest(context: StepContext, input: Extract<NodeInput, { kind: "request" }>): void {
   const { id, author, request } = input;
   if (request.kind === "get-state") {
-    turn.reply(id, { kind: "state", state: clusterState(turn.state) });
+    context.reply(id, { kind: "state", state: clusterState(context.state) });
     return;
   }
   if (request.kind === "get-history") {
-    turn.reply(id, { kind: "history", revisions: turn.state.revisions.map(withoutCredentials) });
+    context.reply(id, { kind: "history", revisions: context.state.revisions.map(withoutCredentials) });
     return;
   }
   if (request.kind === "get-journal") {
-    turn.reply(id, { kind: "journal", entries: newestEntries(turn.state.journal, request) });
+    context.reply(id, { kind: "journal", entries: newestEntries(context.state.journal, request) });
     return;
   }
   if (request.kind === "get-join-tokens") {
-    turn.reply(id, { kind: "join-tokens", tokens: listJoinTokens(turn) });
+    context.reply(id, { kind: "join-tokens", tokens: listJoinTokens(context) });
     return;
   }
   if (request.kind === "ask-device") {
-    askDevice(turn, id, request);
+    askDevice(context, id, request);
     return;
   }
   if (request.kind === "run-by-hand") {
-    runByHand(turn, id, author, request);
+    runByHand(context, id, author, request);
     return;
   }
-  forwardToDc(turn, input);
+  forwardToDc(context, input);
 }

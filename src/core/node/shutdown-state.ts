@@ -9,9 +9,9 @@ export interface ShutdownSlice {
 
 export interface ShutdownDcSlice {
   /** Nodes that requested shutdown before the view was ready. */
-  readonly leaving: readonly NodeName[];
+  readonly earlyShutdownRequests: readonly NodeName[];
 }
 
 export const INITIAL_SHUTDOWN_STATE: ShutdownSlice = { stopping: false, outdated: undefined };
 
-export const INITIAL_SHUTDOWN_DC_STATE: ShutdownDcSlice = { leaving: [] };
+export const INITIAL_SHUTDOWN_DC_STATE: ShutdownDcSlice = { earlyShutdownRequests: [] };

@@ -22,58 +22,58 @@ import { disarm } from "./fencer/watchdog.js";
 import { note, writeJournal } from "./journal/replication.js";
 import { leaveSilently } from "./peers/membership.js";
 import { changeStatus } from "./replication/broadcast.js";
-import { leaveView, membership } from "./view-changes.js";
+import { driveMembership, leaveView } from "./view-changes.js";
 import { setShutdownDcState, setShutdownState } from "./writer.js";
 
-export function beginShutdown(turn: StepContext): void {
-  if (turn.state.stopping) return;
-  setShutdownState(turn, { stopping: true });
-  note(turn, { kind: "stopping" });
-  turn.trace("info", "node.shutdown-started", {}, "stops when everything has moved away");
-  const view = actingView(turn.state.membership);
-  if (view) turn.send([view.id.node], { kind: "request-shutdown", view: view.id });
+export function beginShutdown(context: StepContext): void {
+  if (context.state.stopping) return;
+  setShutdownState(context, { stopping: true });
+  note(context, { kind: "stopping" });
+  context.trace("info", "node.shutdown-started", {}, "stops when everything has moved away");
+  const view = actingView(context.state.membership);
+  if (view) context.send([view.id.node], { kind: "request-shutdown", view: view.id });
 }
 
 /**
  * Stops a node that cannot store the cluster's configuration. A follower lets its DC move the resources away first. Any
  * other node would have to schedule from a stale configuration, so it exits at once; then the result is true.
  */
-export function exitIfOutdated(turn: StepContext, why: string | undefined): boolean {
+export function exitIfOutdated(context: StepContext, why: string | undefined): boolean {
   if (why === undefined) return false;
-  const isFollower = actingView(turn.state.membership) !== undefined && !turn.state.dc;
-  setShutdownState(turn, { outdated: why });
-  if (isFollower) beginShutdown(turn);
-  else turn.emit({ kind: "exit", code: "outdated", why, final: true });
+  const isFollower = actingView(context.state.membership) !== undefined && !context.state.dc;
+  setShutdownState(context, { outdated: why });
+  if (isFollower) beginShutdown(context);
+  else context.emit({ kind: "exit", code: "outdated", why, final: true });
   return !isFollower;
 }
 
 /** The node becomes a place where nothing may run; when nothing does, it is told to go. */
-export function prepareShutdown(turn: StepContext, node: NodeName): void {
-  if (turn.dc.phase !== "ready") {
-    setShutdownDcState(turn, { leaving: [...turn.dc.leaving, node] });
+export function prepareShutdown(context: StepContext, node: NodeName): void {
+  if (context.dc.phase !== "ready") {
+    setShutdownDcState(context, { earlyShutdownRequests: [...context.dc.earlyShutdownRequests, node] });
     return;
   }
-  const set = { shutdown: String(Math.floor(turn.now.wall / 1000)) };
-  changeStatus(turn, [{ kind: "attributes", node, set, remove: [] }], { kind: "nothing" });
-  abortTransition(turn, cause("shutdown", [node], `${node} wishes to stop`));
+  const set = { shutdown: String(Math.floor(context.now.wall / 1000)) };
+  changeStatus(context, [{ kind: "attributes", node, set, remove: [] }], { kind: "nothing" });
+  abortTransition(context, cause("shutdown", [node], `${node} wishes to stop`));
 }
 
 /** Its leave is told when nothing runs here any more. */
-export function endFenced(turn: StepContext, from: NodeName): void {
-  leaveView(turn);
-  leaveSilently(turn);
-  beginToEnd(turn, from);
-  writeJournal(turn);
+export function endFenced(context: StepContext, from: NodeName): void {
+  leaveView(context);
+  leaveSilently(context);
+  beginToEnd(context, from);
+  writeJournal(context);
 }
 
-export function completeShutdown(turn: StepContext): void {
-  leaveView(turn);
-  membership(turn, { kind: "leave" });
-  writeJournal(turn);
-  turn.trace("info", "node.left", {}, "has taken leave");
-  disarm(turn);
-  const { outdated } = turn.state;
-  turn.emit(
+export function completeShutdown(context: StepContext): void {
+  leaveView(context);
+  driveMembership(context, { kind: "leave" });
+  writeJournal(context);
+  context.trace("info", "node.left", {}, "has taken leave");
+  disarm(context);
+  const { outdated } = context.state;
+  context.emit(
     outdated
       ? { kind: "exit", code: "outdated", why: outdated, final: true }
       : { kind: "exit", code: "shutdown", why: "stopped as asked" },
@@ -81,23 +81,23 @@ export function completeShutdown(turn: StepContext): void {
 }
 
 /** Grants shutdown to one node on which nothing is active; the DC itself goes last. Call only when the cluster is idle. */
-export function grantNextShutdown(turn: StepContext): void {
-  const status = turn.state.table;
-  const leaving = memberNames(turn.dc.view).filter((node) => status.nodes[node]?.attributes.shutdown !== undefined);
+export function grantNextShutdown(context: StepContext): void {
+  const status = context.state.status;
+  const leaving = memberNames(context.dc.view).filter((node) => status.nodes[node]?.attributes.shutdown !== undefined);
   const drained = leaving
-    .filter((name) => isDrained(turn, name))
-    .sort((a, b) => Number(a === turn.self) - Number(b === turn.self));
+    .filter((name) => isDrained(context, name))
+    .sort((a, b) => Number(a === context.self) - Number(b === context.self));
   const arrivals = drained.flatMap((node) => unconfirmedAtTarget(status.nodes, node));
-  lookAgainAt(turn, arrivals);
+  lookAgainAt(context, arrivals);
   if (arrivals.length > 0) return;
-  const [node] = drained.filter((name) => !isAwaitingMore(turn, name));
-  if (node !== undefined) grantShutdown(turn, node);
+  const [node] = drained.filter((name) => !isAwaitingMore(context, name));
+  if (node !== undefined) grantShutdown(context, node);
 }
 
-function isAwaitingMore(turn: StepContext, node: NodeName): boolean {
-  const coming = pendingMigrationsTo(turn.state.table.nodes, node);
+function isAwaitingMore(context: StepContext, node: NodeName): boolean {
+  const coming = pendingMigrationsTo(context.state.status.nodes, node);
   if (coming.length > 0)
-    turn.trace(
+    context.trace(
       "info",
       "node.shutdown-delayed",
       { node, arriving: coming },
@@ -110,8 +110,8 @@ function isAwaitingMore(turn: StepContext, node: NodeName): boolean {
  * Nothing of what the cluster manages can be active there. Something may be, although nothing is left to do: its stop
  * failed and the node cannot be fenced. What an administrator has taken out of our hands may stay.
  */
-function isDrained(turn: StepContext, node: NodeName): boolean {
-  const view = tryView(scheduleInput(turn));
+function isDrained(context: StepContext, node: NodeName): boolean {
+  const view = tryView(scheduleInput(context));
   if (!view) return false;
   const left = view.resources
     .flatMap(instanceViews)
@@ -119,7 +119,7 @@ function isDrained(turn: StepContext, node: NodeName): boolean {
     .filter((instance) => instance.on.some((active) => active.node === node));
   if (left.length > 0) {
     const ids = left.map((instance) => instance.id).join(", ");
-    turn.trace(
+    context.trace(
       "warn",
       "node.shutdown-blocked",
       { node, active: left.map(({ id }) => id) },
@@ -130,14 +130,14 @@ function isDrained(turn: StepContext, node: NodeName): boolean {
 }
 
 /** It leaves with nothing running: when every member knows that, it may go. */
-function grantShutdown(turn: StepContext, node: NodeName): void {
-  const known = turn.state.table.nodes[node];
-  const granted = Object.values(turn.dc.waiting).some(
+function grantShutdown(context: StepContext, node: NodeName): void {
+  const known = context.state.status.nodes[node];
+  const granted = Object.values(context.dc.pendingBroadcasts).some(
     ({ then }) => then.kind === "grant-shutdown" && then.node === node,
   );
   if (granted || !known || known.state === "left") return;
   const status: NodeStatus = { ...known, state: "left", attributes: {}, operations: {} };
   // With it goes the knowledge of what it has sent away.
-  const arrivals = unconfirmedFromSource(turn.state.table.nodes, known).flatMap(reprobeChanges);
-  changeStatus(turn, [{ kind: "node", node, status }, ...arrivals], { kind: "grant-shutdown", node });
+  const arrivals = unconfirmedFromSource(context.state.status.nodes, known).flatMap(reprobeChanges);
+  changeStatus(context, [{ kind: "node", node, status }, ...arrivals], { kind: "grant-shutdown", node });
 }

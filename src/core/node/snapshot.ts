@@ -15,7 +15,7 @@ import { sameWitnessStatus, witnessStatus } from "./quorum/witness-client.js";
 
 /** What `get-state` answers and a watcher sees. */
 export function clusterState(state: NodeState): ClusterState {
-  const { settings, membership, layout, dc } = state;
+  const { settings, membership, membershipConfig, dc } = state;
   const view = actingView(membership);
   const word = quorumWord(state);
   const witness = witnessStatus(state);
@@ -24,13 +24,13 @@ export function clusterState(state: NodeState): ClusterState {
     cluster: settings.cluster,
     self: settings.self,
     version: settings.version,
-    layout,
+    layout: membershipConfig,
     ...(view ? { view, dc: view.id.node } : {}),
     quorate: word?.quorate ?? false,
     quorumNote: word?.note ?? "not judged yet",
     revision: withoutCredentials(newestRevision(state)),
     ...rotationStatus(state),
-    status: withoutExpiredLeases(state.table, state.progress.faults),
+    status: withoutExpiredLeases(state.status, state.progress.faults),
     activity: dc ? activityOf(state) : "",
     links: state.links.shown,
     stalls: stallReports(state),
@@ -43,27 +43,27 @@ export function clusterState(state: NodeState): ClusterState {
 function activityOf({ dc }: NodeState): string {
   if (!dc) return "";
   if (dc.phase !== "ready") return "bringing the view together";
-  if (dc.walk) return describeTransition(dc.walk);
-  return dc.wanted ?? dc.thinking?.why ?? "";
+  if (dc.transition) return describeTransition(dc.transition);
+  return dc.rescheduleReason ?? dc.schedulerRun?.why ?? "";
 }
 
 export function looksDifferent(a: NodeState, b: NodeState): boolean {
   return (
-    a.table !== b.table ||
+    a.status !== b.status ||
     a.revisions !== b.revisions ||
-    a.layout !== b.layout ||
+    a.membershipConfig !== b.membershipConfig ||
     a.links.shown !== b.links.shown ||
     a.stalls !== b.stalls ||
     a.progress.faults !== b.progress.faults ||
     a.progress.silent !== b.progress.silent ||
-    a.machines !== b.machines ||
+    a.peerInfo !== b.peerInfo ||
     !sameWitnessStatus(a, b) ||
     a.membership.view !== b.membership.view ||
     a.membership.acting !== b.membership.acting ||
     a.membership.allSeen !== b.membership.allSeen ||
-    a.dc?.walk !== b.dc?.walk ||
+    a.dc?.transition !== b.dc?.transition ||
     a.dc?.phase !== b.dc?.phase ||
-    a.dc?.wanted !== b.dc?.wanted ||
-    a.dc?.thinking !== b.dc?.thinking
+    a.dc?.rescheduleReason !== b.dc?.rescheduleReason ||
+    a.dc?.schedulerRun !== b.dc?.schedulerRun
   );
 }

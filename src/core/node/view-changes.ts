@@ -18,60 +18,60 @@ import { checkProgress } from "./peers/progress.js";
 import { knowUnwritten } from "./replication/revision-store.js";
 import { failForwardedRequests } from "./requests/forwarding.js";
 
-export function membership(turn: StepContext, input: MembershipInput): void {
-  for (const effect of applyMembershipInput(turn, input)) carryOut(turn, effect);
+export function driveMembership(context: StepContext, input: MembershipInput): void {
+  for (const effect of applyMembershipInput(context, input)) applyMembershipEffect(context, effect);
 }
 
-export function updateExclusions(turn: StepContext): void {
-  const exclusions = checkProgress(turn);
-  if (exclusions) membership(turn, { kind: "exclusions", exclusions });
+export function updateExclusions(context: StepContext): void {
+  const exclusions = checkProgress(context);
+  if (exclusions) driveMembership(context, { kind: "exclusions", exclusions });
 }
 
-function carryOut(turn: StepContext, effect: MembershipEffect): void {
+function applyMembershipEffect(context: StepContext, effect: MembershipEffect): void {
   switch (effect.kind) {
     case "beat":
-      sendHeartbeat(turn, effect.to);
+      sendHeartbeat(context, effect.to);
       return;
     case "send":
-      turn.send(effect.to, effect.message);
+      context.send(effect.to, effect.message);
       return;
     case "persist-epoch":
-      coverEpoch(turn, effect.epoch);
+      coverEpoch(context, effect.epoch);
       return;
     case "persist-incarnation":
-      turn.persist({ kind: "incarnation", incarnation: effect.incarnation }, { kind: "incarnation" });
+      context.persist({ kind: "incarnation", incarnation: effect.incarnation }, { kind: "incarnation" });
       return;
     case "start-anew":
-      turn.emit({ kind: "exit", code: "new-incarnation", why: effect.why });
+      context.emit({ kind: "exit", code: "new-incarnation", why: effect.why });
       return;
     case "installed":
-      enterView(turn, effect.view);
+      enterView(context, effect.view);
       return;
     case "stopped-acting":
-      leaveView(turn);
+      leaveView(context);
       return;
     case "trace":
-      turn.emit(effect);
+      context.emit(effect);
       return;
     default:
       assertNever(effect);
   }
 }
 
-function enterView(turn: StepContext, view: View): void {
-  knowUnwritten(turn);
-  forgetEndings(turn, view);
-  if (view.id.node === turn.self) becomeDc(turn, view);
-  else retireFencer(turn);
-  reportToDc(turn, view);
-  openJournal(turn, view);
-  leaveAnew(turn);
-  if (turn.state.stopping) turn.send([view.id.node], { kind: "request-shutdown", view: view.id });
+function enterView(context: StepContext, view: View): void {
+  knowUnwritten(context);
+  forgetEndings(context, view);
+  if (view.id.node === context.self) becomeDc(context, view);
+  else retireFencer(context);
+  reportToDc(context, view);
+  openJournal(context, view);
+  leaveAnew(context);
+  if (context.state.stopping) context.send([view.id.node], { kind: "request-shutdown", view: view.id });
 }
 
 /** Whoever waits for an answer of that view's DC will not get it. */
-export function leaveView(turn: StepContext): void {
-  closeJournal(turn);
-  resignAsDc(turn);
-  failForwardedRequests(turn);
+export function leaveView(context: StepContext): void {
+  closeJournal(context);
+  resignAsDc(context);
+  failForwardedRequests(context);
 }

@@ -52,25 +52,25 @@ export interface Draft {
  * change that one of them acknowledged meanwhile could be lost, so the one that is alone waits until the other is known to
  * be off.
  */
-export function writeObstacle(turn: StepContext): string | undefined {
-  if (!isQuorate(turn.state)) return "this part of the cluster has no quorum";
-  if (!turn.state.layout.quorum.twoNode) return undefined;
-  const { nodes } = turn.state.table;
+export function writeObstacle(context: StepContext): string | undefined {
+  if (!isQuorate(context.state)) return "this part of the cluster has no quorum";
+  if (!context.state.membershipConfig.quorum.twoNode) return undefined;
+  const { nodes } = context.state.status;
   const uncertain = sortedKeys(nodes).find((node) => ["lost", "unseen"].includes(nodes[node]?.state ?? ""));
   return uncertain === undefined ? undefined : `it is not known yet whether ${uncertain} is off`;
 }
 
 /** Refuses a change that introduces a validation error. `nodes`: those of the cluster after the change. */
 export function validationRefusal(
-  turn: StepContext,
+  context: StepContext,
   configuration: Configuration,
   nodes: readonly NodeName[],
 ): Refusal | undefined {
   const issues = validateChange(
-    turn.dc.revision.configuration,
+    context.dc.revision.configuration,
     configuration,
     { nodes },
-    { nodes: sortedKeys(turn.state.nodeIds) },
+    { nodes: sortedKeys(context.state.nodeIds) },
   );
   const [problem, ...more] = issues.filter(isError);
   if (!problem) return undefined;
@@ -80,21 +80,21 @@ export function validationRefusal(
 }
 
 /** Until it is written, or taken back, no other one is begun: `dc.writing`. */
-export function propose(turn: StepContext, draft: Draft, then: (revision: Revision) => Continuation): void {
+export function propose(context: StepContext, draft: Draft, then: (revision: Revision) => Continuation): void {
   const {
     layout,
     layoutBefore,
     requestId,
     secrets: _given,
-    credentials = turn.dc.revision.credentials,
+    credentials = context.dc.revision.credentials,
     ...rest
   } = draft;
-  const secrets = secretsOf(turn, draft);
-  const { version: parent } = turn.dc.revision;
-  const number = Math.max(parent.number, turn.dc.lastProposed) + 1;
-  const feature = newestFeatureUsed(draft, turn.state.settings.features);
+  const secrets = secretsOf(context, draft);
+  const { version: parent } = context.dc.revision;
+  const number = Math.max(parent.number, context.dc.lastProposed) + 1;
+  const feature = newestFeatureUsed(draft, context.state.settings.features);
   const revision: Revision = {
-    version: { epoch: turn.dc.view.id.epoch, number },
+    version: { epoch: context.dc.view.id.epoch, number },
     parent,
     ...(layout ? { layout } : {}),
     ...(layoutBefore ? { layoutBefore } : {}),
@@ -103,61 +103,61 @@ export function propose(turn: StepContext, draft: Draft, then: (revision: Revisi
     ...(secrets ? { secrets } : {}),
     ...(credentials ? { credentials } : {}),
     ...(feature ? { featureLevel: feature.level } : {}),
-    time: turn.now.wall,
+    time: context.now.wall,
   };
-  setConfigDcState(turn, { writing: true, writesInDoubt: [], lastProposed: number });
-  replicate(turn, memberNames(turn.dc.view), { kind: "write-revision", revision }, then(revision));
+  setConfigDcState(context, { writing: true, writesInDoubt: [], lastProposed: number });
+  replicate(context, memberNames(context.dc.view), { kind: "write-revision", revision }, then(revision));
 }
 
 /** Those that it still needs. */
-function secretsOf(turn: StepContext, { configuration, secrets }: Draft): Revision["secrets"] {
-  const before = turn.dc.revision;
+function secretsOf(context: StepContext, { configuration, secrets }: Draft): Revision["secrets"] {
+  const before = context.dc.revision;
   if (!secrets && configuration === before.configuration) return before.secrets;
   return referencedSecrets(configuration, secrets ?? before.secrets).secrets;
 }
 
 /** Every member has the revision on its disk, or one could not write it. */
 export function commitRevision(
-  turn: StepContext,
+  context: StepContext,
   to: Client | undefined,
   revision: Revision,
   message: string,
   error: string,
 ): void {
   if (error) {
-    rollBackRevision(turn, to, revision, error);
+    rollBackRevision(context, to, revision, error);
     return;
   }
-  if (!isRemembered(turn)) {
-    setConfigDcState(turn, { unremembered: { to, revision, message } });
+  if (!isRemembered(context)) {
+    setConfigDcState(context, { awaitingWitnessAck: { to, revision, message } });
     return;
   }
-  enforce(turn, revision);
-  answer(turn, to, { kind: "done", message });
+  enforce(context, revision);
+  answer(context, to, { kind: "done", message });
 }
 
 /** What rests on the witness's votes is confirmed when the witness remembers it. True when something was. */
-export function adoptRemembered(turn: StepContext): boolean {
-  const { unremembered } = turn.dc;
-  if (!unremembered || !isQuorate(turn.state) || !isRemembered(turn)) return false;
-  setConfigDcState(turn, { unremembered: undefined });
-  commitRevision(turn, unremembered.to, unremembered.revision, unremembered.message, "");
+export function adoptRemembered(context: StepContext): boolean {
+  const { awaitingWitnessAck } = context.dc;
+  if (!awaitingWitnessAck || !isQuorate(context.state) || !isRemembered(context)) return false;
+  setConfigDcState(context, { awaitingWitnessAck: undefined });
+  commitRevision(context, awaitingWitnessAck.to, awaitingWitnessAck.revision, awaitingWitnessAck.message, "");
   return true;
 }
 
 /** Only when that is written, too, the client learns that nothing has changed. */
-export function rollBackRevision(turn: StepContext, to: Client | undefined, failed: Revision, error: string): void {
+export function rollBackRevision(context: StepContext, to: Client | undefined, failed: Revision, error: string): void {
   const number = failed.version.number + 1;
-  const { requestId: _, ...current } = turn.dc.revision;
+  const { requestId: _, ...current } = context.dc.revision;
   const revision: Revision = {
     ...current,
     revertsParent: true,
     version: { epoch: failed.version.epoch, number },
     parent: failed.version,
     author: "quorated",
-    time: turn.now.wall,
+    time: context.now.wall,
     comment: traceCause(
-      turn,
+      context,
       cause(
         "rollback",
         [formatVersion(failed.version)],
@@ -165,29 +165,29 @@ export function rollBackRevision(turn: StepContext, to: Client | undefined, fail
       ),
     ),
   };
-  setConfigDcState(turn, { lastProposed: number });
-  const members = memberNames(turn.dc.view);
+  setConfigDcState(context, { lastProposed: number });
+  const members = memberNames(context.dc.view);
   const then: Continuation = { kind: "taken-back", ...(to ? { to } : {}), revision, error };
-  replicate(turn, members, { kind: "write-revision", revision }, then);
+  replicate(context, members, { kind: "write-revision", revision }, then);
 }
 
 /** Every member has stored the reverting revision, or has failed to. `error` is why the change was reverted. */
-export function takenBack(turn: StepContext, to: Client | undefined, revision: Revision, error: string): void {
-  enforce(turn, revision);
-  const refusal: Refusal = isRevertFinal(turn, revision)
+export function takenBack(context: StepContext, to: Client | undefined, revision: Revision, error: string): void {
+  enforce(context, revision);
+  const refusal: Refusal = isRevertFinal(context, revision)
     ? { code: "failed", message: `not changed: ${error}` }
     : { code: "outcome-unknown", message: `${error}; the change was reverted, but not on every disk` };
-  answer(turn, to, { kind: "refused", ...refusal });
+  answer(context, to, { kind: "refused", ...refusal });
 }
 
 /**
  * False if a crash could bring the reverted change back: a member may have it on disk without the revert, or an absent
  * node that was sent the change (`tellOutsider`) could form a quorum with members that lack the revert.
  */
-function isRevertFinal(turn: StepContext, { version, parent = version }: Revision): boolean {
+function isRevertFinal(context: StepContext, { version, parent = version }: Revision): boolean {
   const mayKeepChange = (node: NodeName) =>
-    !hasOnDisk(turn, node, version) && (hasOnDisk(turn, node, parent) || turn.dc.writesInDoubt.includes(node));
-  return !memberNames(turn.dc.view).some(mayKeepChange) && (hasAllNodes(turn) || isDurable(turn));
+    !hasOnDisk(context, node, version) && (hasOnDisk(context, node, parent) || context.dc.writesInDoubt.includes(node));
+  return !memberNames(context.dc.view).some(mayKeepChange) && (hasAllNodes(context) || isDurable(context));
 }
 
 /**
@@ -197,56 +197,56 @@ function isRevertFinal(turn: StepContext, { version, parent = version }: Revisio
  * And an absent node may hold an unacknowledged revision with a higher version, which would win when that node returns,
  * so a view that has not written a revision yet writes an unchanged one (like the no-op entry of a new Raft leader).
  */
-export function confirmCurrent(turn: StepContext, to: Client, message: string): Refusal | undefined {
-  const obstacle = writeObstacle(turn);
+export function confirmCurrent(context: StepContext, to: Client, message: string): Refusal | undefined {
+  const obstacle = writeObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `${obstacle}: the configuration cannot be confirmed now` };
-  const { version, configuration, layout, layoutBefore } = turn.dc.revision;
-  if ((version.epoch === turn.dc.view.id.epoch || hasAllNodes(turn)) && isDurable(turn)) {
-    changeStatus(turn, [], { kind: "answer", to, message });
+  const { version, configuration, layout, layoutBefore } = context.dc.revision;
+  if ((version.epoch === context.dc.view.id.epoch || hasAllNodes(context)) && isDurable(context)) {
+    changeStatus(context, [], { kind: "answer", to, message });
     return undefined;
   }
   const draft = {
     author: "quorated",
-    comment: traceCause(turn, cause("confirm", [formatVersion(version)], `confirms ${formatVersion(version)}`)),
+    comment: traceCause(context, cause("confirm", [formatVersion(version)], `confirms ${formatVersion(version)}`)),
     configuration,
     layout,
     layoutBefore,
   };
-  propose(turn, draft, (revision) => ({ kind: "adopt", to, revision, message }));
+  propose(context, draft, (revision) => ({ kind: "adopt", to, revision, message }));
   return undefined;
 }
 
-function hasAllNodes(turn: StepContext): boolean {
-  return sortedKeys(turn.state.nodeIds).every((node) => turn.dc.reports[node]);
+function hasAllNodes(context: StepContext): boolean {
+  return sortedKeys(context.state.nodeIds).every((node) => context.dc.reports[node]);
 }
 
 /** Whether every future quorum will know of the current revision. */
-function isDurable(turn: StepContext): boolean {
-  const { version, layoutBefore } = turn.dc.revision;
-  const members = memberNames(turn.dc.view);
-  const holders = members.filter((node) => isEmptyVersion(version) || hasOnDisk(turn, node, version));
-  if (holders.length === members.length) return isRemembered(turn);
-  const layout = layoutInForce(turn.state);
+function isDurable(context: StepContext): boolean {
+  const { version, layoutBefore } = context.dc.revision;
+  const members = memberNames(context.dc.view);
+  const holders = members.filter((node) => isEmptyVersion(version) || hasOnDisk(context, node, version));
+  if (holders.length === members.length) return isRemembered(context);
+  const layout = layoutInForce(context.state);
   if (layout.quorum.twoNode) return false;
   return judgeQuorum({ members: holders, layout, layoutBefore, allSeen: true, witnessVotes: 0 }).quorate;
 }
 
 /** A change of the layout alone is no reason to decide anew: what runs where depends on quorum, not on votes. */
-export function enforce(turn: StepContext, revision: Revision): void {
-  const { configuration, secrets } = turn.dc.revision;
-  setConfigDcState(turn, { writing: false });
-  setCommittedRevision(turn, revision);
-  journalRevision(turn, revision);
+export function enforce(context: StepContext, revision: Revision): void {
+  const { configuration, secrets } = context.dc.revision;
+  setConfigDcState(context, { writing: false });
+  setCommittedRevision(context, revision);
+  journalRevision(context, revision);
   if (revision.configuration === configuration && revision.secrets === secrets) return;
-  driveFencer(turn, { kind: "changed" });
-  clearOperationBackoff(turn);
+  driveFencer(context, { kind: "changed" });
+  clearOperationBackoff(context);
   abortTransition(
-    turn,
+    context,
     cause("configuration", [formatVersion(revision.version)], `configuration ${formatVersion(revision.version)}`),
   );
 }
 
-export function markWriteInDoubt(turn: StepContext, node: NodeName): void {
-  if (!turn.dc.writesInDoubt.includes(node))
-    setConfigDcState(turn, { writesInDoubt: [...turn.dc.writesInDoubt, node] });
+export function markWriteInDoubt(context: StepContext, node: NodeName): void {
+  if (!context.dc.writesInDoubt.includes(node))
+    setConfigDcState(context, { writesInDoubt: [...context.dc.writesInDoubt, node] });
 }

@@ -23,21 +23,21 @@ import { changeLayout } from "./reconfiguration.js";
 type Change<Kind> = Extract<CredentialChange, { kind: Kind }>;
 
 export function changeCredentials(
-  turn: StepContext,
+  context: StepContext,
   queued: QueuedRequest,
   { change, comment }: Extract<Request, { kind: "change-credentials" }>,
 ): Refusal | undefined {
-  const obstacle = writeObstacle(turn);
+  const obstacle = writeObstacle(context);
   if (obstacle)
     return { code: "no-quorum", message: `${obstacle}: keys and join tokens cannot be changed or used now` };
-  const credentials = applyChange(turn, queued.author, change);
+  const credentials = applyChange(context, queued.author, change);
   if ("code" in credentials) return credentials;
   if (change.kind === "redeem-token") {
-    const admission = admitNode(layoutInForce(turn.state), change);
+    const admission = admitNode(layoutInForce(context.state), change);
     if (admission.kind === "refused") return { code: admission.code, message: admission.message };
     if (admission.kind === "new") {
       return changeLayout(
-        turn,
+        context,
         queued,
         { kind: "change-layout", edits: admission.edits, force: false, comment },
         credentials,
@@ -45,23 +45,23 @@ export function changeCredentials(
     }
   }
   const to = { node: queued.from, id: queued.id };
-  const draft = { ...draftOf(turn, queued.author, comment, credentials), requestId: queued.request.attempt?.id };
-  propose(turn, draft, (revision) => ({ kind: "adopt", to, revision, message: "" }));
+  const draft = { ...draftOf(context, queued.author, comment, credentials), requestId: queued.request.attempt?.id };
+  propose(context, draft, (revision) => ({ kind: "adopt", to, revision, message: "" }));
   return undefined;
 }
 
-function applyChange(turn: StepContext, author: string, change: CredentialChange): Credentials | Refusal {
-  const stored = credentialsOf(turn.dc.revision);
-  const credentials = { ...stored, tokens: unexpiredTokens(stored.tokens, turn.now.wall) };
+function applyChange(context: StepContext, author: string, change: CredentialChange): Credentials | Refusal {
+  const stored = credentialsOf(context.dc.revision);
+  const credentials = { ...stored, tokens: unexpiredTokens(stored.tokens, context.now.wall) };
   switch (change.kind) {
     case "create-token":
-      return createToken(credentials, change, author, turn.now.wall);
+      return createToken(credentials, change, author, context.now.wall);
     case "revoke-token":
       return revokeToken(credentials, change);
     case "redeem-token":
-      return redeemToken(turn, credentials, change);
+      return redeemToken(context, credentials, change);
     case "rotate-key":
-      return requestRotation(turn, credentials, change);
+      return requestRotation(context, credentials, change);
   }
 }
 
@@ -96,7 +96,7 @@ function revokeToken(credentials: Credentials, { id }: Change<"revoke-token">): 
 }
 
 function redeemToken(
-  turn: StepContext,
+  context: StepContext,
   credentials: Credentials,
   { id, node }: Change<"redeem-token">,
 ): Credentials | Refusal {
@@ -106,7 +106,7 @@ function redeemToken(
   });
   const token = credentials.tokens.find((each) => each.id === id);
   if (!token) return denied("has expired or was revoked");
-  if (memberNames(turn.dc.view).includes(node)) {
+  if (memberNames(context.dc.view).includes(node)) {
     const message = `${node} is already a running member of this cluster: if this is another machine, change its host name`;
     return { code: "already-so", message };
   }
@@ -119,11 +119,11 @@ function redeemToken(
 }
 
 function requestRotation(
-  turn: StepContext,
+  context: StepContext,
   credentials: Credentials,
   { excludeOffline }: Change<"rotate-key">,
 ): Credentials | Refusal {
-  const offline = offlineParticipants(turn.state);
+  const offline = offlineParticipants(context.state);
   if (offline.length === 0 || excludeOffline) return { ...withRotationRequested(credentials), excluded: offline };
   const message =
     `the new key cannot be sent to ${offline.join(", ")} (offline): try again when everything is online, ` +
@@ -137,13 +137,13 @@ export function listJoinTokens({ state, now }: StepContext): readonly JoinTokenI
 }
 
 /** Writes the next revision that the DC owes by itself, if any. It shares the layout's backoff after a failed write. */
-export function maintainCredentials(turn: StepContext): void {
-  const { phase, writing, layoutRests, revision } = turn.dc;
+export function maintainCredentials(context: StepContext): void {
+  const { phase, writing, proposalRetryAt, revision } = context.dc;
   if (!revision.credentials || revision.layoutBefore || phase !== "ready" || writing) return;
-  if (layoutRests > turn.now.mono || writeObstacle(turn)) return;
-  const update = completeJoins(turn, revision.credentials) ?? advanceRotation(turn, revision.credentials);
+  if (proposalRetryAt > context.now.mono || writeObstacle(context)) return;
+  const update = completeJoins(context, revision.credentials) ?? advanceRotation(context, revision.credentials);
   if (!update) return;
-  propose(turn, draftOf(turn, "quorated", traceCause(turn, update.cause), update.credentials), (written) => ({
+  propose(context, draftOf(context, "quorated", traceCause(context, update.cause), update.credentials), (written) => ({
     kind: "completed",
     revision: written,
     message: "",
@@ -151,8 +151,8 @@ export function maintainCredentials(turn: StepContext): void {
 }
 
 /** Once a node has been a member, its token no longer yields the key in its name, even while its daemon is stopped. */
-function completeJoins(turn: StepContext, credentials: Credentials): CredentialUpdate | undefined {
-  const joined = memberNames(turn.dc.view).filter((node) =>
+function completeJoins(context: StepContext, credentials: Credentials): CredentialUpdate | undefined {
+  const joined = memberNames(context.dc.view).filter((node) =>
     credentials.tokens.some(({ pending }) => pending.includes(node)),
   );
   if (joined.length === 0) return undefined;
@@ -166,7 +166,7 @@ function completeJoins(turn: StepContext, credentials: Credentials): CredentialU
   };
 }
 
-function draftOf(turn: StepContext, author: string, comment: string, credentials: Credentials): Draft {
-  const { configuration, layout, layoutBefore } = turn.dc.revision;
+function draftOf(context: StepContext, author: string, comment: string, credentials: Credentials): Draft {
+  const { configuration, layout, layoutBefore } = context.dc.revision;
   return { author, configuration, layout, layoutBefore, comment, credentials };
 }

@@ -44,14 +44,14 @@ export interface CredentialUpdate {
 }
 
 /** On every node: tells the host which keys the newest revision calls for. */
-export function followKeys(turn: StepContext): void {
-  const stored = newestRevision(turn.state).credentials?.keys;
-  const { keys } = turn.state;
+export function followKeys(context: StepContext): void {
+  const stored = newestRevision(context.state).credentials?.keys;
+  const { keys } = context.state;
   if (!stored && !keys.ring.alternate) return;
   const ring = resolveKeyring(stored, keys.ring.current);
   if (deepEqual(ring, keys.ring)) return;
-  setConfigState(turn, { keys: { ...keys, ring } });
-  turn.emit({ kind: "keyring", keyring: ring });
+  setConfigState(context, { keys: { ...keys, ring } });
+  context.emit({ kind: "keyring", keyring: ring });
 }
 
 /** The nodes, and `WITNESS`, that cannot be given a new key now. */
@@ -70,19 +70,19 @@ export function rotationStatus(state: NodeState): Pick<ClusterState, "keyRotatio
 }
 
 /** On the DC: the next phase, if it may start now. Otherwise requests whatever is missing. */
-export function advanceRotation(turn: StepContext, credentials: Credentials): CredentialUpdate | undefined {
-  if (!isRotating(credentials) || !isOnAllDisks(turn, credentials)) return undefined;
-  followKeys(turn);
+export function advanceRotation(context: StepContext, credentials: Credentials): CredentialUpdate | undefined {
+  if (!isRotating(credentials) || !isOnAllDisks(context, credentials)) return undefined;
+  followKeys(context);
   const { keys } = credentials;
   // If an administrator has replaced the key files, the stored phase is obsolete.
-  if (!keys || !knownKeys(keys).includes(turn.state.keys.ring.current)) return stage(turn, credentials);
+  if (!keys || !knownKeys(keys).includes(context.state.keys.ring.current)) return stage(context, credentials);
   const { current, next, previous, retired } = keys;
   if (next) {
-    if (!updateWitness(turn, credentials, "stage", next)) return undefined;
+    if (!updateWitness(context, credentials, "stage", next)) return undefined;
     return phase(2, "new key activated", credentials, { current: next, previous: current, retired });
   }
-  if (!previous) return stage(turn, credentials);
-  if (!updateWitness(turn, credentials, "commit", current)) return undefined;
+  if (!previous) return stage(context, credentials);
+  if (!updateWitness(context, credentials, "commit", current)) return undefined;
   const excluded = credentials.rotationRequested ? credentials.excluded : [];
   return phase(3, "old key retired", { ...credentials, excluded }, { current, retired: [...retired, previous] });
 }
@@ -94,21 +94,21 @@ function phase(step: number, description: string, credentials: Credentials, keys
   };
 }
 
-function isOnAllDisks(turn: StepContext, { excluded }: Credentials): boolean {
-  const members = memberNames(turn.dc.view);
-  return sortedKeys(layoutInForce(turn.state).nodes).every((node) =>
-    members.includes(node) ? hasOnDisk(turn, node, turn.dc.revision.version) : excluded.includes(node),
+function isOnAllDisks(context: StepContext, { excluded }: Credentials): boolean {
+  const members = memberNames(context.dc.view);
+  return sortedKeys(layoutInForce(context.state).nodes).every((node) =>
+    members.includes(node) ? hasOnDisk(context, node, context.dc.revision.version) : excluded.includes(node),
   );
 }
 
-function stage(turn: StepContext, credentials: Credentials): CredentialUpdate | undefined {
-  const { ring, generated } = turn.state.keys;
+function stage(context: StepContext, credentials: Credentials): CredentialUpdate | undefined {
+  const { ring, generated } = context.state.keys;
   if (!generated) {
-    setConfigState(turn, { keys: { ring, generated: {} } });
-    turn.emit({ kind: "generate-key" });
+    setConfigState(context, { keys: { ring, generated: {} } });
+    context.emit({ kind: "generate-key" });
   }
   if (!generated?.key) return undefined;
-  setConfigState(turn, { keys: { ring } });
+  setConfigState(context, { keys: { ring } });
   const old = knownKeys(credentials.keys).filter((key) => key !== ring.current);
   // The first key is always kept: a read-only key file, or configuration management, may still have it.
   const retired = old.filter((_, index) => index === 0 || index > old.length - MAX_RETIRED_KEYS);
@@ -116,32 +116,32 @@ function stage(turn: StepContext, credentials: Credentials): CredentialUpdate | 
   return phase(1, "new key staged", { ...credentials, rotationRequested: false }, keys);
 }
 
-export function keyGenerated(turn: StepContext, key: ClusterKey): void {
-  setConfigState(turn, { keys: { ...turn.state.keys, generated: { key } } });
+export function keyGenerated(context: StepContext, key: ClusterKey): void {
+  setConfigState(context, { keys: { ...context.state.keys, generated: { key } } });
 }
 
 /** True once the witness has stored the update, or if the rotation does not involve a witness. */
 function updateWitness(
-  turn: StepContext,
+  context: StepContext,
   { excluded }: Credentials,
   action: WitnessKeyUpdate["action"],
   key: ClusterKey,
 ): boolean {
-  const { witness } = layoutInForce(turn.state).quorum;
+  const { witness } = layoutInForce(context.state).quorum;
   if (!witness || excluded.includes(WITNESS)) return true;
   const update = { witness, action, key };
-  const last = turn.state.keys.witness;
-  const isRetryDue = last?.retryAt !== undefined && last.retryAt <= turn.now.mono;
+  const last = context.state.keys.witness;
+  const isRetryDue = last?.retryAt !== undefined && last.retryAt <= context.now.mono;
   if (last && deepEqual(last.update, update) && !isRetryDue) return last.stored;
-  const ticket = turn.takeTicket();
-  setConfigState(turn, { keys: { ...turn.state.keys, witness: { update, ticket, stored: false } } });
-  turn.emit({ kind: "update-witness-key", ticket, update });
+  const ticket = context.takeTicket();
+  setConfigState(context, { keys: { ...context.state.keys, witness: { update, ticket, stored: false } } });
+  context.emit({ kind: "update-witness-key", ticket, update });
   return false;
 }
 
-export function witnessKeyUpdated(turn: StepContext, ticket: number, stored: boolean): void {
-  const { keys } = turn.state;
+export function witnessKeyUpdated(context: StepContext, ticket: number, stored: boolean): void {
+  const { keys } = context.state;
   if (keys.witness?.ticket !== ticket) return;
-  const outcome = stored ? { stored } : { retryAt: turn.now.mono + WITNESS_RETRY_MS };
-  setConfigState(turn, { keys: { ...keys, witness: { ...keys.witness, ...outcome } } });
+  const outcome = stored ? { stored } : { retryAt: context.now.mono + WITNESS_RETRY_MS };
+  setConfigState(context, { keys: { ...keys, witness: { ...keys.witness, ...outcome } } });
 }

@@ -81,41 +81,41 @@ const PREPARES = "prepares: ";
 
 /** `credentials` are written in the same revision. A removal requests a key rotation, to revoke the node's access. */
 export function changeLayout(
-  turn: StepContext,
+  context: StepContext,
   queued: QueuedRequest,
   request: Extract<Request, { kind: "change-layout" }>,
   credentials?: Credentials,
 ): Refusal | undefined {
-  const before = layoutInForce(turn.state);
+  const before = layoutInForce(context.state);
   const unfinished =
-    turn.dc.revision.layoutBefore && "an earlier change of the nodes or votes is not on every disk yet";
+    context.dc.revision.layoutBefore && "an earlier change of the nodes or votes is not on every disk yet";
   if (unfinished) return { code: "try-again", message: `${unfinished}: try again` };
   const edited = applyMembershipEdits(before, request.edits);
   if (edited.kind === "refused") return { code: edited.code, message: edited.message };
 
   const removed = removedNodes(request.edits);
-  const unsafe = removalObstacle(turn, removed, request.force);
+  const unsafe = removalObstacle(context, removed, request.force);
   if (unsafe) return { code: "unsafe", message: unsafe };
-  const { configuration } = turn.dc.revision;
-  const members = memberNames(turn.dc.view);
+  const { configuration } = context.dc.revision;
+  const members = memberNames(context.dc.view);
   const layout = adaptMembership(edited.layout, members, false)?.layout ?? edited.layout;
   const to: Client = { node: queued.from, id: queued.id };
-  if (deepEqual(before, layout)) return confirmCurrent(turn, to, "it is so already");
+  if (deepEqual(before, layout)) return confirmCurrent(context, to, "it is so already");
   const obstacle =
-    changeObstacle(turn, layout, request.force) ??
-    validationRefusal(turn, removed.reduce(withoutNode, configuration), sortedKeys(layout.nodes));
+    changeObstacle(context, layout, request.force) ??
+    validationRefusal(context, removed.reduce(withoutNode, configuration), sortedKeys(layout.nodes));
   if (obstacle) return obstacle;
-  countAsOff(turn, removed);
-  begin(turn, {
+  countAsOff(context, removed);
+  begin(context, {
     requestId: request.attempt?.id,
     author: queued.author,
     comment: request.comment,
     configuration,
     layout,
-    credentials: removed.length > 0 ? withRotationRequested(credentialsOf(turn.dc.revision)) : credentials,
+    credentials: removed.length > 0 ? withRotationRequested(credentialsOf(context.dc.revision)) : credentials,
     message: [...edited.notes, ...leftNotes(configuration, removed)].join("; "),
     to,
-    atOnce: !isQuorate(turn.state),
+    atOnce: !isQuorate(context.state),
   });
   return undefined;
 }
@@ -124,11 +124,11 @@ function removedNodes(edits: readonly MembershipEdit[]): readonly NodeName[] {
   return edits.flatMap((edit) => (edit.kind === "remove-node" ? [edit.node] : []));
 }
 
-function removalObstacle(turn: StepContext, removed: readonly NodeName[], force: boolean): string | undefined {
-  const { configuration } = turn.dc.revision;
+function removalObstacle(context: StepContext, removed: readonly NodeName[], force: boolean): string | undefined {
+  const { configuration } = context.dc.revision;
   for (const node of removed) {
-    if (isMember(turn, node)) return `${node} is a member of the cluster: stop its daemon first`;
-    if (!force && !isOff(turn, node)) {
+    if (isMember(context, node)) return `${node} is a member of the cluster: stop its daemon first`;
+    if (!force && !isOff(context, node)) {
       return `it is not known whether ${node} is off: fence it, or confirm that it is off (crm node clearstate ${node}); or force it`;
     }
     const mentions = nodeReferences(configuration, node);
@@ -140,7 +140,7 @@ function removalObstacle(turn: StepContext, removed: readonly NodeName[], force:
 }
 
 function isOff({ state }: StepContext, node: NodeName): boolean {
-  return ["left", "fenced"].includes(state.table.nodes[node]?.state ?? "");
+  return ["left", "fenced"].includes(state.status.nodes[node]?.state ?? "");
 }
 
 function isMember({ dc }: StepContext, node: NodeName): boolean {
@@ -148,11 +148,11 @@ function isMember({ dc }: StepContext, node: NodeName): boolean {
 }
 
 /** Whoever removes them by force says that they are. */
-function countAsOff(turn: StepContext, nodes: readonly NodeName[]): void {
-  const doubtful = nodes.filter((node) => !isOff(turn, node));
-  for (const node of doubtful) markFenced(turn, node, turn.state.table.nodes[node]?.incarnation ?? 0);
+function countAsOff(context: StepContext, nodes: readonly NodeName[]): void {
+  const doubtful = nodes.filter((node) => !isOff(context, node));
+  for (const node of doubtful) markFenced(context, node, context.state.status.nodes[node]?.incarnation ?? 0);
   if (doubtful.length > 0)
-    abortTransition(turn, cause("assumed-off", [doubtful], `${doubtful.join(" ")} counts as off`));
+    abortTransition(context, cause("assumed-off", [doubtful], `${doubtful.join(" ")} counts as off`));
 }
 
 function leftNotes(configuration: Configuration, removed: readonly NodeName[]): readonly string[] {
@@ -170,37 +170,37 @@ function leftNotes(configuration: Configuration, removed: readonly NodeName[]): 
  * A part without quorum may change the layout only when an administrator has confirmed that every other node is off, and
  * forces it: how a cluster goes on that has lost most of its nodes for good.
  */
-function changeObstacle(turn: StepContext, layout: MembershipConfig, force: boolean): Refusal | undefined {
-  const obstacle = writeObstacle(turn);
-  if (obstacle && (isQuorate(turn.state) || !force)) {
+function changeObstacle(context: StepContext, layout: MembershipConfig, force: boolean): Refusal | undefined {
+  const obstacle = writeObstacle(context);
+  if (obstacle && (isQuorate(context.state) || !force)) {
     return { code: "no-quorum", message: `${obstacle}: nodes and votes cannot be changed now` };
   }
-  if (obstacle) return doubtOf(turn);
-  const before = layoutInForce(turn.state);
+  if (obstacle) return doubtOf(context);
+  const before = layoutInForce(context.state);
   const replaced = replacesWitness(before, layout);
-  const verdict = judgeBy(turn, layout, replaced ? before : undefined);
+  const verdict = judgeBy(context, layout, replaced ? before : undefined);
   if (verdict.quorate) return undefined;
   const why = `${verdict.note}${replaced ? ", for no witness has a vote while it changes" : ""}`;
   const message = `the nodes that are here would have no quorum by it (${why}): start the others first`;
   return { code: "unsafe", message };
 }
 
-function doubtOf(turn: StepContext): Refusal | undefined {
-  const members = memberNames(turn.dc.view);
-  const doubtful = sortedKeys(turn.state.nodeIds).filter((node) => !members.includes(node) && !isOff(turn, node));
+function doubtOf(context: StepContext): Refusal | undefined {
+  const members = memberNames(context.dc.view);
+  const doubtful = sortedKeys(context.state.nodeIds).filter((node) => !members.includes(node) && !isOff(context, node));
   if (doubtful.length === 0) return undefined;
   const message = `first confirm that these are off (crm node clearstate NODE): ${doubtful.join(" ")}`;
   return { code: "unsafe", message };
 }
 
 /** An administrator knows that whoever was not seen yet is off. */
-export function cancelWaitForAll(turn: StepContext, client: Client): Refusal | undefined {
-  const { layout, membership } = turn.state;
-  if (!layout.quorum.waitForAll) return { code: "already-so", message: "wait_for_all is off" };
+export function cancelWaitForAll(context: StepContext, client: Client): Refusal | undefined {
+  const { membershipConfig, membership } = context.state;
+  if (!membershipConfig.quorum.waitForAll) return { code: "already-so", message: "wait_for_all is off" };
   if (membership.allSeen) return { code: "already-so", message: "all nodes were seen already" };
-  markAllSeen(turn);
-  changeStatus(turn, [], { kind: "answer", to: client, message: "waits for no more nodes" });
-  abortTransition(turn, cause("wait-for-all-cancelled", [], "an administrator has cancelled wait_for_all"));
+  markAllSeen(context);
+  changeStatus(context, [], { kind: "answer", to: client, message: "waits for no more nodes" });
+  abortTransition(context, cause("wait-for-all-cancelled", [], "an administrator has cancelled wait_for_all"));
   return undefined;
 }
 
@@ -221,10 +221,10 @@ interface Change {
 }
 
 function begin(
-  turn: StepContext,
+  context: StepContext,
   { requestId, author, comment, configuration, layout, credentials, message, to, atOnce }: Change,
 ): void {
-  const before = layoutInForce(turn.state);
+  const before = layoutInForce(context.state);
   const waiting = { ...(to ? { to } : {}), message };
   if (atOnce || judgeAlike(before, layout)) {
     const draft = {
@@ -235,7 +235,7 @@ function begin(
       layout,
       credentials,
     };
-    propose(turn, draft, (revision) => ({ kind: "completed", ...waiting, revision }));
+    propose(context, draft, (revision) => ({ kind: "completed", ...waiting, revision }));
     return;
   }
   const draft = {
@@ -247,7 +247,7 @@ function begin(
     layoutBefore: before,
     credentials,
   };
-  propose(turn, draft, (revision) => ({ kind: "prepared", ...waiting, revision }));
+  propose(context, draft, (revision) => ({ kind: "prepared", ...waiting, revision }));
 }
 
 /** For the last step of a change. Until then a node may come back, and then it must still be possible to fence it. */
@@ -263,112 +263,117 @@ function withoutRemovedNodes(
 
 /** The first step is on every disk, or one member could not write it. */
 export function prepared(
-  turn: StepContext,
+  context: StepContext,
   to: Client | undefined,
   revision: Revision,
   message: string,
   error: string,
 ): void {
   if (error) {
-    rest(turn);
-    rollBackRevision(turn, to, revision, error);
+    rest(context);
+    rollBackRevision(context, to, revision, error);
     return;
   }
-  enforce(turn, revision);
-  if (hasQuorum(turn)) complete(turn, to, message);
-  else setConfigDcState(turn, { halfDone: { message, ...(to ? { to } : {}) } });
+  enforce(context, revision);
+  if (hasQuorum(context)) complete(context, to, message);
+  else setConfigDcState(context, { pendingReconfiguration: { message, ...(to ? { to } : {}) } });
 }
 
 /** In the name of who began it; unless something else was written in between. */
-function complete(turn: StepContext, to: Client | undefined, message: string): void {
-  const { author, comment, configuration, layout, layoutBefore } = turn.dc.revision;
+function complete(context: StepContext, to: Client | undefined, message: string): void {
+  const { author, comment, configuration, layout, layoutBefore } = context.dc.revision;
   const by = comment.startsWith(PREPARES)
     ? { author, comment: comment.slice(PREPARES.length) }
     : {
         author: "quorated",
-        comment: traceCause(turn, cause("complete-joint", [], "completes a change of the nodes or votes")),
+        comment: traceCause(context, cause("complete-joint", [], "completes a change of the nodes or votes")),
       };
   const draft = { ...by, configuration: withoutRemovedNodes(configuration, layoutBefore, layout), layout };
-  propose(turn, draft, (revision) => ({ kind: "completed", ...(to ? { to } : {}), message, revision }));
+  propose(context, draft, (revision) => ({ kind: "completed", ...(to ? { to } : {}), message, revision }));
 }
 
 /**
  * Whoever was to be removed was started again, out of sight of who removed it. The way back takes two steps, too: the last one of the removal may be on the disk
  * of somebody who is not here.
  */
-function keep(turn: StepContext, to: Client | undefined, nodes: readonly NodeName[], layout: MembershipConfig): void {
-  const { configuration } = turn.dc.revision;
+function keep(
+  context: StepContext,
+  to: Client | undefined,
+  nodes: readonly NodeName[],
+  layout: MembershipConfig,
+): void {
+  const { configuration } = context.dc.revision;
   const comment = traceCause(
-    turn,
+    context,
     cause("removal-cancelled", [nodes], `does not remove ${nodes.join(" ")}: started again meanwhile`),
   );
-  answer(turn, to, { kind: "refused", code: "outcome-unknown", message: `the cluster ${comment}` });
-  begin(turn, { author: "quorated", comment, configuration, layout, message: "", atOnce: false });
+  answer(context, to, { kind: "refused", code: "outcome-unknown", message: `the cluster ${comment}` });
+  begin(context, { author: "quorated", comment, configuration, layout, message: "", atOnce: false });
 }
 
 /** The second step; or the only one. */
 export function completed(
-  turn: StepContext,
+  context: StepContext,
   to: Client | undefined,
   revision: Revision,
   message: string,
   error: string,
 ): void {
-  if (!error && !turn.dc.revision.layoutBefore && isQuorate(turn.state)) {
+  if (!error && !context.dc.revision.layoutBefore && isQuorate(context.state)) {
     // No first step has told the witness of this change, so it is acknowledged like any other revision.
-    commitRevision(turn, to, revision, message, "");
+    commitRevision(context, to, revision, message, "");
     return;
   }
   if (!error) {
-    enforce(turn, revision);
-    answer(turn, to, { kind: "done", message });
+    enforce(context, revision);
+    answer(context, to, { kind: "done", message });
     return;
   }
-  rest(turn);
-  if (!turn.dc.revision.layoutBefore) {
-    rollBackRevision(turn, to, revision, error);
+  rest(context);
+  if (!context.dc.revision.layoutBefore) {
+    rollBackRevision(context, to, revision, error);
     return;
   }
   const begun = "not every member could write the last step, and the cluster will try again";
-  answer(turn, to, { kind: "refused", code: "outcome-unknown", message: `${begun}: ${error}` });
-  rollBackRevision(turn, undefined, revision, error);
+  answer(context, to, { kind: "refused", code: "outcome-unknown", message: `${begun}: ${error}` });
+  rollBackRevision(context, undefined, revision, error);
 }
 
-function rest(turn: StepContext): void {
-  setConfigDcState(turn, { layoutRests: turn.now.mono + REST_MS });
+function rest(context: StepContext): void {
+  setConfigDcState(context, { proposalRetryAt: context.now.mono + REST_MS });
 }
 
 // --- by itself ------------------------------------------------------------------------------------------------------
 
 /** At a DC whose view is ready, after each step: completes what is half done, else adapts the layout to who is here. */
-export function tendLayout(turn: StepContext): void {
-  const { writing, layoutRests, revision, view } = turn.dc;
-  if (writing || layoutRests > turn.now.mono) return;
+export function tendLayout(context: StepContext): void {
+  const { writing, proposalRetryAt, revision, view } = context.dc;
+  if (writing || proposalRetryAt > context.now.mono) return;
   if (revision.layoutBefore) {
-    const everywhere = memberNames(view).every((node) => hasOnDisk(turn, node, revision.version));
-    if (!everywhere || writeObstacle(turn) || !hasQuorum(turn)) return;
-    const back = nodesToRemove(revision).flatMap(([node]) => (isOff(turn, node) ? [] : [node]));
-    const { to, message } = turn.dc.halfDone ?? { to: undefined, message: "" };
-    setConfigDcState(turn, { halfDone: undefined });
+    const everywhere = memberNames(view).every((node) => hasOnDisk(context, node, revision.version));
+    if (!everywhere || writeObstacle(context) || !hasQuorum(context)) return;
+    const back = nodesToRemove(revision).flatMap(([node]) => (isOff(context, node) ? [] : [node]));
+    const { to, message } = context.dc.pendingReconfiguration ?? { to: undefined, message: "" };
+    setConfigDcState(context, { pendingReconfiguration: undefined });
     if (back.length > 0) {
-      keep(turn, to, back, revision.layoutBefore);
+      keep(context, to, back, revision.layoutBefore);
       return;
     }
-    complete(turn, to, message);
+    complete(context, to, message);
     return;
   }
-  const layout = layoutInForce(turn.state);
-  if (!adapts(layout) || writeObstacle(turn)) return;
-  const adaptation = adaptMembership(layout, memberNames(view), turn.now.mono >= windowEnd(turn.dc, layout));
-  if (!adaptation || !judgeBy(turn, adaptation.layout).quorate) return;
+  const layout = layoutInForce(context.state);
+  if (!adapts(layout) || writeObstacle(context)) return;
+  const adaptation = adaptMembership(layout, memberNames(view), context.now.mono >= windowEnd(context.dc, layout));
+  if (!adaptation || !judgeBy(context, adaptation.layout).quorate) return;
   const { configuration } = revision;
   const change = {
     author: "quorated",
-    comment: traceCause(turn, adaptation.why),
+    comment: traceCause(context, adaptation.why),
     configuration,
     layout: adaptation.layout,
   };
-  begin(turn, { ...change, message: "", atOnce: false });
+  begin(context, { ...change, message: "", atOnce: false });
 }
 
 function adapts({ quorum, standing }: MembershipConfig): boolean {
@@ -382,7 +387,7 @@ function windowEnd({ installedAt }: DcState, layout: MembershipConfig): number {
 /** Monotonic time at which the layout is looked at again; asked after a step. */
 export function layoutDeadline(dc: DcState, layout: MembershipConfig, steppedAt: number): number {
   const window = layout.quorum.lastManStanding ? windowEnd(dc, layout) : 0;
-  const times = [dc.layoutRests, window].filter((time) => time > steppedAt);
+  const times = [dc.proposalRetryAt, window].filter((time) => time > steppedAt);
   return Math.min(Number.POSITIVE_INFINITY, ...times);
 }
 
@@ -390,69 +395,74 @@ export function layoutDeadline(dc: DcState, layout: MembershipConfig, steppedAt:
  * That node is outside of the view, and follows an older layout. Every member tells it, for it hears only those that its
  * own layout knows, and the DC may not be one of them.
  */
-export function sendRevisionToNonMember(turn: StepContext, node: NodeName, heartbeat: Heartbeat): void {
-  const { layoutSince, settings, outsidersTold, membership } = turn.state;
-  if (!layoutSince || compareVersions(heartbeat.revision, layoutSince) >= 0 || !mayTell(turn)) return;
+export function sendRevisionToNonMember(context: StepContext, node: NodeName, heartbeat: Heartbeat): void {
+  const { membershipConfigSince, settings, revisionSentAt, membership } = context.state;
+  if (!membershipConfigSince || compareVersions(heartbeat.revision, membershipConfigSince) >= 0 || !mayTell(context))
+    return;
   if (memberNames(actingView(membership)).includes(node)) return;
-  const again = (outsidersTold[node] ?? Number.NEGATIVE_INFINITY) + TELL_AGAIN * settings.tokenMs;
-  if (again > turn.now.mono) return;
-  setConfigState(turn, { outsidersTold: { ...outsidersTold, [node]: turn.now.mono } });
-  turn.send([node], { kind: "tell-revision", revision: newestRevision(turn.state) });
+  const again = (revisionSentAt[node] ?? Number.NEGATIVE_INFINITY) + TELL_AGAIN * settings.tokenMs;
+  if (again > context.now.mono) return;
+  setConfigState(context, { revisionSentAt: { ...revisionSentAt, [node]: context.now.mono } });
+  context.send([node], { kind: "tell-revision", revision: newestRevision(context.state) });
 }
 
 /** Whether this node is synchronised with its view. Quorum is not required: it may depend on the outsider's vote. */
-function mayTell(turn: StepContext): boolean {
-  return turn.state.dc ? turn.state.dc.phase === "ready" : quorumWord(turn.state) !== undefined;
+function mayTell(context: StepContext): boolean {
+  return context.state.dc ? context.state.dc.phase === "ready" : quorumWord(context.state) !== undefined;
 }
 
 /**
  * A member of a view with quorum hears of revisions from its DC only, and so does a DC that has others to follow it: it
  * has brought them to one revision. They come out of that view one by one, as the others learn of the new nodes.
  */
-export function takeTold(turn: StepContext, revision: Revision): void {
-  if (compareVersions(revision.version, newestRevision(turn.state).version) <= 0 || isBound(turn)) return;
-  const underWay = Object.values(turn.state.writes).some(
+export function takeTold(context: StepContext, revision: Revision): void {
+  if (compareVersions(revision.version, newestRevision(context.state).version) <= 0 || isBound(context)) return;
+  const underWay = Object.values(context.state.writes).some(
     (write) => write.kind === "told" && compareVersions(write.revision.version, revision.version) >= 0,
   );
-  if (!underWay) turn.persist({ kind: "revision", revision }, { kind: "told", revision });
+  if (!underWay) context.persist({ kind: "revision", revision }, { kind: "told", revision });
 }
 
-function isBound(turn: StepContext): boolean {
-  const members = memberNames(actingView(turn.state.membership));
-  return isQuorate(turn.state) || (turn.state.dc !== undefined && members.length > 1);
+function isBound(context: StepContext): boolean {
+  const members = memberNames(actingView(context.state.membership));
+  return isQuorate(context.state) || (context.state.dc !== undefined && members.length > 1);
 }
 
-export function toldPersisted(turn: StepContext, revision: Revision, error: string | undefined): void {
-  takeWritten(turn, revision, error);
-  if (turn.state.dc?.phase !== "ready" || memberNames(turn.dc.view).length > 1) return;
-  setCommittedRevision(turn, newestRevision(turn.state));
-  abortTransition(turn, cause("newer-configuration", [], "a newer configuration"));
+export function toldPersisted(context: StepContext, revision: Revision, error: string | undefined): void {
+  takeWritten(context, revision, error);
+  if (context.state.dc?.phase !== "ready" || memberNames(context.dc.view).length > 1) return;
+  setCommittedRevision(context, newestRevision(context.state));
+  abortTransition(context, cause("newer-configuration", [], "a newer configuration"));
 }
 
 /** This node is not in the layout: then it goes by the last one that it was in, and has no vote. */
-function isRemoved(turn: StepContext, layout: MembershipConfig): boolean {
-  if (Object.hasOwn(layout.nodes, turn.self)) return false;
-  turn.trace(
+function isRemoved(context: StepContext, layout: MembershipConfig): boolean {
+  if (Object.hasOwn(layout.nodes, context.self)) return false;
+  context.trace(
     "error",
     "node.removed",
     {},
-    `${turn.self} was removed from this cluster: it takes no part in it any longer`,
+    `${context.self} was removed from this cluster: it takes no part in it any longer`,
   );
   return true;
 }
 
 /** Applies the membership configuration of the newest revision as soon as it is known. Returns true if it differs. */
-export function applyMembershipConfig(turn: StepContext): boolean {
-  const revision = newestRevision(turn.state);
-  if (revision === turn.state.layoutOf) return false;
-  setConfigState(turn, { layoutOf: revision });
-  const before = turn.state.layout;
-  const layout = layoutToFollow(turn.state);
-  if (isRemoved(turn, layout)) return false;
-  updateNodeList(turn, before, layout);
+export function applyMembershipConfig(context: StepContext): boolean {
+  const revision = newestRevision(context.state);
+  if (revision === context.state.examinedRevision) return false;
+  setConfigState(context, { examinedRevision: revision });
+  const before = context.state.membershipConfig;
+  const layout = layoutToFollow(context.state);
+  if (isRemoved(context, layout)) return false;
+  updateNodeList(context, before, layout);
   if (deepEqual(before, layout)) return false;
-  setConfigState(turn, { layout, nodeIds: nodeIdsByName(layout), layoutSince: revision.version });
-  turn.emit({ kind: "layout", layout });
-  followLinks(turn);
+  setConfigState(context, {
+    membershipConfig: layout,
+    nodeIds: nodeIdsByName(layout),
+    membershipConfigSince: revision.version,
+  });
+  context.emit({ kind: "layout", layout });
+  followLinks(context);
   return true;
 }

@@ -10,14 +10,14 @@ import type { NodeSettings, WitnessKeyUpdate } from "../../protocol/host-io.js";
 
 export interface ConfigSlice {
   /** From the newest revision that lists this node, or from the settings if no revision has one. */
-  readonly layout: MembershipConfig;
+  readonly membershipConfig: MembershipConfig;
   /** The last revision whose membership configuration was examined. */
-  readonly layoutOf: Revision | undefined;
+  readonly examinedRevision: Revision | undefined;
   /** The revision that changed the membership configuration last, as far as this node knows. */
-  readonly layoutSince: RevisionVersion | undefined;
+  readonly membershipConfigSince: RevisionVersion | undefined;
   readonly nodeIds: Readonly<Record<NodeName, number>>;
   /** Monotonic time at which each non-member was last sent the newest revision. */
-  readonly outsidersTold: Readonly<Record<NodeName, number>>;
+  readonly revisionSentAt: Readonly<Record<NodeName, number>>;
   readonly keys: KeyState;
 }
 
@@ -29,22 +29,22 @@ export interface ConfigDcSlice {
   /** The last revision number proposed in this view. A number is never reused, even if its write failed. */
   readonly lastProposed: number;
   /** A revision that is on every disk but not acknowledged by the witness, whose votes the quorum depends on. */
-  readonly unremembered:
+  readonly awaitingWitnessAck:
     | { readonly to: Client | undefined; readonly revision: Revision; readonly message: string }
     | undefined;
   /** The reply to send for a membership change whose joint configuration is written and still lacks quorum. */
-  readonly halfDone: { readonly to?: Client; readonly message: string } | undefined;
+  readonly pendingReconfiguration: { readonly to?: Client; readonly message: string } | undefined;
   /** Monotonic time before which the DC proposes no membership or credential change on its own. */
-  readonly layoutRests: number;
+  readonly proposalRetryAt: number;
 }
 
 export function initialConfigState({ layout, clusterKey }: NodeSettings): ConfigSlice {
   return {
-    layout,
-    layoutOf: undefined,
-    layoutSince: undefined,
+    membershipConfig: layout,
+    examinedRevision: undefined,
+    membershipConfigSince: undefined,
     nodeIds: nodeIdsByName(layout),
-    outsidersTold: {},
+    revisionSentAt: {},
     keys: { ring: { current: clusterKey ?? "0".repeat(64) } },
   };
 }
@@ -54,9 +54,9 @@ export function initialConfigDcState(now: Now): ConfigDcSlice {
     writing: false,
     writesInDoubt: [],
     lastProposed: 0,
-    unremembered: undefined,
-    halfDone: undefined,
-    layoutRests: now.mono,
+    awaitingWitnessAck: undefined,
+    pendingReconfiguration: undefined,
+    proposalRetryAt: now.mono,
   };
 }
 

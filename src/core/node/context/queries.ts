@@ -36,11 +36,11 @@ export function newestRevision(state: Pick<NodeState, "revisions">): Revision {
 }
 
 /** What holds for this node now; undefined while nothing does. */
-export function quorumWord(state: Pick<NodeState, "membership" | "table">): QuorumStatus | undefined {
-  const { quorum } = state.table;
+export function quorumWord(state: Pick<NodeState, "membership" | "status">): QuorumStatus | undefined {
+  const { quorum } = state.status;
   return quorum && sameViewId(actingView(state.membership)?.id, quorum.view) ? quorum : undefined;
 }
 
-export function isQuorate(state: Pick<NodeState, "membership" | "table">): boolean {
+export function isQuorate(state: Pick<NodeState, "membership" | "status">): boolean {
   return quorumWord(state)?.quorate ?? false;
 }

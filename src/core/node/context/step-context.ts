@@ -20,8 +20,8 @@ import type { DcState, NodeState, WritePurpose } from "./state.js";
 
 /** The controller's entry points for the subsystems below it, which cannot import it. node.ts supplies them. */
 export interface TransitionControl {
-  abortTransition(turn: StepContext, cause: Cause): void;
-  completeAction(turn: StepContext, id: number, succeeded: boolean): void;
+  abortTransition(context: StepContext, cause: Cause): void;
+  completeAction(context: StepContext, id: number, succeeded: boolean): void;
 }
 
 export class StepContext {

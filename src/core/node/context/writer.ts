@@ -13,17 +13,17 @@ import type { StepContext } from "./step-context.js";
 type Changes<Slice, State> = Partial<Slice> & { readonly [Field in Exclude<keyof State, keyof Slice>]?: never };
 
 export function nodeWriter<Slice extends Partial<NodeState>>() {
-  return (turn: StepContext, changes: Changes<Slice, NodeState>): void => {
-    turn.hasChanged = true;
-    Object.assign(turn[DRAFT].state, changes);
+  return (context: StepContext, changes: Changes<Slice, NodeState>): void => {
+    context.hasChanged = true;
+    Object.assign(context[DRAFT].state, changes);
   };
 }
 
 /** The returned function throws if this node is not the DC. */
 export function dcWriter<Slice extends Partial<DcState>>() {
-  return (turn: StepContext, changes: Changes<Slice, DcState>): void => {
-    turn.hasChanged = true;
-    Object.assign(turn[DRAFT].dc, changes);
+  return (context: StepContext, changes: Changes<Slice, DcState>): void => {
+    context.hasChanged = true;
+    Object.assign(context[DRAFT].dc, changes);
   };
 }
 
@@ -32,5 +32,5 @@ export function dcWriter<Slice extends Partial<DcState>>() {
  * does not cause a reconciliation pass.
  */
 export function untrackedWriter<Slice extends Partial<NodeState>>() {
-  return (turn: StepContext): Mutable<Pick<NodeState, keyof Slice & keyof NodeState>> => turn[DRAFT].state;
+  return (context: StepContext): Mutable<Pick<NodeState, keyof Slice & keyof NodeState>> => context[DRAFT].state;
 }

@@ -10,17 +10,21 @@ import { beginPatience } from "./in-flight-actions.js";
 import { setControllerState } from "./writer.js";
 
 /** Something is not as the last decision assumed. */
-export function abortTransition(turn: StepContext, reason: Cause): void {
-  const why = traceCause(turn, reason);
-  const walk = turn.dc.walk && markAborted(turn.dc.walk, why);
-  if (turn.dc.walk && turn.dc.walk.aborted === undefined) beginPatience(turn);
-  if (turn.dc.wanted === undefined) journalTrigger(turn);
-  setControllerState(turn, { wanted: turn.dc.wanted ?? why, ...(walk ? { walk } : {}) });
+export function abortTransition(context: StepContext, reason: Cause): void {
+  const why = traceCause(context, reason);
+  const walk = context.dc.transition && markAborted(context.dc.transition, why);
+  if (context.dc.transition && context.dc.transition.aborted === undefined) beginPatience(context);
+  if (context.dc.rescheduleReason === undefined) journalTrigger(context);
+  setControllerState(context, {
+    rescheduleReason: context.dc.rescheduleReason ?? why,
+    ...(walk ? { transition: walk } : {}),
+  });
 }
 
 /** What was ordered is done, or has failed. */
-export function completeAction(turn: StepContext, id: number, succeeded: boolean): void {
-  if (turn.dc.walk) setControllerState(turn, { walk: actionEnded(turn.dc.walk, id, succeeded) });
+export function completeAction(context: StepContext, id: number, succeeded: boolean): void {
+  if (context.dc.transition)
+    setControllerState(context, { transition: actionEnded(context.dc.transition, id, succeeded) });
 }
 
 /** A number alone is not enough: a former DC may have given the same one to a monitor that is still under way. */
@@ -33,7 +37,7 @@ export function callKey(
 }
 
 /** Requests the first scheduler run of a view. Unlike an abort, it keeps the view's journal entry as the trigger. */
-export function requestFirstSchedulerRun(turn: StepContext): void {
-  const { epoch } = turn.dc.view.id;
-  setControllerState(turn, { wanted: traceCause(turn, cause("view", [epoch], `view ${epoch}`)) });
+export function requestFirstSchedulerRun(context: StepContext): void {
+  const { epoch } = context.dc.view.id;
+  setControllerState(context, { rescheduleReason: traceCause(context, cause("view", [epoch], `view ${epoch}`)) });
 }

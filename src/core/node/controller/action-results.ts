@@ -18,84 +18,84 @@ import { endLeftBehind } from "./in-flight-actions.js";
 import { scheduleInput } from "./scheduler-input.js";
 import { setControllerState } from "./writer.js";
 
-export function takeResult(turn: StepContext, node: NodeName, record: OperationRecord): void {
-  if (turn.dc.phase !== "ready") {
-    setControllerState(turn, { early: [...turn.dc.early, { node, record }] });
+export function takeResult(context: StepContext, node: NodeName, record: OperationRecord): void {
+  if (context.dc.phase !== "ready") {
+    setControllerState(context, { earlyResults: [...context.dc.earlyResults, { node, record }] });
     return;
   }
   if (!leavesRecord(record)) {
-    takeNotified(turn, node, record);
+    takeNotified(context, node, record);
     return;
   }
-  const status = turn.state.table.nodes[node];
+  const status = context.state.status.nodes[node];
   const key = operationKey(record.resource, record.operation, record.interval);
-  const { configuration } = turn.dc.revision;
-  const timeout = isFailedOperation(record) ? failureTimeoutOf(turn, record.resource) : 0;
-  const failures = failureChanges(configuration, node, status, record, timeout, turn.now.wall);
+  const { configuration } = context.dc.revision;
+  const timeout = isFailedOperation(record) ? failureTimeoutOf(context, record.resource) : 0;
+  const failures = failureChanges(configuration, node, status, record, timeout, context.now.wall);
   // A failed probe has no fail count, so it expires by its own timestamp, which the scheduler compares with the DC's clock.
   const stored =
-    isProbe(record) && record.rc !== record.expectedRc ? { ...record, lastRcChange: turn.now.wall } : record;
-  changeStatus(turn, [{ kind: "operation", node, key, record: stored }, ...failures], { kind: "nothing" });
+    isProbe(record) && record.rc !== record.expectedRc ? { ...record, lastRcChange: context.now.wall } : record;
+  changeStatus(context, [{ kind: "operation", node, key, record: stored }, ...failures], { kind: "nothing" });
 
   const failed = isFailedOperation(record);
   // what a probe finds running, and what works but badly, has not failed; it is news all the same
   const news = failed || record.rc !== record.expectedRc;
   const text = `${record.operation} ${record.resource} on ${node}: ${describeResult(record)}`;
   const level = failed ? "warn" : news ? "info" : "debug";
-  turn.trace(level, "operation.result", resultFields(node, record), text);
+  context.trace(level, "operation.result", resultFields(node, record), text);
   const outcome = record.outcome === "complete" ? `rc=${record.rc}` : record.outcome;
   const result = cause(record.operation, [`${record.resource}@${node}`, outcome], text);
-  const { [callKey(node, record.callId, record)]: action, ...calls } = turn.dc.calls;
-  journalResult(turn, node, record, action !== undefined, news);
+  const { [callKey(node, record.callId, record)]: action, ...calls } = context.dc.calls;
+  journalResult(context, node, record, action !== undefined, news);
   if (action === undefined) {
     // Ordered by a former DC or out of sight, perhaps while it was still on its way.
     if (record.operation === "stop")
-      lookAgainAt(turn, arrivedDuringStop(turn.state.table.nodes, node, record.resource));
-    lookAgainAt(turn, unconfirmedOnCompletion(turn.state.table.nodes, record));
-    const goesOn = endLeftBehind(turn, callKey(node, record.callId, record), result);
-    if (news || !goesOn) abortTransition(turn, result);
+      lookAgainAt(context, arrivedDuringStop(context.state.status.nodes, node, record.resource));
+    lookAgainAt(context, unconfirmedOnCompletion(context.state.status.nodes, record));
+    const goesOn = endLeftBehind(context, callKey(node, record.callId, record), result);
+    if (news || !goesOn) abortTransition(context, result);
     return;
   }
-  setControllerState(turn, { calls });
-  if (failed) countFailure(turn, node, record);
-  completeAction(turn, action, !failed || isProbe(record));
-  if (news) abortTransition(turn, result);
+  setControllerState(context, { calls });
+  if (failed) countFailure(context, node, record);
+  completeAction(context, action, !failed || isProbe(record));
+  if (news) abortTransition(context, result);
 }
 
 /** How long one of its failures counts; 0: until it is cleaned up. */
-function failureTimeoutOf(turn: StepContext, id: ResourceId): Millis {
-  const instances = tryView(scheduleInput(turn))?.observation.instances;
+function failureTimeoutOf(context: StepContext, id: ResourceId): Millis {
+  const instances = tryView(scheduleInput(context))?.observation.instances;
   return instances?.find(({ historyId }) => historyId === id)?.resource.failureTimeout ?? 0;
 }
 
 /** A copy that could not be told something is no reason to stop: what it was told about goes on. */
-function takeNotified(turn: StepContext, node: NodeName, record: OperationRecord): void {
+function takeNotified(context: StepContext, node: NodeName, record: OperationRecord): void {
   const failed = isFailedOperation(record);
-  turn.trace(
+  context.trace(
     failed ? "warn" : "debug",
     "operation.result",
     resultFields(node, record),
     `notify ${record.resource} on ${node}: ${describeResult(record)}`,
   );
-  const { [callKey(node, record.callId, record)]: action, ...calls } = turn.dc.calls;
-  if (failed) journalResult(turn, node, record, action !== undefined, true);
+  const { [callKey(node, record.callId, record)]: action, ...calls } = context.dc.calls;
+  if (failed) journalResult(context, node, record, action !== undefined, true);
   if (action === undefined) {
     endLeftBehind(
-      turn,
+      context,
       callKey(node, record.callId, record),
       cause("notify", [`${record.resource}@${node}`], `notify ${record.resource} on ${node}`),
     );
     return;
   }
-  setControllerState(turn, { calls });
-  completeAction(turn, action, true);
+  setControllerState(context, { calls });
+  completeAction(context, action, true);
 }
 
 /** Results that came while the view was being brought together. */
-export function takeEarlyResults(turn: StepContext): void {
-  const { early } = turn.dc;
-  setControllerState(turn, { early: [] });
-  for (const { node, record } of early) takeResult(turn, node, record);
+export function takeEarlyResults(context: StepContext): void {
+  const { earlyResults } = context.dc;
+  setControllerState(context, { earlyResults: [] });
+  for (const { node, record } of earlyResults) takeResult(context, node, record);
 }
 
 function describeResult(record: OperationRecord): string {

@@ -28,55 +28,59 @@ export interface AttributeChange {
 
 /** Why a change must be refused. Values that are held back count towards the node's limits. */
 export function attributeChangeError(
-  turn: StepContext,
+  context: StepContext,
   change: AttributeChange & { readonly delayMs?: number },
 ): string | undefined {
   const { node, set, remove, delayMs = 0 } = change;
   if (!isValidDuration(delayMs)) return `the delay must be between 0 and ${MAX_DURATION_DAYS} days`;
-  const held = Object.entries(turn.dc.dampened).flatMap(([name, { says }]) =>
+  const held = Object.entries(context.dc.dampenedAttributes).flatMap(([name, { says }]) =>
     says[node] === undefined ? [] : [[name, says[node]]],
   );
-  return attributeError({ ...turn.state.table.nodes[node]?.attributes, ...Object.fromEntries(held) }, set, remove);
+  return attributeError({ ...context.state.status.nodes[node]?.attributes, ...Object.fromEntries(held) }, set, remove);
 }
 
 /** What is so already is no change, and ends one that is held. */
-export function holdBack(turn: StepContext, change: AttributeChange, delayMs: number): void {
-  const before = turn.state.table.nodes[change.node]?.attributes ?? {};
-  const dampened = { ...turn.dc.dampened };
+export function holdBack(context: StepContext, change: AttributeChange, delayMs: number): void {
+  const before = context.state.status.nodes[change.node]?.attributes ?? {};
+  const dampened = { ...context.dc.dampenedAttributes };
   for (const [name, value] of words(change)) {
-    const held = dampened[name] ?? { until: turn.now.mono + delayMs, says: {} };
+    const held = dampened[name] ?? { until: context.now.mono + delayMs, says: {} };
     if (value === before[name]) letGo(dampened, change.node, name);
     else dampened[name] = { ...held, says: { ...held.says, [change.node]: value } };
   }
-  setControllerState(turn, { dampened });
+  setControllerState(context, { dampenedAttributes: dampened });
 }
 
 /** It counts at once: what was held of it is overtaken. */
-export function overtakeHeld(turn: StepContext, change: AttributeChange): void {
-  const dampened = { ...turn.dc.dampened };
+export function overtakeHeld(context: StepContext, change: AttributeChange): void {
+  const dampened = { ...context.dc.dampenedAttributes };
   for (const [name] of words(change)) letGo(dampened, change.node, name);
-  setControllerState(turn, { dampened });
+  setControllerState(context, { dampenedAttributes: dampened });
 }
 
-export function dampeningDeadline({ phase, dampened }: DcState): number {
-  return phase === "ready" ? Math.min(...Object.values(dampened).map(({ until }) => until)) : Number.POSITIVE_INFINITY;
+export function dampeningDeadline({ phase, dampenedAttributes }: DcState): number {
+  return phase === "ready"
+    ? Math.min(...Object.values(dampenedAttributes).map(({ until }) => until))
+    : Number.POSITIVE_INFINITY;
 }
 
-export function dampeningTime(turn: StepContext): void {
-  const all = Object.entries(turn.dc.dampened);
-  const due = all.filter(([, { until }]) => until <= turn.now.mono);
+export function dampeningTime(context: StepContext): void {
+  const all = Object.entries(context.dc.dampenedAttributes);
+  const due = all.filter(([, { until }]) => until <= context.now.mono);
   if (due.length === 0) return;
-  setControllerState(turn, { dampened: Object.fromEntries(all.filter(([, { until }]) => until > turn.now.mono)) });
+  setControllerState(context, {
+    dampenedAttributes: Object.fromEntries(all.filter(([, { until }]) => until > context.now.mono)),
+  });
   // One change per node: applying a change copies all attributes of its node.
-  const changes = sortedKeys(turn.state.nodeIds).flatMap((node) => {
+  const changes = sortedKeys(context.state.nodeIds).flatMap((node) => {
     const own = due.flatMap(([name, { says }]) => (Object.hasOwn(says, node) ? [{ name, value: says[node] }] : []));
     const set = Object.fromEntries(own.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]])));
     const remove = own.flatMap(({ name, value }) => (value === undefined ? name : []));
     return own.length === 0 ? [] : [{ kind: "attributes" as const, node, set, remove }];
   });
-  changeStatus(turn, changes, { kind: "nothing" });
+  changeStatus(context, changes, { kind: "nothing" });
   const nodes = changes.map(({ node }) => node);
-  if (nodes.length > 0) reconsider(turn, cause("attributes", [nodes], `attributes of ${nodes.join(" ")}`));
+  if (nodes.length > 0) reconsider(context, cause("attributes", [nodes], `attributes of ${nodes.join(" ")}`));
 }
 
 function words({ set, remove }: AttributeChange): readonly (readonly [string, Value])[] {

@@ -36,21 +36,21 @@ function keyOf(operation: string, resource: string, node: NodeName): string {
 }
 
 /** Counts the failure of an operation that a transition ordered. */
-export function countFailure(turn: StepContext, node: NodeName, record: OperationRecord): void {
+export function countFailure(context: StepContext, node: NodeName, record: OperationRecord): void {
   // A delayed probe would hold up other resources, and a delayed migrate_from would leave this one between two nodes.
   if (isProbe(record) || record.operation === "migrate_from") return;
   // If the first monitor fails, the start or promotion has not worked. Delaying the monitor would only hide that.
   const monitored = record.expectedRc === OcfRc.promoted ? "promote" : "start";
   const key = keyOf(record.interval > 0 ? monitored : record.operation, record.resource, node);
-  const { mono } = turn.now;
-  const recent = Object.entries(turn.dc.backoff.operations).filter(([, { retryAt }]) => mono < retryAt + RESET_MS);
+  const { mono } = context.now;
+  const recent = Object.entries(context.dc.backoff.operations).filter(([, { retryAt }]) => mono < retryAt + RESET_MS);
   const operations = Object.fromEntries(recent);
   const failures = (operations[key]?.failures ?? 0) + 1;
   const delay = failures > IMMEDIATE_RETRIES ? retryDelay(failures - IMMEDIATE_RETRIES) : 0;
   operations[key] = { failures, retryAt: mono + delay };
-  setControllerState(turn, { backoff: { ...turn.dc.backoff, operations } });
+  setControllerState(context, { backoff: { ...context.dc.backoff, operations } });
   if (delay > 0)
-    turn.trace(
+    context.trace(
       "warn",
       "transition.backoff",
       { operation: key, failures, delay: formatDuration(delay) },
@@ -68,13 +68,14 @@ export function isDelayed({ dc, now }: StepContext, action: Action): boolean {
  * Aborts a transition that has made progress and now only waits for a retry, because other resources may need a
  * further transition. Never aborts the same graph twice in a row. Call it when no action can start; true if aborted.
  */
-export function endIfOnlyDelayed(turn: StepContext, { graph, progress, aborted }: Transition): boolean {
+export function endIfOnlyDelayed(context: StepContext, { graph, progress, aborted }: Transition): boolean {
   if (aborted !== undefined || progress.anyRunning) return false;
   const progressed = graph.actions.some(({ kind, id }) => kind !== "pseudo" && progress.stateOf(id) === "done");
   const actions = graph.actions.map(describeAction).join();
-  if (turn.dc.endedMeanwhile === undefined && (!progressed || actions === turn.dc.backoff.lastEnded)) return false;
-  setControllerState(turn, { backoff: { ...turn.dc.backoff, lastEnded: actions } });
-  abortTransition(turn, cause("only-retries-left", [], "only retries of failed operations remain"));
+  if (context.dc.lastInFlightResult === undefined && (!progressed || actions === context.dc.backoff.lastEnded))
+    return false;
+  setControllerState(context, { backoff: { ...context.dc.backoff, lastEnded: actions } });
+  abortTransition(context, cause("only-retries-left", [], "only retries of failed operations remain"));
   return true;
 }
 
@@ -84,6 +85,6 @@ export function backoffDeadline({ backoff }: DcState, steppedAt: number): number
 }
 
 /** Allows all failed operations to be retried at once. */
-export function clearOperationBackoff(turn: StepContext): void {
-  setControllerState(turn, { backoff: NO_BACKOFF });
+export function clearOperationBackoff(context: StepContext): void {
+  setControllerState(context, { backoff: NO_BACKOFF });
 }

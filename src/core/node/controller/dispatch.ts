@@ -26,46 +26,52 @@ import { setControllerState } from "./writer.js";
 const ACTIONS_PER_STEP = 32;
 
 /** If true, the node must be stepped again at once. */
-export function isDispatchLimitReached(turn: StepContext): boolean {
-  return turn.dispatched >= ACTIONS_PER_STEP;
+export function isDispatchLimitReached(context: StepContext): boolean {
+  return context.dispatched >= ACTIONS_PER_STEP;
 }
 
 /** Starts what is ready; false when nothing was. */
-export function dispatch(turn: StepContext, walk: Transition): boolean {
-  const ready = readyActions(walk, (action) => isDelayed(turn, action)).slice(0, ACTIONS_PER_STEP - turn.dispatched);
+export function dispatchReadyActions(context: StepContext, walk: Transition): boolean {
+  const ready = readyActions(walk, (action) => isDelayed(context, action)).slice(
+    0,
+    ACTIONS_PER_STEP - context.dispatched,
+  );
   if (ready.length === 0) return false;
-  turn.dispatched += ready.length;
-  setControllerState(turn, { walk: ready.reduce((next, action) => actionStarted(next, action.id), walk) });
-  journalOrders(turn, ready);
+  context.dispatched += ready.length;
+  setControllerState(context, { transition: ready.reduce((next, action) => actionStarted(next, action.id), walk) });
+  journalOrders(context, ready);
   order(
-    turn,
+    context,
     ready.filter((action) => action.kind === "resource"),
   );
   for (const action of ready) {
-    if (action.kind === "pseudo") completeAction(turn, action.id, true);
-    if (action.kind === "forget") forget(turn, action);
-    if (action.kind === "fence") fence(turn, action, scheduleInput(turn));
+    if (action.kind === "pseudo") completeAction(context, action.id, true);
+    if (action.kind === "forget") forget(context, action);
+    if (action.kind === "fence") fence(context, action, scheduleInput(context));
   }
   return true;
 }
 
-function order(turn: StepContext, ready: readonly ResourceAction[]): void {
-  const actions = ready.filter((action) => !isWithoutLease(turn, action));
+function order(context: StepContext, ready: readonly ResourceAction[]): void {
+  const actions = ready.filter((action) => !isWithoutLease(context, action));
   const cancels = actions.filter((action) => action.operation === "cancel");
-  for (const action of cancels) orderCancel(turn, action);
+  for (const action of cancels) orderCancel(context, action);
   const calls = actions
-    .filter((action) => action.operation !== "cancel" && !goOnWith(turn, action))
-    .map((action) => ({ action, callId: takeCallId(turn, action) }));
+    .filter((action) => action.operation !== "cancel" && !goOnWith(context, action))
+    .map((action) => ({ action, callId: takeCallId(context, action) }));
   const harmless = calls.filter(({ action }) => changesNothing(action));
   const intents = calls.filter(({ action }) => !changesNothing(action));
   orderCalls(
-    turn,
+    context,
     harmless.map(({ action, callId }) => ({ action: action.id, callId })),
   );
   if (intents.length === 0) return;
   changeStatus(
-    turn,
-    intents.flatMap(({ action, callId }) => [...endedMonitors(turn, action), intentOf(action, callId, turn.now.wall)]),
+    context,
+    intents.flatMap(({ action, callId }) => [
+      ...endedMonitors(context, action),
+      intentOf(action, callId, context.now.wall),
+    ]),
     { kind: "execute", calls: intents.map(({ action, callId }) => ({ action: action.id, callId })) },
   );
 }
@@ -74,15 +80,15 @@ function order(turn: StepContext, ready: readonly ResourceAction[]): void {
  * The scheduler gives a leased address no new place without quorum, but may restart it where it is, or end a migration. Nothing is decided anew
  * because of that: the same could come out again, without end.
  */
-function isWithoutLease(turn: StepContext, { id, operation, resource, node, params }: ResourceAction): boolean {
-  if (params.CRM_meta_requires !== "lease" || !ARRIVALS.has(operation) || isQuorate(turn.state)) return false;
-  turn.trace(
+function isWithoutLease(context: StepContext, { id, operation, resource, node, params }: ResourceAction): boolean {
+  if (params.CRM_meta_requires !== "lease" || !ARRIVALS.has(operation) || isQuorate(context.state)) return false;
+  context.trace(
     "warn",
     "operation.lease-denied",
     { action: `${operation}:${resource}@${node}` },
     `no ${operation} of ${resource} on ${node}: there is no quorum, so it gets no lease`,
   );
-  completeAction(turn, id, false);
+  completeAction(context, id, false);
   return true;
 }
 
@@ -96,33 +102,33 @@ function changesNothing(action: ResourceAction): boolean {
  * What recurs no longer must not look as if it did to whoever decides next. A stop says that by itself, and what was found before it
  * is told by those records.
  */
-function endedMonitors(turn: StepContext, { node, resource, operation }: ResourceAction): readonly StatusChange[] {
+function endedMonitors(context: StepContext, { node, resource, operation }: ResourceAction): readonly StatusChange[] {
   if (operation !== "promote" && operation !== "demote") return [];
-  const keys = Object.entries(turn.state.table.nodes[node]?.operations ?? {})
+  const keys = Object.entries(context.state.status.nodes[node]?.operations ?? {})
     .filter(([key, record]) => record.resource === resource && record.interval > 0 && key !== lastFailureKey(resource))
     .map(([key]) => key);
   return clearingChanges(node, { attributes: [], operations: keys });
 }
 
-function forget(turn: StepContext, action: ForgetAction): void {
-  const status = turn.state.table.nodes[action.node];
-  if (status) changeStatus(turn, clearingChanges(action.node, recordsToClear(action, status)), { kind: "nothing" });
-  completeAction(turn, action.id, true);
+function forget(context: StepContext, action: ForgetAction): void {
+  const status = context.state.status.nodes[action.node];
+  if (status) changeStatus(context, clearingChanges(action.node, recordsToClear(action, status)), { kind: "nothing" });
+  completeAction(context, action.id, true);
 }
 
-function takeCallId(turn: StepContext, action: ResourceAction): number {
-  const callId = turn.dc.nextCallId ?? firstCallId(turn);
-  setControllerState(turn, {
+function takeCallId(context: StepContext, action: ResourceAction): number {
+  const callId = context.dc.nextCallId ?? firstCallId(context);
+  setControllerState(context, {
     nextCallId: callId + 1,
-    calls: { ...turn.dc.calls, [callKey(action.node, callId, action)]: action.id },
+    calls: { ...context.dc.calls, [callKey(action.node, callId, action)]: action.id },
   });
   return callId;
 }
 
 /** Higher than every recorded or running call, so that call ids order operations across nodes, which clocks cannot. */
-function firstCallId(turn: StepContext): number {
-  let highest = Math.max(0, ...Object.values(turn.dc.reports).map(({ highestCallId }) => highestCallId));
-  for (const { operations } of Object.values(turn.state.table.nodes)) {
+function firstCallId(context: StepContext): number {
+  let highest = Math.max(0, ...Object.values(context.dc.reports).map(({ highestCallId }) => highestCallId));
+  for (const { operations } of Object.values(context.state.status.nodes)) {
     for (const { callId } of Object.values(operations)) highest = Math.max(highest, callId);
   }
   return highest + 1;
@@ -151,31 +157,38 @@ function intentOf(action: ResourceAction, callId: number, now: number): StatusCh
 
 /** Every member has the intent: the nodes are told. */
 export function orderCalls(
-  turn: StepContext,
+  context: StepContext,
   calls: readonly { readonly action: number; readonly callId: number }[],
 ): void {
   for (const { action: id, callId } of calls) {
-    const action = turn.dc.walk?.graph.actions.find((candidate) => candidate.id === id);
+    const action = context.dc.transition?.graph.actions.find((candidate) => candidate.id === id);
     invariant(action?.kind === "resource", "a transition waits for what it ordered", { id });
     const { resource, agent, operation, interval, timeoutMs, params, expectedRc, digest } = action;
     const spec = { resource, agent, operation, interval, timeoutMs, params };
     const fields = { action: `${operation}:${action.instance}@${action.node}`, interval: interval || undefined };
-    turn.trace(
+    context.trace(
       operation === "monitor" ? "debug" : "info",
       "operation.dispatched",
       fields,
       `orders ${describeAction(action)}`,
     );
-    turn.send([action.node], { kind: "execute", view: turn.dc.view.id, callId, operation: spec, expectedRc, digest });
+    context.send([action.node], {
+      kind: "execute",
+      view: context.dc.view.id,
+      callId,
+      operation: spec,
+      expectedRc,
+      digest,
+    });
   }
 }
 
-function orderCancel(turn: StepContext, action: ResourceAction): void {
+function orderCancel(context: StepContext, action: ResourceAction): void {
   const { node, resource, interval } = action;
   const operation = action.params.CRM_meta_name ?? "monitor";
-  overtake(turn, action);
-  turn.send([node], { kind: "cancel", view: turn.dc.view.id, resource, operation, interval });
+  overtake(context, action);
+  context.send([node], { kind: "cancel", view: context.dc.view.id, resource, operation, interval });
   const keys = [operationKey(resource, operation, interval)];
-  changeStatus(turn, [{ kind: "forget-operations", node, keys }], { kind: "nothing" });
-  completeAction(turn, action.id, true);
+  changeStatus(context, [{ kind: "forget-operations", node, keys }], { kind: "nothing" });
+  completeAction(context, action.id, true);
 }

@@ -21,52 +21,55 @@ import { setControllerState } from "./writer.js";
 const PATIENCE_MS: Millis = 200;
 
 /** The transition under way has been given up. */
-export function beginPatience(turn: StepContext): void {
-  setControllerState(turn, { patienceEnds: turn.now.mono + PATIENCE_MS });
+export function beginPatience(context: StepContext): void {
+  setControllerState(context, { abortDeadline: context.now.mono + PATIENCE_MS });
 }
 
-export function patienceDeadline({ walk, patienceEnds }: DcState, steppedAt: number): number {
-  return walk?.aborted !== undefined && patienceEnds > steppedAt ? patienceEnds : Number.POSITIVE_INFINITY;
+export function patienceDeadline({ transition, abortDeadline }: DcState, steppedAt: number): number {
+  return transition?.aborted !== undefined && abortDeadline > steppedAt ? abortDeadline : Number.POSITIVE_INFINITY;
 }
 
 export function isWaitedFor({ dc, now }: StepContext, action: Action): boolean {
   if (action.kind === "fence") return false;
-  if (now.mono < dc.patienceEnds || action.kind !== "resource" || action.operation.startsWith("migrate_")) return true;
-  return Object.values(dc.waiting).some(({ then }) => then.kind === "execute");
+  if (now.mono < dc.abortDeadline || action.kind !== "resource" || action.operation.startsWith("migrate_")) return true;
+  return Object.values(dc.pendingBroadcasts).some(({ then }) => then.kind === "execute");
 }
 
-export function leaveBehind(turn: StepContext, walk: Transition): void {
+export function leaveBehind(context: StepContext, walk: Transition): void {
   const running = new Map(runningActions(walk).flatMap((each) => (each.kind === "resource" ? [[each.id, each]] : [])));
-  const left = Object.entries(turn.dc.calls).flatMap(([call, id]) => {
+  const left = Object.entries(context.dc.calls).flatMap(([call, id]) => {
     const action = running.get(id);
     return action ? [[call, action] as const] : [];
   });
-  setControllerState(turn, { calls: {}, leftBehind: { ...turn.dc.leftBehind, ...Object.fromEntries(left) } });
+  setControllerState(context, {
+    calls: {},
+    inFlightActions: { ...context.dc.inFlightActions, ...Object.fromEntries(left) },
+  });
 }
 
 /**
  * False: nothing like that is under way. What is ordered instead follows what still is of that resource there, or ends it: from then on that is
  * over for the DC.
  */
-export function goOnWith(turn: StepContext, action: ResourceAction): boolean {
-  const found = Object.entries(turn.dc.leftBehind).find(([, left]) => isSame(left, action));
+export function goOnWith(context: StepContext, action: ResourceAction): boolean {
+  const found = Object.entries(context.dc.inFlightActions).find(([, left]) => isSame(left, action));
   if (!found) {
-    overtake(turn, action);
+    overtake(context, action);
     return false;
   }
   const [call] = found;
-  setControllerState(turn, {
-    calls: { ...turn.dc.calls, [call]: action.id },
-    leftBehind: without(turn.dc.leftBehind, call),
+  setControllerState(context, {
+    calls: { ...context.dc.calls, [call]: action.id },
+    inFlightActions: without(context.dc.inFlightActions, call),
   });
   return true;
 }
 
 /** What is cancelled may never say how it ended. */
-export function overtake(turn: StepContext, { node, resource }: ResourceAction): void {
-  const all = Object.entries(turn.dc.leftBehind);
+export function overtake(context: StepContext, { node, resource }: ResourceAction): void {
+  const all = Object.entries(context.dc.inFlightActions);
   const others = all.filter(([, left]) => left.node !== node || left.resource !== resource);
-  if (others.length < all.length) setControllerState(turn, { leftBehind: Object.fromEntries(others) });
+  if (others.length < all.length) setControllerState(context, { inFlightActions: Object.fromEntries(others) });
 }
 
 function isSame(a: ResourceAction, b: ResourceAction): boolean {
@@ -80,11 +83,14 @@ function isSame(a: ResourceAction, b: ResourceAction): boolean {
 }
 
 /** True: the transition under way goes on, and all is looked at anew when it is over. */
-export function endLeftBehind(turn: StepContext, call: string, result: Cause): boolean {
-  const { leftBehind, walk } = turn.dc;
-  if (!Object.hasOwn(leftBehind, call)) return false;
-  setControllerState(turn, { leftBehind: without(leftBehind, call), endedMeanwhile: walk && traceCause(turn, result) });
-  return walk !== undefined;
+export function endLeftBehind(context: StepContext, call: string, result: Cause): boolean {
+  const { inFlightActions, transition } = context.dc;
+  if (!Object.hasOwn(inFlightActions, call)) return false;
+  setControllerState(context, {
+    inFlightActions: without(inFlightActions, call),
+    lastInFlightResult: transition && traceCause(context, result),
+  });
+  return transition !== undefined;
 }
 
 function without(all: InFlightActions, call: string): InFlightActions {

@@ -17,20 +17,27 @@ import { abortTransition } from "./abort.js";
 import type { Revalidation } from "./state.js";
 import { setControllerState } from "./writer.js";
 
-export function reconsider(turn: StepContext, why: Cause): void {
-  const { walk, wanted, secondThought: before } = turn.dc;
-  if (!walk || wanted !== undefined) abortTransition(turn, why);
-  else if (before) setControllerState(turn, { secondThought: { ...before, again: before.ticket !== undefined } });
-  else setControllerState(turn, { secondThought: { why, trigger: lastEntry(turn), ticket: undefined, again: false } });
+export function reconsider(context: StepContext, why: Cause): void {
+  const { transition, rescheduleReason, revalidation: before } = context.dc;
+  if (!transition || rescheduleReason !== undefined) abortTransition(context, why);
+  else if (before) setControllerState(context, { revalidation: { ...before, again: before.ticket !== undefined } });
+  else
+    setControllerState(context, {
+      revalidation: { why, trigger: lastEntry(context), ticket: undefined, again: false },
+    });
 }
 
 /** Once the change is in the table. */
-export function askAgain(turn: StepContext): void {
-  const { secondThought, basis } = turn.dc;
-  if (!secondThought || secondThought.ticket !== undefined || !basis) return;
-  const ticket = turn.takeTicket();
-  setControllerState(turn, { secondThought: { ...secondThought, ticket } });
-  turn.emit({ kind: "think", ticket, question: { kind: "decide", input: asKnownNow(basis, turn.state.table) } });
+export function askAgain(context: StepContext): void {
+  const { revalidation, lastSchedulerInput } = context.dc;
+  if (!revalidation || revalidation.ticket !== undefined || !lastSchedulerInput) return;
+  const ticket = context.takeTicket();
+  setControllerState(context, { revalidation: { ...revalidation, ticket } });
+  context.emit({
+    kind: "think",
+    ticket,
+    question: { kind: "decide", input: asKnownNow(lastSchedulerInput, context.state.status) },
+  });
 }
 
 function asKnownNow(basis: TableFacts, { nodes }: ClusterStatus): TableFacts {
@@ -41,27 +48,27 @@ function asKnownNow(basis: TableFacts, { nodes }: ClusterStatus): TableFacts {
 }
 
 /** False: that was asked for another reason. `decision` is undefined if the scheduler failed. */
-export function takeSecondThought(turn: StepContext, ticket: number, decision: TransitionPlan | undefined): boolean {
-  const { secondThought, walk } = turn.dc;
-  if (secondThought?.ticket !== ticket) return false;
-  const holds = walk !== undefined && JSON.stringify(decision?.graph) === JSON.stringify(walk.graph);
-  setControllerState(turn, {
-    secondThought: holds && secondThought.again ? { ...secondThought, ticket: undefined, again: false } : undefined,
+export function takeSecondThought(context: StepContext, ticket: number, decision: TransitionPlan | undefined): boolean {
+  const { revalidation, transition } = context.dc;
+  if (revalidation?.ticket !== ticket) return false;
+  const holds = transition !== undefined && JSON.stringify(decision?.graph) === JSON.stringify(transition.graph);
+  setControllerState(context, {
+    revalidation: holds && revalidation.again ? { ...revalidation, ticket: undefined, again: false } : undefined,
   });
-  if (!holds) wantAnyway(turn, secondThought);
+  if (!holds) wantAnyway(context, revalidation);
   return true;
 }
 
-function wantAnyway(turn: StepContext, { why, trigger }: Revalidation): void {
-  const isFirst = turn.dc.wanted === undefined;
-  abortTransition(turn, why);
-  if (isFirst && trigger) setTransitionTrigger(turn, trigger);
+function wantAnyway(context: StepContext, { why, trigger }: Revalidation): void {
+  const isFirst = context.dc.rescheduleReason === undefined;
+  abortTransition(context, why);
+  if (isFirst && trigger) setTransitionTrigger(context, trigger);
 }
 
 /** The transition is over: what was asked is looked at with all the rest. */
-export function endSecondThought(turn: StepContext): void {
-  const { secondThought } = turn.dc;
-  if (!secondThought) return;
-  setControllerState(turn, { secondThought: undefined });
-  wantAnyway(turn, secondThought);
+export function endSecondThought(context: StepContext): void {
+  const { revalidation } = context.dc;
+  if (!revalidation) return;
+  setControllerState(context, { revalidation: undefined });
+  wantAnyway(context, revalidation);
 }

@@ -11,15 +11,15 @@ import { forgettableNodes } from "../quorum/uncommitted-members.js";
 
 const ABSENT: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.notInstalled];
 
-export function scheduleInput(turn: StepContext): TableFacts {
+export function scheduleInput(context: StepContext): TableFacts {
   return {
-    configuration: withSecretValues(turn.dc.revision),
-    status: withoutForgettable(turn),
-    nodeIds: turn.state.nodeIds,
-    quorate: isQuorate(turn.state),
-    ...leasesSeen(turn.state.table, turn.state.layout),
-    dc: turn.self,
-    now: turn.now.wall,
+    configuration: withSecretValues(context.dc.revision),
+    status: withoutForgettable(context),
+    nodeIds: context.state.nodeIds,
+    quorate: isQuorate(context.state),
+    ...leasesSeen(context.state.status, context.state.membershipConfig),
+    dc: context.self,
+    now: context.now.wall,
   };
 }
 
@@ -27,15 +27,15 @@ export function scheduleInput(turn: StepContext): TableFacts {
  * Who could be forgotten is asked what it runs, but counts as in standby. Not where it runs something already: that was
  * given to it by who was certain of it.
  */
-function withoutForgettable(turn: StepContext): ClusterStatus {
-  const { table } = turn.state;
-  const passedOver = forgettableNodes(turn).flatMap((node) => {
-    const row = table.nodes[node];
+function withoutForgettable(context: StepContext): ClusterStatus {
+  const { status } = context.state;
+  const passedOver = forgettableNodes(context).flatMap((node) => {
+    const row = status.nodes[node];
     if (row?.state !== "member" || !runsNothing(row)) return [];
     return [[node, { ...row, attributes: { ...row.attributes, standby: "on" } }] as const];
   });
-  if (passedOver.length === 0) return table;
-  return { ...table, nodes: { ...table.nodes, ...Object.fromEntries(passedOver) } };
+  if (passedOver.length === 0) return status;
+  return { ...status, nodes: { ...status.nodes, ...Object.fromEntries(passedOver) } };
 }
 
 /** Nothing was found there, and nothing begun. */

@@ -11,28 +11,28 @@ import type { Transition } from "../../transition/transition.js";
 
 export interface ControllerDcSlice {
   /** The transition in progress. */
-  readonly walk: Transition | undefined;
-  readonly nextWalk: number;
+  readonly transition: Transition | undefined;
+  readonly nextTransitionId: number;
   readonly backoff: Backoff;
   /** Consecutive scheduler runs that have failed. */
   readonly schedulerFailures: number;
   /** The warnings of the last scheduler run, so that each is logged once. */
   readonly warnings: readonly string[];
   /** Why the scheduler must run again; undefined if it need not. */
-  readonly wanted: string | undefined;
+  readonly rescheduleReason: string | undefined;
   /** The scheduler run whose result is outstanding. */
-  readonly thinking: { readonly ticket: number; readonly why: string } | undefined;
+  readonly schedulerRun: { readonly ticket: number; readonly why: string } | undefined;
   /** The input of the last scheduler run. */
-  readonly basis: TableFacts | undefined;
-  readonly secondThought: Revalidation | undefined;
+  readonly lastSchedulerInput: TableFacts | undefined;
+  readonly revalidation: Revalidation | undefined;
   /** The IDs of the transition's running actions, by `callKey`. */
   readonly calls: Readonly<Record<string, number>>;
   /** Actions of aborted transitions that are still running, by `callKey`. */
-  readonly leftBehind: InFlightActions;
+  readonly inFlightActions: InFlightActions;
   /** Monotonic time until which an aborted transition waits for its running actions. */
-  readonly patienceEnds: number;
+  readonly abortDeadline: number;
   /** Describes the last action of an aborted transition that finished during the current one. */
-  readonly endedMeanwhile: string | undefined;
+  readonly lastInFlightResult: string | undefined;
   /** Undefined until the first operation of this view is dispatched. */
   readonly nextCallId: number | undefined;
   /** Monotonic time at which the scheduler must run again even if nothing has changed. */
@@ -40,31 +40,31 @@ export interface ControllerDcSlice {
   /** Wall clock minus monotonic clock at the last scheduler run, to detect that the clock was set. */
   readonly clockOffset: number;
   /** Operation results received before the view was ready. */
-  readonly early: readonly { readonly node: NodeName; readonly record: OperationRecord }[];
+  readonly earlyResults: readonly { readonly node: NodeName; readonly record: OperationRecord }[];
   /** Delayed attribute changes, by attribute name. */
-  readonly dampened: Readonly<Record<string, Dampened>>;
+  readonly dampenedAttributes: Readonly<Record<string, Dampened>>;
 }
 
 export function initialControllerDcState(now: Now): ControllerDcSlice {
   return {
-    walk: undefined,
-    nextWalk: 1,
+    transition: undefined,
+    nextTransitionId: 1,
     backoff: NO_BACKOFF,
     schedulerFailures: 0,
     warnings: [],
-    wanted: undefined,
-    thinking: undefined,
-    basis: undefined,
-    secondThought: undefined,
+    rescheduleReason: undefined,
+    schedulerRun: undefined,
+    lastSchedulerInput: undefined,
+    revalidation: undefined,
     calls: {},
-    leftBehind: {},
-    patienceEnds: now.mono,
-    endedMeanwhile: undefined,
+    inFlightActions: {},
+    abortDeadline: now.mono,
+    lastInFlightResult: undefined,
     nextCallId: undefined,
     recheckAt: Number.POSITIVE_INFINITY,
     clockOffset: now.wall - now.mono,
-    early: [],
-    dampened: {},
+    earlyResults: [],
+    dampenedAttributes: {},
   };
 }
 

@@ -34,7 +34,7 @@ import { passOver } from "../quorum/uncommitted-members.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { abortTransition } from "./abort.js";
 import { backoffDeadline, endIfOnlyDelayed, retryDelay } from "./backoff.js";
-import { dispatch, isDispatchLimitReached } from "./dispatch.js";
+import { dispatchReadyActions, isDispatchLimitReached } from "./dispatch.js";
 import { isWaitedFor, leaveBehind, patienceDeadline } from "./in-flight-actions.js";
 import { askAgain, endSecondThought, takeSecondThought } from "./revalidation.js";
 import { scheduleInput } from "./scheduler-input.js";
@@ -44,28 +44,28 @@ import { setControllerState } from "./writer.js";
 const CLOCK_SET_MS = 5000;
 
 /** Decides and orders as far as is possible now. */
-export function advanceTransition(turn: StepContext): void {
-  while (turn.state.dc?.phase === "ready" && !isDispatchLimitReached(turn)) {
-    askAgain(turn);
-    const walk = turn.dc.walk;
-    if (walk && !canFinish(turn, walk)) {
-      if (!dispatch(turn, walk) && !endIfOnlyDelayed(turn, walk)) return;
+export function advanceTransition(context: StepContext): void {
+  while (context.state.dc?.phase === "ready" && !isDispatchLimitReached(context)) {
+    askAgain(context);
+    const walk = context.dc.transition;
+    if (walk && !canFinish(context, walk)) {
+      if (!dispatchReadyActions(context, walk) && !endIfOnlyDelayed(context, walk)) return;
     } else if (walk) {
-      finish(turn, walk);
-    } else if (turn.dc.wanted !== undefined && turn.dc.thinking === undefined) {
-      decide(turn, turn.dc.wanted);
+      finish(context, walk);
+    } else if (context.dc.rescheduleReason !== undefined && context.dc.schedulerRun === undefined) {
+      decide(context, context.dc.rescheduleReason);
     } else {
       return;
     }
   }
 }
 
-function canFinish(turn: StepContext, walk: Transition): boolean {
+function canFinish(context: StepContext, walk: Transition): boolean {
   if (walk.aborted === undefined) return isFinished(walk);
-  return !anyReady(walk) && !runningActions(walk).some((action) => isWaitedFor(turn, action));
+  return !anyReady(walk) && !runningActions(walk).some((action) => isWaitedFor(context, action));
 }
 
-function finish(turn: StepContext, walk: Transition): void {
+function finish(context: StepContext, walk: Transition): void {
   const how = isComplete(walk)
     ? "complete"
     : walk.aborted === undefined
@@ -73,68 +73,72 @@ function finish(turn: StepContext, walk: Transition): void {
       : `stopped: ${walk.aborted}`;
   const outcome = isComplete(walk) ? "complete" : walk.aborted === undefined ? "failed" : "aborted";
   const abortCause = outcome === "aborted" ? storedText(walk.aborted ?? "") : undefined;
-  turn.trace("info", `transition.${outcome}`, { id: walk.id, cause: abortCause }, `${walk.id} ${how}`);
-  journalEnd(turn, walk, walk.aborted);
-  endSecondThought(turn);
-  leaveBehind(turn, walk);
+  context.trace("info", `transition.${outcome}`, { id: walk.id, cause: abortCause }, `${walk.id} ${how}`);
+  journalEnd(context, walk, walk.aborted);
+  endSecondThought(context);
+  leaveBehind(context, walk);
   const acted = walk.graph.actions.some((action) => action.kind !== "pseudo");
   const done =
     isComplete(walk) && acted
-      ? traceCause(turn, cause("transition-complete", [], "the transition is complete"))
+      ? traceCause(context, cause("transition-complete", [], "the transition is complete"))
       : undefined;
-  setControllerState(turn, {
-    walk: undefined,
-    wanted: turn.dc.wanted ?? turn.dc.endedMeanwhile ?? done,
-    endedMeanwhile: undefined,
+  setControllerState(context, {
+    transition: undefined,
+    rescheduleReason: context.dc.rescheduleReason ?? context.dc.lastInFlightResult ?? done,
+    lastInFlightResult: undefined,
   });
 }
 
-function decide(turn: StepContext, why: string): void {
-  setControllerState(turn, { wanted: undefined });
-  passOver(turn);
-  const input = scheduleInput(turn);
-  const patience = waitsForNodes(turn, input);
+function decide(context: StepContext, why: string): void {
+  setControllerState(context, { rescheduleReason: undefined });
+  passOver(context);
+  const input = scheduleInput(context);
+  const patience = waitsForNodes(context, input);
   if (patience > 0) {
-    setControllerState(turn, { recheckAt: turn.now.mono + patience });
+    setControllerState(context, { recheckAt: context.now.mono + patience });
     return;
   }
-  const ticket = turn.takeTicket();
-  setControllerState(turn, { thinking: { ticket, why }, basis: input, clockOffset: clockOffset(turn) });
-  turn.emit({ kind: "think", ticket, question: { kind: "decide", input } });
+  const ticket = context.takeTicket();
+  setControllerState(context, {
+    schedulerRun: { ticket, why },
+    lastSchedulerInput: input,
+    clockOffset: clockOffset(context),
+  });
+  context.emit({ kind: "think", ticket, question: { kind: "decide", input } });
 }
 
 /**
  * Starts the transition of a scheduler result, unless the input has changed since the run began.
  * Returns true if the result shows that the cluster is idle.
  */
-export function takeDecision(turn: StepContext, ticket: number, decision: TransitionPlan): boolean {
-  if (takeSecondThought(turn, ticket, decision)) return false;
-  const { thinking, wanted } = turn.dc;
-  if (thinking?.ticket !== ticket) return false;
-  setControllerState(turn, { thinking: undefined, schedulerFailures: 0 });
-  reportSchedulerError(turn, decision.error);
-  return wanted === undefined && follow(turn, decision, thinking.why);
+export function takeDecision(context: StepContext, ticket: number, decision: TransitionPlan): boolean {
+  if (takeSecondThought(context, ticket, decision)) return false;
+  const { schedulerRun, rescheduleReason } = context.dc;
+  if (schedulerRun?.ticket !== ticket) return false;
+  setControllerState(context, { schedulerRun: undefined, schedulerFailures: 0 });
+  reportSchedulerError(context, decision.error);
+  return rescheduleReason === undefined && follow(context, decision, schedulerRun.why);
 }
 
 /** Leaves all resources as they are. The scheduler runs again after the next change, or after a backoff. */
-export function takeSchedulerFailure(turn: StepContext, ticket: number, error: string): void {
-  if (takeSecondThought(turn, ticket, undefined) || turn.dc.thinking?.ticket !== ticket) return;
-  const schedulerFailures = turn.dc.schedulerFailures + 1;
-  setControllerState(turn, {
-    thinking: undefined,
+export function takeSchedulerFailure(context: StepContext, ticket: number, error: string): void {
+  if (takeSecondThought(context, ticket, undefined) || context.dc.schedulerRun?.ticket !== ticket) return;
+  const schedulerFailures = context.dc.schedulerFailures + 1;
+  setControllerState(context, {
+    schedulerRun: undefined,
     schedulerFailures,
-    recheckAt: turn.now.mono + retryDelay(schedulerFailures),
+    recheckAt: context.now.mono + retryDelay(schedulerFailures),
   });
-  reportSchedulerError(turn, error);
+  reportSchedulerError(context, error);
 }
 
 /** Updates status, journal and log when the error changes. Undefined: the scheduler works. */
-function reportSchedulerError(turn: StepContext, error: string | undefined): void {
-  if (error === turn.state.table.schedulerError) return;
+function reportSchedulerError(context: StepContext, error: string | undefined): void {
+  if (error === context.state.status.schedulerError) return;
   const event = { kind: "scheduler", ...(error === undefined ? {} : { error }) } as const;
-  changeStatus(turn, [event], { kind: "nothing" });
-  journal(turn, event);
-  turn.trace(
+  changeStatus(context, [event], { kind: "nothing" });
+  journal(context, event);
+  context.trace(
     error === undefined ? "info" : "error",
     error === undefined ? "transition.scheduler-recovered" : "transition.scheduler-failed",
     {},
@@ -142,16 +146,16 @@ function reportSchedulerError(turn: StepContext, error: string | undefined): voi
   );
 }
 
-function follow(turn: StepContext, decision: TransitionPlan, why: string): boolean {
+function follow(context: StepContext, decision: TransitionPlan, why: string): boolean {
   const targets = decision.graph.actions.flatMap((action) => (action.kind === "fence" ? [action.node] : []));
-  driveFencer(turn, { kind: "decided", targets });
-  setControllerState(turn, { recheckAt: turn.now.mono + recheckDelay(turn, decision) });
-  logNewWarnings(turn, decision);
-  if (decision.graph.actions.length === 0) return !clearOneShotRequests(turn);
-  const walk = beginTransition(turn.dc.nextWalk, decision.graph);
-  setControllerState(turn, { walk, nextWalk: walk.id + 1 });
-  announce(turn, walk, decision, why);
-  journalDecision(turn, walk, decision, why);
+  driveFencer(context, { kind: "decided", targets });
+  setControllerState(context, { recheckAt: context.now.mono + recheckDelay(context, decision) });
+  logNewWarnings(context, decision);
+  if (decision.graph.actions.length === 0) return !clearOneShotRequests(context);
+  const walk = beginTransition(context.dc.nextTransitionId, decision.graph);
+  setControllerState(context, { transition: walk, nextTransitionId: walk.id + 1 });
+  announce(context, walk, decision, why);
+  journalDecision(context, walk, decision, why);
   return false;
 }
 
@@ -159,28 +163,28 @@ function follow(turn: StepContext, decision: TransitionPlan, why: string): boole
 function recheckDelay({ dc, now }: StepContext, { recheckAt = Number.POSITIVE_INFINITY }: TransitionPlan): Millis {
   const interval = clusterProperty(dc.revision.configuration, "cluster-recheck-interval") || Number.POSITIVE_INFINITY;
   // A time that had already passed when the scheduler ran would make the DC spin.
-  const isFuture = recheckAt > (dc.basis?.now ?? now.wall);
+  const isFuture = recheckAt > (dc.lastSchedulerInput?.now ?? now.wall);
   return Math.min(interval, isFuture ? Math.max(0, recheckAt - now.wall) : retryDelay(1));
 }
 
-function logNewWarnings(turn: StepContext, { warnings }: TransitionPlan): void {
+function logNewWarnings(context: StepContext, { warnings }: TransitionPlan): void {
   for (const warning of warnings)
-    if (!turn.dc.warnings.includes(warning)) turn.trace("warn", "transition.warning", {}, warning);
-  setControllerState(turn, { warnings });
+    if (!context.dc.warnings.includes(warning)) context.trace("warn", "transition.warning", {}, warning);
+  setControllerState(context, { warnings });
 }
 
 /**
  * How long to wait for nodes that were never seen. After a start of all some boot more slowly than others: they are
  * given dc-deadtime before they count as lost (and are fenced), and nothing is started that they might be running.
  */
-function waitsForNodes(turn: StepContext, { configuration, status, quorate, now }: TableFacts): number {
+function waitsForNodes(context: StepContext, { configuration, status, quorate, now }: TableFacts): number {
   const unseen = Object.values(status.nodes).some((node) => node.state === "unseen");
-  const until = turn.state.startedAt + clusterProperty(configuration, "dc-deadtime");
+  const until = context.state.startedAt + clusterProperty(configuration, "dc-deadtime");
   const mayRecover = quorate || clusterOptions(configuration, now)["no-quorum-policy"] === "ignore";
-  return unseen && mayRecover ? until - turn.now.mono : 0;
+  return unseen && mayRecover ? until - context.now.mono : 0;
 }
 
-function announce(turn: StepContext, walk: Transition, decision: TransitionPlan, why: string): void {
+function announce(context: StepContext, walk: Transition, decision: TransitionPlan, why: string): void {
   const clears = decision.graph.actions.filter((action) => action.kind === "forget");
   const forgets = clears.map(describeAction);
   const actions = [
@@ -188,7 +192,7 @@ function announce(turn: StepContext, walk: Transition, decision: TransitionPlan,
     ...clears.map(({ what, resource, node }) => `clear-${what}:${resource}@${node}`),
   ];
   const changes = [...decision.summary.map(describeLine), ...forgets].join("; ") || "look and watch";
-  turn.trace(
+  context.trace(
     "info",
     "transition.started",
     { id: walk.id, cause: storedText(why), actions },
@@ -198,7 +202,7 @@ function announce(turn: StepContext, walk: Transition, decision: TransitionPlan,
     const because = line.because.join("; ");
     const fields = { action: changeCode(line), because: line.causes };
     if (because)
-      turn.trace("info", "transition.reason", fields, `${walk.id}: ${describeLine(line)} because ${because}`);
+      context.trace("info", "transition.reason", fields, `${walk.id}: ${describeLine(line)} because ${because}`);
   }
 }
 
@@ -215,10 +219,10 @@ function describeLine(line: SummaryLine): string {
 }
 
 /** Removes the one-shot requests after a run that found nothing to do. Returns false if there were none. */
-function clearOneShotRequests(turn: StepContext): boolean {
-  if (turn.state.table.wishes.length === 0) return false;
-  changeStatus(turn, [{ kind: "wishes", wishes: [] }], { kind: "nothing" });
-  abortTransition(turn, cause("requests-done", [], "what was asked for is done"));
+function clearOneShotRequests(context: StepContext): boolean {
+  if (context.state.status.wishes.length === 0) return false;
+  changeStatus(context, [{ kind: "wishes", wishes: [] }], { kind: "nothing" });
+  abortTransition(context, cause("requests-done", [], "what was asked for is done"));
   return true;
 }
 
@@ -239,17 +243,17 @@ function clockOffset({ now }: StepContext): number {
   return now.wall - now.mono;
 }
 
-export function decisionTime(turn: StepContext): void {
-  const { mono } = turn.now;
-  if (fencerDeadline(turn.state.fencer) <= mono) driveFencer(turn, { kind: "time" });
-  if (Math.abs(clockOffset(turn) - turn.dc.clockOffset) > CLOCK_SET_MS) {
-    setControllerState(turn, { clockOffset: clockOffset(turn) });
-    abortTransition(turn, cause("clock-changed", [], "the clock of the DC was set"));
+export function decisionTime(context: StepContext): void {
+  const { mono } = context.now;
+  if (fencerDeadline(context.state.fencer) <= mono) driveFencer(context, { kind: "time" });
+  if (Math.abs(clockOffset(context) - context.dc.clockOffset) > CLOCK_SET_MS) {
+    setControllerState(context, { clockOffset: clockOffset(context) });
+    abortTransition(context, cause("clock-changed", [], "the clock of the DC was set"));
   }
-  if (turn.dc.recheckAt <= mono) {
-    setControllerState(turn, { recheckAt: Number.POSITIVE_INFINITY });
-    abortTransition(turn, cause("recheck-timer", [], "a timeout or a pin has run out"));
+  if (context.dc.recheckAt <= mono) {
+    setControllerState(context, { recheckAt: Number.POSITIVE_INFINITY });
+    abortTransition(context, cause("recheck-timer", [], "a timeout or a pin has run out"));
   }
-  if (nextFencingTry(turn.state.fencer, turn.state.steppedAt) <= mono)
-    abortTransition(turn, cause("fencing-retry", [], "a node that could not be fenced is tried again"));
+  if (nextFencingTry(context.state.fencer, context.state.steppedAt) <= mono)
+    abortTransition(context, cause("fencing-retry", [], "a node that could not be fenced is tried again"));
 }

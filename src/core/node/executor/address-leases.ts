@@ -30,82 +30,82 @@ export function holdsLeases({ leases }: Pick<NodeState, "leases">): boolean {
 }
 
 /** After every step. */
-export function tendLeases(turn: StepContext): void {
-  followRevision(turn);
-  if (!holdsLeases(turn.state)) return;
-  const until = mayHoldUntil(turn);
-  for (const resource of turn.state.leases.leased) tend(turn, resource, until);
+export function tendLeases(context: StepContext): void {
+  followRevision(context);
+  if (!holdsLeases(context.state)) return;
+  const until = mayHoldUntil(context);
+  for (const resource of context.state.leases.leased) tend(context, resource, until);
 }
 
-function followRevision(turn: StepContext): void {
-  const revision = newestRevision(turn.state);
-  const { twoNode } = turn.state.layout.quorum;
-  if (turn.state.leases.of === revision) return;
-  set(turn, { of: revision, leased: twoNode ? [] : leasedIn(turn, revision) });
-  for (const resource of Object.keys(turn.state.leases.held)) {
-    if (!turn.state.leases.leased.includes(resource)) keepForGood(turn, resource);
+function followRevision(context: StepContext): void {
+  const revision = newestRevision(context.state);
+  const { twoNode } = context.state.membershipConfig.quorum;
+  if (context.state.leases.of === revision) return;
+  set(context, { of: revision, leased: twoNode ? [] : leasedIn(context, revision) });
+  for (const resource of Object.keys(context.state.leases.held)) {
+    if (!context.state.leases.leased.includes(resource)) keepForGood(context, resource);
   }
 }
 
-function keepForGood(turn: StepContext, resource: ResourceId): void {
-  forget(turn, resource);
-  turn.emit({ kind: "lease", resource, seconds: Number.POSITIVE_INFINITY });
+function keepForGood(context: StepContext, resource: ResourceId): void {
+  forget(context, resource);
+  context.emit({ kind: "lease", resource, seconds: Number.POSITIVE_INFINITY });
 }
 
 /** As the scheduler reads it: `requires` may stand at a group, or in the defaults. */
-function leasedIn(turn: StepContext, { configuration }: Revision): readonly ResourceId[] {
+function leasedIn(context: StepContext, { configuration }: Revision): readonly ResourceId[] {
   if (!JSON.stringify(configuration).includes('"lease"')) return [];
-  const { table: status, nodeIds } = turn.state;
+  const { status, nodeIds } = context.state;
   const view = tryView({
     configuration,
     status,
     nodeIds,
     quorate: true,
     leases: "none",
-    now: turn.now.wall,
+    now: context.now.wall,
   });
-  if (!view) return turn.state.leases.leased;
+  if (!view) return context.state.leases.leased;
   return view.settings.primitives.filter(({ requires }) => requires === "lease").map(({ id }) => id);
 }
 
 /** By this node's clock; what it can prove now is good for one lease. */
-function mayHoldUntil(turn: StepContext): number {
-  const view = actingView(turn.state.membership);
-  if (!view || turn.state.fenced) return Number.NEGATIVE_INFINITY;
-  return Math.min(vouchedSince(turn, view) + leaseMs(turn.state.settings.tokenMs), quorateUntil(turn));
+function mayHoldUntil(context: StepContext): number {
+  const view = actingView(context.state.membership);
+  if (!view || context.state.fenced) return Number.NEGATIVE_INFINITY;
+  return Math.min(vouchedSince(context, view) + leaseMs(context.state.settings.tokenMs), quorateUntil(context));
 }
 
-function tend(turn: StepContext, resource: ResourceId, until: number): void {
-  const { execution, leases, settings } = turn.state;
-  const { mono } = turn.now;
+function tend(context: StepContext, resource: ResourceId, until: number): void {
+  const { execution, leases, settings } = context.state;
+  const { mono } = context.now;
   const held = leases.held[resource];
   if (!execution.active[resource]) {
-    if (held || leases.lapsed.includes(resource)) forget(turn, resource);
+    if (held || leases.lapsed.includes(resource)) forget(context, resource);
     return;
   }
   const seconds = lifetimeUntil(until, mono);
   if (seconds > 0) {
-    if (leases.lapsed.includes(resource)) putBack(turn, resource);
-    else if (!held || mono - held.renewedAt >= settings.tokenMs / RENEWALS) renew(turn, resource, seconds);
+    if (leases.lapsed.includes(resource)) putBack(context, resource);
+    else if (!held || mono - held.renewedAt >= settings.tokenMs / RENEWALS) renew(context, resource, seconds);
   } else if (held && held.endsAt <= mono) {
-    giveUp(turn, resource);
+    giveUp(context, resource);
   }
 }
 
-function renew(turn: StepContext, resource: ResourceId, seconds: number): void {
-  const { mono } = turn.now;
-  const { held } = turn.state.leases;
-  set(turn, { held: { ...held, [resource]: { renewedAt: mono, endsAt: mono + 1000 * seconds } } });
-  turn.emit({ kind: "lease", resource, seconds });
+function renew(context: StepContext, resource: ResourceId, seconds: number): void {
+  const { mono } = context.now;
+  const { held } = context.state.leases;
+  set(context, { held: { ...held, [resource]: { renewedAt: mono, endsAt: mono + 1000 * seconds } } });
+  context.emit({ kind: "lease", resource, seconds });
 }
 
 /** The kernel has done it; a renewal that was held up on its way may have undone that. */
-function giveUp(turn: StepContext, resource: ResourceId): void {
-  const { lapsed } = turn.state.leases;
-  forget(turn, resource);
-  set(turn, { lapsed: [...lapsed, resource] });
-  turn.emit({ kind: "lease", resource, seconds: 0 });
-  turn.trace(
+function giveUp(context: StepContext, resource: ResourceId): void {
+  const { lapsed } = context.state.leases;
+  forget(context, resource);
+  set(context, { lapsed: [...lapsed, resource] });
+  context.emit({ kind: "lease", resource, seconds: 0 });
+  context.trace(
     "warn",
     "operation.lease-expired",
     { resource },
@@ -114,39 +114,39 @@ function giveUp(turn: StepContext, resource: ResourceId): void {
 }
 
 /** This node did not fall out of its view, so the address is still meant to be here. */
-function putBack(turn: StepContext, resource: ResourceId): void {
-  forget(turn, resource);
-  repair(turn, resource, traceCause(turn, cause("lease-expired", [], "its lease had run out")));
+function putBack(context: StepContext, resource: ResourceId): void {
+  forget(context, resource);
+  repair(context, resource, traceCause(context, cause("lease-expired", [], "its lease had run out")));
 }
 
-function forget(turn: StepContext, resource: ResourceId): void {
-  const { held, lapsed } = turn.state.leases;
+function forget(context: StepContext, resource: ResourceId): void {
+  const { held, lapsed } = context.state.leases;
   const { [resource]: _over, ...others } = held;
-  set(turn, { held: others, lapsed: lapsed.filter((each) => each !== resource) });
+  set(context, { held: others, lapsed: lapsed.filter((each) => each !== resource) });
 }
 
 /** Whether the kernel took it away rightly: nobody is to put it back before this node is wanted again. */
-export function noteRunOut(turn: StepContext, resource: ResourceId): boolean {
-  const { leased, lapsed } = turn.state.leases;
-  if (!leased.includes(resource) || lifetimeUntil(mayHoldUntil(turn), turn.now.mono) > 0) return false;
-  if (!lapsed.includes(resource)) giveUp(turn, resource);
+export function noteRunOut(context: StepContext, resource: ResourceId): boolean {
+  const { leased, lapsed } = context.state.leases;
+  if (!leased.includes(resource) || lifetimeUntil(mayHoldUntil(context), context.now.mono) > 0) return false;
+  if (!lapsed.includes(resource)) giveUp(context, resource);
   return true;
 }
 
 /** For the next DC: of what has run out nothing is known here, so it looks. */
-export function withoutRunOut(turn: StepContext, operations: NodeStatus["operations"]): NodeStatus["operations"] {
-  const over = turn.state.leases.lapsed;
+export function withoutRunOut(context: StepContext, operations: NodeStatus["operations"]): NodeStatus["operations"] {
+  const over = context.state.leases.lapsed;
   if (over.length === 0) return operations;
   for (const resource of over) {
-    stopMonitors(turn, resource);
-    forget(turn, resource);
+    stopMonitors(context, resource);
+    forget(context, resource);
   }
-  const { active, ...execution } = turn.state.execution;
+  const { active, ...execution } = context.state.execution;
   const kept = Object.entries(active).filter(([resource]) => !over.includes(resource));
-  setExecutorState(turn, { execution: { ...execution, active: Object.fromEntries(kept) } });
+  setExecutorState(context, { execution: { ...execution, active: Object.fromEntries(kept) } });
   return Object.fromEntries(Object.entries(operations).filter(([, { resource }]) => !over.includes(resource)));
 }
 
-function set(turn: StepContext, changes: Partial<LeaseState>): void {
-  setExecutorState(turn, { leases: { ...turn.state.leases, ...changes } });
+function set(context: StepContext, changes: Partial<LeaseState>): void {
+  setExecutorState(context, { leases: { ...context.state.leases, ...changes } });
 }

@@ -28,22 +28,22 @@ const MOST = 5;
 const WINDOW_MS = 60_000;
 
 /** `what`: for a person, what was taken away from where. */
-export function addressGone(turn: StepContext, resource: ResourceId, what: string): void {
-  if (noteRunOut(turn, resource)) return;
-  turn.trace("warn", "operation.address-lost", { resource, cause: storedText(what) }, `${resource}: ${what}`);
-  repair(turn, resource, what);
+export function addressGone(context: StepContext, resource: ResourceId, what: string): void {
+  if (noteRunOut(context, resource)) return;
+  context.trace("warn", "operation.address-lost", { resource, cause: storedText(what) }, `${resource}: ${what}`);
+  repair(context, resource, what);
 }
 
-export function repair(turn: StepContext, resource: ResourceId, what: string): void {
-  const spec = turn.state.execution.active[resource];
-  if (!spec || isUnderWay(turn, resource) || isToBeStopped(turn, resource)) return;
+export function repair(context: StepContext, resource: ResourceId, what: string): void {
+  const spec = context.state.execution.active[resource];
+  if (!spec || isUnderWay(context, resource) || isToBeStopped(context, resource)) return;
   // An expired lease is known without a monitor, and nothing else would restore the address.
-  if (!isMonitored(turn, resource) && !turn.state.leases.leased.includes(resource)) return;
-  const why = whyNot(turn, resource);
+  if (!isMonitored(context, resource) && !context.state.leases.leased.includes(resource)) return;
+  const why = whyNot(context, resource);
   if (why === undefined) {
-    remember(turn, resource);
-    const since = turn.now.mono;
-    start(turn, {
+    remember(context, resource);
+    const since = context.now.mono;
+    start(context, {
       callId: 0,
       spec: { ...spec, operation: "start", interval: 0 },
       expectedRc: OcfRc.ok,
@@ -53,93 +53,94 @@ export function repair(turn: StepContext, resource: ResourceId, what: string): v
     });
     return;
   }
-  note(turn, { kind: "repair", resource, what, how: "left", why: traceCause(turn, why), tookMs: 0 });
-  triggerMonitor(turn, resource);
+  note(context, { kind: "repair", resource, what, how: "left", why: traceCause(context, why), tookMs: 0 });
+  triggerMonitor(context, resource);
 }
 
 /** False: it is the end of another operation. */
-export function repairFinished(turn: StepContext, ticket: number, result: OperationResult): boolean {
-  const { execution } = turn.state;
+export function repairFinished(context: StepContext, ticket: number, result: OperationResult): boolean {
+  const { execution } = context.state;
   const { [ticket]: call, ...calls } = execution.calls;
   if (!call?.repair) return false;
-  setExecutorState(turn, { execution: { ...execution, calls } });
+  setExecutorState(context, { execution: { ...execution, calls } });
   const { what, since } = call.repair;
   const { resource } = call.spec;
   const how = result.kind === "exited" && result.rc === OcfRc.ok ? "repaired" : "failed";
   const why = how === "repaired" ? "" : result.exitReason || `exit code ${result.rc}`;
-  note(turn, { kind: "repair", resource, what, how, why, tookMs: Math.round(turn.now.mono - since) });
-  turn.trace(
+  note(context, { kind: "repair", resource, what, how, why, tookMs: Math.round(context.now.mono - since) });
+  context.trace(
     "warn",
     "operation.address-repair",
     { resource, result: how, rc: result.rc },
     `${resource}: ${how}${why && `: ${why}`}`,
   );
-  triggerMonitor(turn, resource);
+  triggerMonitor(context, resource);
   return true;
 }
 
 /** An operation other than a recurring one: it may be a stop, and after a start or a repair everything is as it should be. */
-function isUnderWay(turn: StepContext, resource: ResourceId): boolean {
+function isUnderWay(context: StepContext, resource: ResourceId): boolean {
   const isIt = ({ spec }: Call) => spec.resource === resource && spec.interval === 0;
-  return Object.values(turn.state.execution.calls).some(isIt);
+  return Object.values(context.state.execution.calls).some(isIt);
 }
 
 /** All members have the intent, and the order is on its way: a start that ended after it would be one that nobody knows of. */
 function isToBeStopped({ state, self }: StepContext, resource: ResourceId): boolean {
-  return state.table.nodes[self]?.operations[operationKey(resource, "stop", 0)]?.outcome === "pending";
+  return state.status.nodes[self]?.operations[operationKey(resource, "stop", 0)]?.outcome === "pending";
 }
 
 /** Without a monitor nobody would learn that the repair was not enough. */
-function isMonitored(turn: StepContext, resource: ResourceId): boolean {
-  return monitorsOf(turn, resource).length > 0;
+function isMonitored(context: StepContext, resource: ResourceId): boolean {
+  return monitorsOf(context, resource).length > 0;
 }
 
-function monitorsOf(turn: StepContext, resource: ResourceId): readonly Call[] {
-  const calls = Object.values(turn.state.execution.recurring).map(({ call }) => call);
+function monitorsOf(context: StepContext, resource: ResourceId): readonly Call[] {
+  const calls = Object.values(context.state.execution.recurring).map(({ call }) => call);
   return calls.filter(({ spec }) => spec.resource === resource);
 }
 
-function whyNot(turn: StepContext, resource: ResourceId): Cause | undefined {
-  if (turn.state.fenced || !actingView(turn.state.membership))
+function whyNot(context: StepContext, resource: ResourceId): Cause | undefined {
+  if (context.state.fenced || !actingView(context.state.membership))
     return cause("no-view", [], "this node does not act in a view");
-  if (isPromoted(turn, resource)) return cause("promoted", [], "it is promoted, which a start would not make it again");
-  if (hasFailed(turn, resource)) return cause("monitor-failed", [], "its monitor has failed already");
-  if (!isManaged(turn, resource)) return cause("unmanaged", [], "the cluster does not manage it");
-  if (recentRepairs(turn, resource).length >= MOST)
+  if (isPromoted(context, resource))
+    return cause("promoted", [], "it is promoted, which a start would not make it again");
+  if (hasFailed(context, resource)) return cause("monitor-failed", [], "its monitor has failed already");
+  if (!isManaged(context, resource)) return cause("unmanaged", [], "the cluster does not manage it");
+  if (recentRepairs(context, resource).length >= MOST)
     return cause("repair-limit", [MOST], `it was put back ${MOST} times within a minute`);
   return undefined;
 }
 
-function isPromoted(turn: StepContext, resource: ResourceId): boolean {
-  return monitorsOf(turn, resource).some(({ expectedRc }) => expectedRc === OcfRc.promoted);
+function isPromoted(context: StepContext, resource: ResourceId): boolean {
+  return monitorsOf(context, resource).some(({ expectedRc }) => expectedRc === OcfRc.promoted);
 }
 
-function hasFailed(turn: StepContext, resource: ResourceId): boolean {
-  const records = turn.state.table.nodes[turn.self]?.operations ?? {};
-  return monitorsOf(turn, resource).some(({ spec, expectedRc }) => {
+function hasFailed(context: StepContext, resource: ResourceId): boolean {
+  const records = context.state.status.nodes[context.self]?.operations ?? {};
+  return monitorsOf(context, resource).some(({ spec, expectedRc }) => {
     const record = records[operationKey(resource, spec.operation, spec.interval)];
     return record?.outcome !== "pending" && record?.rc !== expectedRc;
   });
 }
 
 /** By the very facts that decisions rest on; so this is the scheduler's word, and not a second rule. */
-function isManaged(turn: StepContext, resource: ResourceId): boolean {
-  const { table: status, nodeIds } = turn.state;
-  const { configuration } = newestRevision(turn.state);
-  const now = tryView({ configuration, status, nodeIds, quorate: isQuorate(turn.state), now: turn.now.wall });
+function isManaged(context: StepContext, resource: ResourceId): boolean {
+  const { status, nodeIds } = context.state;
+  const { configuration } = newestRevision(context.state);
+  const now = tryView({ configuration, status, nodeIds, quorate: isQuorate(context.state), now: context.now.wall });
   const here = now?.resources
     .flatMap(instanceViews)
-    .find(({ historyId, on }) => historyId === resource && on.some(({ node }) => node === turn.self));
+    .find(({ historyId, on }) => historyId === resource && on.some(({ node }) => node === context.self));
   return here?.managed === true && !here.blocked;
 }
 
-function recentRepairs(turn: StepContext, resource: ResourceId): readonly number[] {
-  const since = turn.now.mono - WINDOW_MS;
-  return (turn.state.execution.repairs[resource] ?? []).filter((at) => at > since);
+function recentRepairs(context: StepContext, resource: ResourceId): readonly number[] {
+  const since = context.now.mono - WINDOW_MS;
+  return (context.state.execution.repairs[resource] ?? []).filter((at) => at > since);
 }
 
-function remember(turn: StepContext, resource: ResourceId): void {
-  const { execution } = turn.state;
-  const repairs = { ...execution.repairs, [resource]: [...recentRepairs(turn, resource), turn.now.mono] };
-  setExecutorState(turn, { execution: { ...execution, repairs } });
+function remember(context: StepContext, resource: ResourceId): void {
+  const { execution } = context.state;
+  const repairs = { ...execution.repairs, [resource]: [...recentRepairs(context, resource), context.now.mono] };
+  setExecutorState(context, { execution: { ...execution, repairs } });
 }

@@ -20,21 +20,21 @@ type Asked = Extract<Request, { kind: "run-by-hand" }>;
 
 const LOOKING = ["monitor", "validate-all", "meta-data"];
 
-export function runByHand(turn: StepContext, id: number, author: string, asked: Asked): void {
-  const { configuration } = newestRevision(turn.state);
+export function runByHand(context: StepContext, id: number, author: string, asked: Asked): void {
+  const { configuration } = newestRevision(context.state);
   const primitive = allResources(configuration).find((each) => each.id === asked.resource);
   if (primitive?.kind !== "primitive") {
     const message = primitive
       ? `${asked.resource} is a ${primitive.kind}: name one of its primitives`
       : noResource(asked);
-    turn.reply(id, { kind: "refused", code: primitive ? "invalid" : "no-such-object", message });
+    context.reply(id, { kind: "refused", code: primitive ? "invalid" : "no-such-object", message });
     return;
   }
-  if (!LOOKING.includes(asked.operation)) noteCommand(turn, author, askedCommand(asked));
-  const ticket = turn.takeTicket();
-  setExecutorState(turn, { runsByHand: { ...turn.state.runsByHand, [ticket]: id } });
+  if (!LOOKING.includes(asked.operation)) noteCommand(context, author, askedCommand(asked));
+  const ticket = context.takeTicket();
+  setExecutorState(context, { forcedOperations: { ...context.state.forcedOperations, [ticket]: id } });
   const { params } = plainOptions(primitive, configuration);
-  turn.emit({ kind: "run-operation", ticket, operation: specOf(turn, primitive, params, asked) });
+  context.emit({ kind: "run-operation", ticket, operation: specOf(context, primitive, params, asked) });
 }
 
 function noResource({ resource }: Asked): string {
@@ -42,11 +42,16 @@ function noResource({ resource }: Asked): string {
 }
 
 /** What runs here is asked with the parameters that it runs with. */
-function specOf(turn: StepContext, primitive: Primitive, params: OperationSpec["params"], asked: Asked): OperationSpec {
+function specOf(
+  context: StepContext,
+  primitive: Primitive,
+  params: OperationSpec["params"],
+  asked: Asked,
+): OperationSpec {
   const { operation, level } = asked;
-  const timeoutMs = asked.timeoutMs ?? timeoutOf(newestRevision(turn.state).configuration, primitive, operation);
-  const active = turn.state.execution.active[primitive.id];
-  const meta = { CRM_meta_timeout: String(timeoutMs), CRM_meta_on_node: turn.self };
+  const timeoutMs = asked.timeoutMs ?? timeoutOf(newestRevision(context.state).configuration, primitive, operation);
+  const active = context.state.execution.active[primitive.id];
+  const meta = { CRM_meta_timeout: String(timeoutMs), CRM_meta_on_node: context.self };
   return {
     resource: primitive.id,
     agent: primitive.agent,
@@ -63,10 +68,10 @@ function timeoutOf({ opDefaults, opDefaultSets }: Configuration, { operations }:
 }
 
 /** False when nobody asked for it. */
-export function ranByHand(turn: StepContext, ticket: number, { kind, rc, exitReason }: OperationResult): boolean {
-  const { [ticket]: id, ...others } = turn.state.runsByHand;
+export function ranByHand(context: StepContext, ticket: number, { kind, rc, exitReason }: OperationResult): boolean {
+  const { [ticket]: id, ...others } = context.state.forcedOperations;
   if (id === undefined) return false;
-  setExecutorState(turn, { runsByHand: others });
-  turn.reply(id, { kind: "ran", timedOut: kind === "timed-out", rc, reason: exitReason });
+  setExecutorState(context, { forcedOperations: others });
+  context.reply(id, { kind: "ran", timedOut: kind === "timed-out", rc, reason: exitReason });
   return true;
 }

@@ -10,24 +10,24 @@ import type { ResourceId } from "../../model/names.js";
 import type { StepContext } from "../context/step-context.js";
 import { setExecutorState } from "./writer.js";
 
-export function publishHandoverData(turn: StepContext, resource: ResourceId, text: string): void {
-  setExecutorState(turn, { bequests: { ...turn.state.bequests, [resource]: text } });
-  tellOthers(turn, resource, text);
+export function publishHandoverData(context: StepContext, resource: ResourceId, text: string): void {
+  setExecutorState(context, { handoverData: { ...context.state.handoverData, [resource]: text } });
+  tellOthers(context, resource, text);
 }
 
 /** In a new view: who has just come in has none. */
-export function leaveAnew(turn: StepContext): void {
-  for (const [resource, text] of Object.entries(turn.state.bequests)) tellOthers(turn, resource, text);
+export function leaveAnew(context: StepContext): void {
+  for (const [resource, text] of Object.entries(context.state.handoverData)) tellOthers(context, resource, text);
 }
 
 /** Another node's agent has left something: it is the last that ran the resource. */
-export function inherit(turn: StepContext, resource: ResourceId, text: string): void {
-  const { [resource]: _mine, ...bequests } = turn.state.bequests;
-  setExecutorState(turn, { bequests });
-  turn.emit({ kind: "bequest", resource, text });
+export function inherit(context: StepContext, resource: ResourceId, text: string): void {
+  const { [resource]: _mine, ...bequests } = context.state.handoverData;
+  setExecutorState(context, { handoverData: bequests });
+  context.emit({ kind: "bequest", resource, text });
 }
 
-function tellOthers(turn: StepContext, resource: ResourceId, text: string): void {
-  const others = memberNames(turn.state.membership.view).filter((node) => node !== turn.self);
-  turn.send(others, { kind: "bequest", resource, text });
+function tellOthers(context: StepContext, resource: ResourceId, text: string): void {
+  const others = memberNames(context.state.membership.view).filter((node) => node !== context.self);
+  context.send(others, { kind: "bequest", resource, text });
 }

@@ -7,18 +7,18 @@ import { cause } from "../../model/trace.js";
 import type { StepContext } from "../context/step-context.js";
 import { changeStatus } from "../replication/broadcast.js";
 
-export function lookAgainAt(turn: StepContext, arrivals: readonly UnconfirmedMigration[]): void {
-  if (arrivals.length > 0) changeStatus(turn, reprobeMigrationTargets(turn, arrivals), { kind: "nothing" });
+export function lookAgainAt(context: StepContext, arrivals: readonly UnconfirmedMigration[]): void {
+  if (arrivals.length > 0) changeStatus(context, reprobeMigrationTargets(context, arrivals), { kind: "nothing" });
 }
 
 /** The transition under way could start elsewhere what runs there: it is given up. What is returned all are to know. */
 export function reprobeMigrationTargets(
-  turn: StepContext,
+  context: StepContext,
   arrivals: readonly UnconfirmedMigration[],
 ): readonly StatusChange[] {
   const nodes = sortedNames(new Set(arrivals.map(({ node }) => node)));
   if (nodes.length > 0)
-    turn.abortTransition(
+    context.abortTransition(
       cause("migration-uncertain", [nodes], `${nodes.join(" and ")} may have got what was migrating`),
     );
   return arrivals.flatMap(reprobeChanges);

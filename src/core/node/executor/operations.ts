@@ -41,14 +41,14 @@ const ENDING: readonly string[] = ["stop", "demote"];
 /** Exit codes of what has not failed to run. */
 const RUNNING: readonly ExitCode[] = [OcfRc.ok, OcfRc.promoted, OcfRc.degraded, OcfRc.degradedPromoted];
 
-export function execute(turn: StepContext, order: Extract<PeerMessage, { kind: "execute" }>): void {
+export function execute(context: StepContext, order: Extract<PeerMessage, { kind: "execute" }>): void {
   const { callId, expectedRc, digest } = order;
-  const spec = asItRuns(turn, order.operation);
-  if (ENDING_MONITORS.has(spec.operation)) stopMonitors(turn, spec.resource);
+  const spec = asItRuns(context, order.operation);
+  if (ENDING_MONITORS.has(spec.operation)) stopMonitors(context, spec.resource);
   const call: Call = { callId, spec, expectedRc, digest, repeats: false };
   if (spec.interval > 0)
-    setRecurring(turn, keyOf(spec), { call, due: turn.now.mono, running: true, again: false, misses: NO_MISSES });
-  start(turn, call);
+    setRecurring(context, keyOf(spec), { call, due: context.now.mono, running: true, again: false, misses: NO_MISSES });
+  start(context, call);
 }
 
 /**
@@ -69,29 +69,29 @@ export function highestCallId({ calls, recurring }: ExecutionState): number {
 }
 
 /** The DC orders anew what it still wants. */
-export function stopMonitors(turn: StepContext, resource: ResourceId): void {
-  dropRecurring(turn, (recurring) => recurring.call.spec.resource === resource);
-  const calls = Object.entries(turn.state.execution.calls).filter(
+export function stopMonitors(context: StepContext, resource: ResourceId): void {
+  dropRecurring(context, (recurring) => recurring.call.spec.resource === resource);
+  const calls = Object.entries(context.state.execution.calls).filter(
     ([, { spec }]) => spec.interval === 0 || spec.resource !== resource,
   );
-  setCalls(turn, Object.fromEntries(calls));
+  setCalls(context, Object.fromEntries(calls));
 }
 
-export function cancel(turn: StepContext, resource: ResourceId, operation: string, interval: number): void {
-  stopRecurring(turn, operationKey(resource, operation, interval));
+export function cancel(context: StepContext, resource: ResourceId, operation: string, interval: number): void {
+  stopRecurring(context, operationKey(resource, operation, interval));
 }
 
 /**
  * All that runs here, at once and without being asked by a DC: this node is to run nothing any more. The stop of a resource
  * that is being started comes after its start.
  */
-export function stopEverything(turn: StepContext): void {
-  dropRecurring(turn, () => true);
-  const { active, calls } = turn.state.execution;
+export function stopEverything(context: StepContext): void {
+  dropRecurring(context, () => true);
+  const { active, calls } = context.state.execution;
   const underWay = Object.values(calls).map(({ spec }) => [spec.resource, spec] as const);
   const specs = Object.values({ ...Object.fromEntries(underWay), ...active });
   for (const spec of specs) {
-    start(turn, {
+    start(context, {
       callId: 0,
       spec: { ...spec, operation: "stop", interval: 0 },
       expectedRc: 0,
@@ -102,45 +102,45 @@ export function stopEverything(turn: StepContext): void {
 }
 
 /** Nothing is under way. */
-export function isEmptied(turn: StepContext): boolean {
-  return Object.keys(turn.state.execution.calls).length === 0;
+export function isEmptied(context: StepContext): boolean {
+  return Object.keys(context.state.execution.calls).length === 0;
 }
 
-export function stopRecurring(turn: StepContext, key: string): void {
-  dropRecurring(turn, (recurring) => keyOf(recurring.call.spec) === key);
+export function stopRecurring(context: StepContext, key: string): void {
+  dropRecurring(context, (recurring) => keyOf(recurring.call.spec) === key);
 }
 
-export function start(turn: StepContext, call: Call): void {
-  const ticket = turn.takeTicket();
-  setCalls(turn, { ...turn.state.execution.calls, [ticket]: call });
-  turn.emit({ kind: "run-operation", ticket, operation: withTrace(turn, call.spec) });
+export function start(context: StepContext, call: Call): void {
+  const ticket = context.takeTicket();
+  setCalls(context, { ...context.state.execution.calls, [ticket]: call });
+  context.emit({ kind: "run-operation", ticket, operation: withTrace(context, call.spec) });
 }
 
 /** Asked for each run, so that it counts at once, and for what was ordered long ago, too. */
-function withTrace(turn: StepContext, spec: OperationSpec): OperationRun {
-  const { configuration } = newestRevision(turn.state);
+function withTrace(context: StepContext, spec: OperationSpec): OperationRun {
+  const { configuration } = newestRevision(context.state);
   const resource = spec.resource.replace(/:\d+$/, "");
   const trace = traceForRun(configuration, resource, spec);
   return trace ? { ...spec, trace: { ...trace, hidden: secretNames(configuration, resource) } } : spec;
 }
 
-export function operationFinished(turn: StepContext, ticket: number, result: OperationResult): void {
-  const { [ticket]: call, ...calls } = turn.state.execution.calls;
+export function operationFinished(context: StepContext, ticket: number, result: OperationResult): void {
+  const { [ticket]: call, ...calls } = context.state.execution.calls;
   if (!call) return;
-  setCalls(turn, calls);
-  const isAway = call.repeats && isMomentarilyAway(turn, call.spec.resource);
-  if (!isAway) noteActive(turn, call.spec, result);
-  if (turn.state.fenced) return;
+  setCalls(context, calls);
+  const isAway = call.repeats && isMomentarilyAway(context, call.spec.resource);
+  if (!isAway) noteActive(context, call.spec, result);
+  if (context.state.fenced) return;
   const key = keyOf(call.spec);
-  const recurring = turn.state.execution.recurring[key];
+  const recurring = context.state.execution.recurring[key];
   const current = recurring?.call.callId === call.callId;
   if (call.repeats && !current) return; // cancelled meanwhile: nobody waits for it
-  const before = turn.state.table.nodes[turn.self]?.operations[key];
+  const before = context.state.status.nodes[context.self]?.operations[key];
   const judged = withTolerance(result, recurring?.misses ?? NO_MISSES, call.spec.params, call.expectedRc);
-  if (recurring && judged.tolerated) traceCause(turn, judged.tolerated);
-  const record = recordOf(turn, call, recurring ? judged.result : result, before);
-  if (!call.repeats || !(isAway || sameResult(before, record))) report(turn, key, record, !call.repeats);
-  if (recurring && current) rearm(turn, key, { ...recurring, misses: judged.misses });
+  if (recurring && judged.tolerated) traceCause(context, judged.tolerated);
+  const record = recordOf(context, call, recurring ? judged.result : result, before);
+  if (!call.repeats || !(isAway || sameResult(before, record))) report(context, key, record, !call.repeats);
+  if (recurring && current) rearm(context, key, { ...recurring, misses: judged.misses });
 }
 
 /** It is being put back, or will be. What a monitor finds now is known, and will be true no longer; the next look says what came of it. */
@@ -150,22 +150,22 @@ function isMomentarilyAway({ state }: StepContext, resource: ResourceId): boolea
 }
 
 /** What runs here, with the parameters that it was started, or found, with. */
-function noteActive(turn: StepContext, spec: OperationSpec, { kind, rc }: OperationResult): void {
-  const { execution } = turn.state;
+function noteActive(context: StepContext, spec: OperationSpec, { kind, rc }: OperationResult): void {
+  const { execution } = context.state;
   const { [spec.resource]: known, ...others } = execution.active;
   const runs = RUNNING.includes(rc) && kind === "exited" && SHOWING.includes(spec.operation);
   const ended = kind === "exited" && (spec.operation === "stop" ? rc === OcfRc.ok : rc === OcfRc.notRunning);
   // What could not be stopped runs, and what could not be started may.
   const wasBegun = ["start", "migrate_from"].includes(spec.operation) && rc !== OcfRc.notInstalled;
   const mayRun = !ended && (spec.operation === "stop" || wasBegun);
-  if (ended && known) setExecutorState(turn, { execution: { ...execution, active: others } });
+  if (ended && known) setExecutorState(context, { execution: { ...execution, active: others } });
   const begins = runs && BEGINNING.includes(spec.operation);
   if (begins || ((runs || mayRun) && !known))
-    setExecutorState(turn, { execution: { ...execution, active: { ...others, [spec.resource]: spec } } });
+    setExecutorState(context, { execution: { ...execution, active: { ...others, [spec.resource]: spec } } });
 }
 
 function recordOf(
-  turn: StepContext,
+  context: StepContext,
   call: Call,
   result: OperationResult,
   before: OperationRecord | undefined,
@@ -181,7 +181,7 @@ function recordOf(
     rc: result.rc,
     expectedRc: call.expectedRc,
     exitReason: result.exitReason,
-    lastRcChange: turn.now.wall,
+    lastRcChange: context.now.wall,
     execMs: result.execMs,
     queueMs: result.queueMs,
     digest: call.digest,
@@ -204,63 +204,63 @@ function sameResult(a: OperationRecord | undefined, b: OperationRecord): boolean
   return a?.outcome === b.outcome && a.rc === b.rc && a.callId === b.callId;
 }
 
-function report(turn: StepContext, key: string, record: OperationRecord, first: boolean): void {
-  if (leavesRecord(record)) recordOwnResult(turn, key, record);
-  tellOperation(turn, record, first);
-  const view = actingView(turn.state.membership);
-  if (view) turn.send([view.id.node], { kind: "executed", view: view.id, record });
+function report(context: StepContext, key: string, record: OperationRecord, first: boolean): void {
+  if (leavesRecord(record)) recordOwnResult(context, key, record);
+  tellOperation(context, record, first);
+  const view = actingView(context.state.membership);
+  if (view) context.send([view.id.node], { kind: "executed", view: view.id, record });
 }
 
 /**
  * This node's operations as they are, without those that a former DC meant to run and never ordered: in place of such a
  * one stands what it would have replaced, an earlier call that is still under way or has ended meanwhile.
  */
-export function ownOperations(turn: StepContext): NodeStatus["operations"] {
-  const known = turn.state.table.nodes[turn.self]?.operations ?? {};
+export function ownOperations(context: StepContext): NodeStatus["operations"] {
+  const known = context.state.status.nodes[context.self]?.operations ?? {};
   const entries = Object.entries(known).flatMap(([key, record]) => {
-    const last = isOnlyMeant(turn, record) ? beforeIntent(turn, key, record) : record;
+    const last = isOnlyMeant(context, record) ? beforeIntent(context, key, record) : record;
     return last ? [[key, last] as const] : [];
   });
   return Object.fromEntries(entries);
 }
 
-function isOnlyMeant(turn: StepContext, { outcome, callId }: OperationRecord): boolean {
-  return outcome === "pending" && !Object.values(turn.state.execution.calls).some((call) => call.callId === callId);
+function isOnlyMeant(context: StepContext, { outcome, callId }: OperationRecord): boolean {
+  return outcome === "pending" && !Object.values(context.state.execution.calls).some((call) => call.callId === callId);
 }
 
-function beforeIntent(turn: StepContext, key: string, intent: OperationRecord): OperationRecord | undefined {
-  const { calls } = turn.state.execution;
+function beforeIntent(context: StepContext, key: string, intent: OperationRecord): OperationRecord | undefined {
+  const { calls } = context.state.execution;
   const underWay = Object.values(calls).filter((call) => keyOf(call.spec) === key);
   const callId = Math.max(...underWay.map((call) => call.callId));
-  return underWay.length > 0 ? { ...intent, callId } : turn.state.overtaken[key];
+  return underWay.length > 0 ? { ...intent, callId } : context.state.supersededResults[key];
 }
 
 /** The next run is due a whole number of intervals after the first: a slow run delays nothing but itself. */
-function rearm(turn: StepContext, key: string, recurring: Recurring): void {
+function rearm(context: StepContext, key: string, recurring: Recurring): void {
   const { interval } = recurring.call.spec;
-  const behind = Math.max(0, turn.now.mono - recurring.due);
-  const due = recurring.again ? turn.now.mono : recurring.due + (Math.floor(behind / interval) + 1) * interval;
+  const behind = Math.max(0, context.now.mono - recurring.due);
+  const due = recurring.again ? context.now.mono : recurring.due + (Math.floor(behind / interval) + 1) * interval;
   const call = { ...recurring.call, repeats: true };
-  setRecurring(turn, key, { ...recurring, call, due, running: false, again: false });
-  runDue(turn);
+  setRecurring(context, key, { ...recurring, call, due, running: false, again: false });
+  runDue(context);
 }
 
-export function runDue(turn: StepContext): void {
-  for (const [key, recurring] of Object.entries(turn.state.execution.recurring)) {
-    if (recurring.running || recurring.due > turn.now.mono) continue;
-    setRecurring(turn, key, { ...recurring, running: true });
-    start(turn, recurring.call);
+export function runDue(context: StepContext): void {
+  for (const [key, recurring] of Object.entries(context.state.execution.recurring)) {
+    if (recurring.running || recurring.due > context.now.mono) continue;
+    setRecurring(context, key, { ...recurring, running: true });
+    start(context, recurring.call);
   }
 }
 
 /** The process of a running resource is gone: its monitors look at once instead of at their next turn. */
-export function triggerMonitor(turn: StepContext, resource: ResourceId): void {
-  for (const [key, recurring] of Object.entries(turn.state.execution.recurring)) {
+export function triggerMonitor(context: StepContext, resource: ResourceId): void {
+  for (const [key, recurring] of Object.entries(context.state.execution.recurring)) {
     if (recurring.call.spec.resource !== resource) continue;
-    const next = recurring.running ? { ...recurring, again: true } : { ...recurring, due: turn.now.mono };
-    setRecurring(turn, key, next);
+    const next = recurring.running ? { ...recurring, again: true } : { ...recurring, due: context.now.mono };
+    setRecurring(context, key, next);
   }
-  runDue(turn);
+  runDue(context);
 }
 
 /** Asked after every step. */
@@ -273,18 +273,18 @@ export function executionDeadline({ recurring }: ExecutionState): number {
   return deadline;
 }
 
-function dropRecurring(turn: StepContext, which: (recurring: Recurring) => boolean): void {
-  const kept = Object.entries(turn.state.execution.recurring).filter(([, recurring]) => !which(recurring));
-  setExecutorState(turn, { execution: { ...turn.state.execution, recurring: Object.fromEntries(kept) } });
+function dropRecurring(context: StepContext, which: (recurring: Recurring) => boolean): void {
+  const kept = Object.entries(context.state.execution.recurring).filter(([, recurring]) => !which(recurring));
+  setExecutorState(context, { execution: { ...context.state.execution, recurring: Object.fromEntries(kept) } });
 }
 
-function setRecurring(turn: StepContext, key: string, recurring: Recurring): void {
-  const all = { ...turn.state.execution.recurring, [key]: recurring };
-  setExecutorState(turn, { execution: { ...turn.state.execution, recurring: all } });
+function setRecurring(context: StepContext, key: string, recurring: Recurring): void {
+  const all = { ...context.state.execution.recurring, [key]: recurring };
+  setExecutorState(context, { execution: { ...context.state.execution, recurring: all } });
 }
 
-function setCalls(turn: StepContext, calls: Readonly<Record<number, Call>>): void {
-  setExecutorState(turn, { execution: { ...turn.state.execution, calls } });
+function setCalls(context: StepContext, calls: Readonly<Record<number, Call>>): void {
+  setExecutorState(context, { execution: { ...context.state.execution, calls } });
 }
 
 function keyOf(spec: OperationSpec): string {
@@ -292,9 +292,9 @@ function keyOf(spec: OperationSpec): string {
 }
 
 /** A monitor that is forgotten is asked for again; if the old one went on, its results would count as older than the new probe. */
-export function stopForgotten(turn: StepContext, changes: readonly StatusChange[]): void {
+export function stopForgotten(context: StepContext, changes: readonly StatusChange[]): void {
   for (const change of changes) {
-    if (change.kind !== "forget-operations" || change.node !== turn.self) continue;
-    for (const key of change.keys) stopRecurring(turn, key);
+    if (change.kind !== "forget-operations" || change.node !== context.self) continue;
+    for (const key of change.keys) stopRecurring(context, key);
   }
 }

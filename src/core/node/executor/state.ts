@@ -7,9 +7,9 @@ import type { ResourceId } from "../../model/names.js";
 export interface ExecutorSlice {
   readonly execution: ExecutionState;
   /** The client request ID of each running forced operation, by correlation ID. */
-  readonly runsByHand: Readonly<Record<number, number>>;
+  readonly forcedOperations: Readonly<Record<number, number>>;
   readonly leases: LeaseState;
-  readonly bequests: HandoverData;
+  readonly handoverData: HandoverData;
 }
 
 export interface ExecutionState {
@@ -64,7 +64,7 @@ export type HandoverData = Readonly<Record<ResourceId, string>>;
 
 export const INITIAL_EXECUTOR_STATE: ExecutorSlice = {
   execution: { calls: {}, active: {}, recurring: {}, repairs: {} },
-  runsByHand: {},
+  forcedOperations: {},
   leases: { leased: [], of: undefined, held: {}, lapsed: [] },
-  bequests: {},
+  handoverData: {},
 };

@@ -13,29 +13,29 @@ import { setFencerState } from "./writer.js";
 
 type Asked = Extract<Request, { kind: "ask-device" }>;
 
-export function askDevice(turn: StepContext, id: number, { device: name, question, node }: Asked): void {
-  const configuration = withSecretValues(newestRevision(turn.state));
+export function askDevice(context: StepContext, id: number, { device: name, question, node }: Asked): void {
+  const configuration = withSecretValues(newestRevision(context.state));
   const device = fenceDevices(configuration).find((each) => each.id === name);
   if (!device) {
-    turn.reply(id, { kind: "refused", code: "no-such-object", message: `there is no fence device '${name}'` });
+    context.reply(id, { kind: "refused", code: "no-such-object", message: `there is no fence device '${name}'` });
     return;
   }
   if (question === "status" && node === undefined) {
-    turn.reply(id, { kind: "refused", code: "invalid", message: "status of which node?" });
+    context.reply(id, { kind: "refused", code: "invalid", message: "status of which node?" });
     return;
   }
-  const ticket = turn.takeTicket();
-  setFencerState(turn, { deviceQuestions: { ...turn.state.deviceQuestions, [ticket]: { id, question } } });
+  const ticket = context.takeTicket();
+  setFencerState(context, { deviceQueries: { ...context.state.deviceQueries, [ticket]: { id, question } } });
   const about = node === undefined ? undefined : { node, port: portOf(device, node) };
-  turn.emit({ kind: "run-fence-agent", ticket, run: deviceRun(device, question, configuration, about) });
+  context.emit({ kind: "run-fence-agent", ticket, run: deviceRun(device, question, configuration, about) });
 }
 
 /** False when nobody asked for it. */
-export function deviceAnswered(turn: StepContext, ticket: number, result: FenceAgentResult): boolean {
-  const { [ticket]: asked, ...others } = turn.state.deviceQuestions;
+export function deviceAnswered(context: StepContext, ticket: number, result: FenceAgentResult): boolean {
+  const { [ticket]: asked, ...others } = context.state.deviceQueries;
   if (!asked) return false;
-  setFencerState(turn, { deviceQuestions: others });
-  turn.reply(asked.id, responseTo(asked.question, result));
+  setFencerState(context, { deviceQueries: others });
+  context.reply(asked.id, responseTo(asked.question, result));
   return true;
 }
 

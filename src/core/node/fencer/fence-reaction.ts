@@ -31,64 +31,65 @@ import { setFencerState } from "./writer.js";
 /** Tokens. */
 const TELL_AGAIN = 2;
 
-export function tellFenced(turn: StepContext, node: NodeName, { incarnation }: Heartbeat): void {
-  const { table, settings, aliveAfterShot, membership } = turn.state;
-  const row = table.nodes[node];
-  if (row?.state !== "fenced" || row.incarnation !== incarnation || !isQuorate(turn.state)) return;
+export function tellFenced(context: StepContext, node: NodeName, { incarnation }: Heartbeat): void {
+  const { status, settings, fencedButAlive, membership } = context.state;
+  const row = status.nodes[node];
+  if (row?.state !== "fenced" || row.incarnation !== incarnation || !isQuorate(context.state)) return;
   if (memberNames(actingView(membership)).includes(node)) return;
-  const known = aliveAfterShot[node];
-  const heard = known?.incarnation === incarnation ? known : { incarnation, tellAt: turn.now.mono + settings.tokenMs };
-  const due = heard.tellAt <= turn.now.mono;
+  const known = fencedButAlive[node];
+  const heard =
+    known?.incarnation === incarnation ? known : { incarnation, tellAt: context.now.mono + settings.tokenMs };
+  const due = heard.tellAt <= context.now.mono;
   if (known === heard && !due) return;
-  const tellAt = due ? turn.now.mono + TELL_AGAIN * settings.tokenMs : heard.tellAt;
-  setFencerState(turn, { aliveAfterShot: { ...aliveAfterShot, [node]: { incarnation, tellAt } } });
+  const tellAt = due ? context.now.mono + TELL_AGAIN * settings.tokenMs : heard.tellAt;
+  setFencerState(context, { fencedButAlive: { ...fencedButAlive, [node]: { incarnation, tellAt } } });
   if (!due) return;
-  turn.trace(
+  context.trace(
     "error",
     "fencing.target-alive",
     { node },
     `${node} counts as fenced and is alive: it is told to stop everything`,
   );
-  turn.send([node], { kind: "tell-fenced", incarnation });
-  if (turn.state.dc) noteLie(turn, node);
+  context.send([node], { kind: "tell-fenced", incarnation });
+  if (context.state.dc) noteLie(context, node);
 }
 
 /** What was taken for a success was none, and a device that did it once is not to be relied on. */
-function noteLie(turn: StepContext, node: NodeName): void {
-  const record = turn.state.table.fencing.findLast(({ target, action }) => target === node && action !== "on");
+function noteLie(context: StepContext, node: NodeName): void {
+  const record = context.state.status.fencing.findLast(({ target, action }) => target === node && action !== "on");
   if (record?.state !== "succeeded") return;
   const who = record.device === "" ? record.origin : record.device;
   const belief = who === WATCHDOG ? "its watchdog was to have reset it" : `${who} said that it is off`;
   const lie: FencingRecord = {
     ...record,
     state: "failed",
-    reason: traceCause(turn, cause("target-alive", [who], `${node} is alive, though ${belief}`)),
+    reason: traceCause(context, cause("target-alive", [who], `${node} is alive, though ${belief}`)),
   };
-  journalFencing(turn, lie);
-  changeStatus(turn, [{ kind: "fencing", record: lie }], { kind: "nothing" });
+  journalFencing(context, lie);
+  changeStatus(context, [{ kind: "fencing", record: lie }], { kind: "nothing" });
 }
 
 /** Whether this daemon is meant, and hears it for the first time: then it acts in no view any more. */
-export function isFencedHere(turn: StepContext, incarnation: number): boolean {
-  return incarnation === turn.state.settings.incarnation && !turn.state.fenced;
+export function isFencedHere(context: StepContext, incarnation: number): boolean {
+  return incarnation === context.state.settings.incarnation && !context.state.fenced;
 }
 
-export function beginToEnd(turn: StepContext, from: NodeName): void {
-  setFencerState(turn, { fenced: true });
-  turn.trace(
+export function beginToEnd(context: StepContext, from: NodeName): void {
+  setFencerState(context, { fenced: true });
+  context.trace(
     "error",
     "fencing.self-fenced",
     { by: from },
     `${from} says that this node was fenced: it stops everything, and ends`,
   );
-  if (reactsByPanic(newestRevision(turn.state).configuration)) panic(turn);
-  stopEverything(turn);
-  endIfEmptied(turn);
+  if (reactsByPanic(newestRevision(context.state).configuration)) panic(context);
+  stopEverything(context);
+  endIfEmptied(context);
 }
 
-function panic(turn: StepContext): void {
-  if (turn.state.settings.canReboot) turn.emit({ kind: "reboot" });
-  else turn.trace("error", "fencing.cannot-reboot", {}, NO_REBOOT);
+function panic(context: StepContext): void {
+  if (context.state.settings.canReboot) context.emit({ kind: "reboot" });
+  else context.trace("error", "fencing.cannot-reboot", {}, NO_REBOOT);
 }
 
 const NO_REBOOT = "fence-reaction is panic, but quorate.yaml does not say how this machine is reset (reboot)";
@@ -98,31 +99,31 @@ function reactsByPanic(configuration: Configuration): boolean {
 }
 
 /** Of other nodes the DC does not know it. */
-export function panicObstacle(turn: StepContext, configuration: Configuration): string | undefined {
-  const isNew = reactsByPanic(configuration) && !reactsByPanic(turn.dc.revision.configuration);
-  if (!isNew || turn.state.settings.canReboot) return undefined;
-  return `fence-reaction: panic needs \`reboot\` in quorate.yaml on every node, such as \`reboot: systemctl reboot --force --force\`; ${turn.self} has none`;
+export function panicObstacle(context: StepContext, configuration: Configuration): string | undefined {
+  const isNew = reactsByPanic(configuration) && !reactsByPanic(context.dc.revision.configuration);
+  if (!isNew || context.state.settings.canReboot) return undefined;
+  return `fence-reaction: panic needs \`reboot\` in quorate.yaml on every node, such as \`reboot: systemctl reboot --force --force\`; ${context.self} has none`;
 }
 
 /** Something was sent here, or may have been: a DC that wants to look here again has forgotten what was known. */
 function mayRunUnknown({ state, self }: StepContext): boolean {
-  const known = Object.values(state.table.nodes[self]?.operations ?? {}).map(({ resource }) => resource);
+  const known = Object.values(state.status.nodes[self]?.operations ?? {}).map(({ resource }) => resource);
   const isKnown = ({ id, agent }: Primitive) =>
     agent?.class === "stonith" || known.some((resource) => resource === id || resource.startsWith(`${id}:`));
   const { resources } = newestRevision(state).configuration;
   // A stop here does not rule out an arrival while the source is still sending.
   const isMigrationTarget =
-    mayHaveArrived(state.table.nodes, self) || pendingMigrationsTo(state.table.nodes, self).length > 0;
+    mayHaveArrived(state.status.nodes, self) || pendingMigrationsTo(state.status.nodes, self).length > 0;
   return isMigrationTarget || !resources.flatMap(primitivesOf).every(isKnown);
 }
 
-export function endIfEmptied(turn: StepContext): void {
-  if (!turn.state.fenced || !isEmptied(turn)) return;
-  const others = sortedKeys(turn.state.nodeIds).filter((node) => node !== turn.self);
+export function endIfEmptied(context: StepContext): void {
+  if (!context.state.fenced || !isEmptied(context)) return;
+  const others = sortedKeys(context.state.nodeIds).filter((node) => node !== context.self);
   // where a stop has failed, or something may run of which this node knows nothing, its silence has to do
-  const runs = Object.keys(turn.state.execution.active).length > 0 || mayRunUnknown(turn);
-  if (!runs) turn.send(others, { kind: "leave" });
-  turn.emit({
+  const runs = Object.keys(context.state.execution.active).length > 0 || mayRunUnknown(context);
+  if (!runs) context.send(others, { kind: "leave" });
+  context.emit({
     kind: "exit",
     code: "fenced",
     why: "this node was fenced, and is not to run before somebody has seen why",

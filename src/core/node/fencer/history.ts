@@ -39,15 +39,15 @@ function saysMore(record: FencingRecord, other: FencingRecord): boolean {
 }
 
 /** At the DC, when it was given entries that it lacked. */
-export function recallFencing(turn: StepContext, entries: readonly JournalEntry[]): void {
-  if (turn.dc.phase !== "ready") return;
-  const { fencing } = turn.state.table;
+export function recallFencing(context: StepContext, entries: readonly JournalEntry[]): void {
+  if (context.dc.phase !== "ready") return;
+  const { fencing } = context.state.status;
   const oldest = fencing.length < MAX_FENCING_RECORDS ? Number.NEGATIVE_INFINITY : (fencing[0]?.time ?? 0);
   const missing = mergedFencing([], entries, []).filter(
     ({ id, time }) => time > oldest && !fencing.some((record) => record.id === id),
   );
   changeStatus(
-    turn,
+    context,
     missing.map((record) => ({ kind: "fencing", record })),
     { kind: "nothing" },
   );

@@ -30,24 +30,24 @@ export function lastHeard({ state, now }: StepContext): readonly LastHeard[] {
   });
 }
 
-export function takeLastHeard(turn: StepContext, reports: readonly LastHeard[]): void {
+export function takeLastHeard(context: StepContext, reports: readonly LastHeard[]): void {
   if (reports.length === 0) return;
-  const heardAt = { ...turn.dc.heardAt };
+  const heardAt = { ...context.dc.lastHeartbeatAt };
   for (const { node, agoMs } of reports) {
-    heardAt[node] = Math.max(heardAt[node] ?? Number.NEGATIVE_INFINITY, turn.now.mono - agoMs);
+    heardAt[node] = Math.max(heardAt[node] ?? Number.NEGATIVE_INFINITY, context.now.mono - agoMs);
   }
-  setFencerDcState(turn, { heardAt });
+  setFencerDcState(context, { lastHeartbeatAt: heardAt });
 }
 
 /** After every step of a DC whose view is ready. */
-export function tendLeaseEnd(turn: StepContext): void {
-  const before = turn.state.table.leases;
-  const word = judge(turn);
+export function tendLeaseEnd(context: StepContext): void {
+  const before = context.state.status.leases;
+  const word = judge(context);
   if (before?.over === word?.over && before?.until === word?.until) return;
-  changeStatus(turn, [{ kind: "leases", ...(word ? { word } : {}) }], { kind: "nothing" });
+  changeStatus(context, [{ kind: "leases", ...(word ? { word } : {}) }], { kind: "nothing" });
   if (!word?.over) return;
-  const nodes = outsiders(turn.state, turn.dc);
-  turn.abortTransition(cause("leases-expired", [nodes], `the leases of ${nodes.join(" and ")} have run out`));
+  const nodes = outsiders(context.state, context.dc);
+  context.abortTransition(cause("leases-expired", [nodes], `the leases of ${nodes.join(" and ")} have run out`));
 }
 
 /** Undefined where nobody but the members could hold any. */
@@ -56,13 +56,13 @@ function judge({ state, dc, now }: StepContext): LeaseStatus | undefined {
   if (end === Number.NEGATIVE_INFINITY) return undefined;
   const over = end <= now.mono && dc.quorateSince !== undefined;
   const until = Math.round(now.wall + end - now.mono);
-  const said = state.table.leases?.until;
+  const said = state.status.leases?.until;
   return { over, until: said !== undefined && Math.abs(said - until) < DRIFT_MS ? said : until };
 }
 
 /** Monotonic time at which a DC has to look again. */
 export function leaseEndDeadline(state: NodeState, dc: DcState): number {
-  const isAwaited = state.table.leases?.over === false && dc.quorateSince !== undefined && dc.phase === "ready";
+  const isAwaited = state.status.leases?.over === false && dc.quorateSince !== undefined && dc.phase === "ready";
   return isAwaited ? leaseEnd(state, dc) : Number.POSITIVE_INFINITY;
 }
 
@@ -70,15 +70,15 @@ export function leaseEndDeadline(state: NodeState, dc: DcState): number {
 function leaseEnd(state: NodeState, dc: DcState): number {
   if (!holdsLeases(state)) return Number.NEGATIVE_INFINITY;
   const ends = outsiders(state, dc).map((node) =>
-    runOutAfter(dc.heardAt[node] ?? dc.installedAt, state.settings.tokenMs),
+    runOutAfter(dc.lastHeartbeatAt[node] ?? dc.installedAt, state.settings.tokenMs),
   );
   return Math.max(...ends);
 }
 
 /** Whoever is neither a member nor known to be off. */
-function outsiders({ table }: NodeState, { view }: DcState): readonly NodeName[] {
-  return sortedKeys(table.nodes).filter((node) => {
-    const isOff = ["fenced", "left"].includes(table.nodes[node]?.state ?? "unseen");
+function outsiders({ status }: NodeState, { view }: DcState): readonly NodeName[] {
+  return sortedKeys(status.nodes).filter((node) => {
+    const isOff = ["fenced", "left"].includes(status.nodes[node]?.state ?? "unseen");
     return !isOff && !view.members.some((member) => member.node === node);
   });
 }

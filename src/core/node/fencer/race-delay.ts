@@ -21,32 +21,34 @@ import type { StepContext } from "../context/step-context.js";
 const SHOTS = 10;
 
 export function fenceDelays(
-  turn: StepContext,
+  context: StepContext,
   { node: target, action, delayMs = 0 }: FenceAction,
   schedulerInput: TableFacts,
 ): readonly Delay[] {
   const asked = delayMs > 0 ? [{ ms: delayMs, code: "priority-fencing-delay", why: "priority-fencing-delay" }] : [];
-  return action === "on" || !mayShootBack(turn, target) ? asked : [...asked, ...inRace(turn, target, schedulerInput)];
+  return action === "on" || !mayShootBack(context, target)
+    ? asked
+    : [...asked, ...inRace(context, target, schedulerInput)];
 }
 
 /** Both halves of a cluster of two can act, and the target is not in this one. */
-function mayShootBack(turn: StepContext, target: NodeName): boolean {
-  const { layout } = turn.state;
-  if (Object.keys(layout.nodes).length !== 2 || memberNames(turn.dc.view).includes(target)) return false;
-  const noQuorumPolicy = clusterProperty(turn.dc.revision.configuration, "no-quorum-policy");
-  return layout.quorum.twoNode || noQuorumPolicy === "ignore";
+function mayShootBack(context: StepContext, target: NodeName): boolean {
+  const { membershipConfig } = context.state;
+  if (Object.keys(membershipConfig.nodes).length !== 2 || memberNames(context.dc.view).includes(target)) return false;
+  const noQuorumPolicy = clusterProperty(context.dc.revision.configuration, "no-quorum-policy");
+  return membershipConfig.quorum.twoNode || noQuorumPolicy === "ignore";
 }
 
-function inRace(turn: StepContext, target: NodeName, schedulerInput: TableFacts): readonly Delay[] {
-  const { configuration } = turn.dc.revision;
+function inRace(context: StepContext, target: NodeName, schedulerInput: TableFacts): readonly Delay[] {
+  const { configuration } = context.dc.revision;
   const view = tryView(schedulerInput);
   return raceDelay({
-    own: racer(turn, view, turn.self),
-    other: racer(turn, view, target),
-    blind: hasNoCarrier(turn.state),
-    configured: hasDelays(configuration, [turn.self, target]),
-    tokenMs: turn.state.settings.tokenMs,
-    shotMs: longestShot(turn.state.table.fencing),
+    own: racer(context, view, context.self),
+    other: racer(context, view, target),
+    blind: hasNoCarrier(context.state),
+    configured: hasDelays(configuration, [context.self, target]),
+    tokenMs: context.state.settings.tokenMs,
+    shotMs: longestShot(context.state.status.fencing),
     timeoutMs: stonithTimeout(configuration),
   });
 }
@@ -57,10 +59,10 @@ function longestShot(history: readonly FencingRecord[]): Millis | undefined {
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
-function racer(turn: StepContext, view: ClusterView | undefined, node: NodeName): Racer {
+function racer(context: StepContext, view: ClusterView | undefined, node: NodeName): Racer {
   const running = (view?.resources ?? []).flatMap(instanceViews).filter((one) => one.agent.class !== "stonith");
   return {
-    id: turn.state.nodeIds[node] ?? 0,
+    id: context.state.nodeIds[node] ?? 0,
     priority: view ? nodePriority(view.observation, view.settings.nodesByName.get(node)?.index ?? -1) : 0,
     running: running.filter(({ on }) => on.some((active) => active.node === node)).length,
   };
@@ -75,7 +77,7 @@ function hasDelays(configuration: Configuration, nodes: readonly NodeName[]): bo
 }
 
 /** None of its own links has a carrier: it is this node that is cut off. */
-export function hasNoCarrier({ layout, settings, noCarrier }: NodeState): boolean {
-  const links = layout.nodes[settings.self]?.addresses.length ?? 0;
-  return links > 0 && noCarrier.length >= links;
+export function hasNoCarrier({ membershipConfig, settings, linksWithoutCarrier }: NodeState): boolean {
+  const links = membershipConfig.nodes[settings.self]?.addresses.length ?? 0;
+  return links > 0 && linksWithoutCarrier.length >= links;
 }

@@ -26,7 +26,7 @@ import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
 import type { EndingReport } from "../../protocol/peer-messages.js";
-import type { NodeState } from "../context/state.js";
+import type { DcState, NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { journal } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
@@ -45,93 +45,93 @@ type NodeTable = Readonly<Record<NodeName, NodeStatus>>;
 
 // --- at every node --------------------------------------------------------------------------------------------------
 
-export function connectionClosed(turn: StepContext, { node, incarnation }: Member): void {
-  if (!Object.hasOwn(turn.state.nodeIds, node) || node === turn.self) return;
-  const known = turn.state.endings[node];
+export function connectionClosed(context: StepContext, { node, incarnation }: Member): void {
+  if (!Object.hasOwn(context.state.nodeIds, node) || node === context.self) return;
+  const known = context.state.peerExits[node];
   if (known && known.incarnation >= incarnation) return;
-  const at = turn.now.mono;
-  turn.trace("debug", "node.peer-exited", { node }, `${node} has closed its connections: its daemon has ended`);
-  remember(turn, node, { incarnation, at, since: known?.since ?? at });
+  const at = context.now.mono;
+  context.trace("debug", "node.peer-exited", { node }, `${node} has closed its connections: its daemon has ended`);
+  remember(context, node, { incarnation, at, since: known?.since ?? at });
 }
 
-export function hearAfterEnding(turn: StepContext, from: NodeName, incarnation: number): void {
-  const ending = turn.state.endings[from];
+export function hearAfterEnding(context: StepContext, from: NodeName, incarnation: number): void {
+  const ending = context.state.peerExits[from];
   if (!ending) return;
   if (incarnation > ending.incarnation) {
-    if (ending.back !== incarnation) remember(turn, from, { ...ending, back: incarnation });
+    if (ending.back !== incarnation) remember(context, from, { ...ending, back: incarnation });
   } else if (incarnation === ending.incarnation) {
-    const late = turn.now.mono - ending.at > OVERTAKEN * turn.state.settings.tokenMs;
-    if (late) keepEndings(turn, (node) => node !== from);
+    const late = context.now.mono - ending.at > OVERTAKEN * context.state.settings.tokenMs;
+    if (late) keepEndings(context, (node) => node !== from);
   }
 }
 
 /** Who is a member again, as another daemon, has come back. */
-export function forgetEndings(turn: StepContext, view: View): void {
+export function forgetEndings(context: StepContext, view: View): void {
   const isOver = (node: NodeName, { incarnation }: PeerExit) =>
     view.members.some((member) => member.node === node && member.incarnation > incarnation);
-  keepEndings(turn, (node, ending) => Object.hasOwn(turn.state.nodeIds, node) && !isOver(node, ending));
+  keepEndings(context, (node, ending) => Object.hasOwn(context.state.nodeIds, node) && !isOver(node, ending));
 }
 
 /** For the DC of a new view: it may have started a moment ago, and have seen nothing. */
-export function endingReports({ endings }: NodeState, now: number): readonly EndingReport[] {
-  return sortedKeys(endings).flatMap((node) => {
-    const ending = endings[node];
+export function endingReports({ peerExits }: NodeState, now: number): readonly EndingReport[] {
+  return sortedKeys(peerExits).flatMap((node) => {
+    const ending = peerExits[node];
     return ending ? { node, incarnation: ending.incarnation, agoMs: Math.round(now - ending.since) } : [];
   });
 }
 
-export function takeEndingReports(turn: StepContext, reports: readonly EndingReport[]): void {
+export function takeEndingReports(context: StepContext, reports: readonly EndingReport[]): void {
   for (const { node, incarnation, agoMs } of reports) {
-    const known = turn.state.endings[node];
-    const stranger = node === turn.self || !Object.hasOwn(turn.state.nodeIds, node);
+    const known = context.state.peerExits[node];
+    const stranger = node === context.self || !Object.hasOwn(context.state.nodeIds, node);
     if (stranger || (known && known.incarnation >= incarnation)) continue;
-    const since = turn.now.mono - Math.max(0, agoMs);
-    remember(turn, node, { incarnation, at: turn.now.mono, since });
+    const since = context.now.mono - Math.max(0, agoMs);
+    remember(context, node, { incarnation, at: context.now.mono, since });
   }
 }
 
-function remember(turn: StepContext, node: NodeName, ending: PeerExit): void {
-  setFencerState(turn, { endings: { ...turn.state.endings, [node]: ending } });
+function remember(context: StepContext, node: NodeName, ending: PeerExit): void {
+  setFencerState(context, { peerExits: { ...context.state.peerExits, [node]: ending } });
 }
 
-function keepEndings(turn: StepContext, isKept: (node: NodeName, ending: PeerExit) => boolean): void {
-  const entries = Object.entries(turn.state.endings);
+function keepEndings(context: StepContext, isKept: (node: NodeName, ending: PeerExit) => boolean): void {
+  const entries = Object.entries(context.state.peerExits);
   const kept = entries.filter(([node, ending]) => isKept(node, ending));
-  if (kept.length < entries.length) setFencerState(turn, { endings: Object.fromEntries(kept) });
+  if (kept.length < entries.length) setFencerState(context, { peerExits: Object.fromEntries(kept) });
 }
 
 // --- at the DC ------------------------------------------------------------------------------------------------------
 
 /** The table of a new view, with who is awaited in it. */
-export function withGrace(turn: StepContext, nodes: NodeTable): NodeTable {
-  const graces = gracesOf(turn, nodes);
+export function withGrace(context: StepContext, nodes: NodeTable): NodeTable {
+  const graces = gracesOf(context, nodes);
   for (const { node } of graces) {
     const again = nodes[node]?.awaited !== undefined;
-    announce(turn, node, graces, again);
+    announce(context, node, graces, again);
   }
-  setFencerDcState(turn, { graceEnds: earliestEnd(graces) });
+  setFencerDcState(context, { graceEndsAt: earliestEnd(graces) });
   const rows = Object.entries(nodes).map(([node, status]) => [
     node,
-    withAwaited(status, awaitedOf(turn, node, graces)),
+    withAwaited(status, awaitedOf(context, node, graces)),
   ]);
   return Object.fromEntries(rows);
 }
 
 /** Whether somebody is to be awaited, or no longer, since the last step. */
-export function tendGrace(turn: StepContext): void {
-  const { table } = turn.state;
-  if (turn.dc.graceEnds === Number.POSITIVE_INFINITY && !hasEndings(turn.state)) return;
-  const graces = gracesOf(turn, table.nodes);
+export function tendGrace(context: StepContext): void {
+  const { status } = context.state;
+  if (context.dc.graceEndsAt === Number.POSITIVE_INFINITY && !hasEndings(context.state)) return;
+  const graces = gracesOf(context, status.nodes);
   const graceEnds = earliestEnd(graces);
-  if (graceEnds !== turn.dc.graceEnds) setFencerDcState(turn, { graceEnds });
-  const changes = sortedKeys(table.nodes).flatMap((node) => changeOf(turn, node, graces));
+  if (graceEnds !== context.dc.graceEndsAt) setFencerDcState(context, { graceEndsAt: graceEnds });
+  const changes = sortedKeys(status.nodes).flatMap((node) => changeOf(context, node, graces));
   if (changes.length === 0) return;
-  changeStatus(turn, changes, { kind: "nothing" });
-  for (const { node } of changes) tell(turn, node, graces);
+  changeStatus(context, changes, { kind: "nothing" });
+  for (const { node } of changes) tell(context, node, graces);
 }
 
-export function graceDeadline(dc: { readonly graceEnds: number; readonly phase: string }): number {
-  return dc.phase === "ready" ? dc.graceEnds : Number.POSITIVE_INFINITY;
+export function graceDeadline(dc: DcState): number {
+  return dc.phase === "ready" ? dc.graceEndsAt : Number.POSITIVE_INFINITY;
 }
 
 interface Grace {
@@ -141,23 +141,23 @@ interface Grace {
   readonly until: number;
 }
 
-function gracesOf(turn: StepContext, nodes: NodeTable): readonly Grace[] {
-  if (!hasEndings(turn.state)) return [];
+function gracesOf(context: StepContext, nodes: NodeTable): readonly Grace[] {
+  if (!hasEndings(context.state)) return [];
   const lost = sortedKeys(nodes).filter((node) => nodes[node]?.state === "lost");
   const epochOf = (node: NodeName) => nodes[node]?.epoch ?? 0;
-  const silent = lost.filter((node) => !hasEnded(turn, node, nodes[node]));
+  const silent = lost.filter((node) => !hasEnded(context, node, nodes[node]));
   const lastSilent = Math.max(...silent.map(epochOf));
   return lost.flatMap((node) => {
-    const ending = turn.state.endings[node];
+    const ending = context.state.peerExits[node];
     if (!ending || silent.includes(node) || epochOf(node) <= lastSilent) return [];
-    const until = endOf(turn, ending);
-    return until > turn.now.mono ? { node, since: ending.since, until } : [];
+    const until = endOf(context, ending);
+    return until > context.now.mono ? { node, since: ending.since, until } : [];
   });
 }
 
 /** The daemon of that row has, or one after it; and if there is yet another one, that is alive. */
 function hasEnded({ state, now }: StepContext, node: NodeName, status: NodeStatus | undefined): boolean {
-  const ending = state.endings[node];
+  const ending = state.peerExits[node];
   if (!ending || ending.incarnation < (status?.incarnation ?? 0)) return false;
   return ending.back === undefined || silenceOf(state.membership, node, now.mono) < state.settings.tokenMs;
 }
@@ -184,36 +184,36 @@ function withAwaited({ awaited: _awaited, ...status }: NodeStatus, awaited: Rest
 
 type NodeChange = Extract<StatusChange, { kind: "node" }>;
 
-function changeOf(turn: StepContext, node: NodeName, graces: readonly Grace[]): readonly NodeChange[] {
-  const status = turn.state.table.nodes[node];
-  const awaited = awaitedOf(turn, node, graces);
+function changeOf(context: StepContext, node: NodeName, graces: readonly Grace[]): readonly NodeChange[] {
+  const status = context.state.status.nodes[node];
+  const awaited = awaitedOf(context, node, graces);
   if (!status || (status.awaited === undefined) === (awaited === undefined)) return [];
   return [{ kind: "node", node, status: withAwaited(status, awaited) }];
 }
 
-function tell(turn: StepContext, node: NodeName, graces: readonly Grace[]): void {
+function tell(context: StepContext, node: NodeName, graces: readonly Grace[]): void {
   if (graces.some((grace) => grace.node === node)) {
-    announce(turn, node, graces, false);
-    turn.abortTransition(cause("awaiting-restart", [node], `${node} may come back`));
-  } else if (turn.state.table.nodes[node]?.state === "lost") {
-    const ending = turn.state.endings[node];
-    const late = ending !== undefined && endOf(turn, ending) <= turn.now.mono;
+    announce(context, node, graces, false);
+    context.abortTransition(cause("awaiting-restart", [node], `${node} may come back`));
+  } else if (context.state.status.nodes[node]?.state === "lost") {
+    const ending = context.state.peerExits[node];
+    const late = ending !== undefined && endOf(context, ending) <= context.now.mono;
     const text = late ? `${node} has not come back in time` : `${node} is not waited for any longer`;
-    turn.abortTransition(cause(late ? "restart-timeout" : "restart-wait-ended", [node], text));
+    context.abortTransition(cause(late ? "restart-timeout" : "restart-wait-ended", [node], text));
   }
 }
 
-function announce(turn: StepContext, node: NodeName, graces: readonly Grace[], again: boolean): void {
-  const { mono } = turn.now;
+function announce(context: StepContext, node: NodeName, graces: readonly Grace[], again: boolean): void {
+  const { mono } = context.now;
   const { since, until } = graces.find((grace) => grace.node === node) ?? { since: mono, until: mono };
-  if (!again) journal(turn, { kind: "awaited", peer: node, forMs: Math.round(until - mono) });
+  if (!again) journal(context, { kind: "awaited", peer: node, forMs: Math.round(until - mono) });
   const seconds = (ms: Millis) => `${(ms / 1000).toFixed(1)} s`;
   const fields = { node, downMs: Math.round(mono - since), remainingMs: Math.round(until - mono) };
   const text = `the daemon of ${node} ended ${seconds(mono - since)} ago, and its machine lives`;
-  turn.trace("warn", "dc.awaiting-restart", fields, `${text}: it has ${seconds(until - mono)} to come back`);
+  context.trace("warn", "dc.awaiting-restart", fields, `${text}: it has ${seconds(until - mono)} to come back`);
 }
 
-export function hasEndings({ endings }: Pick<NodeState, "endings">): boolean {
-  for (const _node in endings) return true;
+export function hasEndings({ peerExits }: Pick<NodeState, "peerExits">): boolean {
+  for (const _node in peerExits) return true;
   return false;
 }

@@ -15,36 +15,36 @@ export interface FencerSlice {
   /** Fence agents that are running here or have run for the current DC, by this node's correlation ID. */
   readonly fenceRuns: Readonly<Record<number, FenceRun>>;
   /** Fence agents that are running for a local client, by correlation ID. */
-  readonly deviceQuestions: Readonly<Record<number, DeviceQuestion>>;
+  readonly deviceQueries: Readonly<Record<number, DeviceQuestion>>;
   readonly watchdog: WatchdogState;
   /** Fenced nodes that still send heartbeats, and when to notify each next (fence-reaction.ts). */
-  readonly aliveAfterShot: Readonly<Record<NodeName, { readonly incarnation: number; readonly tellAt: number }>>;
+  readonly fencedButAlive: Readonly<Record<NodeName, { readonly incarnation: number; readonly tellAt: number }>>;
   /** True once this node has learnt that it was fenced. It then stops its resources and exits. */
   readonly fenced: boolean;
   /** Peer daemons that are known to have exited. */
-  readonly endings: Endings;
+  readonly peerExits: Endings;
 }
 
 export interface FencerDcSlice {
   /** Monotonic time at which any member last received a heartbeat from each node (lease-expiry.ts). */
-  readonly heardAt: Readonly<Record<NodeName, number>>;
+  readonly lastHeartbeatAt: Readonly<Record<NodeName, number>>;
   /** Monotonic time at which the earliest restart grace period ends. */
-  readonly graceEnds: number;
+  readonly graceEndsAt: number;
 }
 
 export function initialFencerState({ self, incarnation }: NodeSettings): FencerSlice {
   return {
     fencer: newFencer(seedFromText(`${self} ${incarnation}`)),
     fenceRuns: {},
-    deviceQuestions: {},
+    deviceQueries: {},
     watchdog: NO_WATCHDOG,
-    aliveAfterShot: {},
+    fencedButAlive: {},
     fenced: false,
-    endings: {},
+    peerExits: {},
   };
 }
 
-export const INITIAL_FENCER_DC_STATE: FencerDcSlice = { heardAt: {}, graceEnds: Number.POSITIVE_INFINITY };
+export const INITIAL_FENCER_DC_STATE: FencerDcSlice = { lastHeartbeatAt: {}, graceEndsAt: Number.POSITIVE_INFINITY };
 
 /** A DC that orders it again, because a view changed meanwhile, gets the result and no second run. */
 export interface FenceRun {

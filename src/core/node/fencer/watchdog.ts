@@ -36,69 +36,69 @@ const GIVES_UP = 0.5;
 // --- who is wanted ----------------------------------------------------------------------------------------------------
 
 /** This node is guarded, or a peer is, or they are to be: heartbeats say who is wanted. */
-export function isWatching({ watchdog, vouching }: Pick<NodeState, "watchdog" | "vouching">): boolean {
+export function isWatching({ watchdog, heartbeatAcks }: Pick<NodeState, "watchdog" | "heartbeatAcks">): boolean {
   const { timeoutMs, device } = watchdog;
-  return timeoutMs > 0 || device === "fed" || Object.values(vouching.peers).some(({ fed }) => fed);
+  return timeoutMs > 0 || device === "fed" || Object.values(heartbeatAcks.peers).some(({ fed }) => fed);
 }
 
 /** Every member of its view vouches for it, and the view is quorate; or nobody is left who could count on its reset. */
-function isWanted(turn: StepContext): boolean {
-  const view = actingView(turn.state.membership);
-  if (view === undefined || vouchedSince(turn, view) < turn.now.mono - leaseMs(turn.state.settings.tokenMs))
+function isWanted(context: StepContext): boolean {
+  const view = actingView(context.state.membership);
+  if (view === undefined || vouchedSince(context, view) < context.now.mono - leaseMs(context.state.settings.tokenMs))
     return false;
-  return isQuorateToDc(turn, view) || isLeftAlone(turn, view);
+  return isQuorateToDc(context, view) || isLeftAlone(context, view);
 }
 
 /**
  * Everybody outside of the view has taken leave: no daemon is left there that knows this node as guarded. Only for who runs nothing, so
  * that it does no harm if one has not gone after all.
  */
-function isLeftAlone(turn: StepContext, view: View): boolean {
+function isLeftAlone(context: StepContext, view: View): boolean {
   const members = memberNames(view);
-  const others = Object.entries(turn.state.table.nodes).filter(([node]) => !members.includes(node));
-  return others.every(([, { state }]) => state === "left") && isIdle(turn);
+  const others = Object.entries(context.state.status.nodes).filter(([node]) => !members.includes(node));
+  return others.every(([, { state }]) => state === "left") && isIdle(context);
 }
 
 // --- the device -----------------------------------------------------------------------------------------------------
 
 /** After every step. */
-export function tendWatchdog(turn: StepContext): void {
-  followTimeout(turn);
-  releaseMembers(turn);
-  followRelease(turn);
-  const { watchdog, settings, stopping, fenced } = turn.state;
+export function tendWatchdog(context: StepContext): void {
+  followTimeout(context);
+  releaseMembers(context);
+  followRelease(context);
+  const { watchdog, settings, stopping, fenced } = context.state;
   if (!settings.watchdog || fenced) return;
-  if (watchdog.device === "fed") keepFed(turn, settings.watchdog.timeoutMs);
+  if (watchdog.device === "fed") keepFed(context, settings.watchdog.timeoutMs);
   else if (
     watchdog.device === "closed" &&
     watchdog.timeoutMs > 0 &&
     !stopping &&
-    isQuorate(turn.state) &&
-    isWanted(turn)
+    isQuorate(context.state) &&
+    isWanted(context)
   ) {
-    open(turn, settings.watchdog.timeoutMs);
+    open(context, settings.watchdog.timeoutMs);
   }
 }
 
-function followTimeout(turn: StepContext): void {
-  const revision = newestRevision(turn.state);
-  if (turn.state.watchdog.of !== revision) {
-    const { tokenMs, watchdog } = turn.state.settings;
+function followTimeout(context: StepContext): void {
+  const revision = newestRevision(context.state);
+  if (context.state.watchdog.of !== revision) {
+    const { tokenMs, watchdog } = context.state.settings;
     const timeoutMs = watchdogTimeout(revision.configuration, watchdog?.timeoutMs ?? 0, tokenMs);
-    set(turn, { of: revision, timeoutMs, complaint: "" });
+    set(context, { of: revision, timeoutMs, complaint: "" });
   }
 }
 
-function open(turn: StepContext, deviceMs: Millis): void {
-  const { watchdog, settings, layout } = turn.state;
-  const { twoNode } = layout.quorum;
+function open(context: StepContext, deviceMs: Millis): void {
+  const { watchdog, settings, membershipConfig } = context.state;
+  const { twoNode } = membershipConfig.quorum;
   const why = whyNotRelied({ deviceMs, tokenMs: settings.tokenMs, timeoutMs: watchdog.timeoutMs, twoNode });
   if (why === undefined) {
-    set(turn, { device: "opening" });
-    turn.emit({ kind: "watchdog", act: "open" });
+    set(context, { device: "opening" });
+    context.emit({ kind: "watchdog", act: "open" });
   } else if (why.text !== watchdog.complaint) {
-    set(turn, { complaint: why.text });
-    turn.trace(
+    set(context, { complaint: why.text });
+    context.trace(
       "error",
       "fencing.watchdog-unusable",
       { cause: why },
@@ -107,10 +107,10 @@ function open(turn: StepContext, deviceMs: Millis): void {
   }
 }
 
-export function watchdogOpened(turn: StepContext, error: string | undefined): void {
+export function watchdogOpened(context: StepContext, error: string | undefined): void {
   if (error !== undefined) {
-    set(turn, { device: "broken" });
-    turn.trace(
+    set(context, { device: "broken" });
+    context.trace(
       "error",
       "fencing.watchdog-open-failed",
       { error },
@@ -118,61 +118,61 @@ export function watchdogOpened(turn: StepContext, error: string | undefined): vo
     );
     return;
   }
-  const { mono } = turn.now;
-  set(turn, { device: "fed", fedAt: mono, wantedAt: mono });
-  turn.trace("info", "fencing.watchdog-armed", {}, "guarded by its watchdog from now on");
+  const { mono } = context.now;
+  set(context, { device: "fed", fedAt: mono, wantedAt: mono });
+  context.trace("info", "fencing.watchdog-armed", {}, "guarded by its watchdog from now on");
 }
 
-function keepFed(turn: StepContext, timeoutMs: Millis): void {
-  const { watchdog } = turn.state;
-  const { mono } = turn.now;
-  if (!isWanted(turn)) {
-    if (mono - watchdog.wantedAt >= GIVES_UP * timeoutMs) giveUp(turn);
+function keepFed(context: StepContext, timeoutMs: Millis): void {
+  const { watchdog } = context.state;
+  const { mono } = context.now;
+  if (!isWanted(context)) {
+    if (mono - watchdog.wantedAt >= GIVES_UP * timeoutMs) giveUp(context);
     return;
   }
-  set(turn, { wantedAt: mono, complaint: "" });
+  set(context, { wantedAt: mono, complaint: "" });
   if (mono - watchdog.fedAt >= timeoutMs / FEEDINGS) {
-    set(turn, { fedAt: mono });
-    turn.emit({ kind: "watchdog", act: "feed" });
+    set(context, { fedAt: mono });
+    context.emit({ kind: "watchdog", act: "feed" });
   }
-  tellGuarded(turn, timeoutMs);
+  tellGuarded(context, timeoutMs);
 }
 
-function giveUp(turn: StepContext): void {
-  if (isIdle(turn)) {
-    disarm(turn);
-    turn.emit({
+function giveUp(context: StepContext): void {
+  if (isIdle(context)) {
+    disarm(context);
+    context.emit({
       kind: "exit",
       code: "membership-lease-lost",
       why: "nobody vouches for this node, and nothing runs on it: it starts anew, unguarded",
     });
-  } else if (turn.state.watchdog.complaint === "") {
+  } else if (context.state.watchdog.complaint === "") {
     const complaint = "nobody vouches for this node: it is not fed, and its watchdog is about to reset it";
-    set(turn, { complaint });
-    turn.trace("error", "fencing.watchdog-starved", {}, complaint);
+    set(context, { complaint });
+    context.trace("error", "fencing.watchdog-starved", {}, complaint);
   }
 }
 
 /** Again and again, until this node reads it in the table. */
-function tellGuarded(turn: StepContext, watchdogMs: Millis): void {
-  const { watchdog, settings, table, membership } = turn.state;
+function tellGuarded(context: StepContext, watchdogMs: Millis): void {
+  const { watchdog, settings, status, membership } = context.state;
   const view = actingView(membership);
-  const known = table.nodes[turn.self]?.watchdogMs === watchdogMs;
-  if (!view || known || watchdog.timeoutMs === 0 || turn.now.mono - watchdog.toldAt < settings.tokenMs) return;
-  set(turn, { toldAt: turn.now.mono });
-  turn.send([view.id.node], { kind: "guarded", view: view.id, watchdogMs });
+  const known = status.nodes[context.self]?.watchdogMs === watchdogMs;
+  if (!view || known || watchdog.timeoutMs === 0 || context.now.mono - watchdog.toldAt < settings.tokenMs) return;
+  set(context, { toldAt: context.now.mono });
+  context.send([view.id.node], { kind: "guarded", view: view.id, watchdogMs });
 }
 
 /** Its last step is taken when every member has taken the first. */
-function followRelease(turn: StepContext): void {
-  const { watchdog, table } = turn.state;
+function followRelease(context: StepContext): void {
+  const { watchdog, status } = context.state;
   if (watchdog.device !== "fed") return;
-  const word = table.nodes[turn.self]?.watchdogMs;
+  const word = status.nodes[context.self]?.watchdogMs;
   if (watchdog.releasing && word === undefined && watchdog.timeoutMs === 0) {
-    set(turn, { device: "closed", releasing: false });
-    turn.emit({ kind: "watchdog", act: "disarm" });
-    turn.trace("info", "fencing.watchdog-disarmed", {}, "nobody counts on its watchdog any more: it is stopped");
-  } else if (watchdog.releasing !== (word === RELEASED)) set(turn, { releasing: word === RELEASED });
+    set(context, { device: "closed", releasing: false });
+    context.emit({ kind: "watchdog", act: "disarm" });
+    context.trace("info", "fencing.watchdog-disarmed", {}, "nobody counts on its watchdog any more: it is stopped");
+  } else if (watchdog.releasing !== (word === RELEASED)) set(context, { releasing: word === RELEASED });
 }
 
 export function isWatchdogArmed({ watchdog }: Pick<NodeState, "watchdog">): boolean {
@@ -185,19 +185,19 @@ export function ownWatchdog(state: NodeState): { readonly watchdogMs?: Millis } 
 }
 
 /** This daemon ends, and is not to answer for what runs here: the machine may live without being fed. */
-export function disarm(turn: StepContext): void {
-  if (!turn.state.settings.watchdog) return;
-  set(turn, { device: "closed" });
-  turn.emit({ kind: "watchdog", act: "disarm", ...(isIdle(turn) ? { empty: true as const } : {}) });
+export function disarm(context: StepContext): void {
+  if (!context.state.settings.watchdog) return;
+  set(context, { device: "closed" });
+  context.emit({ kind: "watchdog", act: "disarm", ...(isIdle(context) ? { empty: true as const } : {}) });
 }
 
 /** Nothing was left running here by an earlier daemon, and what this one began has been stopped, or was found not to run. */
-function isIdle(turn: StepContext): boolean {
-  if (!turn.state.settings.watchdog?.emptyAtStart) return false;
-  const runs = Object.values(turn.state.execution.active).some(({ agent }) => agent.class !== "stonith");
-  if (!isEmptied(turn) || runs) return false;
+function isIdle(context: StepContext): boolean {
+  if (!context.state.settings.watchdog?.emptyAtStart) return false;
+  const runs = Object.values(context.state.execution.active).some(({ agent }) => agent.class !== "stonith");
+  if (!isEmptied(context) || runs) return false;
   const last = new Map<ResourceId, OperationRecord>();
-  for (const record of Object.values(turn.state.table.nodes[turn.self]?.operations ?? {})) {
+  for (const record of Object.values(context.state.status.nodes[context.self]?.operations ?? {})) {
     if (record.interval > 0 || record.agent.class === "stonith") continue;
     if (record.callId < (last.get(record.resource)?.callId ?? 0)) continue;
     last.set(record.resource, record);
@@ -209,46 +209,46 @@ function isIdle(turn: StepContext): boolean {
 
 // --- at the DC ------------------------------------------------------------------------------------------------------
 
-export function takeGuarded(turn: StepContext, node: NodeName, watchdogMs: Millis): void {
-  if (turn.dc.phase !== "ready" || turn.state.table.nodes[node]?.watchdogMs === watchdogMs) return;
-  if (!usesWatchdogFencing(turn.dc.revision.configuration)) return;
-  changeStatus(turn, [{ kind: "watchdog", node, watchdogMs }], { kind: "nothing" });
+export function takeGuarded(context: StepContext, node: NodeName, watchdogMs: Millis): void {
+  if (context.dc.phase !== "ready" || context.state.status.nodes[node]?.watchdogMs === watchdogMs) return;
+  if (!usesWatchdogFencing(context.dc.revision.configuration)) return;
+  changeStatus(context, [{ kind: "watchdog", node, watchdogMs }], { kind: "nothing" });
 }
 
 /** In place of the device's timeout: nobody counts on it. */
 const RELEASED = 0;
 
-function releaseMembers(turn: StepContext): void {
-  const { dc, watchdog, table } = turn.state;
-  if (dc?.phase !== "ready" || watchdog.timeoutMs > 0 || !isQuorate(turn.state)) return;
+function releaseMembers(context: StepContext): void {
+  const { dc, watchdog, status } = context.state;
+  if (dc?.phase !== "ready" || watchdog.timeoutMs > 0 || !isQuorate(context.state)) return;
   const members = memberNames(dc.view);
-  const guarded = members.filter((node) => (table.nodes[node]?.watchdogMs ?? RELEASED) !== RELEASED);
+  const guarded = members.filter((node) => (status.nodes[node]?.watchdogMs ?? RELEASED) !== RELEASED);
   if (guarded.length === 0 || usesWatchdogFencing(dc.revision.configuration)) return;
-  if (!members.every((node) => hasOnDisk(turn, node, dc.revision.version))) return;
+  if (!members.every((node) => hasOnDisk(context, node, dc.revision.version))) return;
   for (const node of guarded)
-    changeStatus(turn, [{ kind: "watchdog", node, watchdogMs: RELEASED }], { kind: "released", node });
+    changeStatus(context, [{ kind: "watchdog", node, watchdogMs: RELEASED }], { kind: "released", node });
 }
 
 /** Every member knows it. Turned on again meanwhile, the option leaves the node guarded. */
-export function released(turn: StepContext, node: NodeName): void {
-  const row = turn.state.table.nodes[node];
-  if (row?.watchdogMs !== RELEASED || usesWatchdogFencing(turn.dc.revision.configuration)) return;
+export function released(context: StepContext, node: NodeName): void {
+  const row = context.state.status.nodes[node];
+  if (row?.watchdogMs !== RELEASED || usesWatchdogFencing(context.dc.revision.configuration)) return;
   const { watchdogMs: _released, ...status } = row;
-  changeStatus(turn, [{ kind: "node", node, status }], { kind: "nothing" });
+  changeStatus(context, [{ kind: "node", node, status }], { kind: "nothing" });
 }
 
 /** A time for which no watchdog would be used. Of a device that has never been started only its own node knows. */
-export function watchdogObstacle(turn: StepContext, configuration: Configuration): string | undefined {
-  const { settings, layout, table } = turn.state;
+export function watchdogObstacle(context: StepContext, configuration: Configuration): string | undefined {
+  const { settings, membershipConfig, status } = context.state;
   const { tokenMs, watchdog } = settings;
-  const known = Object.values(table.nodes).flatMap(({ watchdogMs }) => watchdogMs ?? []);
+  const known = Object.values(status.nodes).flatMap(({ watchdogMs }) => watchdogMs ?? []);
   const deviceMs = Math.max(0, watchdog?.timeoutMs ?? 0, ...known);
   const timeoutMs = watchdogTimeout(configuration, deviceMs, tokenMs);
-  const isNew = timeoutMs !== watchdogTimeout(turn.dc.revision.configuration, deviceMs, tokenMs);
+  const isNew = timeoutMs !== watchdogTimeout(context.dc.revision.configuration, deviceMs, tokenMs);
   if (deviceMs === 0 || timeoutMs === 0 || !isNew) return undefined;
-  return whyNotRelied({ deviceMs, tokenMs, timeoutMs, twoNode: layout.quorum.twoNode })?.text;
+  return whyNotRelied({ deviceMs, tokenMs, timeoutMs, twoNode: membershipConfig.quorum.twoNode })?.text;
 }
 
-function set(turn: StepContext, changes: Partial<WatchdogState>): void {
-  setFencerState(turn, { watchdog: { ...turn.state.watchdog, ...changes } });
+function set(context: StepContext, changes: Partial<WatchdogState>): void {
+  setFencerState(context, { watchdog: { ...context.state.watchdog, ...changes } });
 }

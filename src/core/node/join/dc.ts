@@ -44,9 +44,9 @@ import { awaitsNewcomers } from "./new-node-wait.js";
 import { withDoubts } from "./stale-down-state.js";
 import { setJoinDcState, setJoinState } from "./writer.js";
 
-export function becomeDc(turn: StepContext, view: View): void {
-  setJoinState(turn, { dc: initialDcState(view, newestRevision(turn.state), turn.now) });
-  turn.trace(
+export function becomeDc(context: StepContext, view: View): void {
+  setJoinState(context, { dc: initialDcState(view, newestRevision(context.state), context.now) });
+  context.trace(
     "info",
     "dc.elected",
     { members: memberNames(view) },
@@ -55,58 +55,62 @@ export function becomeDc(turn: StepContext, view: View): void {
 }
 
 /** Drops the DC's state of all subsystems. Does nothing on other nodes. */
-export function resignAsDc(turn: StepContext): void {
-  setJoinState(turn, { dc: undefined });
+export function resignAsDc(context: StepContext): void {
+  setJoinState(context, { dc: undefined });
 }
 
-export function takeReport(turn: StepContext, from: NodeName, report: MemberReport): void {
-  setJoinDcState(turn, { reports: { ...turn.dc.reports, [from]: report } });
-  initMemberStore(turn, from, report);
-  noteDamage(turn, from, report);
-  takeEndingReports(turn, report.endings);
-  takeLastHeard(turn, report.lastHeard);
+export function takeReport(context: StepContext, from: NodeName, report: MemberReport): void {
+  setJoinDcState(context, { reports: { ...context.dc.reports, [from]: report } });
+  initMemberStore(context, from, report);
+  noteDamage(context, from, report);
+  takeEndingReports(context, report.endings);
+  takeLastHeard(context, report.lastHeard);
 }
 
 /** A revision that was asked for, from a member that has it. */
-export function takeRevision(turn: StepContext, revision: Revision): void {
-  if (findRevision(turn.state.revisions, revision.version)) return;
-  turn.persist({ kind: "revision", revision }, { kind: "fetched", view: turn.dc.view.id, revision });
+export function takeRevision(context: StepContext, revision: Revision): void {
+  if (findRevision(context.state.revisions, revision.version)) return;
+  context.persist({ kind: "revision", revision }, { kind: "fetched", view: context.dc.view.id, revision });
 }
 
-export function takeTable(turn: StepContext, from: NodeName, table: ClusterStatus): void {
-  setJoinDcState(turn, { tables: { ...turn.dc.tables, [from]: table } });
+export function takeTable(context: StepContext, from: NodeName, table: ClusterStatus): void {
+  setJoinDcState(context, { statusReplicas: { ...context.dc.statusReplicas, [from]: table } });
 }
 
 /**
  * Asked after every step. Goes on as soon as all reports, the newest revision and the tables are here, and a witness on
  * which all hangs has answered; asks for what is missing, once.
  */
-export function gather(turn: StepContext): void {
-  const { view, reports, phase } = turn.dc;
+export function gather(context: StepContext): void {
+  const { view, reports, phase } = context.dc;
   if (phase !== "gathering" || memberNames(view).some((node) => !reports[node])) return;
   const newest = newestReport(reports);
   const holders = tableHolders(reports);
-  if (!turn.dc.asked) ask(turn, newest, holders);
+  if (!context.dc.fetchesSent) ask(context, newest, holders);
 
-  const { tables } = turn.dc;
-  const behind = compareVersions(newest.report.revision, newestRevision(turn.state).version) > 0;
-  if (behind || holders.some((node) => !tables[node]) || awaitsWitness(turn)) return;
-  const newestFirst = holders.flatMap((node) => tables[node] ?? []);
-  if (awaitsNewcomers(turn, turn.dc, newestFirst)) return;
-  const nodes = knownNodes(turn, newestFirst);
-  synchronise(turn, mergeTables(turn, nodes, newestFirst), inDoubt(turn, nodes, newestFirst));
+  const { statusReplicas } = context.dc;
+  const behind = compareVersions(newest.report.revision, newestRevision(context.state).version) > 0;
+  if (behind || holders.some((node) => !statusReplicas[node]) || awaitsWitness(context)) return;
+  const newestFirst = holders.flatMap((node) => statusReplicas[node] ?? []);
+  if (awaitsNewcomers(context, context.dc, newestFirst)) return;
+  const nodes = knownNodes(context, newestFirst);
+  synchronise(context, mergeTables(context, nodes, newestFirst), inDoubt(context, nodes, newestFirst));
 }
 
-function ask(turn: StepContext, newest: { node: NodeName; report: MemberReport }, holders: readonly NodeName[]): void {
-  const { view } = turn.dc;
-  const others = holders.filter((node) => node !== turn.self);
-  const own = holders.includes(turn.self) ? { [turn.self]: turn.state.table } : {};
-  setJoinDcState(turn, { asked: true, tables: own });
+function ask(
+  context: StepContext,
+  newest: { node: NodeName; report: MemberReport },
+  holders: readonly NodeName[],
+): void {
+  const { view } = context.dc;
+  const others = holders.filter((node) => node !== context.self);
+  const own = holders.includes(context.self) ? { [context.self]: context.state.status } : {};
+  setJoinDcState(context, { fetchesSent: true, statusReplicas: own });
   const { revision } = newest.report;
-  if (compareVersions(revision, newestRevision(turn.state).version) > 0) {
-    turn.send([newest.node], { kind: "fetch-revision", view: view.id, version: revision });
+  if (compareVersions(revision, newestRevision(context.state).version) > 0) {
+    context.send([newest.node], { kind: "fetch-revision", view: view.id, version: revision });
   }
-  if (others.length > 0) turn.send(others, { kind: "fetch-table", view: view.id });
+  if (others.length > 0) context.send(others, { kind: "fetch-table", view: view.id });
 }
 
 function newestReport(reports: Readonly<Record<NodeName, MemberReport>>): { node: NodeName; report: MemberReport } {
@@ -140,41 +144,41 @@ function tableHolders(reports: Readonly<Record<NodeName, MemberReport>>): readon
  * `doubts`: what is to be forgotten of its targets, so that they are looked at again. They learn of it before they get the table, in which nobody has sent them
  * anything any more: who is cut off between the two is asked again in the next view.
  */
-function synchronise(turn: StepContext, table: ClusterStatus, doubts: readonly StatusChange[]): void {
-  const members = memberNames(turn.dc.view);
-  const revision = newestRevision(turn.state);
-  setJoinDcState(turn, { phase: "syncing" });
-  setCommittedRevision(turn, revision);
+function synchronise(context: StepContext, table: ClusterStatus, doubts: readonly StatusChange[]): void {
+  const members = memberNames(context.dc.view);
+  const revision = newestRevision(context.state);
+  setJoinDcState(context, { phase: "syncing" });
+  setCommittedRevision(context, revision);
   const behind = isEmptyVersion(revision.version)
     ? []
-    : members.filter((node) => !hasOnDisk(turn, node, revision.version));
-  if (behind.length > 0) replicate(turn, behind, { kind: "write-revision", revision }, { kind: "synced" });
-  const quorum = judge(turn);
-  if (quorum.quorate) markQuorate(turn);
-  if (doubts.length > 0) changeStatus(turn, doubts, { kind: "synced" });
-  const snapshot = { ...applyChanges(table, doubts, turn.self), quorum };
-  replicate(turn, members, { kind: "snapshot", table: snapshot }, { kind: "synced" });
+    : members.filter((node) => !hasOnDisk(context, node, revision.version));
+  if (behind.length > 0) replicate(context, behind, { kind: "write-revision", revision }, { kind: "synced" });
+  const quorum = judge(context);
+  if (quorum.quorate) markQuorate(context);
+  if (doubts.length > 0) changeStatus(context, doubts, { kind: "synced" });
+  const snapshot = { ...applyChanges(table, doubts, context.self), quorum };
+  replicate(context, members, { kind: "snapshot", table: snapshot }, { kind: "synced" });
 }
 
 /**
  * Of a member its own word; of any other node the word of whoever saw it last. `tables`: newest first. The nodes are those of the newest
  * revision, which this node may have got a moment ago: of who was added meanwhile it is to know what runs there.
  */
-function knownNodes(turn: StepContext, tables: readonly ClusterStatus[]): ClusterStatus["nodes"] {
-  const names = sortedKeys(layoutToFollow(turn.state).nodes);
+function knownNodes(context: StepContext, tables: readonly ClusterStatus[]): ClusterStatus["nodes"] {
+  const names = sortedKeys(layoutToFollow(context.state).nodes);
   return Object.fromEntries(
-    names.map((node) => [node, turn.dc.reports[node]?.own ?? withoutReport(lastWord(tables, node))]),
+    names.map((node) => [node, context.dc.reports[node]?.own ?? withoutReport(lastWord(tables, node))]),
   );
 }
 
 function mergeTables(
-  turn: StepContext,
+  context: StepContext,
   nodes: ClusterStatus["nodes"],
   tables: readonly ClusterStatus[],
 ): ClusterStatus {
   return {
-    nodes: withGrace(turn, withDoubts(turn, nodes)),
-    fencing: mergedFencing(tables, turn.state.journal.entries, ownAttempts(turn)),
+    nodes: withGrace(context, withDoubts(context, nodes)),
+    fencing: mergedFencing(tables, context.state.journal.entries, ownAttempts(context)),
     wishes: (tables[0] ?? EMPTY_STATUS).wishes,
     ...(tables[0]?.requestIds && { requestIds: tables[0].requestIds }),
   };
@@ -186,7 +190,7 @@ function lastWord(tables: readonly ClusterStatus[], node: NodeName): NodeStatus 
 
 /** Where something may have arrived of which nobody knows any more that it was sent (controller/interrupted-migrations.ts). */
 function inDoubt(
-  turn: StepContext,
+  context: StepContext,
   nodes: ClusterStatus["nodes"],
   tables: readonly ClusterStatus[],
 ): readonly StatusChange[] {
@@ -196,12 +200,14 @@ function inDoubt(
     const before = lastWord(tables, node);
     return before && before.incarnation !== nodes[node]?.incarnation ? unconfirmedFromSource(nodes, before) : [];
   });
-  const untold = names.flatMap((node) => migrationsUnknownToSource(nodes, node, turn.dc.reports[node]?.sentHere ?? []));
+  const untold = names.flatMap((node) =>
+    migrationsUnknownToSource(nodes, node, context.dc.reports[node]?.sentHere ?? []),
+  );
   return [...lost, ...unconfirmedAtViewChange(nodes), ...untold].flatMap(reprobeChanges);
 }
 
-function ownAttempts(turn: StepContext): readonly string[] {
-  return Object.values(turn.state.fencer.attempts).map(({ id }) => id);
+function ownAttempts(context: StepContext): readonly string[] {
+  return Object.values(context.state.fencer.attempts).map(({ id }) => id);
 }
 
 /** It was seen in a later view; or in the same one, and somebody knows how it went on: it was fenced, or took leave. */
@@ -217,20 +223,22 @@ function withoutReport(known: NodeStatus | undefined): NodeStatus {
 }
 
 /** A part of the synchronisation has reached everybody. */
-export function synchronised(turn: StepContext, error: string): void {
-  invariant(turn.dc.phase !== "gathering", "a view is synchronised after it was gathered", { view: turn.dc.view.id });
+export function synchronised(context: StepContext, error: string): void {
+  invariant(context.dc.phase !== "gathering", "a view is synchronised after it was gathered", {
+    view: context.dc.view.id,
+  });
   if (error) {
-    turn.trace(
+    context.trace(
       "warn",
       "config.sync-incomplete",
       { cause: storedText(error) },
       `the newest configuration is not on every disk yet: ${error}`,
     );
   }
-  const pending = Object.values(turn.dc.waiting).some((waiting) => waiting.then.kind === "synced");
-  if (pending || turn.dc.phase === "ready") return;
-  setJoinDcState(turn, { phase: "ready" });
-  requestFirstSchedulerRun(turn);
-  turn.trace("info", "dc.ready", {}, "every member has the same configuration and status");
-  exchange(turn);
+  const pending = Object.values(context.dc.pendingBroadcasts).some((waiting) => waiting.then.kind === "synced");
+  if (pending || context.dc.phase === "ready") return;
+  setJoinDcState(context, { phase: "ready" });
+  requestFirstSchedulerRun(context);
+  context.trace("info", "dc.ready", {}, "every member has the same configuration and status");
+  exchange(context);
 }

@@ -14,35 +14,35 @@ import { ownWatchdog } from "../fencer/watchdog.js";
 import { versionsOnDisk } from "../replication/revision-store.js";
 import { setOwnStatus } from "../replication/status-replica.js";
 
-export function reportToDc(turn: StepContext, view: View): void {
-  const own = ownStatus(turn, view);
-  setOwnStatus(turn, own);
+export function reportToDc(context: StepContext, view: View): void {
+  const own = ownStatus(context, view);
+  setOwnStatus(context, own);
   const report: MemberReport = {
-    revision: newestRevision(turn.state).version,
-    versions: versionsOnDisk(turn.state),
-    memory: turn.state.memory,
-    damage: turn.state.damage,
+    revision: newestRevision(context.state).version,
+    versions: versionsOnDisk(context.state),
+    memory: context.state.storageHealth,
+    damage: context.state.storageDamage,
     own,
-    highestCallId: highestCallId(turn.state.execution),
-    endings: endingReports(turn.state, turn.now.mono),
-    lastHeard: lastHeard(turn),
-    sentHere: incomingMigrations(turn.self, turn.state.table.nodes),
-    ...(turn.state.tableView ? { tableView: turn.state.tableView } : {}),
-    tableNumber: turn.state.tableNumber,
+    highestCallId: highestCallId(context.state.execution),
+    endings: endingReports(context.state, context.now.mono),
+    lastHeard: lastHeard(context),
+    sentHere: incomingMigrations(context.self, context.state.status.nodes),
+    ...(context.state.statusView ? { tableView: context.state.statusView } : {}),
+    tableNumber: context.state.statusSequence,
   };
-  turn.send([view.id.node], { kind: "report", view: view.id, report });
+  context.send([view.id.node], { kind: "report", view: view.id, report });
 }
 
-function ownStatus(turn: StepContext, view: View): NodeStatus {
-  const known = turn.state.table.nodes[turn.self] ?? NEW_NODE_STATUS;
+function ownStatus(context: StepContext, view: View): NodeStatus {
+  const known = context.state.status.nodes[context.self] ?? NEW_NODE_STATUS;
   return {
     state: "member",
-    incarnation: turn.state.settings.incarnation,
+    incarnation: context.state.settings.incarnation,
     epoch: view.id.epoch,
-    wasQuorate: turn.state.tableView !== undefined,
-    ...ownWatchdog(turn.state),
+    wasQuorate: context.state.statusView !== undefined,
+    ...ownWatchdog(context.state),
     attributes: known.attributes,
     ...(known.requestIds && { requestIds: known.requestIds }),
-    operations: withoutRunOut(turn, ownOperations(turn)),
+    operations: withoutRunOut(context, ownOperations(context)),
   };
 }

@@ -16,10 +16,10 @@ import { scheduleInput } from "../controller/scheduler-input.js";
 
 type NodeTable = Readonly<Record<NodeName, NodeStatus>>;
 
-export function withDoubts(turn: StepContext, nodes: NodeTable): NodeTable {
-  const noQuorumPolicy = clusterProperty(newestRevision(turn.state).configuration, "no-quorum-policy");
+export function withDoubts(context: StepContext, nodes: NodeTable): NodeTable {
+  const noQuorumPolicy = clusterProperty(newestRevision(context.state).configuration, "no-quorum-policy");
   const outOfSight = Object.values(nodes).some(({ state }) => state === "lost" || state === "unseen");
-  if (noQuorumPolicy !== "ignore" || !outOfSight || scheduleInput(turn).quorate) return nodes;
+  if (noQuorumPolicy !== "ignore" || !outOfSight || scheduleInput(context).quorate) return nodes;
   return Object.fromEntries(Object.entries(nodes).map(([node, status]) => [node, doubted(status)]));
 }
 

@@ -14,11 +14,11 @@ export interface JoinDcSlice {
   /** The join reports as received. They are never updated. */
   readonly reports: Readonly<Record<NodeName, MemberReport>>;
   /** For each earlier view, the status replica of the member that followed its DC furthest. */
-  readonly tables: Readonly<Record<NodeName, ClusterStatus>>;
+  readonly statusReplicas: Readonly<Record<NodeName, ClusterStatus>>;
   /** True once the DC has requested the revision and the status replicas that it lacks. */
-  readonly asked: boolean;
+  readonly fetchesSent: boolean;
 }
 
 export function initialJoinDcState(view: View, now: Now): JoinDcSlice {
-  return { view, phase: "gathering", installedAt: now.mono, reports: {}, tables: {}, asked: false };
+  return { view, phase: "gathering", installedAt: now.mono, reports: {}, statusReplicas: {}, fetchesSent: false };
 }

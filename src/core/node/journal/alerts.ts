@@ -19,50 +19,50 @@ import type { StepContext } from "../context/step-context.js";
 import { setJournalState } from "./writer.js";
 
 /** Entries of the view that have just been written. */
-export function tellEntries(turn: StepContext, entries: readonly JournalEntry[]): void {
+export function tellEntries(context: StepContext, entries: readonly JournalEntry[]): void {
   for (const { event, time } of entries) {
-    const once = turn.state.dc !== undefined;
-    if (event.kind === "fencing" && event.record.state !== "pending") tell(turn, event, { time, once });
+    const once = context.state.dc !== undefined;
+    if (event.kind === "fencing" && event.record.state !== "pending") tell(context, event, { time, once });
     if (event.kind !== "view") continue;
     const tellOf = (state: "member" | "lost") => (node: string) =>
-      tell(turn, { kind: "node", node, nodeId: turn.state.nodeIds[node], state }, { time, once });
+      tell(context, { kind: "node", node, nodeId: context.state.nodeIds[node], state }, { time, once });
     [...event.lost, ...event.left].forEach(tellOf("lost"));
     event.joined.forEach(tellOf("member"));
   }
 }
 
 /** `first`: it has not been looked at before, or was ordered anew. */
-export function tellOperation(turn: StepContext, record: OperationRecord, first: boolean): void {
+export function tellOperation(context: StepContext, record: OperationRecord, first: boolean): void {
   const { operation, outcome, rc, expectedRc } = record;
   const expected = outcome === "complete" && rc === expectedRc;
   if (operation === "notify" || (operation === "monitor" && first && expected)) return;
-  tell(turn, { kind: "resource", node: turn.self, record }, { time: turn.now.wall, once: true });
+  tell(context, { kind: "resource", node: context.self, record }, { time: context.now.wall, once: true });
 }
 
-export function tellAttributes(turn: StepContext, changes: readonly StatusChange[]): void {
+export function tellAttributes(context: StepContext, changes: readonly StatusChange[]): void {
   for (const change of changes) {
-    if (change.kind !== "attributes" || change.node !== turn.self) continue;
+    if (change.kind !== "attributes" || change.node !== context.self) continue;
     const removed = change.remove.map((name) => [name, ""] as const);
     for (const [name, value] of [...removed, ...Object.entries(change.set)])
-      tell(turn, { kind: "attribute", node: turn.self, name, value }, { time: turn.now.wall, once: true });
+      tell(context, { kind: "attribute", node: context.self, name, value }, { time: context.now.wall, once: true });
   }
 }
 
-function tell(turn: StepContext, event: AlertEvent, when: { readonly time: number; readonly once: boolean }): void {
-  const { alerts } = newestRevision(turn.state).configuration;
+function tell(context: StepContext, event: AlertEvent, when: { readonly time: number; readonly once: boolean }): void {
+  const { alerts } = newestRevision(context.state).configuration;
   if (!alerts) return;
-  const { settings, alertsTold: sequence } = turn.state;
+  const { settings, alertSequence: sequence } = context.state;
   const runs = alertRuns(alerts, event, { ...when, version: settings.version, sequence });
   if (runs.length === 0) return;
-  setJournalState(turn, { alertsTold: sequence + runs.length });
+  setJournalState(context, { alertSequence: sequence + runs.length });
   const told = [...new Set(runs.map(({ alert }) => alert))];
-  turn.trace(
+  context.trace(
     "info",
     "alert.sent",
     { alerts: told, ...alertFields(event) },
     `tells ${told.join(", ")}: ${describeEvent(event)}`,
   );
-  for (const run of runs) turn.emit({ kind: "alert", run });
+  for (const run of runs) context.emit({ kind: "alert", run });
 }
 
 function alertFields(event: AlertEvent): TraceFields {

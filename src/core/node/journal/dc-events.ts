@@ -24,13 +24,18 @@ import { setJournalDcState } from "./writer.js";
 const LISTED = 100;
 
 /** A new decision is wanted, because of what was written last in this step, if that is so. */
-export function journalTrigger(turn: StepContext): void {
-  const trigger = lastEntry(turn);
-  if (trigger) changeDesk(turn, { trigger });
+export function journalTrigger(context: StepContext): void {
+  const trigger = lastEntry(context);
+  if (trigger) changeDesk(context, { trigger });
 }
 
-export function journalDecision(turn: StepContext, walk: Transition, { summary }: TransitionPlan, why: string): void {
-  const { trigger, ...desk } = turn.dc.journal;
+export function journalDecision(
+  context: StepContext,
+  walk: Transition,
+  { summary }: TransitionPlan,
+  why: string,
+): void {
+  const { trigger, ...desk } = context.dc.journal;
   const more = Math.max(0, summary.length - LINES_TOLD);
   const event: JournalEvent = {
     kind: "decided",
@@ -39,16 +44,16 @@ export function journalDecision(turn: StepContext, walk: Transition, { summary }
     summary: summary.slice(0, LINES_TOLD).map(({ causes: _causes, ...line }) => line),
     more,
   };
-  const transition = journal(turn, event, trigger);
-  setJournalDcState(turn, { journal: { ...desk, transition, looks: 0 } });
+  const transition = journal(context, event, trigger);
+  setJournalDcState(context, { journal: { ...desk, transition, looks: 0 } });
 }
 
 /** Probes, monitors and notifications are not listed: what came of them is, if it is news. */
-export function journalOrders(turn: StepContext, actions: readonly Action[]): void {
+export function journalOrders(context: StepContext, actions: readonly Action[]): void {
   const ordered = actions.flatMap(orderedAction);
   for (let from = 0; from < ordered.length; from += LISTED) {
     const event: JournalEvent = { kind: "ordered", actions: ordered.slice(from, from + LISTED) };
-    journal(turn, event, turn.dc.journal.transition);
+    journal(context, event, context.dc.journal.transition);
   }
 }
 
@@ -70,71 +75,75 @@ function orderedAction(action: Action): readonly OrderedAction[] {
 
 /** `ordered`: by the transition under way; else a node reports it by itself. `news`: not what was expected. */
 export function journalResult(
-  turn: StepContext,
+  context: StepContext,
   node: NodeName,
   record: OperationRecord,
   ordered: boolean,
   news: boolean,
 ): void {
-  const { transition, looks } = turn.dc.journal;
+  const { transition, looks } = context.dc.journal;
   if (ordered && !news && record.operation === "monitor") {
-    changeDesk(turn, { looks: looks + 1 });
+    changeDesk(context, { looks: looks + 1 });
     return;
   }
   const { resource, operation, interval, outcome, rc, expectedRc, exitReason, execMs, queueMs } = record;
   const result = { outcome, rc, expectedRc, exitReason, execMs, queueMs };
   const event: JournalEvent = { kind: "operation", resource, operation, interval, node, ...result };
-  journal(turn, event, ordered ? transition : undefined);
+  journal(context, event, ordered ? transition : undefined);
 }
 
-export function journalEnd(turn: StepContext, walk: Transition, stopped: string | undefined): void {
-  const { transition, looks, ...desk } = turn.dc.journal;
+export function journalEnd(context: StepContext, walk: Transition, stopped: string | undefined): void {
+  const { transition, looks, ...desk } = context.dc.journal;
   const how = isComplete(walk) ? "complete" : stopped === undefined ? "failed" : "stopped";
   const why = how === "stopped" ? (stopped ?? "") : "";
-  journal(turn, { kind: "transition-ended", transition: walk.id, how, why, looks }, transition);
-  setJournalDcState(turn, { journal: { ...desk, looks: 0 } });
+  journal(context, { kind: "transition-ended", transition: walk.id, how, why, looks }, transition);
+  setJournalDcState(context, { journal: { ...desk, looks: 0 } });
 }
 
 /** The node acts in the view no longer. What was not told yet is kept here, and goes to the others in the next view. */
-export function closeJournal(turn: StepContext): void {
-  if (!turn.state.dc) return;
-  if (turn.dc.walk) journalEnd(turn, turn.dc.walk, "the view has ended");
-  keepJournal(turn);
+export function closeJournal(context: StepContext): void {
+  if (!context.state.dc) return;
+  if (context.dc.transition) journalEnd(context, context.dc.transition, "the view has ended");
+  keepJournal(context);
 }
 
 /** How it ended belongs to what was asked. */
-export function journalFencing(turn: StepContext, record: FencingRecord): void {
+export function journalFencing(context: StepContext, record: FencingRecord): void {
   const isIt = ({ event }: JournalEntry) => event.kind === "fencing" && event.record.id === record.id;
-  const asked = turn.entries.findLast(isIt) ?? turn.state.journal.entries.findLast(isIt);
-  journal(turn, { kind: "fencing", record }, asked?.id ?? turn.dc.journal.transition);
+  const asked = context.entries.findLast(isIt) ?? context.state.journal.entries.findLast(isIt);
+  journal(context, { kind: "fencing", record }, asked?.id ?? context.dc.journal.transition);
 }
 
 /** Before it is carried out, so that what follows from it follows it in the journal. */
-export function journalCommand(turn: StepContext, { author, request }: QueuedRequest): EntryId {
-  const id = journal(turn, { kind: "command", author, command: askedCommand(request) });
-  if (REQUEST_CLASSES[request.kind] === "revision") changeDesk(turn, { command: id });
+export function journalCommand(context: StepContext, { author, request }: QueuedRequest): EntryId {
+  const id = journal(context, { kind: "command", author, command: askedCommand(request) });
+  if (REQUEST_CLASSES[request.kind] === "revision") changeDesk(context, { command: id });
   return id;
 }
 
-export function journalRefusal(turn: StepContext, id: EntryId, refused: { code: RefusalCode; message: string }): void {
-  const { command, ...desk } = turn.dc.journal;
-  if (command === id) setJournalDcState(turn, { journal: desk });
+export function journalRefusal(
+  context: StepContext,
+  id: EntryId,
+  refused: { code: RefusalCode; message: string },
+): void {
+  const { command, ...desk } = context.dc.journal;
+  if (command === id) setJournalDcState(context, { journal: desk });
   const message = truncate(refused.message, PERMITTED_LIMITS.text);
-  amend(turn, id, (event) =>
+  amend(context, id, (event) =>
     event.kind === "command" ? { ...event, refused: { code: refused.code, message } } : event,
   );
 }
 
 /** At any node: what changes something, and is not for the DC. */
-export function noteCommand(turn: StepContext, author: string, command: AskedCommand): void {
-  note(turn, { kind: "command", author, command });
+export function noteCommand(context: StepContext, author: string, command: AskedCommand): void {
+  note(context, { kind: "command", author, command });
 }
 
 /** At any node: it did not get as far as the DC. */
-export function noteRefusal(turn: StepContext, input: Extract<NodeInput, { kind: "refused" }>): void {
+export function noteRefusal(context: StepContext, input: Extract<NodeInput, { kind: "refused" }>): void {
   const { author, request, message } = input;
   const refused = { code: "not-permitted", message: truncate(message, DENIED_LIMITS.text) } as const;
-  note(turn, { kind: "command", author, command: askedCommand(request, DENIED_LIMITS), refused });
+  note(context, { kind: "command", author, command: askedCommand(request, DENIED_LIMITS), refused });
 }
 
 export function askedCommand(request: Request, limits = PERMITTED_LIMITS): AskedCommand {
@@ -208,6 +217,6 @@ function namesIn({ set, remove }: { readonly set: object; readonly remove: reado
 }
 
 /** Records `trigger` as the cause of the next transition. */
-export function setTransitionTrigger(turn: StepContext, trigger: EntryId): void {
-  changeDesk(turn, { trigger });
+export function setTransitionTrigger(context: StepContext, trigger: EntryId): void {
+  changeDesk(context, { trigger });
 }

@@ -11,48 +11,48 @@ import type { StepContext } from "../context/step-context.js";
 import { journalRevision, note } from "./replication.js";
 import { setJournalState } from "./writer.js";
 
-export function noteChanges(turn: StepContext, before: NodeState): void {
-  const { state } = turn;
-  if (before.membership.fit !== state.membership.fit) noteEpochs(turn, state.membership.fit);
-  if (before.unwritten !== state.unwritten) noteRevisionWrites(turn, before);
-  if (before.links.shown !== state.links.shown) noteLinks(turn, before.links.shown);
-  if (before.revisions !== state.revisions && state.dc) journalOrphans(turn, before);
+export function noteChanges(context: StepContext, before: NodeState): void {
+  const { state } = context;
+  if (before.membership.fit !== state.membership.fit) noteEpochs(context, state.membership.fit);
+  if (before.unwrittenVersions !== state.unwrittenVersions) noteRevisionWrites(context, before);
+  if (before.links.shown !== state.links.shown) noteLinks(context, before.links.shown);
+  if (before.revisions !== state.revisions && state.dc) journalOrphans(context, before);
 }
 
-function noteEpochs(turn: StepContext, works: boolean): void {
-  note(turn, { kind: "disk", what: "epoch", condition: works ? "works" : "refuses", detail: "" });
+function noteEpochs(context: StepContext, works: boolean): void {
+  note(context, { kind: "disk", what: "epoch", condition: works ? "works" : "refuses", detail: "" });
 }
 
-function noteRevisionWrites(turn: StepContext, before: NodeState): void {
-  const works = turn.state.unwritten.length === 0;
-  if (works === (before.unwritten.length === 0)) return;
-  note(turn, { kind: "disk", what: "configuration", condition: works ? "works" : "refuses", detail: "" });
+function noteRevisionWrites(context: StepContext, before: NodeState): void {
+  const works = context.state.unwrittenVersions.length === 0;
+  if (works === (before.unwrittenVersions.length === 0)) return;
+  note(context, { kind: "disk", what: "configuration", condition: works ? "works" : "refuses", detail: "" });
 }
 
 /**
  * A link that is down while its peer is heard on another one, and the same link when it works again. When all links to a
  * peer are down the peer is silent: that is a matter of the views.
  */
-function noteLinks(turn: StepContext, before: readonly LinkStatus[]): void {
-  const { shown } = turn.state.links;
-  const known = turn.state.journal.downLinks;
+function noteLinks(context: StepContext, before: readonly LinkStatus[]): void {
+  const { shown } = context.state.links;
+  const known = context.state.journal.downLinks;
   const heard = (peer: string) => shown.some((other) => other.peer === peer && other.up);
   const wasUp = (link: LinkStatus) => before.some((old) => nameOf(old) === nameOf(link) && old.up);
   const failed = shown.filter((link) => !link.up && wasUp(link) && heard(link.peer) && !known.includes(nameOf(link)));
   const mended = shown.filter((link) => link.up && known.includes(nameOf(link)));
   if (failed.length + mended.length === 0) return;
   const downLinks = [...known, ...failed.map(nameOf)].filter((name) => !mended.some((link) => nameOf(link) === name));
-  setJournalState(turn, { journal: { ...turn.state.journal, downLinks } });
-  for (const { peer, link, up } of [...failed, ...mended]) note(turn, { kind: "link", peer, link, up });
+  setJournalState(context, { journal: { ...context.state.journal, downLinks } });
+  for (const { peer, link, up } of [...failed, ...mended]) note(context, { kind: "link", peer, link, up });
 }
 
 function nameOf({ peer, link }: LinkStatus): string {
   return `${link} ${peer}`;
 }
 
-function journalOrphans(turn: StepContext, before: NodeState): void {
+function journalOrphans(context: StepContext, before: NodeState): void {
   const known = findOrphans(before.revisions).map(({ revision }) => formatVersion(revision.version));
-  for (const { revision } of findOrphans(turn.state.revisions)) {
-    if (!known.includes(formatVersion(revision.version))) journalRevision(turn, revision, true);
+  for (const { revision } of findOrphans(context.state.revisions)) {
+    if (!known.includes(formatVersion(revision.version))) journalRevision(context, revision, true);
   }
 }

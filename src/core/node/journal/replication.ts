@@ -36,111 +36,111 @@ const WRITE_PAUSE_MS = 2000;
 const NOTES = 100;
 
 /** At the DC: an entry of its view. */
-export function journal(turn: StepContext, event: JournalEvent, cause?: EntryId): EntryId {
-  return write(turn, { time: turn.now.wall, node: turn.self, event }, cause);
+export function journal(context: StepContext, event: JournalEvent, cause?: EntryId): EntryId {
+  return write(context, { time: context.now.wall, node: context.self, event }, cause);
 }
 
 /** At any node: what happened here. */
-export function note(turn: StepContext, event: JournalEvent): void {
-  const { notes } = turn.state.journal;
-  const fresh: JournalNote = { time: freeTime(notes, turn.now.wall), node: turn.self, event };
+export function note(context: StepContext, event: JournalEvent): void {
+  const { notes } = context.state.journal;
+  const fresh: JournalNote = { time: freeTime(notes, context.now.wall), node: context.self, event };
   const dropped = notes.length < NOTES ? 0 : 1;
-  changeJournal(turn, { notes: [...notes.slice(dropped), fresh] });
-  if (dropped > 0) exchanged(turn, { told: Math.max(0, turn.state.journal.exchange.told - dropped) });
-  handOver(turn);
+  changeJournal(context, { notes: [...notes.slice(dropped), fresh] });
+  if (dropped > 0) exchanged(context, { told: Math.max(0, context.state.journal.exchange.told - dropped) });
+  handOver(context);
 }
 
-export function changeDesk(turn: StepContext, changes: Partial<JournalWriter>): void {
-  setJournalDcState(turn, { journal: { ...turn.dc.journal, ...changes } });
+export function changeDesk(context: StepContext, changes: Partial<JournalWriter>): void {
+  setJournalDcState(context, { journal: { ...context.dc.journal, ...changes } });
 }
 
 /** What was written last in this step. */
-export function lastEntry(turn: StepContext): EntryId | undefined {
-  return turn.entries.at(-1)?.id;
+export function lastEntry(context: StepContext): EntryId | undefined {
+  return context.entries.at(-1)?.id;
 }
 
 /** Within the step in which it was written, before anybody has seen it. */
-export function amend(turn: StepContext, id: EntryId, change: (event: JournalEvent) => JournalEvent): void {
-  const at = turn.entries.findIndex((entry) => compareEntryIds(entry.id, id) === 0);
-  const entry = turn.entries[at];
-  if (entry) turn.entries[at] = { ...entry, event: change(entry.event) };
+export function amend(context: StepContext, id: EntryId, change: (event: JournalEvent) => JournalEvent): void {
+  const at = context.entries.findIndex((entry) => compareEntryIds(entry.id, id) === 0);
+  const entry = context.entries[at];
+  if (entry) context.entries[at] = { ...entry, event: change(entry.event) };
 }
 
 /** It is in force; or it was written on the losing side of a split. */
-export function journalRevision(turn: StepContext, revision: Revision, orphaned = false): void {
+export function journalRevision(context: StepContext, revision: Revision, orphaned = false): void {
   const { version, author, comment, time } = revision;
-  const { command, ...desk } = turn.dc.journal;
+  const { command, ...desk } = context.dc.journal;
   const event: JournalEvent = { kind: "revision", version, author, comment, time, orphaned };
-  journal(turn, event, orphaned ? undefined : command);
-  if (!orphaned) setJournalDcState(turn, { journal: desk });
+  journal(context, event, orphaned ? undefined : command);
+  if (!orphaned) setJournalDcState(context, { journal: desk });
 }
 
 /** What was written in this step. */
-export function keepJournal(turn: StepContext): readonly JournalEntry[] {
-  const entries = turn.entries.splice(0);
+export function keepJournal(context: StepContext): readonly JournalEntry[] {
+  const entries = context.entries.splice(0);
   if (entries.length === 0) return entries;
-  changeDesk(turn, { nextNumber: turn.dc.journal.nextNumber + entries.length });
-  keep(turn, entries);
-  tellEntries(turn, entries);
+  changeDesk(context, { nextNumber: context.dc.journal.nextNumber + entries.length });
+  keep(context, entries);
+  tellEntries(context, entries);
   return entries;
 }
 
 /** The last thing that a DC does in a step. How operations and transitions end is in the status, too, and may wait. */
-export function flushJournal(turn: StepContext): void {
-  const entries = keepJournal(turn);
+export function flushJournal(context: StepContext): void {
+  const entries = keepJournal(context);
   if (entries.length === 0) return;
-  changeDesk(turn, { unsent: [...turn.dc.journal.unsent, ...entries] });
-  if (entries.some(({ event }) => !WAITING.includes(event.kind))) sendJournal(turn);
+  changeDesk(context, { unsent: [...context.dc.journal.unsent, ...entries] });
+  if (entries.some(({ event }) => !WAITING.includes(event.kind))) sendJournal(context);
 }
 
 /** What may wait has waited. */
-export function sendJournalIfDue(turn: StepContext): void {
-  const { unsent, sentAt } = turn.dc.journal;
-  if (unsent.length > 0 && turn.now.mono - sentAt >= SEND_PAUSE_MS) sendJournal(turn);
+export function sendJournalIfDue(context: StepContext): void {
+  const { unsent, sentAt } = context.dc.journal;
+  if (unsent.length > 0 && context.now.mono - sentAt >= SEND_PAUSE_MS) sendJournal(context);
 }
 
-function sendJournal(turn: StepContext): void {
-  const { unsent } = turn.dc.journal;
-  changeDesk(turn, { unsent: [], sentAt: turn.now.mono });
-  const others = memberNames(turn.dc.view).filter((node) => node !== turn.self);
+function sendJournal(context: StepContext): void {
+  const { unsent } = context.dc.journal;
+  changeDesk(context, { unsent: [], sentAt: context.now.mono });
+  const others = memberNames(context.dc.view).filter((node) => node !== context.self);
   for (let from = 0; others.length > 0 && from < unsent.length; from += BATCH) {
-    turn.send(others, { kind: "journal", view: turn.dc.view.id, entries: unsent.slice(from, from + BATCH) });
+    context.send(others, { kind: "journal", view: context.dc.view.id, entries: unsent.slice(from, from + BATCH) });
   }
 }
 
-function write(turn: StepContext, happened: JournalNote, cause?: EntryId): EntryId {
-  const id = { view: turn.dc.view.id, number: turn.dc.journal.nextNumber + turn.entries.length };
-  turn.entries.push({ id, ...happened, ...(cause ? { cause } : {}) });
+function write(context: StepContext, happened: JournalNote, cause?: EntryId): EntryId {
+  const id = { view: context.dc.view.id, number: context.dc.journal.nextNumber + context.entries.length };
+  context.entries.push({ id, ...happened, ...(cause ? { cause } : {}) });
   return id;
 }
 
-function keep(turn: StepContext, fresh: readonly JournalEntry[]): void {
-  const { entries, notes, unwritten } = turn.state.journal;
+function keep(context: StepContext, fresh: readonly JournalEntry[]): void {
+  const { entries, notes, unwritten } = context.state.journal;
   const added = newEntries(entries, fresh);
   if (added.length === 0) return;
-  changeJournal(turn, { entries: withEntries(entries, added), unwritten: [...unwritten, ...added] });
-  if (notes.length > 0) forgetNotes(turn, added);
+  changeJournal(context, { entries: withEntries(entries, added), unwritten: [...unwritten, ...added] });
+  if (notes.length > 0) forgetNotes(context, added);
 }
 
 /** Every now and then, and at the end: a disk is not made to sync each entry for itself. */
-export function writeJournalIfDue(turn: StepContext): void {
-  const { unwritten, writtenAt } = turn.state.journal;
-  if (unwritten.length > 0 && turn.now.mono - writtenAt >= WRITE_PAUSE_MS) writeJournal(turn);
+export function writeJournalIfDue(context: StepContext): void {
+  const { unwritten, writtenAt } = context.state.journal;
+  if (unwritten.length > 0 && context.now.mono - writtenAt >= WRITE_PAUSE_MS) writeJournal(context);
 }
 
-export function writeJournal(turn: StepContext): void {
-  const { unwritten } = turn.state.journal;
+export function writeJournal(context: StepContext): void {
+  const { unwritten } = context.state.journal;
   if (unwritten.length === 0) return;
-  changeJournal(turn, { unwritten: [], writtenAt: turn.now.mono });
-  turn.persist({ kind: "journal", entries: unwritten }, { kind: "journal" });
+  changeJournal(context, { unwritten: [], writtenAt: context.now.mono });
+  context.persist({ kind: "journal", entries: unwritten }, { kind: "journal" });
 }
 
-function forgetNotes(turn: StepContext, added: readonly JournalEntry[]): void {
-  const { notes, exchange } = turn.state.journal;
+function forgetNotes(context: StepContext, added: readonly JournalEntry[]): void {
+  const { notes, exchange } = context.state.journal;
   const left = notes.filter((waiting) => !added.some((entry) => isSame(entry, waiting)));
   if (left.length === notes.length) return;
-  changeJournal(turn, { notes: left });
-  exchanged(turn, { told: Math.max(0, exchange.told - (notes.length - left.length)) });
+  changeJournal(context, { notes: left });
+  exchanged(context, { told: Math.max(0, exchange.told - (notes.length - left.length)) });
 }
 
 /** Two notes of a node never have the same time: by that an entry made of one is known again. */
@@ -155,44 +155,44 @@ function isSame(entry: JournalNote, other: JournalNote): boolean {
 }
 
 /** How the last write to the file ended. One that fails is told of once, until one succeeds. */
-export function journalWritten(turn: StepContext, error: string | undefined): void {
+export function journalWritten(context: StepContext, error: string | undefined): void {
   const written = error === undefined;
-  if (written === turn.state.journal.written) return;
-  changeJournal(turn, { written });
-  note(turn, { kind: "disk", what: "journal", condition: written ? "works" : "refuses", detail: error ?? "" });
+  if (written === context.state.journal.written) return;
+  changeJournal(context, { written });
+  note(context, { kind: "disk", what: "journal", condition: written ? "works" : "refuses", detail: error ?? "" });
 }
 
 // --- a view begins ------------------------------------------------------------------------------------------------
 
 /** After the DC of the view has taken up its office. */
-export function openJournal(turn: StepContext, view: View): void {
-  const former = turn.state.journal.members;
-  changeJournal(turn, { members: view.members, exchange: NEW_EXCHANGE });
-  if (turn.state.dc) {
-    changeDesk(turn, { trigger: journalView(turn, view, former) });
+export function openJournal(context: StepContext, view: View): void {
+  const former = context.state.journal.members;
+  changeJournal(context, { members: view.members, exchange: NEW_EXCHANGE });
+  if (context.state.dc) {
+    changeDesk(context, { trigger: journalView(context, view, former) });
     return;
   }
-  const spans = spansOf(turn.state.journal.entries);
-  turn.send([view.id.node], { kind: "journal-spans", view: view.id, spans });
+  const spans = spansOf(context.state.journal.entries);
+  context.send([view.id.node], { kind: "journal-spans", view: view.id, spans });
 }
 
 /** A daemon that was started again joins: it is another member. */
-function journalView(turn: StepContext, view: View, former: readonly Member[]): EntryId {
+function journalView(context: StepContext, view: View, former: readonly Member[]): EntryId {
   const members = memberNames(view);
   const gone = former.map(({ node }) => node).filter((node) => !members.includes(node));
-  const left = gone.filter((node) => turn.state.table.nodes[node]?.state === "left");
+  const left = gone.filter((node) => context.state.status.nodes[node]?.state === "left");
   const lost = gone.filter((node) => !left.includes(node));
   const joined = view.members
     .filter(({ node, incarnation }) => !former.some((old) => old.node === node && old.incarnation === incarnation))
     .map(({ node }) => node);
-  return journal(turn, { kind: "view", members, joined, lost, left });
+  return journal(context, { kind: "view", members, joined, lost, left });
 }
 
 /** `quorate`, `note`: as this node shows them now. */
-export function followQuorum(turn: StepContext, quorate: boolean, note: string): void {
-  if (quorate === turn.state.journal.quorate || !actingView(turn.state.membership)) return;
-  changeJournal(turn, { quorate });
-  if (turn.state.dc) journal(turn, { kind: "quorum", quorate, note });
+export function followQuorum(context: StepContext, quorate: boolean, note: string): void {
+  if (quorate === context.state.journal.quorate || !actingView(context.state.membership)) return;
+  changeJournal(context, { quorate });
+  if (context.state.dc) journal(context, { kind: "quorum", quorate, note });
 }
 
 // --- messages -----------------------------------------------------------------------------------------------------
@@ -203,58 +203,60 @@ export type JournalMessage = Extract<
 >;
 
 /** Of the view in which this node acts. */
-export function takeJournalMessage(turn: StepContext, from: NodeName, message: JournalMessage): void {
+export function takeJournalMessage(context: StepContext, from: NodeName, message: JournalMessage): void {
   switch (message.kind) {
     case "journal":
-      keep(turn, message.entries);
-      tellEntries(turn, message.entries);
+      keep(context, message.entries);
+      tellEntries(context, message.entries);
       return;
     case "fetched-journal":
-      keep(turn, message.entries);
-      if (turn.state.journal.exchange.asked === from) answered(turn);
+      keep(context, message.entries);
+      if (context.state.journal.exchange.asked === from) answered(context);
       return;
     case "journal-spans":
-      exchanged(turn, { offers: { ...turn.state.journal.exchange.offers, [from]: message.spans } });
-      fetchJournal(turn);
+      exchanged(context, { offers: { ...context.state.journal.exchange.offers, [from]: message.spans } });
+      fetchJournal(context);
       return;
     case "fetch-journal": {
-      const entries = entriesIn(turn.state.journal.entries, message.spans, BATCH);
-      turn.send([from], { kind: "fetched-journal", view: message.view, entries });
+      const entries = entriesIn(context.state.journal.entries, message.spans, BATCH);
+      context.send([from], { kind: "fetched-journal", view: message.view, entries });
       return;
     }
     case "journal-notes":
-      if (turn.state.dc) takeNotes(turn, message.notes, from);
+      if (context.state.dc) takeNotes(context, message.notes, from);
       return;
   }
 }
 
 /** A note may come again from a node that does not know yet that an entry was made of it. */
-function takeNotes(turn: StepContext, notes: readonly JournalNote[], from: NodeName): void {
+function takeNotes(context: StepContext, notes: readonly JournalNote[], from: NodeName): void {
   for (const each of notes) {
-    const known = [...turn.entries, ...turn.state.journal.entries].some((entry) => isSame(entry, each));
-    if (!known && each.node === from) write(turn, each);
+    const known = [...context.entries, ...context.state.journal.entries].some((entry) => isSame(entry, each));
+    if (!known && each.node === from) write(context, each);
   }
 }
 
 /** When all have said what they have: asks for what is lacking, one batch at a time; says what is here when nothing is. */
-export function fetchJournal(turn: StepContext): void {
-  const view = actingView(turn.state.membership);
-  const { asked, done, offers } = turn.state.journal.exchange;
-  if (!view || asked !== undefined || done || (turn.state.dc && turn.state.dc.phase !== "ready")) return;
-  const others = memberNames(view).filter((node) => node !== turn.self);
-  const awaited = turn.state.dc ? others : [view.id.node];
+export function fetchJournal(context: StepContext): void {
+  const view = actingView(context.state.membership);
+  const { asked, done, offers } = context.state.journal.exchange;
+  if (!view || asked !== undefined || done || (context.state.dc && context.state.dc.phase !== "ready")) return;
+  const others = memberNames(view).filter((node) => node !== context.self);
+  const awaited = context.state.dc ? others : [view.id.node];
   if (awaited.some((node) => !offers[node])) return;
   const known =
-    turn.entries.length === 0 ? turn.state.journal.entries : [...turn.state.journal.entries, ...turn.entries];
+    context.entries.length === 0
+      ? context.state.journal.entries
+      : [...context.state.journal.entries, ...context.entries];
   const here = spansOf(known);
   for (const [node, offer] of Object.entries(offers)) {
-    const spans = newestOf(lacking(turn.state.journal, offer, here), BATCH);
+    const spans = newestOf(lacking(context.state.journal, offer, here), BATCH);
     if (spans.length === 0) continue;
-    exchanged(turn, { asked: node, offers: { ...offers, [node]: withoutSpans(offer, spans) } });
-    turn.send([node], { kind: "fetch-journal", view: view.id, spans });
+    exchanged(context, { asked: node, offers: { ...offers, [node]: withoutSpans(offer, spans) } });
+    context.send([node], { kind: "fetch-journal", view: view.id, spans });
     return;
   }
-  complete(turn, view, others, here);
+  complete(context, view, others, here);
 }
 
 function lacking(
@@ -266,34 +268,34 @@ function lacking(
   return withoutSpans(spansSince(offer, oldest), here);
 }
 
-function answered(turn: StepContext): void {
-  const { asked: _asked, ...exchange } = turn.state.journal.exchange;
-  changeJournal(turn, { exchange });
-  fetchJournal(turn);
+function answered(context: StepContext): void {
+  const { asked: _asked, ...exchange } = context.state.journal.exchange;
+  changeJournal(context, { exchange });
+  fetchJournal(context);
 }
 
 /** What the DC writes from here on it sends to all. */
-function complete(turn: StepContext, view: View, others: readonly NodeName[], spans: readonly JournalSpan[]): void {
-  exchanged(turn, { done: true });
-  handOver(turn);
-  if (!turn.state.dc || others.length === 0) return;
-  turn.send(others, { kind: "journal-spans", view: view.id, spans });
+function complete(context: StepContext, view: View, others: readonly NodeName[], spans: readonly JournalSpan[]): void {
+  exchanged(context, { done: true });
+  handOver(context);
+  if (!context.state.dc || others.length === 0) return;
+  context.send(others, { kind: "journal-spans", view: view.id, spans });
 }
 
-function handOver(turn: StepContext): void {
-  const { notes, exchange } = turn.state.journal;
-  const view = actingView(turn.state.membership);
+function handOver(context: StepContext): void {
+  const { notes, exchange } = context.state.journal;
+  const view = actingView(context.state.membership);
   if (!view || !exchange.done || notes.length === exchange.told) return;
   const fresh = notes.slice(exchange.told);
-  exchanged(turn, { told: notes.length });
-  if (turn.state.dc) takeNotes(turn, fresh, turn.self);
-  else turn.send([view.id.node], { kind: "journal-notes", view: view.id, notes: fresh });
+  exchanged(context, { told: notes.length });
+  if (context.state.dc) takeNotes(context, fresh, context.self);
+  else context.send([view.id.node], { kind: "journal-notes", view: view.id, notes: fresh });
 }
 
-function changeJournal(turn: StepContext, changes: Partial<JournalState>): void {
-  setJournalState(turn, { journal: { ...turn.state.journal, ...changes } });
+function changeJournal(context: StepContext, changes: Partial<JournalState>): void {
+  setJournalState(context, { journal: { ...context.state.journal, ...changes } });
 }
 
-function exchanged(turn: StepContext, changes: Partial<Exchange>): void {
-  changeJournal(turn, { exchange: { ...turn.state.journal.exchange, ...changes } });
+function exchanged(context: StepContext, changes: Partial<Exchange>): void {
+  changeJournal(context, { exchange: { ...context.state.journal.exchange, ...changes } });
 }

@@ -10,7 +10,7 @@ import type { DiskState } from "../../protocol/host-io.js";
 export interface JournalSlice {
   readonly journal: JournalState;
   /** The number of alert agent runs that this node has started. */
-  readonly alertsTold: number;
+  readonly alertSequence: number;
 }
 
 export interface JournalDcSlice {
@@ -18,7 +18,7 @@ export interface JournalDcSlice {
 }
 
 export function initialJournalState(self: NodeName, disk: DiskState, now: Now): JournalSlice {
-  return { journal: newJournal(disk.journal ?? [], damageNotes(self, disk.damage ?? [], now.wall)), alertsTold: 0 };
+  return { journal: newJournal(disk.journal ?? [], damageNotes(self, disk.damage ?? [], now.wall)), alertSequence: 0 };
 }
 
 export const INITIAL_JOURNAL_DC_STATE: JournalDcSlice = { journal: NEW_DESK };

@@ -17,21 +17,21 @@ import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 
 /** Why the DC must refuse this draft of a revision, or undefined if every member can store it. */
-export function featureObstacle(turn: StepContext, draft: object): string | undefined {
-  const feature = newestFeatureUsed(draft, turn.state.settings.features);
+export function featureObstacle(context: StepContext, draft: object): string | undefined {
+  const feature = newestFeatureUsed(draft, context.state.settings.features);
   if (!feature) return undefined;
-  const levelOf = (node: NodeName) => turn.state.machines[node]?.featureLevel ?? BASE_FEATURE_LEVEL;
-  const older = memberNames(turn.dc.view).filter((node) => node !== turn.self && levelOf(node) < feature.level);
+  const levelOf = (node: NodeName) => context.state.peerInfo[node]?.featureLevel ?? BASE_FEATURE_LEVEL;
+  const older = memberNames(context.dc.view).filter((node) => node !== context.self && levelOf(node) < feature.level);
   if (older.length === 0) return undefined;
   return `the change uses ${feature.name} (feature level ${feature.level}): upgrade Quorate on ${older.join(", ")} first`;
 }
 
 /** Why this node is too old for the configuration of a heartbeat's sender, or undefined if it is not. */
-export function checkRequiredLevel(turn: StepContext, { machine, revision }: Heartbeat): string | undefined {
-  const own = supportedLevel(turn.state.settings.features);
+export function checkRequiredLevel(context: StepContext, { machine, revision }: Heartbeat): string | undefined {
+  const own = supportedLevel(context.state.settings.features);
   const required = machine?.requiredLevel ?? BASE_FEATURE_LEVEL;
-  if (required <= own || !isNewer(turn, revision)) return undefined;
-  return upgradeAdvice(turn, revision, `it requires feature level ${required}, and this node has level ${own}`);
+  if (required <= own || !isNewer(context, revision)) return undefined;
+  return upgradeAdvice(context, revision, `it requires feature level ${required}, and this node has level ${own}`);
 }
 
 type UnreadableRevision = Extract<PeerMessage, { kind: "unreadable-revision" }>;
@@ -41,30 +41,31 @@ type UnreadableRevision = Extract<PeerMessage, { kind: "unreadable-revision" }>;
  * revision is the cluster's current one. A new proposal is only rejected, and a superseded revision is skipped.
  */
 export function rejectRevision(
-  turn: StepContext,
+  context: StepContext,
   { view, number, version, reason }: UnreadableRevision,
 ): string | undefined {
-  if (view && !turn.actsIn(view)) return undefined;
-  const advice = isNewer(turn, version) ? upgradeAdvice(turn, version, reason) : undefined;
-  if (view && number !== undefined) turn.send([view.node], { kind: "acknowledge", view, number, error: advice ?? "" });
+  if (view && !context.actsIn(view)) return undefined;
+  const advice = isNewer(context, version) ? upgradeAdvice(context, version, reason) : undefined;
+  if (view && number !== undefined)
+    context.send([view.node], { kind: "acknowledge", view, number, error: advice ?? "" });
   const isProposal = version.epoch === view?.epoch;
   return isProposal ? undefined : advice;
 }
 
 /** Refuses a request that a newer member has forwarded to this DC. */
 export function rejectRequest(
-  turn: StepContext,
+  context: StepContext,
   from: NodeName,
   { view, id, reason }: Extract<PeerMessage, { kind: "unreadable-request" }>,
 ): void {
-  const message = `the DC cannot decode this request (${reason}): upgrade Quorate on ${turn.self} first`;
-  turn.send([from], { kind: "response", view, id, response: { kind: "refused", code: "invalid", message } });
+  const message = `the DC cannot decode this request (${reason}): upgrade Quorate on ${context.self} first`;
+  context.send([from], { kind: "response", view, id, response: { kind: "refused", code: "invalid", message } });
 }
 
-function isNewer(turn: StepContext, version: RevisionVersion): boolean {
-  return compareVersions(version, newestRevision(turn.state).version) > 0;
+function isNewer(context: StepContext, version: RevisionVersion): boolean {
+  return compareVersions(version, newestRevision(context.state).version) > 0;
 }
 
-function upgradeAdvice(turn: StepContext, version: RevisionVersion, reason: string): string {
-  return `cannot store revision ${formatVersion(version)} (${reason}): upgrade Quorate on ${turn.self}`;
+function upgradeAdvice(context: StepContext, version: RevisionVersion, reason: string): string {
+  return `cannot store revision ${formatVersion(version)} (${reason}): upgrade Quorate on ${context.self}`;
 }

@@ -19,38 +19,38 @@ export const RESERVE = 16;
 type EpochWrite = Extract<WritePurpose, { kind: "epoch" }>;
 
 /** Membership waits until the disk covers it. */
-export function coverEpoch(turn: StepContext, epoch: number): void {
-  const [ticket, write] = writesUnderWay(turn).find(([, { epoch: upTo }]) => upTo >= epoch) ?? [];
-  if (epoch <= turn.state.reserved) turn.covered.push(epoch);
-  else if (write) turn.setWritePurpose(Number(ticket), { ...write, awaited: [...write.awaited, epoch] });
-  else reserve(turn, epoch, [epoch]);
-  reserveMore(turn, epoch);
+export function coverEpoch(context: StepContext, epoch: number): void {
+  const [ticket, write] = writesUnderWay(context).find(([, { epoch: upTo }]) => upTo >= epoch) ?? [];
+  if (epoch <= context.state.reservedEpoch) context.covered.push(epoch);
+  else if (write) context.setWritePurpose(Number(ticket), { ...write, awaited: [...write.awaited, epoch] });
+  else reserve(context, epoch, [epoch]);
+  reserveMore(context, epoch);
 }
 
 /** Somebody is at that epoch: the next ones will be needed. */
-export function reserveMore(turn: StepContext, epoch: number): void {
-  if (turn.state.reserved - epoch >= RESERVE / 2 || turn.now.mono < turn.state.reserveAfter) return;
-  if (writesUnderWay(turn).length === 0) reserve(turn, epoch, []);
+export function reserveMore(context: StepContext, epoch: number): void {
+  if (context.state.reservedEpoch - epoch >= RESERVE / 2 || context.now.mono < context.state.reserveRetryAt) return;
+  if (writesUnderWay(context).length === 0) reserve(context, epoch, []);
 }
 
-function writesUnderWay(turn: StepContext): readonly (readonly [string, EpochWrite])[] {
-  return Object.entries(turn.state.writes).flatMap(([ticket, write]) =>
+function writesUnderWay(context: StepContext): readonly (readonly [string, EpochWrite])[] {
+  return Object.entries(context.state.writes).flatMap(([ticket, write]) =>
     write.kind === "epoch" ? [[ticket, write] as const] : [],
   );
 }
 
-function reserve(turn: StepContext, epoch: number, awaited: readonly number[]): void {
+function reserve(context: StepContext, epoch: number, awaited: readonly number[]): void {
   const upTo = epoch + RESERVE;
-  turn.persist({ kind: "epoch", epoch: upTo }, { kind: "epoch", epoch: upTo, awaited });
+  context.persist({ kind: "epoch", epoch: upTo }, { kind: "epoch", epoch: upTo, awaited });
 }
 
 /** What membership waits for. */
 export function epochsWritten(
-  turn: StepContext,
+  context: StepContext,
   { epoch, awaited }: EpochWrite,
   error: string | undefined,
 ): readonly number[] {
-  if (error === undefined) setPeersState(turn, { reserved: Math.max(turn.state.reserved, epoch) });
-  else setPeersState(turn, { reserveAfter: turn.now.mono + turn.state.settings.tokenMs });
+  if (error === undefined) setPeersState(context, { reservedEpoch: Math.max(context.state.reservedEpoch, epoch) });
+  else setPeersState(context, { reserveRetryAt: context.now.mono + context.state.settings.tokenMs });
   return awaited;
 }

@@ -6,18 +6,22 @@ import type { StepContext } from "../context/step-context.js";
 import { setPeersState, untrackedPeersState } from "./writer.js";
 
 /** Steps the state machine and returns its effects, which the caller must carry out (node/view-changes.ts). */
-export function applyMembershipInput(turn: StepContext, input: MembershipInput): readonly MembershipEffect[] {
-  const { state, effects } = stepMembership(turn.state.membership, input, turn.now.mono);
-  untrackedPeersState(turn).membership = state;
+export function applyMembershipInput(context: StepContext, input: MembershipInput): readonly MembershipEffect[] {
+  const { state, effects } = stepMembership(context.state.membership, input, context.now.mono);
+  untrackedPeersState(context).membership = state;
   return effects;
 }
 
 /** Ends wait_for_all on this node. */
-export function markAllSeen(turn: StepContext): void {
-  setPeersState(turn, { membership: stepMembership(turn.state.membership, { kind: "all-seen" }, turn.now.mono).state });
+export function markAllSeen(context: StepContext): void {
+  setPeersState(context, {
+    membership: stepMembership(context.state.membership, { kind: "all-seen" }, context.now.mono).state,
+  });
 }
 
 /** Leaves the membership without notifying the peers, for a node that may still run resources. */
-export function leaveSilently(turn: StepContext): void {
-  setPeersState(turn, { membership: stepMembership(turn.state.membership, { kind: "leave" }, turn.now.mono).state });
+export function leaveSilently(context: StepContext): void {
+  setPeersState(context, {
+    membership: stepMembership(context.state.membership, { kind: "leave" }, context.now.mono).state,
+  });
 }

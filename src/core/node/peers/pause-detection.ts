@@ -28,19 +28,22 @@ const WINDOW_MS = 600_000;
 const PAUSE_MS = 60_000;
 
 /** Milliseconds by which this step is late, when membership must know of it; else 0. */
-export function measureStall(turn: StepContext): Millis {
-  const { wakeAt, settings } = turn.state;
-  const lateMs = turn.now.mono - wakeAt;
+export function measureStall(context: StepContext): Millis {
+  const { wakeAt, settings } = context.state;
+  const lateMs = context.now.mono - wakeAt;
   if (lateMs <= COUNTS * settings.tokenMs) return 0;
-  count(turn, lateMs);
+  count(context, lateMs);
   return lateMs > DISTURBS * settings.tokenMs ? lateMs : 0;
 }
 
-function count(turn: StepContext, lateMs: Millis): void {
-  const { mono, wall } = turn.now;
+function count(context: StepContext, lateMs: Millis): void {
+  const { mono, wall } = context.now;
   const stall: OwnStall = { lateMs: Math.round(lateMs), time: wall, at: mono };
-  const own = [...turn.state.stalls.own.filter((other) => other.lateMs > stall.lateMs && isRecent(other, mono)), stall];
-  setPeersState(turn, { stalls: { ...turn.state.stalls, own } });
+  const own = [
+    ...context.state.stalls.own.filter((other) => other.lateMs > stall.lateMs && isRecent(other, mono)),
+    stall,
+  ];
+  setPeersState(context, { stalls: { ...context.state.stalls, own } });
 }
 
 function isRecent(stall: OwnStall, now: number): boolean {
@@ -48,17 +51,17 @@ function isRecent(stall: OwnStall, now: number): boolean {
 }
 
 /** After membership has drawn its conclusions. */
-export function journalStall(turn: StepContext): void {
-  const { own, told } = turn.state.stalls;
+export function journalStall(context: StepContext): void {
+  const { own, told } = context.state.stalls;
   const last = own.at(-1);
-  if (last?.at !== turn.now.mono) return;
+  if (last?.at !== context.now.mono) return;
   const soon = told !== undefined && last.at - told.at < PAUSE_MS && last.lateMs < 2 * told.lateMs;
   if (soon) return;
-  setPeersState(turn, { stalls: { ...turn.state.stalls, told: last } });
-  const { tokenMs } = turn.state.settings;
+  setPeersState(context, { stalls: { ...context.state.stalls, told: last } });
+  const { tokenMs } = context.state.settings;
   const worst = own[0] ?? last;
   const suggestedTokenMs = suggestedToken(worst.lateMs, tokenMs);
-  note(turn, { kind: "stall", lateMs: last.lateMs, tokenMs, suggestedTokenMs });
+  note(context, { kind: "stall", lateMs: last.lateMs, tokenMs, suggestedTokenMs });
 }
 
 /** The worst one of the window, for the heartbeat. */
@@ -67,11 +70,11 @@ export function worstStall({ stalls }: Pick<NodeState, "stalls">, now: number): 
   return worst && { lateMs: worst.lateMs, time: worst.time };
 }
 
-export function hearStall(turn: StepContext, from: NodeName, { stall }: Heartbeat): void {
-  const { peers } = turn.state.stalls;
+export function hearStall(context: StepContext, from: NodeName, { stall }: Heartbeat): void {
+  const { peers } = context.state.stalls;
   if (peers[from]?.time === stall?.time && peers[from]?.lateMs === stall?.lateMs) return;
   const { [from]: _known, ...others } = peers;
-  setPeersState(turn, { stalls: { ...turn.state.stalls, peers: stall ? { ...others, [from]: stall } : others } });
+  setPeersState(context, { stalls: { ...context.state.stalls, peers: stall ? { ...others, [from]: stall } : others } });
 }
 
 /** Of this node and its peers, by name. */

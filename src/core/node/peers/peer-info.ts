@@ -28,25 +28,25 @@ export function machineWord({ state, now }: StepContext): PeerInfo {
   };
 }
 
-export function hearMachine(turn: StepContext, from: NodeName, { machine }: Heartbeat): void {
-  const { machines } = turn.state;
-  const known = machines[from];
+export function hearMachine(context: StepContext, from: NodeName, { machine }: Heartbeat): void {
+  const { peerInfo } = context.state;
+  const known = peerInfo[from];
   if (!machine) return;
-  const aheadMs = machine.clock - turn.now.wall;
+  const aheadMs = machine.clock - context.now.wall;
   const isApart = Math.abs(aheadMs) >= APART_MS;
   const isNews = known?.apart ? Math.abs(known.apart.aheadMs - aheadMs) >= APART_MS : isApart;
   const { version, featureLevel = BASE_FEATURE_LEVEL } = machine;
   const sameBuild = known?.version === version && known.featureLevel === featureLevel;
   if (sameBuild && isApart === (known.apart !== undefined) && !isNews) return;
-  const apart = isApart ? { apart: { aheadMs, since: known?.apart?.since ?? turn.now.mono } } : {};
-  setPeersState(turn, { machines: { ...machines, [from]: { version, featureLevel, ...apart } } });
+  const apart = isApart ? { apart: { aheadMs, since: known?.apart?.since ?? context.now.mono } } : {};
+  setPeersState(context, { peerInfo: { ...peerInfo, [from]: { version, featureLevel, ...apart } } });
 }
 
 /** Of the peers that were heard, by name. */
-export function machineReports(state: Pick<NodeState, "machines" | "nodeIds" | "steppedAt">): MachineReport[] {
-  const heard = sortedKeys(state.machines).filter((node) => Object.hasOwn(state.nodeIds, node));
+export function machineReports(state: Pick<NodeState, "peerInfo" | "nodeIds" | "steppedAt">): MachineReport[] {
+  const heard = sortedKeys(state.peerInfo).filter((node) => Object.hasOwn(state.nodeIds, node));
   return heard.map((node) => {
-    const { version = "", apart } = state.machines[node] ?? {};
+    const { version = "", apart } = state.peerInfo[node] ?? {};
     const lasts = apart !== undefined && state.steppedAt - apart.since >= LASTS_MS;
     return { node, version, clockAheadMs: lasts ? Math.round(apart.aheadMs) : 0 };
   });

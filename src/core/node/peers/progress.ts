@@ -63,49 +63,55 @@ interface Wait {
 const NONE: readonly never[] = [];
 
 /** Takes a heartbeat, before membership does. Returns true if `checkProgress` must run first. */
-export function observePeer(turn: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): boolean {
+export function observePeer(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): boolean {
   const { from, heartbeat, connection } = input;
-  const peer = turn.state.membership.peers[from];
-  if (turn.state.membership.left || (peer && heartbeat.incarnation < peer.incarnation)) return false;
-  if (heartbeat.faults) logPeerFaults(turn, from, heartbeat);
-  if (peer?.incarnation !== heartbeat.incarnation) inheritConnectionFault(turn, from);
-  setFaults(turn, from, heartbeat.faults ?? NONE);
-  const { [from]: excluded, ...excludedUntil } = turn.state.progress.excludedUntil;
+  const peer = context.state.membership.peers[from];
+  if (context.state.membership.left || (peer && heartbeat.incarnation < peer.incarnation)) return false;
+  if (heartbeat.faults) logPeerFaults(context, from, heartbeat);
+  if (peer?.incarnation !== heartbeat.incarnation) inheritConnectionFault(context, from);
+  setFaults(context, from, heartbeat.faults ?? NONE);
+  const { [from]: excluded, ...excludedUntil } = context.state.progress.excludedUntil;
   // A restarted daemon gets a new chance.
-  if (excluded !== undefined && peer?.incarnation !== heartbeat.incarnation) set(turn, { excludedUntil });
-  return connection !== undefined && sampleConnection(turn, from, heartbeat, connection);
+  if (excluded !== undefined && peer?.incarnation !== heartbeat.incarnation) set(context, { excludedUntil });
+  return connection !== undefined && sampleConnection(context, from, heartbeat, connection);
 }
 
 /** A restarted peer has forgotten the fault that only it had detected. Without this it would be admitted and fenced again. */
-function inheritConnectionFault(turn: StepContext, peer: NodeName): void {
-  const { connections } = turn.state.progress;
+function inheritConnectionFault(context: StepContext, peer: NodeName): void {
+  const { connections } = context.state.progress;
   const known = connections[peer];
-  if (!known || !isMutual(turn.state, turn.self, { kind: "connection", subject: peer })) return;
-  set(turn, { connections: { ...connections, [peer]: { ...known, broken: true } } });
+  if (!known || !isMutual(context.state, context.self, { kind: "connection", subject: peer })) return;
+  set(context, { connections: { ...connections, [peer]: { ...known, broken: true } } });
 }
 
 /** The peer may be fenced before its own journal entries reach anybody. */
-function logPeerFaults(turn: StepContext, from: NodeName, { fit, faults = NONE }: Heartbeat): void {
-  const { membership, progress } = turn.state;
+function logPeerFaults(context: StepContext, from: NodeName, { fit, faults = NONE }: Heartbeat): void {
+  const { membership, progress } = context.state;
   const hasWithdrawn = !fit && membership.peers[from]?.fit !== false;
   const aboutUs = faultsExcept(faults, progress.faults[from] ?? NONE).filter(
-    (fault) => isPeerFault(fault) && fault.subject === turn.self && !isMutual(turn.state, from, fault),
+    (fault) => isPeerFault(fault) && fault.subject === context.self && !isMutual(context.state, from, fault),
   );
-  for (const fault of [...aboutUs, ...(hasWithdrawn ? faults.filter(isLocalFault) : NONE)]) logFault(turn, from, fault);
+  for (const fault of [...aboutUs, ...(hasWithdrawn ? faults.filter(isLocalFault) : NONE)])
+    logFault(context, from, fault);
 }
 
-function sampleConnection(turn: StepContext, from: NodeName, heartbeat: Heartbeat, sample: ConnectionSample): boolean {
-  const { progress, membership } = turn.state;
+function sampleConnection(
+  context: StepContext,
+  from: NodeName,
+  heartbeat: Heartbeat,
+  sample: ConnectionSample,
+): boolean {
+  const { progress, membership } = context.state;
   const { incarnation } = heartbeat;
   const { receivedBytes, diagnosis } = sample;
   const known = progress.connections[from];
   const same = known?.incarnation === incarnation ? known : undefined;
   const advanced = receivedBytes > 0 && receivedBytes !== same?.receivedBytes;
-  const elapsed = Math.min(silenceOf(membership, from, turn.now.mono), overdueAfter(membership));
-  const idleMs = same && !advanced && receivesHeartbeatsOf(turn.self, heartbeat) ? same.idleMs + elapsed : 0;
-  const broken = !advanced && (known?.broken === true || idleMs >= connectionTimeout(turn));
+  const elapsed = Math.min(silenceOf(membership, from, context.now.mono), overdueAfter(membership));
+  const idleMs = same && !advanced && receivesHeartbeatsOf(context.self, heartbeat) ? same.idleMs + elapsed : 0;
+  const broken = !advanced && (known?.broken === true || idleMs >= connectionTimeout(context));
   const connection: Connection = { incarnation, receivedBytes, diagnosis, idleMs, broken };
-  set(turn, { connections: { ...progress.connections, [from]: connection } });
+  set(context, { connections: { ...progress.connections, [from]: connection } });
   return broken !== (known?.broken ?? false) || (receivedBytes === 0) !== (known?.receivedBytes === 0);
 }
 
@@ -131,13 +137,13 @@ function atLeast(floorMs: Millis, { settings }: NodeState): Millis {
 }
 
 /** Records the agent runs that this step has started or finished. */
-export function trackAgentRuns(turn: StepContext, input: NodeInput): void {
+export function trackAgentRuns(context: StepContext, input: NodeInput): void {
   const finished = input.kind === "operation-finished" || input.kind === "fence-agent-finished";
-  if (!finished && !turn.effects.some(({ kind }) => kind === "run-operation" || kind === "run-fence-agent")) return;
-  const runs = { ...turn.state.progress.runs };
+  if (!finished && !context.effects.some(({ kind }) => kind === "run-operation" || kind === "run-fence-agent")) return;
+  const runs = { ...context.state.progress.runs };
   if (finished) delete runs[input.ticket];
-  const queueMs = AGENT_QUEUE_MS * (Object.keys(runs).length + turn.effects.length);
-  for (const effect of turn.effects) {
+  const queueMs = AGENT_QUEUE_MS * (Object.keys(runs).length + context.effects.length);
+  for (const effect of context.effects) {
     if (effect.kind === "run-fence-agent") {
       runs[effect.ticket] = { queue: `fence ${effect.ticket}`, timeoutMs: effect.run.timeoutMs };
     } else if (effect.kind === "run-operation") {
@@ -146,7 +152,7 @@ export function trackAgentRuns(turn: StepContext, input: NodeInput): void {
       runs[effect.ticket] = { queue: operation.resource, timeoutMs: Math.max(operation.timeoutMs, deviceMs) + queueMs };
     }
   }
-  set(turn, { runs });
+  set(context, { runs });
 }
 
 /** True about once per heartbeat interval. */
@@ -155,11 +161,11 @@ export function isCheckDue({ state, now }: StepContext): boolean {
 }
 
 /** Updates this node's faults. Returns the exclusions for membership if they have changed. */
-export function checkProgress(turn: StepContext): Exclusions | undefined {
-  const { warned, expired } = advanceWaits(turn);
-  const { progress, membership, leases } = turn.state;
+export function checkProgress(context: StepContext): Exclusions | undefined {
+  const { warned, expired } = advanceWaits(context);
+  const { progress, membership, leases } = context.state;
   const { others } = membership.roster;
-  const unresponsive = excludeUnresponsive(turn, expired);
+  const unresponsive = excludeUnresponsive(context, expired);
   const faults: NodeFault[] = [
     ...faultsOf(
       "connection",
@@ -168,15 +174,18 @@ export function checkProgress(turn: StepContext): Exclusions | undefined {
     ...faultsOf("unresponsive", unresponsive),
     ...warned.filter((fault, at) => isLocalFault(fault) && at === warned.findIndex(({ kind }) => kind === fault.kind)),
     ...faultsOf("lease", leases.lapsed),
-    ...faultsOf("storage", includesVersion(turn.state.unwritten, newestRevision(turn.state).version) ? [""] : NONE),
+    ...faultsOf(
+      "storage",
+      includesVersion(context.state.unwrittenVersions, newestRevision(context.state).version) ? [""] : NONE,
+    ),
   ];
-  logChanges(turn, progress.faults[turn.self] ?? NONE, faults);
-  setFaults(turn, turn.self, faults);
-  updateSilent(turn);
+  logChanges(context, progress.faults[context.self] ?? NONE, faults);
+  setFaults(context, context.self, faults);
+  updateSilent(context);
   const exclusions: Exclusions = {
     unreachable: faults.filter(isPeerFault).map(({ subject }) => subject),
     unconnected: others.filter((node) => progress.connections[node]?.receivedBytes === 0),
-    withdrawal: expired.some(isLocalFault) ? chooseWithdrawal(turn) : "none",
+    withdrawal: expired.some(isLocalFault) ? chooseWithdrawal(context) : "none",
   };
   return deepEqual(exclusions, membership.exclusions) ? undefined : exclusions;
 }
@@ -185,8 +194,8 @@ function faultsOf(kind: NodeFault["kind"], subjects: readonly string[]): readonl
   return subjects.map((subject) => ({ kind, subject }));
 }
 
-function advanceWaits(turn: StepContext): Record<"warned" | "expired", readonly NodeFault[]> {
-  const { state, now } = turn;
+function advanceWaits(context: StepContext): Record<"warned" | "expired", readonly NodeFault[]> {
+  const { state, now } = context;
   const elapsed = Math.min(now.mono - state.progress.checkedAt, overdueAfter(state.membership));
   const waitedMs: Record<string, Millis> = {};
   const warned: NodeFault[] = [];
@@ -198,7 +207,7 @@ function advanceWaits(turn: StepContext): Record<"warned" | "expired", readonly 
     if (waited >= warnMs) warned.push(fault);
     if (waited >= timeoutMs) expired.push(fault);
   }
-  set(turn, { waitedMs, checkedAt: now.mono });
+  set(context, { waitedMs, checkedAt: now.mono });
   return { warned, expired };
 }
 
@@ -229,7 +238,7 @@ function answerWaits(state: NodeState): readonly Wait[] {
   const { dc, progress, settings } = state;
   if (!dc) return NONE;
   const timeoutMs = Math.max(ANSWER_TIMEOUT_MS, 2 * connectionBound(state));
-  const waiting = Object.entries(dc.waiting);
+  const waiting = Object.entries(dc.pendingBroadcasts);
   return memberNames(dc.view).flatMap((node): Wait[] => {
     // A member that knows of its own fault decides by itself whether to withdraw.
     if (node === settings.self || progress.faults[node]?.some(isLocalFault)) return [];
@@ -241,11 +250,11 @@ function answerWaits(state: NodeState): readonly Wait[] {
 }
 
 /** Nothing shows that such a peer has recovered, so it is tried again after a while. */
-function excludeUnresponsive(turn: StepContext, expired: readonly NodeFault[]): readonly NodeName[] {
-  const { state, now } = turn;
+function excludeUnresponsive(context: StepContext, expired: readonly NodeFault[]): readonly NodeName[] {
+  const { state, now } = context;
   for (const { subject } of expired.filter(isPeerFault)) {
     const until = now.mono + 4 * atLeast(ANSWER_TIMEOUT_MS, state);
-    set(turn, { excludedUntil: { ...state.progress.excludedUntil, [subject]: until } });
+    set(context, { excludedUntil: { ...state.progress.excludedUntil, [subject]: until } });
   }
   return state.membership.roster.others.filter((node) => (state.progress.excludedUntil[node] ?? NEVER) > now.mono);
 }
@@ -256,60 +265,66 @@ function excludeUnresponsive(turn: StepContext, expired: readonly NodeFault[]): 
  * healthy nodes. In that case it forms none and relies on being fenced.
  */
 function chooseWithdrawal({ state, now }: StepContext): Exclusions["withdrawal"] {
-  const { layout, membership, progress } = state;
+  const { membershipConfig, membership, progress } = state;
   if (membership.exclusions.withdrawal !== "none") return membership.exclusions.withdrawal;
   if (now.mono - progress.recoveredAt < DISK_TIMEOUT_MS / 2) return "none";
-  const votes = (nodes: readonly NodeName[]) => nodes.reduce((sum, node) => sum + (layout.nodes[node]?.votes ?? 0), 0);
+  const votes = (nodes: readonly NodeName[]) =>
+    nodes.reduce((sum, node) => sum + (membershipConfig.nodes[node]?.votes ?? 0), 0);
   const healthy = membership.heard.map(({ node }) => node).filter((node) => !progress.faults[node]?.some(isLocalFault));
   const margin = 2 * votes(healthy) - votes(membership.roster.nodes);
-  const halfSuffices = layout.quorum.twoNode || layout.quorum.witness !== undefined;
+  const halfSuffices = membershipConfig.quorum.twoNode || membershipConfig.quorum.witness !== undefined;
   if (margin < 0 || (margin === 0 && !halfSuffices)) return "none";
   const options = clusterOptions(newestRevision(state).configuration, now.wall);
   if (!halfSuffices && options["no-quorum-policy"] !== "ignore") return "alone";
   return options["stonith-enabled"] ? "passive" : "none";
 }
 
-function setFaults(turn: StepContext, node: NodeName, faults: readonly NodeFault[]): void {
-  const { progress } = turn.state;
+function setFaults(context: StepContext, node: NodeName, faults: readonly NodeFault[]): void {
+  const { progress } = context.state;
   const before = progress.faults[node] ?? NONE;
   if (deepEqual(before, faults)) return;
   const alerted = faultsExcept(faults, before).some(({ kind }) => kind === "connection");
-  const alertedAt = alerted ? turn.now.mono : progress.alertedAt;
-  const recoveredAt = faultsExcept(before, faults).some(isLocalFault) ? turn.now.mono : progress.recoveredAt;
-  setPeersState(turn, {
+  const alertedAt = alerted ? context.now.mono : progress.alertedAt;
+  const recoveredAt = faultsExcept(before, faults).some(isLocalFault) ? context.now.mono : progress.recoveredAt;
+  setPeersState(context, {
     progress: { ...progress, alertedAt, recoveredAt, faults: { ...progress.faults, [node]: faults } },
   });
 }
 
-function updateSilent(turn: StepContext): void {
-  const { progress, membership, settings } = turn.state;
+function updateSilent(context: StepContext): void {
+  const { progress, membership, settings } = context.state;
   const involved = Object.entries(progress.faults).flatMap(([node, faults]) =>
     faults.flatMap(({ subject }) => [node, subject]),
   );
   const silent = membership.roster.others.filter(
-    (node) => involved.includes(node) && silenceOf(membership, node, turn.now.mono) > settings.tokenMs,
+    (node) => involved.includes(node) && silenceOf(membership, node, context.now.mono) > settings.tokenMs,
   );
-  if (!deepEqual(silent, progress.silent)) set(turn, { silent });
+  if (!deepEqual(silent, progress.silent)) set(context, { silent });
 }
 
-function logChanges(turn: StepContext, before: readonly NodeFault[], after: readonly NodeFault[]): void {
+function logChanges(context: StepContext, before: readonly NodeFault[], after: readonly NodeFault[]): void {
   // executor/address-leases.ts and replication/revision-store.ts log their own.
   for (const fault of faultsExcept(after, before)) {
     // Other nodes report the fault without this node's diagnosis.
-    traceCause(turn, faultCause(turn.self, fault, describeFault(turn.self, fault)));
-    if (isPeerFault(fault) || isLocalFault(fault)) logFault(turn, turn.self, fault);
+    traceCause(context, faultCause(context.self, fault, describeFault(context.self, fault)));
+    if (isPeerFault(fault) || isLocalFault(fault)) logFault(context, context.self, fault);
   }
   for (const { kind, subject } of faultsExcept(before, after)) {
-    if (kind === "connection" && Object.hasOwn(turn.state.nodeIds, subject)) {
-      turn.trace("info", "node.connection-restored", { peer: subject }, `the connection with ${subject} works again`);
+    if (kind === "connection" && Object.hasOwn(context.state.nodeIds, subject)) {
+      context.trace(
+        "info",
+        "node.connection-restored",
+        { peer: subject },
+        `the connection with ${subject} works again`,
+      );
     }
   }
 }
 
-function logFault(turn: StepContext, node: NodeName, fault: NodeFault): void {
-  const message = messageFor(turn.state, node, fault);
-  turn.trace("error", "node.fault", { fault: faultCause(node, fault, message) }, message);
-  note(turn, { kind: "fault", peer: node === turn.self && isPeerFault(fault) ? fault.subject : node, message });
+function logFault(context: StepContext, node: NodeName, fault: NodeFault): void {
+  const message = messageFor(context.state, node, fault);
+  context.trace("error", "node.fault", { fault: faultCause(node, fault, message) }, message);
+  note(context, { kind: "fault", peer: node === context.self && isPeerFault(fault) ? fault.subject : node, message });
 }
 
 function messageFor({ settings, progress }: NodeState, node: NodeName, fault: NodeFault): string {
@@ -341,8 +356,8 @@ export function faultReports(state: NodeState): readonly FaultReport[] {
 }
 
 /** Bookkeeping does not mark the turn as changed: most heartbeats must stay cheap. */
-function set(turn: StepContext, changes: Partial<ProgressState>): void {
-  untrackedPeersState(turn).progress = { ...turn.state.progress, ...changes };
+function set(context: StepContext, changes: Partial<ProgressState>): void {
+  untrackedPeersState(context).progress = { ...context.state.progress, ...changes };
 }
 
 function faultCause(node: NodeName, fault: NodeFault, text: string): Cause {

@@ -8,8 +8,8 @@ import { memberNames } from "../../membership/view.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 
-export function noticeHealing(turn: StepContext, before: NodeState): void {
-  if (hasCompany(before, turn.state) || hasMended(before, turn.state)) turn.emit({ kind: "network-healed" });
+export function noticeHealing(context: StepContext, before: NodeState): void {
+  if (hasCompany(before, context.state) || hasMended(before, context.state)) context.emit({ kind: "network-healed" });
 }
 
 function hasCompany({ membership: before }: NodeState, { membership: after }: NodeState): boolean {

@@ -25,7 +25,7 @@ export function isPermittedSender(state: NodeState, sender: Member, message: Pee
       return isMember || !isQuorate(state);
     case "tell-fenced":
       // With two_node, both sides of a partition are quorate.
-      return isMember || !isQuorate(state) || state.layout.quorum.twoNode;
+      return isMember || !isQuorate(state) || state.membershipConfig.quorum.twoNode;
     case "bequest": {
       // The sender may have installed the next view a moment before this node.
       const { view, attempt } = state.membership;

@@ -15,15 +15,15 @@ export interface PeersSlice {
   readonly membership: MembershipState;
   readonly links: LinksState;
   /** Links whose local interface has no carrier. */
-  readonly noCarrier: readonly number[];
+  readonly linksWithoutCarrier: readonly number[];
   /** The highest epoch reserved on disk. Epochs up to this one may be used without another write. */
-  readonly reserved: number;
+  readonly reservedEpoch: number;
   /** After a failed reservation, the monotonic time of the next attempt. */
-  readonly reserveAfter: number;
+  readonly reserveRetryAt: number;
   readonly stalls: StallState;
   readonly progress: ProgressState;
   /** Version and clock offset of each peer from which a heartbeat was received. */
-  readonly machines: Readonly<Record<NodeName, Machine>>;
+  readonly peerInfo: Readonly<Record<NodeName, Machine>>;
 }
 
 export function initialPeersState(settings: NodeSettings, disk: DiskState, now: Now): PeersSlice {
@@ -31,12 +31,12 @@ export function initialPeersState(settings: NodeSettings, disk: DiskState, now: 
   return {
     membership: createMembership({ self, incarnation, tokenMs, nodeIds: nodeIdsByName(layout) }, disk.epoch, now.mono),
     links: createLinks(self, layout, now.mono, now.wall),
-    noCarrier: [],
-    reserved: disk.epoch,
-    reserveAfter: now.mono,
+    linksWithoutCarrier: [],
+    reservedEpoch: disk.epoch,
+    reserveRetryAt: now.mono,
     stalls: NO_STALLS,
     progress: INITIAL_PROGRESS,
-    machines: {},
+    peerInfo: {},
   };
 }
 

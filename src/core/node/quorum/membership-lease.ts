@@ -24,27 +24,27 @@ import { setQuorumState, untrackedQuorumState } from "./writer.js";
 const REMEMBERED = 3;
 
 /** What the heartbeat of that number says; undefined where nothing rests on it. */
-export function watchWord(turn: StepContext, number: number, watchdogArmed: boolean): HeartbeatAcks {
-  const { vouching, membership, settings } = turn.state;
-  const since = turn.now.mono - REMEMBERED * settings.tokenMs;
-  set(turn, { sent: [...vouching.sent.filter(({ at }) => at >= since), { number, at: turn.now.mono }] });
+export function watchWord(context: StepContext, number: number, watchdogArmed: boolean): HeartbeatAcks {
+  const { heartbeatAcks, membership, settings } = context.state;
+  const since = context.now.mono - REMEMBERED * settings.tokenMs;
+  set(context, { sent: [...heartbeatAcks.sent.filter(({ at }) => at >= since), { number, at: context.now.mono }] });
   const numbers = membership.heard.map(({ node, incarnation }) => {
-    const peer = vouching.peers[node];
+    const peer = heartbeatAcks.peers[node];
     return peer?.incarnation === incarnation ? peer.number : 0;
   });
-  const quorateMs = votesLeft(turn);
+  const quorateMs = votesLeft(context);
   return {
     fed: watchdogArmed,
-    quorate: isQuorate(turn.state),
+    quorate: isQuorate(context.state),
     numbers,
     ...(quorateMs === undefined ? {} : { quorateMs }),
   };
 }
 
-export function hearWatch(turn: StepContext, from: NodeName, heartbeat: Heartbeat): void {
-  const { vouching } = turn.state;
+export function hearWatch(context: StepContext, from: NodeName, heartbeat: Heartbeat): void {
+  const { heartbeatAcks } = context.state;
   const { watch, incarnation, number } = heartbeat;
-  const known = vouching.peers[from];
+  const known = heartbeatAcks.peers[from];
   if (known && (incarnation < known.incarnation || (incarnation === known.incarnation && number <= known.number)))
     return;
   const peer: Voucher = {
@@ -54,11 +54,11 @@ export function hearWatch(turn: StepContext, from: NodeName, heartbeat: Heartbea
     view: heartbeat.acting ? heartbeat.view : undefined,
     quorate: watch?.quorate ?? false,
     quorateMs: watch?.quorateMs,
-    provesAt: provenBy(turn.state, heartbeat),
+    provesAt: provenBy(context.state, heartbeat),
   };
-  const heard = { ...vouching, peers: { ...vouching.peers, [from]: peer } };
-  if (known && saysTheSame(known, peer)) untrackedQuorumState(turn).vouching = heard;
-  else setQuorumState(turn, { vouching: heard });
+  const heard = { ...heartbeatAcks, peers: { ...heartbeatAcks.peers, [from]: peer } };
+  if (known && saysTheSame(known, peer)) untrackedQuorumState(context).heartbeatAcks = heard;
+  else setQuorumState(context, { heartbeatAcks: heard });
 }
 
 /** Only the time of the proof is another: who acts on that does so with this node's own next heartbeat, if not before. */
@@ -71,12 +71,12 @@ function saysTheSame(before: Voucher, now: Voucher): boolean {
   );
 }
 
-function provenBy({ settings, vouching }: NodeState, { heard, watch }: Heartbeat): number {
+function provenBy({ settings, heartbeatAcks }: NodeState, { heard, watch }: Heartbeat): number {
   const place = heard.findIndex(({ node, incarnation }) => {
     return node === settings.self && incarnation === settings.incarnation;
   });
   const number = watch?.numbers[place] ?? 0;
-  return vouching.sent.findLast((sent) => sent.number === number)?.at ?? Number.NEGATIVE_INFINITY;
+  return heartbeatAcks.sent.findLast((sent) => sent.number === number)?.at ?? Number.NEGATIVE_INFINITY;
 }
 
 /** Since when every member of the view confirms this node: the sending of the oldest heartbeat that one of them has heard last. */
@@ -84,7 +84,7 @@ export function vouchedSince({ state, now }: StepContext, view: View): number {
   let since = now.mono;
   for (const { node, incarnation } of view.members) {
     if (node === state.settings.self) continue;
-    const peer = state.vouching.peers[node];
+    const peer = state.heartbeatAcks.peers[node];
     const vouches = peer?.incarnation === incarnation && sameViewId(peer.view, view.id);
     since = Math.min(since, vouches ? peer.provesAt : Number.NEGATIVE_INFINITY);
   }
@@ -93,21 +93,21 @@ export function vouchedSince({ state, now }: StepContext, view: View): number {
 
 /** The DC's word goes to all as a change of the status, which may be late: what its heartbeats say is not. */
 export function isQuorateToDc({ state, self }: StepContext, { id }: View): boolean {
-  return isQuorate(state) && (id.node === self || state.vouching.peers[id.node]?.quorate === true);
+  return isQuorate(state) && (id.node === self || state.heartbeatAcks.peers[id.node]?.quorate === true);
 }
 
 /**
  * Until when the view is quorate for certain, by this node's clock: a witness lends its votes for a while only. Infinity where the
  * members alone have the quorum.
  */
-export function quorateUntil(turn: StepContext): number {
-  const view = actingView(turn.state.membership);
-  if (!view || !isQuorateToDc(turn, view)) return Number.NEGATIVE_INFINITY;
-  if (view.id.node === turn.self) return turn.now.mono + (votesLeft(turn) ?? Number.POSITIVE_INFINITY);
-  const { provesAt = Number.NEGATIVE_INFINITY, quorateMs } = turn.state.vouching.peers[view.id.node] ?? {};
+export function quorateUntil(context: StepContext): number {
+  const view = actingView(context.state.membership);
+  if (!view || !isQuorateToDc(context, view)) return Number.NEGATIVE_INFINITY;
+  if (view.id.node === context.self) return context.now.mono + (votesLeft(context) ?? Number.POSITIVE_INFINITY);
+  const { provesAt = Number.NEGATIVE_INFINITY, quorateMs } = context.state.heartbeatAcks.peers[view.id.node] ?? {};
   return quorateMs === undefined ? Number.POSITIVE_INFINITY : provesAt + quorateMs;
 }
 
-function set(turn: StepContext, changes: Partial<VouchingState>): void {
-  setQuorumState(turn, { vouching: { ...turn.state.vouching, ...changes } });
+function set(context: StepContext, changes: Partial<VouchingState>): void {
+  setQuorumState(context, { heartbeatAcks: { ...context.state.heartbeatAcks, ...changes } });
 }

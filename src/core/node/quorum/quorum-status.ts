@@ -22,24 +22,28 @@ import { awaitsRenewal, lentVotes, replacesWitness } from "./witness-client.js";
 import { setQuorumDcState } from "./writer.js";
 
 /** The DC's, on all that it knows at this moment. */
-export function judge(turn: StepContext): QuorumStatus {
-  const { view } = turn.dc;
-  const { layoutBefore } = newestRevision(turn.state);
-  const { codes, ...verdict } = judgeBy(turn, layoutInForce(turn.state), layoutBefore);
-  traceCause(turn, { code: codes.join(","), text: verdict.note });
+export function judge(context: StepContext): QuorumStatus {
+  const { view } = context.dc;
+  const { layoutBefore } = newestRevision(context.state);
+  const { codes, ...verdict } = judgeBy(context, layoutInForce(context.state), layoutBefore);
+  traceCause(context, { code: codes.join(","), text: verdict.note });
   return { view: view.id, ...verdict };
 }
 
-export function hasQuorum(turn: StepContext): boolean {
-  return judgeBy(turn, layoutInForce(turn.state), newestRevision(turn.state).layoutBefore).quorate;
+export function hasQuorum(context: StepContext): boolean {
+  return judgeBy(context, layoutInForce(context.state), newestRevision(context.state).layoutBefore).quorate;
 }
 
 /** How the present view would fare by a layout; or while that follows another one. */
-export function judgeBy(turn: StepContext, layout: MembershipConfig, layoutBefore?: MembershipConfig): QuorumVerdict {
-  const { allSeen, witnessVotes: lent } = groundsOf(turn);
+export function judgeBy(
+  context: StepContext,
+  layout: MembershipConfig,
+  layoutBefore?: MembershipConfig,
+): QuorumVerdict {
+  const { allSeen, witnessVotes: lent } = groundsOf(context);
   const witnessVotes = layoutBefore && replacesWitness(layoutBefore, layout) ? 0 : lent;
-  const uncounted = nonVotingMembers(turn, layout);
-  const members = memberNames(turn.dc.view).filter((node) => !uncounted.includes(node));
+  const uncounted = nonVotingMembers(context, layout);
+  const members = memberNames(context.dc.view).filter((node) => !uncounted.includes(node));
   const verdict = judgeQuorum({ members, layout, layoutBefore, allSeen, witnessVotes });
   if (uncounted.length === 0) return verdict;
   const codes = [...verdict.codes, causeCode("non-voting", uncounted)];
@@ -51,28 +55,28 @@ export function judgeBy(turn: StepContext, layout: MembershipConfig, layoutBefor
 }
 
 /** All that can change within a view. */
-function groundsOf(turn: StepContext): JudgedOn {
+function groundsOf(context: StepContext): JudgedOn {
   return {
-    revision: newestRevision(turn.state),
-    allSeen: turn.state.membership.allSeen,
-    witnessVotes: lentVotes(turn),
-    uncounted: nonVotingMembers(turn, layoutInForce(turn.state)).join(" "),
+    revision: newestRevision(context.state),
+    allSeen: context.state.membership.allSeen,
+    witnessVotes: lentVotes(context),
+    uncounted: nonVotingMembers(context, layoutInForce(context.state)).join(" "),
   };
 }
 
 /** Something that the verdict rests on may have changed: if it did, every member is told. */
-export function updateQuorum(turn: StepContext): void {
-  if (turn.dc.phase !== "ready") return;
-  const grounds = groundsOf(turn);
-  if (turn.dc.judged && (sameGrounds(turn.dc.judged, grounds) || awaitsRenewal(turn))) return;
-  const before = turn.state.table.quorum;
-  const word = judge(turn);
-  setQuorumDcState(turn, { judged: grounds, quorateSince: quorateSince(turn, word.quorate) });
+export function updateQuorum(context: StepContext): void {
+  if (context.dc.phase !== "ready") return;
+  const grounds = groundsOf(context);
+  if (context.dc.quorumInputs && (sameGrounds(context.dc.quorumInputs, grounds) || awaitsRenewal(context))) return;
+  const before = context.state.status.quorum;
+  const word = judge(context);
+  setQuorumDcState(context, { quorumInputs: grounds, quorateSince: quorateSince(context, word.quorate) });
   if (before && sameWord(before, word)) return;
-  changeStatus(turn, [{ kind: "quorum", word }], { kind: "nothing" });
-  announce(turn, before, word);
+  changeStatus(context, [{ kind: "quorum", word }], { kind: "nothing" });
+  announce(context, before, word);
   if (before?.quorate !== word.quorate)
-    turn.abortTransition(
+    context.abortTransition(
       word.quorate
         ? cause("quorum-gained", [], "the view is quorate")
         : cause("quorum-lost", [], "the view has lost quorum"),
@@ -82,7 +86,7 @@ export function updateQuorum(turn: StepContext): void {
 /** Nothing was judged while the view was brought together: what held at its beginning may not have held throughout. */
 function quorateSince({ dc, now }: StepContext, quorate: boolean): number | undefined {
   if (!quorate) return undefined;
-  return dc.judged ? (dc.quorateSince ?? now.mono) : now.mono;
+  return dc.quorumInputs ? (dc.quorateSince ?? now.mono) : now.mono;
 }
 
 function sameGrounds(a: JudgedOn, b: JudgedOn): boolean {
@@ -98,26 +102,30 @@ function sameWord(a: QuorumStatus, b: QuorumStatus): boolean {
  * The DC has sent its table, or a change of it. How far this node followed counts while there is quorum: what a part
  * without quorum thinks of the others is older than what those did meanwhile, whatever the epoch.
  */
-export function followVerdict(turn: StepContext, order: { view: ViewId; number: number }, before: ClusterStatus): void {
-  const word = quorumWord(turn.state);
+export function followVerdict(
+  context: StepContext,
+  order: { view: ViewId; number: number },
+  before: ClusterStatus,
+): void {
+  const word = quorumWord(context.state);
   if (!word) return;
-  if (!before.quorum || !sameWord(before.quorum, word)) announce(turn, before.quorum, word);
+  if (!before.quorum || !sameWord(before.quorum, word)) announce(context, before.quorum, word);
   if (!word.quorate) return;
-  setReplicaPosition(turn, order.view, order.number);
-  rememberAllSeen(turn);
+  setReplicaPosition(context, order.view, order.number);
+  rememberAllSeen(context);
 }
 
 /** A view that waits for all nodes is quorate only if one of its members has seen them all: then that is known to each. */
-function rememberAllSeen(turn: StepContext): void {
-  const { membership, layout } = turn.state;
-  if (!layout.quorum.waitForAll || membership.allSeen) return;
-  markAllSeen(turn);
+function rememberAllSeen(context: StepContext): void {
+  const { membership, membershipConfig } = context.state;
+  if (!membershipConfig.quorum.waitForAll || membership.allSeen) return;
+  markAllSeen(context);
 }
 
-function announce(turn: StepContext, before: QuorumStatus | undefined, { view, quorate, note }: QuorumStatus): void {
+function announce(context: StepContext, before: QuorumStatus | undefined, { view, quorate, note }: QuorumStatus): void {
   const kept = before && sameViewId(before.view, view) && before.quorate === quorate;
   const level = kept ? "debug" : quorate ? "info" : "warn";
-  turn.trace(
+  context.trace(
     level,
     quorate ? "quorum.quorate" : "quorum.inquorate",
     { votes: storedText(note) },
@@ -126,6 +134,6 @@ function announce(turn: StepContext, before: QuorumStatus | undefined, { view, q
 }
 
 /** For a view that is quorate as soon as the join has gathered its members. */
-export function markQuorate(turn: StepContext): void {
-  setQuorumDcState(turn, { quorateSince: turn.now.mono });
+export function markQuorate(context: StepContext): void {
+  setQuorumDcState(context, { quorateSince: context.now.mono });
 }

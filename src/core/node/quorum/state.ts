@@ -8,16 +8,16 @@ import { type AskingState, NOT_ASKING } from "../../witness/asking.js";
 
 export interface QuorumSlice {
   readonly witness: AskingState;
-  readonly vouching: VouchingState;
+  readonly heartbeatAcks: VouchingState;
 }
 
 export interface QuorumDcSlice {
   /** The inputs of the last quorum evaluation. */
-  readonly judged: JudgedOn | undefined;
+  readonly quorumInputs: JudgedOn | undefined;
   /** Monotonic time since which the view has been continuously quorate; undefined without quorum. */
   readonly quorateSince: number | undefined;
   /** Members that the last scheduler run treated as in standby (uncommitted-members.ts). */
-  readonly passedOver: readonly NodeName[];
+  readonly uncommittedMembers: readonly NodeName[];
 }
 
 export interface JudgedOn {
@@ -49,6 +49,10 @@ export interface Voucher {
   readonly provesAt: number;
 }
 
-export const INITIAL_QUORUM_STATE: QuorumSlice = { witness: NOT_ASKING, vouching: { sent: [], peers: {} } };
+export const INITIAL_QUORUM_STATE: QuorumSlice = { witness: NOT_ASKING, heartbeatAcks: { sent: [], peers: {} } };
 
-export const INITIAL_QUORUM_DC_STATE: QuorumDcSlice = { judged: undefined, quorateSince: undefined, passedOver: [] };
+export const INITIAL_QUORUM_DC_STATE: QuorumDcSlice = {
+  quorumInputs: undefined,
+  quorateSince: undefined,
+  uncommittedMembers: [],
+};

@@ -22,38 +22,38 @@ import { diskOf } from "../replication/history-sync.js";
 import { setQuorumDcState } from "./writer.js";
 
 /** Before a decision. */
-export function passOver(turn: StepContext): void {
-  const passedOver = forgettableNodes(turn);
-  const news = passedOver.filter((node) => !turn.dc.passedOver.includes(node));
+export function passOver(context: StepContext): void {
+  const passedOver = forgettableNodes(context);
+  const news = passedOver.filter((node) => !context.dc.uncommittedMembers.includes(node));
   if (news.length > 0)
-    turn.trace(
+    context.trace(
       "warn",
       "dc.uncommitted-members",
       { nodes: news },
       `${news.join(" ")} gets nothing to run yet: not every disk knows it`,
     );
-  setQuorumDcState(turn, { passedOver });
+  setQuorumDcState(context, { uncommittedMembers: passedOver });
 }
 
-export function forgettableNodes(turn: StepContext): readonly NodeName[] {
-  const { revision, view } = turn.dc;
+export function forgettableNodes(context: StepContext): readonly NodeName[] {
+  const { revision, view } = context.dc;
   const leaving = nodesToRemove(revision).map(([node]) => node);
-  const settled = revision.layoutBefore ?? layoutOf(turn, revision);
+  const settled = revision.layoutBefore ?? layoutOf(context, revision);
   return memberNames(view).filter((node) => {
-    return leaving.includes(node) || (votesOf([node], settled) === 0 && !isOnEveryDisk(turn, node));
+    return leaving.includes(node) || (votesOf([node], settled) === 0 && !isOnEveryDisk(context, node));
   });
 }
 
-function isOnEveryDisk(turn: StepContext, node: NodeName): boolean {
-  return memberNames(turn.dc.view).every((member) => layoutOnDisk(turn, member)?.nodes[node]);
+function isOnEveryDisk(context: StepContext, node: NodeName): boolean {
+  return memberNames(context.dc.view).every((member) => layoutOnDisk(context, member)?.nodes[node]);
 }
 
 /** What that member would go by after a power cut; undefined while this node does not know it. */
-function layoutOnDisk(turn: StepContext, member: NodeName): MembershipConfig | undefined {
-  const newest = [...diskOf(turn, member)].sort(compareVersions).at(-1);
-  if (!newest) return turn.state.settings.layout;
-  const revision = findRevision(turn.state.revisions, newest);
-  return revision && layoutOf(turn, revision);
+function layoutOnDisk(context: StepContext, member: NodeName): MembershipConfig | undefined {
+  const newest = [...diskOf(context, member)].sort(compareVersions).at(-1);
+  if (!newest) return context.state.settings.layout;
+  const revision = findRevision(context.state.revisions, newest);
+  return revision && layoutOf(context, revision);
 }
 
 function layoutOf({ state }: StepContext, revision: Revision): MembershipConfig {
@@ -61,12 +61,12 @@ function layoutOf({ state }: StepContext, revision: Revision): MembershipConfig 
 }
 
 /** After each step: who was passed over by the last decision may be safe by now. */
-export function tendForgettable(turn: StepContext): void {
-  const { passedOver } = turn.dc;
-  if (passedOver.length === 0) return;
-  const forgettable = forgettableNodes(turn);
-  const safe = passedOver.filter((node) => !forgettable.includes(node));
+export function tendForgettable(context: StepContext): void {
+  const { uncommittedMembers } = context.dc;
+  if (uncommittedMembers.length === 0) return;
+  const forgettable = forgettableNodes(context);
+  const safe = uncommittedMembers.filter((node) => !forgettable.includes(node));
   if (safe.length === 0) return;
-  setQuorumDcState(turn, { passedOver: passedOver.filter((node) => !safe.includes(node)) });
-  turn.abortTransition(cause("members-committed", [safe], `every disk knows ${safe.join(" ")} now`));
+  setQuorumDcState(context, { uncommittedMembers: uncommittedMembers.filter((node) => !safe.includes(node)) });
+  context.abortTransition(cause("members-committed", [safe], `every disk knows ${safe.join(" ")} now`));
 }

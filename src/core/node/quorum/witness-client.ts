@@ -27,25 +27,25 @@ import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { setQuorumState } from "./writer.js";
 
-export function followWitness(turn: StepContext, input: AskingInput = { kind: "look" }): void {
-  const { witness: before } = turn.state;
-  if (!whomToAsk(turn.state) && before === NOT_ASKING) return;
-  const facts = factsOf(turn.state);
-  const { state, effects } = stepAsking(before, input, facts, turn.now.mono);
-  if (state !== before) setQuorumState(turn, { witness: state });
-  for (const effect of effects) turn.emit(effect.kind === "ask" ? { ...effect, kind: "ask-witness" } : effect);
+export function followWitness(context: StepContext, input: AskingInput = { kind: "look" }): void {
+  const { witness: before } = context.state;
+  if (!whomToAsk(context.state) && before === NOT_ASKING) return;
+  const facts = factsOf(context.state);
+  const { state, effects } = stepAsking(before, input, facts, context.now.mono);
+  if (state !== before) setQuorumState(context, { witness: state });
+  for (const effect of effects) context.emit(effect.kind === "ask" ? { ...effect, kind: "ask-witness" } : effect);
 }
 
-export function takeOutcome(turn: StepContext, number: number, outcome: AskOutcome): void {
-  followWitness(turn, outcome.kind === "answered" ? outcome : { kind: "failed", number, why: outcome.why });
+export function takeOutcome(context: StepContext, number: number, outcome: AskOutcome): void {
+  followWitness(context, outcome.kind === "answered" ? outcome : { kind: "failed", number, why: outcome.why });
 }
 
 /** What the witness lends to the view of which this node is the DC: as many votes as a layout allows it, or none. */
-export function lentVotes(turn: StepContext): number {
-  if (!turn.state.witness.lease) return 0;
-  const { view, change, strict } = factsOf(turn.state);
+export function lentVotes(context: StepContext): number {
+  if (!context.state.witness.lease) return 0;
+  const { view, change, strict } = factsOf(context.state);
   const needed = strict ? change : undefined;
-  if (witnessChanges(turn.state) || !holdsVotes(turn.state.witness, view, needed, turn.now.mono)) return 0;
+  if (witnessChanges(context.state) || !holdsVotes(context.state.witness, view, needed, context.now.mono)) return 0;
   return Number.POSITIVE_INFINITY;
 }
 
@@ -56,10 +56,10 @@ export function votesLeft({ state, now }: StepContext): Millis | undefined {
 }
 
 /** The first answer is still to come, and the verdict on the view hangs on it. */
-export function awaitsWitness(turn: StepContext): boolean {
-  const facts = factsOf(turn.state);
-  if (!facts.witness || !awaitsVotes(turn.state.witness, facts, turn.now.mono)) return false;
-  return hangsOnVotes(turn.state);
+export function awaitsWitness(context: StepContext): boolean {
+  const facts = factsOf(context.state);
+  if (!facts.witness || !awaitsVotes(context.state.witness, facts, context.now.mono)) return false;
+  return hangsOnVotes(context.state);
 }
 
 /** The view of this DC has quorum with the votes, and without them it has none. */
@@ -75,15 +75,15 @@ function hangsOnVotes(state: NodeState): boolean {
 }
 
 /** What was written last would not be forgotten: it does not rest on the votes, or the witness remembers it. */
-export function isRemembered(turn: StepContext): boolean {
-  const { view, change } = factsOf(turn.state);
-  return !hangsOnVotes(turn.state) || holdsVotes(turn.state.witness, view, change, turn.now.mono);
+export function isRemembered(context: StepContext): boolean {
+  const { view, change } = factsOf(context.state);
+  return !hangsOnVotes(context.state) || holdsVotes(context.state.witness, view, change, context.now.mono);
 }
 
 /** The layout changes, and the votes do not count for that before the witness has said so; until then all is as it was. */
-export function awaitsRenewal(turn: StepContext): boolean {
-  const { view, strict } = factsOf(turn.state);
-  return strict && holdsVotes(turn.state.witness, view, undefined, turn.now.mono) && awaitsWitness(turn);
+export function awaitsRenewal(context: StepContext): boolean {
+  const { view, strict } = factsOf(context.state);
+  return strict && holdsVotes(context.state.witness, view, undefined, context.now.mono) && awaitsWitness(context);
 }
 
 export function witnessDeadline(state: NodeState, now: Millis): Millis {
@@ -93,11 +93,11 @@ export function witnessDeadline(state: NodeState, now: Millis): Millis {
 
 /** Undefined for a cluster without a witness. */
 export function witnessStatus(state: NodeState): WitnessStatus | undefined {
-  const { witness: asking, layout, membership, steppedAt } = state;
-  const { witness } = layout.quorum;
+  const { witness: asking, membershipConfig, membership, steppedAt } = state;
+  const { witness } = membershipConfig.quorum;
   if (!witness) return undefined;
   const word = quorumWord(state);
-  const own = votesOf(memberNames(membership.view), layout);
+  const own = votesOf(memberNames(membership.view), membershipConfig);
   const { address, port, algorithm } = witness;
   return {
     address,
@@ -105,7 +105,7 @@ export function witnessStatus(state: NodeState): WitnessStatus | undefined {
     algorithm,
     contact: asking.trouble === undefined ? "none" : asking.trouble === "" ? "answers" : "silent",
     lent: word ? Math.max(0, word.votes - own) : 0,
-    most: mostWitnessVotes(layout),
+    most: mostWitnessVotes(membershipConfig),
     why: asking.trouble || (asking.lease ? "" : (asking.heard?.why ?? "")),
     leaseLeftMs: asking.lease ? Math.max(0, Math.round(asking.lease.until - steppedAt)) : 0,
   };
@@ -130,7 +130,7 @@ function factsOf(state: NodeState): AskingFacts {
 
 /** Also one that is being removed: until that is done the quorum of the layout before, with its votes, is needed. */
 function whomToAsk(state: NodeState): WitnessOptions | undefined {
-  return state.layout.quorum.witness ?? newestRevision(state).layoutBefore?.quorum.witness;
+  return state.membershipConfig.quorum.witness ?? newestRevision(state).layoutBefore?.quorum.witness;
 }
 
 function witnessChanges(state: NodeState): boolean {

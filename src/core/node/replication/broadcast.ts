@@ -28,69 +28,78 @@ const SYNC_PATIENCE = 0.5;
 type Numbered = "snapshot" | "change-status" | "write-revision" | "recovered";
 type Body = { [K in Numbered]: Omit<Extract<PeerMessage, { kind: K }>, "view" | "number"> }[Numbered];
 
-export function replicate(turn: StepContext, to: readonly NodeName[], body: Body, then: Continuation): void {
-  const number = turn.dc.nextNumber;
-  const waiting: PendingBroadcast = { members: to, error: "", then, ...patience(turn, body, then) };
-  setReplicationDcState(turn, { nextNumber: number + 1, waiting: { ...turn.dc.waiting, [number]: waiting } });
-  turn.send(to, { ...body, view: turn.dc.view.id, number });
+export function replicate(context: StepContext, to: readonly NodeName[], body: Body, then: Continuation): void {
+  const number = context.dc.nextSequence;
+  const waiting: PendingBroadcast = { members: to, error: "", then, ...writeTimeout(context, body, then) };
+  setReplicationDcState(context, {
+    nextSequence: number + 1,
+    pendingBroadcasts: { ...context.dc.pendingBroadcasts, [number]: waiting },
+  });
+  context.send(to, { ...body, view: context.dc.view.id, number });
 }
 
-function patience(turn: StepContext, body: Body, then: Continuation): Pick<PendingBroadcast, "revision" | "patience"> {
+function writeTimeout(
+  context: StepContext,
+  body: Body,
+  then: Continuation,
+): Pick<PendingBroadcast, "revision" | "timeout"> {
   if (body.kind !== "write-revision") return {};
-  const forMs = then.kind === "synced" ? SYNC_PATIENCE * turn.state.settings.tokenMs : WRITE_PATIENCE_MS;
-  return { revision: body.revision.version, patience: { forMs, until: turn.now.mono + forMs } };
+  const forMs = then.kind === "synced" ? SYNC_PATIENCE * context.state.settings.tokenMs : WRITE_PATIENCE_MS;
+  return { revision: body.revision.version, timeout: { forMs, until: context.now.mono + forMs } };
 }
 
 /**
  * A change of the status, on its way to every member. The DC has it at once: its next decision rests on it.
  */
-export function changeStatus(turn: StepContext, changes: readonly StatusChange[], then: Continuation): void {
+export function changeStatus(context: StepContext, changes: readonly StatusChange[], then: Continuation): void {
   if (changes.length === 0 && then.kind === "nothing") return;
-  followChanges(turn, changes);
-  replicate(turn, memberNames(turn.dc.view), { kind: "change-status", changes }, then);
+  followChanges(context, changes);
+  replicate(context, memberNames(context.dc.view), { kind: "change-status", changes }, then);
 }
 
 /** Counts an acknowledgement; answers what may follow now, with the first error if a member had one. */
 export function acknowledged(
-  turn: StepContext,
+  context: StepContext,
   from: NodeName,
   number: number,
   error: string,
 ): { readonly then: Continuation; readonly error: string } | undefined {
-  const waiting = turn.dc.waiting[number];
+  const waiting = context.dc.pendingBroadcasts[number];
   if (!waiting) return undefined;
-  if (waiting.revision && error === "") addStoredVersion(turn, from, waiting.revision);
+  if (waiting.revision && error === "") addStoredVersion(context, from, waiting.revision);
   const members = waiting.members.filter((node) => node !== from);
-  const worst = waiting.error || (error && traceCause(turn, cause("write-failed", [from], `${from}: ${error}`)));
+  const worst = waiting.error || (error && traceCause(context, cause("write-failed", [from], `${from}: ${error}`)));
   if (members.length > 0) {
-    setReplicationDcState(turn, { waiting: { ...turn.dc.waiting, [number]: { ...waiting, members, error: worst } } });
+    setReplicationDcState(context, {
+      pendingBroadcasts: { ...context.dc.pendingBroadcasts, [number]: { ...waiting, members, error: worst } },
+    });
     return undefined;
   }
-  const { [number]: _answered, ...others } = turn.dc.waiting;
-  setReplicationDcState(turn, { waiting: others });
+  const { [number]: _answered, ...others } = context.dc.pendingBroadcasts;
+  setReplicationDcState(context, { pendingBroadcasts: others });
   return { then: waiting.then, error: worst };
 }
 
 /** Monotonic time at which the first of the disks that are waited for has had its time. */
-export function replicationDeadline(waiting: DcState["waiting"]): number {
+export function replicationDeadline(waiting: DcState["pendingBroadcasts"]): number {
   let deadline = Number.POSITIVE_INFINITY;
-  for (const number in waiting) deadline = Math.min(deadline, waiting[number]?.patience?.until ?? deadline);
+  for (const number in waiting) deadline = Math.min(deadline, waiting[number]?.timeout?.until ?? deadline);
   return deadline;
 }
 
 /** The members that have not written a revision in time, each as an acknowledgement that says so. */
 export function overdueWrites(
-  turn: StepContext,
+  context: StepContext,
 ): readonly { readonly from: NodeName; readonly number: number; readonly error: string }[] {
-  if (replicationDeadline(turn.dc.waiting) > turn.now.mono) return [];
-  return Object.entries(turn.dc.waiting).flatMap(([number, { members, patience: limit }]) => {
-    if (!limit || limit.until > turn.now.mono) return [];
+  if (replicationDeadline(context.dc.pendingBroadcasts) > context.now.mono) return [];
+  return Object.entries(context.dc.pendingBroadcasts).flatMap(([number, { members, timeout: limit }]) => {
+    if (!limit || limit.until > context.now.mono) return [];
     const error = `its disk takes longer than ${formatDuration(limit.forMs)}`;
     return members.map((from) => ({ from, number: Number(number), error }));
   });
 }
 
-export function acknowledge(turn: StepContext, done: { view: View["id"]; number: number }, error: string): void {
-  if (!turn.actsIn(done.view)) return;
-  turn.send([done.view.node], { kind: "acknowledge", view: done.view, number: done.number, error });
+export function acknowledge(context: StepContext, done: { view: View["id"]; number: number }, error: string): void {
+  if (!context.actsIn(done.view)) return;
+  context.send([done.view.node], { kind: "acknowledge", view: done.view, number: done.number, error });
 }

@@ -20,102 +20,107 @@ import { setReplicationDcState } from "./writer.js";
 const REST_MS = 10_000;
 
 /** Something may have become possible: goes on with the next revision that somebody lacks, if none is under way. */
-export function exchange(turn: StepContext): void {
-  const { phase, fetching } = turn.dc;
-  if (phase !== "ready" || fetching || isExchanging(turn)) return;
-  for (const version of wantedVersions(turn)) {
-    const lacking = membersLacking(turn, version);
-    if (lacking.length > 0 && provide(turn, version, lacking)) return;
+export function exchange(context: StepContext): void {
+  const { phase, pendingFetch } = context.dc;
+  if (phase !== "ready" || pendingFetch || isExchanging(context)) return;
+  for (const version of wantedVersions(context)) {
+    const lacking = membersLacking(context, version);
+    if (lacking.length > 0 && provide(context, version, lacking)) return;
   }
 }
 
-function isExchanging(turn: StepContext): boolean {
-  return Object.values(turn.dc.waiting).some(({ then }) => then.kind === "exchanged");
+function isExchanging(context: StepContext): boolean {
+  return Object.values(context.dc.pendingBroadcasts).some(({ then }) => then.kind === "exchanged");
 }
 
 /** All that anybody's disk has, as far as it is to be kept; newest first. What is just being written is on its way. */
-function wantedVersions(turn: StepContext): readonly RevisionVersion[] {
-  const all = [versionsOnDisk(turn.state), ...memberNames(turn.dc.view).map((node) => diskOf(turn, node))].flat();
-  if (!isEmptyVersion(turn.dc.revision.version)) all.push(turn.dc.revision.version);
+function wantedVersions(context: StepContext): readonly RevisionVersion[] {
+  const all = [
+    versionsOnDisk(context.state),
+    ...memberNames(context.dc.view).map((node) => diskOf(context, node)),
+  ].flat();
+  if (!isEmptyVersion(context.dc.revision.version)) all.push(context.dc.revision.version);
   const distinct = [...new Map(all.map((version) => [formatVersion(version), version])).values()];
-  const underWay = Object.values(turn.dc.waiting).flatMap(({ revision }) => revision ?? []);
+  const underWay = Object.values(context.dc.pendingBroadcasts).flatMap(({ revision }) => revision ?? []);
   return truncateHistory(distinct.sort(compareVersions))
     .filter((version) => !includesVersion(underWay, version))
     .reverse();
 }
 
 /** A member gets the current revision before any other: an older one alone could be a change that was reverted. */
-function membersLacking(turn: StepContext, version: RevisionVersion): readonly NodeName[] {
-  const { version: current } = turn.dc.revision;
+function membersLacking(context: StepContext, version: RevisionVersion): readonly NodeName[] {
+  const { version: current } = context.dc.revision;
   const order = compareVersions(version, current);
-  const mayStore = (node: NodeName) => order === 0 || (order < 0 && hasOnDisk(turn, node, current));
-  return memberNames(turn.dc.view).filter(
-    (node) => !hasOnDisk(turn, node, version) && !isResting(turn, node) && mayStore(node),
+  const mayStore = (node: NodeName) => order === 0 || (order < 0 && hasOnDisk(context, node, current));
+  return memberNames(context.dc.view).filter(
+    (node) => !hasOnDisk(context, node, version) && !isResting(context, node) && mayStore(node),
   );
 }
 
 /** What that member said to have on its disk; of this node what it truly has. */
-export function diskOf(turn: StepContext, node: NodeName): readonly RevisionVersion[] {
-  return node === turn.self ? versionsOnDisk(turn.state) : (turn.dc.memberStores[node]?.versions ?? []);
+export function diskOf(context: StepContext, node: NodeName): readonly RevisionVersion[] {
+  return node === context.self ? versionsOnDisk(context.state) : (context.dc.memberStores[node]?.versions ?? []);
 }
 
-export function hasOnDisk(turn: StepContext, node: NodeName, version: RevisionVersion): boolean {
-  return node === turn.self ? isOnDisk(turn.state, version) : includesVersion(diskOf(turn, node), version);
+export function hasOnDisk(context: StepContext, node: NodeName, version: RevisionVersion): boolean {
+  return node === context.self ? isOnDisk(context.state, version) : includesVersion(diskOf(context, node), version);
 }
 
 /** False when nobody has it whom it could be taken from now. */
-function provide(turn: StepContext, version: RevisionVersion, lacking: readonly NodeName[]): boolean {
-  const revision = findRevision(turn.state.revisions, version);
+function provide(context: StepContext, version: RevisionVersion, lacking: readonly NodeName[]): boolean {
+  const revision = findRevision(context.state.revisions, version);
   if (revision) {
-    replicate(turn, lacking, { kind: "write-revision", revision }, { kind: "exchanged", to: lacking, version });
+    replicate(context, lacking, { kind: "write-revision", revision }, { kind: "exchanged", to: lacking, version });
     return true;
   }
-  const holder = memberNames(turn.dc.view).find((node) => node !== turn.self && hasOnDisk(turn, node, version));
+  const holder = memberNames(context.dc.view).find(
+    (node) => node !== context.self && hasOnDisk(context, node, version),
+  );
   if (holder === undefined) return false;
-  setReplicationDcState(turn, { fetching: { version, from: holder, until: turn.now.mono + REST_MS } });
-  turn.send([holder], { kind: "fetch-revision", view: turn.dc.view.id, version });
+  setReplicationDcState(context, { pendingFetch: { version, from: holder, until: context.now.mono + REST_MS } });
+  context.send([holder], { kind: "fetch-revision", view: context.dc.view.id, version });
   return true;
 }
 
 /** What was fetched is here. */
-export function fetched(turn: StepContext, version: RevisionVersion): void {
-  const { fetching } = turn.dc;
-  if (fetching && compareVersions(fetching.version, version) === 0)
-    setReplicationDcState(turn, { fetching: undefined });
-  exchange(turn);
+export function fetched(context: StepContext, version: RevisionVersion): void {
+  const { pendingFetch } = context.dc;
+  if (pendingFetch && compareVersions(pendingFetch.version, version) === 0)
+    setReplicationDcState(context, { pendingFetch: undefined });
+  exchange(context);
 }
 
 /** Those to whom it was sent have it now, or rest. */
-export function exchanged(turn: StepContext, to: readonly NodeName[], version: RevisionVersion): void {
-  for (const node of to) if (!hasOnDisk(turn, node, version)) rest(turn, node);
-  exchange(turn);
+export function exchanged(context: StepContext, to: readonly NodeName[], version: RevisionVersion): void {
+  for (const node of to) if (!hasOnDisk(context, node, version)) rest(context, node);
+  exchange(context);
 }
 
-export function isResting(turn: StepContext, node: NodeName): boolean {
-  return (turn.dc.resting[node] ?? Number.NEGATIVE_INFINITY) > turn.now.mono;
+export function isResting(context: StepContext, node: NodeName): boolean {
+  return (context.dc.backoffUntil[node] ?? Number.NEGATIVE_INFINITY) > context.now.mono;
 }
 
 /** Its disk has failed: it is left alone for a while. */
-export function rest(turn: StepContext, node: NodeName): void {
-  setReplicationDcState(turn, { resting: { ...turn.dc.resting, [node]: turn.now.mono + REST_MS } });
+export function rest(context: StepContext, node: NodeName): void {
+  setReplicationDcState(context, { backoffUntil: { ...context.dc.backoffUntil, [node]: context.now.mono + REST_MS } });
 }
 
 /** Monotonic time at which the exchange goes on by itself. */
-export function exchangeDeadline({ fetching, resting }: StepContext["dc"], steppedAt: number): number {
-  let deadline = fetching?.until ?? Number.POSITIVE_INFINITY;
-  for (const node in resting) {
-    const until = resting[node];
+export function exchangeDeadline({ pendingFetch, backoffUntil }: StepContext["dc"], steppedAt: number): number {
+  let deadline = pendingFetch?.until ?? Number.POSITIVE_INFINITY;
+  for (const node in backoffUntil) {
+    const until = backoffUntil[node];
     if (until !== undefined && until > steppedAt) deadline = Math.min(deadline, until);
   }
   return deadline;
 }
 
-export function exchangeTime(turn: StepContext): void {
-  if (exchangeDeadline(turn.dc, turn.state.steppedAt) > turn.now.mono) return;
-  const { fetching } = turn.dc;
-  if (fetching && fetching.until <= turn.now.mono) {
-    setReplicationDcState(turn, { fetching: undefined });
-    removeStoredVersion(turn, fetching.from, fetching.version);
+export function exchangeTime(context: StepContext): void {
+  if (exchangeDeadline(context.dc, context.state.steppedAt) > context.now.mono) return;
+  const { pendingFetch } = context.dc;
+  if (pendingFetch && pendingFetch.until <= context.now.mono) {
+    setReplicationDcState(context, { pendingFetch: undefined });
+    removeStoredVersion(context, pendingFetch.from, pendingFetch.version);
   }
-  exchange(turn);
+  exchange(context);
 }

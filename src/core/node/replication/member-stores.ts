@@ -7,27 +7,30 @@ import type { StepContext } from "../context/step-context.js";
 import type { MemberStore } from "./state.js";
 import { setReplicationDcState } from "./writer.js";
 
-export function initMemberStore(turn: StepContext, node: NodeName, report: MemberReport): void {
-  setStore(turn, node, { versions: report.versions, health: report.memory });
+export function initMemberStore(context: StepContext, node: NodeName, report: MemberReport): void {
+  setStore(context, node, { versions: report.versions, health: report.memory });
 }
 
-export function addStoredVersion(turn: StepContext, node: NodeName, version: RevisionVersion): void {
-  const store = turn.dc.memberStores[node];
-  if (store) setStore(turn, node, { ...store, versions: [...store.versions, version] });
+export function addStoredVersion(context: StepContext, node: NodeName, version: RevisionVersion): void {
+  const store = context.dc.memberStores[node];
+  if (store) setStore(context, node, { ...store, versions: [...store.versions, version] });
 }
 
 /** For a member that reported a revision but did not send it when asked. */
-export function removeStoredVersion(turn: StepContext, node: NodeName, version: RevisionVersion): void {
-  const store = turn.dc.memberStores[node];
+export function removeStoredVersion(context: StepContext, node: NodeName, version: RevisionVersion): void {
+  const store = context.dc.memberStores[node];
   if (!store) return;
-  setStore(turn, node, { ...store, versions: store.versions.filter((other) => compareVersions(other, version) !== 0) });
+  setStore(context, node, {
+    ...store,
+    versions: store.versions.filter((other) => compareVersions(other, version) !== 0),
+  });
 }
 
-export function markStoreIntact(turn: StepContext, node: NodeName): void {
-  const store = turn.dc.memberStores[node];
-  if (store) setStore(turn, node, { ...store, health: "whole" });
+export function markStoreIntact(context: StepContext, node: NodeName): void {
+  const store = context.dc.memberStores[node];
+  if (store) setStore(context, node, { ...store, health: "whole" });
 }
 
-function setStore(turn: StepContext, node: NodeName, store: MemberStore): void {
-  setReplicationDcState(turn, { memberStores: { ...turn.dc.memberStores, [node]: store } });
+function setStore(context: StepContext, node: NodeName, store: MemberStore): void {
+  setReplicationDcState(context, { memberStores: { ...context.dc.memberStores, [node]: store } });
 }

@@ -27,52 +27,52 @@ import type { StepContext } from "../context/step-context.js";
 import { acknowledge } from "./broadcast.js";
 import { setReplicationDcState, setReplicationState } from "./writer.js";
 
-type Known = Pick<NodeState, "revisions" | "unwritten">;
+type Known = Pick<NodeState, "revisions" | "unwrittenVersions">;
 
-export function versionsOnDisk({ revisions, unwritten }: Known): readonly RevisionVersion[] {
+export function versionsOnDisk({ revisions, unwrittenVersions }: Known): readonly RevisionVersion[] {
   const versions = revisions.map(({ version }) => version);
-  return versions.filter((version) => !isEmptyVersion(version) && !includesVersion(unwritten, version));
+  return versions.filter((version) => !isEmptyVersion(version) && !includesVersion(unwrittenVersions, version));
 }
 
 export function isOnDisk(state: Known, version: RevisionVersion): boolean {
-  return findRevision(state.revisions, version) !== undefined && !includesVersion(state.unwritten, version);
+  return findRevision(state.revisions, version) !== undefined && !includesVersion(state.unwrittenVersions, version);
 }
 
 /** This node's disk has it now, or has refused it. */
-export function takeWritten(turn: StepContext, revision: Revision, error: string | undefined): void {
-  const { revisions: before, unwritten } = turn.state;
-  const refused = includesVersion(unwritten, revision.version);
+export function takeWritten(context: StepContext, revision: Revision, error: string | undefined): void {
+  const { revisions: before, unwrittenVersions } = context.state;
+  const refused = includesVersion(unwrittenVersions, revision.version);
   if (error !== undefined) {
-    turn.trace(
+    context.trace(
       refused ? "debug" : "error",
       "config.write-failed",
       { error },
       `the configuration cannot be written here: ${error}`,
     );
   }
-  const others = unwritten.filter((version) => !isSameVersion(version, revision.version));
-  setReplicationState(turn, {
+  const others = unwrittenVersions.filter((version) => !isSameVersion(version, revision.version));
+  setReplicationState(context, {
     revisions: withRevision(before, revision),
-    unwritten: truncateHistory(error === undefined ? others : [...others, revision.version]),
+    unwrittenVersions: truncateHistory(error === undefined ? others : [...others, revision.version]),
   });
-  if (!findRevision(before, revision.version)) announce(turn, revision);
+  if (!findRevision(before, revision.version)) announce(context, revision);
 }
 
 /** What is still on its way to the disk may be there in a moment: whoever asks what this node has is told of it, or nobody would know why it comes up later. */
-export function knowUnwritten(turn: StepContext): void {
-  for (const write of Object.values(turn.state.writes)) {
-    if (!("revision" in write) || findRevision(turn.state.revisions, write.revision.version)) continue;
-    const { revisions, unwritten } = turn.state;
-    setReplicationState(turn, {
+export function knowUnwritten(context: StepContext): void {
+  for (const write of Object.values(context.state.writes)) {
+    if (!("revision" in write) || findRevision(context.state.revisions, write.revision.version)) continue;
+    const { revisions, unwrittenVersions } = context.state;
+    setReplicationState(context, {
       revisions: withRevision(revisions, write.revision),
-      unwritten: truncateHistory([...unwritten, write.revision.version]),
+      unwrittenVersions: truncateHistory([...unwrittenVersions, write.revision.version]),
     });
-    announce(turn, write.revision);
+    announce(context, write.revision);
   }
 }
 
-function announce(turn: StepContext, revision: Revision): void {
-  const { revisions } = turn.state;
+function announce(context: StepContext, revision: Revision): void {
+  const { revisions } = context.state;
   // A command's arguments can be credentials, and the system log has more readers than the configuration.
   const [comment] = /^(crm \S+ \S+|crm_\w+|cibadmin|stonith_admin)/.exec(revision.comment) ?? [revision.comment];
   const text = `revision ${formatVersion(revision.version)} by ${revision.author}: ${comment}`;
@@ -82,52 +82,52 @@ function announce(turn: StepContext, revision: Revision): void {
     joint: revision.layoutBefore && true,
     comment: storedText(revision.comment),
   };
-  if (revisions.at(-1) === revision) turn.trace("info", "config.revision", fields, text);
-  else turn.trace("debug", "config.older-revision", fields, `keeps ${text}`);
+  if (revisions.at(-1) === revision) context.trace("info", "config.revision", fields, text);
+  else context.trace("debug", "config.older-revision", fields, `keeps ${text}`);
   for (const orphan of findOrphans(revisions)) {
     const news = orphan.revision === revision || orphan.supersededBy === revision;
     const versions = {
       version: formatVersion(orphan.revision.version),
       by: formatVersion(orphan.supersededBy.version),
     };
-    if (news) turn.trace("warn", "config.orphaned", versions, describeOrphan(orphan));
+    if (news) context.trace("warn", "config.orphaned", versions, describeOrphan(orphan));
   }
 }
 
-function describeOrphan({ revision, supersededBy: supersededBy }: Orphan): string {
+function describeOrphan({ revision, supersededBy }: Orphan): string {
   const [orphan, winner] = [formatVersion(revision.version), formatVersion(supersededBy.version)];
   return `revision ${orphan} by ${revision.author} is orphaned: ${winner} was written meanwhile`;
 }
 
-export function writeRevision(turn: StepContext, order: Extract<PeerMessage, { kind: "write-revision" }>): void {
+export function writeRevision(context: StepContext, order: Extract<PeerMessage, { kind: "write-revision" }>): void {
   const { view, number, revision } = order;
-  if (isOnDisk(turn.state, revision.version)) {
-    acknowledge(turn, order, "");
+  if (isOnDisk(context.state, revision.version)) {
+    acknowledge(context, order, "");
     return;
   }
   const purpose: WritePurpose = { kind: "revision", view, number, revision };
-  const [ticket] = writesOf(turn, revision);
-  if (ticket === undefined) turn.persist({ kind: "revision", revision }, purpose);
-  else turn.setWritePurpose(ticket, purpose);
+  const [ticket] = writesOf(context, revision);
+  if (ticket === undefined) context.persist({ kind: "revision", revision }, purpose);
+  else context.setWritePurpose(ticket, purpose);
 }
 
 /** A DC that lost patience with this disk asks again, and is told when the write that is under way has ended. */
-function writesOf(turn: StepContext, revision: Revision): readonly number[] {
-  return Object.entries(turn.state.writes)
+function writesOf(context: StepContext, revision: Revision): readonly number[] {
+  return Object.entries(context.state.writes)
     .filter(([, write]) => write.kind === "revision" && isSameVersion(write.revision.version, revision.version))
     .map(([ticket]) => Number(ticket));
 }
 
 export function revisionPersisted(
-  turn: StepContext,
+  context: StepContext,
   purpose: Extract<WritePurpose, { kind: "revision" }>,
   error: string | undefined,
 ): void {
-  takeWritten(turn, purpose.revision, error);
-  acknowledge(turn, purpose, error ?? "");
+  takeWritten(context, purpose.revision, error);
+  acknowledge(context, purpose, error ?? "");
 }
 
 /** Sets the revision that the DC schedules with and bases its next proposal on. */
-export function setCommittedRevision(turn: StepContext, revision: Revision): void {
-  setReplicationDcState(turn, { revision });
+export function setCommittedRevision(context: StepContext, revision: Revision): void {
+  setReplicationDcState(context, { revision });
 }

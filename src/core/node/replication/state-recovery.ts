@@ -40,8 +40,8 @@ import { markStoreIntact } from "./member-stores.js";
 import { setReplicationState } from "./writer.js";
 
 /** The members whose votes do not count by that layout, in a view whose members have all reported. */
-export function nonVotingMembers(turn: StepContext, layout: MembershipConfig): readonly NodeName[] {
-  const { memberStores, view } = turn.dc;
+export function nonVotingMembers(context: StepContext, layout: MembershipConfig): readonly NodeName[] {
+  const { memberStores, view } = context.dc;
   const members = memberNames(view).filter((node) => memberStores[node]?.health !== "whole");
   if (members.length === 0) return members;
   const allHere = sortedKeys(layout.nodes).every((node) => memberStores[node]);
@@ -50,48 +50,51 @@ export function nonVotingMembers(turn: StepContext, layout: MembershipConfig): r
 }
 
 /** What a member found damaged at its start is said by its DC, too: there it is read. */
-export function noteDamage(turn: StepContext, from: NodeName, { damage }: MemberReport): void {
-  if (from === turn.self) return;
+export function noteDamage(context: StepContext, from: NodeName, { damage }: MemberReport): void {
+  if (from === context.self) return;
   for (const text of damage)
-    turn.trace("warn", "node.peer-storage-damaged", { node: from, damage: text }, `${from}: ${text}`);
+    context.trace("warn", "node.peer-storage-damaged", { node: from, damage: text }, `${from}: ${text}`);
 }
 
 /** In a quorate view: to those who have all of it again, one after another as their disks get it. */
-export function restoreVotes(turn: StepContext): void {
-  const { phase, revision, memberStores, waiting } = turn.dc;
+export function restoreVotes(context: StepContext): void {
+  const { phase, revision, memberStores, pendingBroadcasts } = context.dc;
   if (phase !== "ready") return;
-  const nodes = memberNames(turn.dc.view).filter((node) => {
-    const forgot = memberStores[node]?.health !== "whole" && !isResting(turn, node);
-    return forgot && (isEmptyVersion(revision.version) || hasOnDisk(turn, node, revision.version));
+  const nodes = memberNames(context.dc.view).filter((node) => {
+    const forgot = memberStores[node]?.health !== "whole" && !isResting(context, node);
+    return forgot && (isEmptyVersion(revision.version) || hasOnDisk(context, node, revision.version));
   });
-  if (nodes.length === 0 || Object.values(waiting).some(({ then }) => then.kind === "recovered")) return;
-  replicate(turn, nodes, { kind: "recovered" }, { kind: "recovered", to: nodes });
+  if (nodes.length === 0 || Object.values(pendingBroadcasts).some(({ then }) => then.kind === "recovered")) return;
+  replicate(context, nodes, { kind: "recovered" }, { kind: "recovered", to: nodes });
 }
 
 /** They have written it; one that could not (`error`) is asked again later. */
-export function gaveBackMemory(turn: StepContext, nodes: readonly NodeName[], error: string): void {
+export function gaveBackMemory(context: StepContext, nodes: readonly NodeName[], error: string): void {
   for (const node of nodes) {
-    if (error) rest(turn, node);
-    else markStoreIntact(turn, node);
+    if (error) rest(context, node);
+    else markStoreIntact(context, node);
   }
 }
 
-export function takeRecovered(turn: StepContext, { view, number }: Extract<PeerMessage, { kind: "recovered" }>): void {
-  turn.persist({ kind: "recovered" }, { kind: "recovered", view, number });
+export function takeRecovered(
+  context: StepContext,
+  { view, number }: Extract<PeerMessage, { kind: "recovered" }>,
+): void {
+  context.persist({ kind: "recovered" }, { kind: "recovered", view, number });
 }
 
 /** It is on disk. */
-function recovered(turn: StepContext): void {
-  if (turn.state.memory === "damaged")
-    turn.trace("info", "node.storage-recovered", {}, "has got back all that its disk had lost");
-  setReplicationState(turn, { memory: "whole", damage: [] });
+function recovered(context: StepContext): void {
+  if (context.state.storageHealth === "damaged")
+    context.trace("info", "node.storage-recovered", {}, "has got back all that its disk had lost");
+  setReplicationState(context, { storageHealth: "whole", storageDamage: [] });
 }
 
 export function recoveryPersisted(
-  turn: StepContext,
+  context: StepContext,
   purpose: Extract<WritePurpose, { kind: "recovered" }>,
   error: string | undefined,
 ): void {
-  if (error === undefined) recovered(turn);
-  acknowledge(turn, purpose, error ?? "");
+  if (error === undefined) recovered(context);
+  acknowledge(context, purpose, error ?? "");
 }

@@ -12,34 +12,36 @@ import type { StorageHealth } from "../../protocol/peer-messages.js";
 
 export interface ReplicationSlice {
   /** This node's replica of the status section. */
-  readonly table: ClusterStatus;
+  readonly status: ClusterStatus;
   /** The last quorate view whose DC this replica followed, and the sequence number of the last broadcast applied. */
-  readonly tableView: ViewId | undefined;
-  readonly tableNumber: number;
+  readonly statusView: ViewId | undefined;
+  readonly statusSequence: number;
   /** By operation key, this node's results that a newer pending record hides in the status. */
-  readonly overtaken: Readonly<Record<string, OperationRecord>>;
+  readonly supersededResults: Readonly<Record<string, OperationRecord>>;
   /** Oldest first, never empty, bounded. The last revision is in force. */
   readonly revisions: readonly Revision[];
   /** The versions in `revisions` that are not on this node's disk. */
-  readonly unwritten: readonly RevisionVersion[];
-  readonly memory: StorageHealth;
+  readonly unwrittenVersions: readonly RevisionVersion[];
+  readonly storageHealth: StorageHealth;
   /** Descriptions of the damage found in the state directory at startup. */
-  readonly damage: readonly string[];
+  readonly storageDamage: readonly string[];
 }
 
 export interface ReplicationDcSlice {
   /** The committed revision, which the scheduler uses. */
   readonly revision: Revision;
   /** The sequence number of the next broadcast. */
-  readonly nextNumber: number;
+  readonly nextSequence: number;
   /** Broadcasts that some member has not acknowledged, by sequence number. */
-  readonly waiting: Readonly<Record<number, PendingBroadcast>>;
+  readonly pendingBroadcasts: Readonly<Record<number, PendingBroadcast>>;
   /** Initialised from each member's join report and updated from its acknowledgements. */
   readonly memberStores: Readonly<Record<NodeName, MemberStore>>;
   /** The revision that history sync has requested from a member. */
-  readonly fetching: { readonly version: RevisionVersion; readonly from: NodeName; readonly until: number } | undefined;
+  readonly pendingFetch:
+    | { readonly version: RevisionVersion; readonly from: NodeName; readonly until: number }
+    | undefined;
   /** For members that failed a write, the monotonic time until which history sync skips them. */
-  readonly resting: Readonly<Record<NodeName, number>>;
+  readonly backoffUntil: Readonly<Record<NodeName, number>>;
 }
 
 /** The DC's knowledge of one member's state directory. */
@@ -50,19 +52,26 @@ export interface MemberStore {
 
 export function initialReplicationState(disk: DiskState): ReplicationSlice {
   return {
-    table: EMPTY_STATUS,
-    tableView: undefined,
-    tableNumber: 0,
-    overtaken: {},
+    status: EMPTY_STATUS,
+    statusView: undefined,
+    statusSequence: 0,
+    supersededResults: {},
     revisions: buildHistory(disk.revisions),
-    unwritten: [],
-    memory: disk.memory ?? "whole",
-    damage: disk.damage ?? [],
+    unwrittenVersions: [],
+    storageHealth: disk.memory ?? "whole",
+    storageDamage: disk.damage ?? [],
   };
 }
 
 export function initialReplicationDcState(revision: Revision): ReplicationDcSlice {
-  return { revision, nextNumber: 1, waiting: {}, memberStores: {}, fetching: undefined, resting: {} };
+  return {
+    revision,
+    nextSequence: 1,
+    pendingBroadcasts: {},
+    memberStores: {},
+    pendingFetch: undefined,
+    backoffUntil: {},
+  };
 }
 
 export const EMPTY_STATUS: ClusterStatus = { nodes: {}, fencing: [], wishes: [] };
@@ -73,7 +82,7 @@ export interface PendingBroadcast {
   readonly then: Continuation;
   /** What is being written, and how long its writers may take. */
   readonly revision?: RevisionVersion;
-  readonly patience?: { readonly forMs: number; readonly until: number };
+  readonly timeout?: { readonly forMs: number; readonly until: number };
 }
 
 /** What follows when all members have acknowledged. */

@@ -18,61 +18,61 @@ import { setReplicationState } from "./writer.js";
  * The status follows its DC. An intent takes the place of what came of the last such call; that stays true, and is kept, as long as the new one
  * is only meant.
  */
-export function followChanges(turn: StepContext, changes: readonly StatusChange[]): void {
-  const { table, overtaken } = turn.state;
-  const own = table.nodes[turn.self]?.operations ?? {};
+export function followChanges(context: StepContext, changes: readonly StatusChange[]): void {
+  const { status, supersededResults } = context.state;
+  const own = status.nodes[context.self]?.operations ?? {};
   const meant = changes.flatMap((change) => {
-    const isIntent = change.kind === "operation" && change.node === turn.self && change.record.outcome === "pending";
+    const isIntent = change.kind === "operation" && change.node === context.self && change.record.outcome === "pending";
     return isIntent && own[change.key]?.outcome !== "pending" ? [change.key] : [];
   });
   if (meant.length > 0) {
-    const others = Object.entries(overtaken).filter(([key]) => !meant.includes(key));
+    const others = Object.entries(supersededResults).filter(([key]) => !meant.includes(key));
     const replaced = meant.flatMap((key) => (own[key] ? [[key, own[key]] as const] : []));
-    setReplicationState(turn, { overtaken: Object.fromEntries([...others, ...replaced]) });
+    setReplicationState(context, { supersededResults: Object.fromEntries([...others, ...replaced]) });
   }
-  setReplicationState(turn, { table: applyChanges(table, changes, turn.self) });
+  setReplicationState(context, { status: applyChanges(status, changes, context.self) });
 }
 
-export function recordOwnResult(turn: StepContext, key: string, record: OperationRecord): void {
-  const known = turn.state.table.nodes[turn.self]?.operations[key];
-  if (known && known.callId > record.callId) overtake(turn, key, record);
-  else rememberOwn(turn, key, record);
+export function recordOwnResult(context: StepContext, key: string, record: OperationRecord): void {
+  const known = context.state.status.nodes[context.self]?.operations[key];
+  if (known && known.callId > record.callId) overtake(context, key, record);
+  else rememberOwn(context, key, record);
 }
 
 /** What this call left behind is true as long as the newer one is only meant. */
-function overtake(turn: StepContext, key: string, record: OperationRecord): void {
-  setReplicationState(turn, { overtaken: { ...turn.state.overtaken, [key]: record } });
+function overtake(context: StepContext, key: string, record: OperationRecord): void {
+  setReplicationState(context, { supersededResults: { ...context.state.supersededResults, [key]: record } });
 }
 
 /** At first hand, also while there is no DC to tell: it will be in the report to the next one. */
-function rememberOwn(turn: StepContext, key: string, record: OperationRecord): void {
-  const { table } = turn.state;
-  const change = { kind: "operation" as const, node: turn.self, key, record };
-  setReplicationState(turn, { table: applyChanges(table, [change], "") });
+function rememberOwn(context: StepContext, key: string, record: OperationRecord): void {
+  const { status } = context.state;
+  const change = { kind: "operation" as const, node: context.self, key, record };
+  setReplicationState(context, { status: applyChanges(status, [change], "") });
 }
 
-export function setOwnStatus(turn: StepContext, own: NodeStatus): void {
-  const { table } = turn.state;
-  setReplicationState(turn, { table: { ...table, nodes: { ...table.nodes, [turn.self]: own } } });
+export function setOwnStatus(context: StepContext, own: NodeStatus): void {
+  const { status } = context.state;
+  setReplicationState(context, { status: { ...status, nodes: { ...status.nodes, [context.self]: own } } });
 }
 
 /** Replaces the replica but keeps this node's operation records, which may be newer than its join report. */
-export function installSnapshot(turn: StepContext, snapshot: ClusterStatus): void {
-  const reported = snapshot.nodes[turn.self] ?? NEW_NODE_STATUS;
-  const operations = turn.state.table.nodes[turn.self]?.operations ?? {};
-  setReplicationState(turn, {
-    table: { ...snapshot, nodes: { ...snapshot.nodes, [turn.self]: { ...reported, operations } } },
+export function installSnapshot(context: StepContext, snapshot: ClusterStatus): void {
+  const reported = snapshot.nodes[context.self] ?? NEW_NODE_STATUS;
+  const operations = context.state.status.nodes[context.self]?.operations ?? {};
+  setReplicationState(context, {
+    status: { ...snapshot, nodes: { ...snapshot.nodes, [context.self]: { ...reported, operations } } },
   });
 }
 
 /** Records the last broadcast applied in a quorate view. The next DC uses it to choose the newest replica. */
-export function setReplicaPosition(turn: StepContext, view: ViewId, sequence: number): void {
-  setReplicationState(turn, { tableView: view, tableNumber: sequence });
+export function setReplicaPosition(context: StepContext, view: ViewId, sequence: number): void {
+  setReplicationState(context, { statusView: view, statusSequence: sequence });
 }
 
 /** Adds and removes node entries after a change of the membership configuration. */
-export function updateNodeList(turn: StepContext, before: MembershipConfig, after: MembershipConfig): void {
-  setReplicationState(turn, { table: rowsFor(turn.state.table, before, after) });
+export function updateNodeList(context: StepContext, before: MembershipConfig, after: MembershipConfig): void {
+  setReplicationState(context, { status: rowsFor(context.state.status, before, after) });
 }
 
 /**

@@ -16,15 +16,15 @@ import { recordRequest } from "./deduplication.js";
  * Agents say the same at every monitor: that is no news, neither for the journal nor for the scheduler. What is held back has not changed
  * anything yet, and perhaps never will.
  */
-export function isNoNews(turn: StepContext, request: Extract<Request, { kind: "set-status-attributes" }>): boolean {
+export function isNoNews(context: StepContext, request: Extract<Request, { kind: "set-status-attributes" }>): boolean {
   const { node, set, remove, delayMs } = request;
-  const attributes = turn.state.table.nodes[node]?.attributes;
-  if (!attributes || !isNode(turn, node)) return false;
+  const attributes = context.state.status.nodes[node]?.attributes;
+  if (!attributes || !isNode(context, node)) return false;
   if (delayMs) {
-    holdBack(turn, request, delayMs);
+    holdBack(context, request, delayMs);
     return true;
   }
-  overtakeHeld(turn, request);
+  overtakeHeld(context, request);
   return (
     Object.entries(set).every(([name, value]) => Object.hasOwn(attributes, name) && attributes[name] === value) &&
     remove.every((name) => !Object.hasOwn(attributes, name))
@@ -32,23 +32,23 @@ export function isNoNews(turn: StepContext, request: Extract<Request, { kind: "s
 }
 
 export function setAttributes(
-  turn: StepContext,
+  context: StepContext,
   client: Client,
   request: Extract<Request, { kind: "set-status-attributes" }>,
 ): Refusal | undefined {
   const { node, set, remove } = request;
-  if (!isNode(turn, node)) return noNode(node);
-  changeStatus(turn, [{ kind: "attributes", node, set, remove }, ...recordRequest(request)], {
+  if (!isNode(context, node)) return noNode(node);
+  changeStatus(context, [{ kind: "attributes", node, set, remove }, ...recordRequest(request)], {
     kind: "answer",
     to: client,
     message: "",
   });
-  reconsider(turn, cause("attributes", [node], `attributes of ${node}`));
+  reconsider(context, cause("attributes", [node], `attributes of ${node}`));
   return undefined;
 }
 
 /** A node is the authority on its own attributes, so agents that repeat a value at every monitor cost no round trip. */
-export function confirmAttributes(turn: StepContext, client: Client, node: NodeName): void {
-  if (client.node === node) answer(turn, client, { kind: "done", message: "" });
-  else changeStatus(turn, [], { kind: "answer", to: client, message: "" });
+export function confirmAttributes(context: StepContext, client: Client, node: NodeName): void {
+  if (client.node === node) answer(context, client, { kind: "done", message: "" });
+  else changeStatus(context, [], { kind: "answer", to: client, message: "" });
 }

@@ -7,17 +7,17 @@ import { answer } from "../context/reply.js";
 import type { StepContext } from "../context/step-context.js";
 import { journalCommand, journalRefusal } from "../journal/dc-events.js";
 
-export function refuse(turn: StepContext, client: Client, refusal: Refusal | undefined): void {
-  if (refusal) answer(turn, client, { kind: "refused", ...refusal });
+export function refuse(context: StepContext, client: Client, refusal: Refusal | undefined): void {
+  if (refusal) answer(context, client, { kind: "refused", ...refusal });
 }
 
 /** `begin` carries it out, and everything that it does not refuse is answered when it is done. */
-export function finish(turn: StepContext, queued: QueuedRequest, begin: () => Refusal | undefined): void {
-  const entry = journalCommand(turn, queued);
+export function runJournaled(context: StepContext, queued: QueuedRequest, begin: () => Refusal | undefined): void {
+  const entry = journalCommand(context, queued);
   const refusal = begin();
   if (!refusal) return;
-  journalRefusal(turn, entry, refusal);
-  refuse(turn, clientOf(queued), refusal);
+  journalRefusal(context, entry, refusal);
+  refuse(context, clientOf(queued), refusal);
 }
 
 export function clientOf({ from, id }: QueuedRequest): Client {
@@ -25,8 +25,8 @@ export function clientOf({ from, id }: QueuedRequest): Client {
 }
 
 /** A name that came with a command: `constructor` is no node. */
-export function isNode(turn: StepContext, name: string): boolean {
-  return Object.hasOwn(turn.state.nodeIds, name);
+export function isNode(context: StepContext, name: string): boolean {
+  return Object.hasOwn(context.state.nodeIds, name);
 }
 
 export function noResource(id: ResourceId): Refusal {

@@ -16,64 +16,64 @@ import { featureObstacle } from "../peers/compatibility.js";
 import { clientOf } from "./common.js";
 
 export function replaceConfiguration(
-  turn: StepContext,
+  context: StepContext,
   queued: QueuedRequest,
   request: Extract<Request, { kind: "replace-configuration" }>,
 ): Refusal | undefined {
-  const { version } = turn.dc.revision;
+  const { version } = context.dc.revision;
   if (request.base && compareVersions(request.base, version) !== 0) {
     const message = `the configuration has changed since: it was ${formatVersion(request.base)} and is ${formatVersion(version)}; load it again`;
     return { code: "conflict", message };
   }
-  return write(turn, queued, request.configuration, request.comment, "");
+  return write(context, queued, request.configuration, request.comment, "");
 }
 
-export function edit(
-  turn: StepContext,
+export function editConfiguration(
+  context: StepContext,
   queued: QueuedRequest,
   request: Extract<Request, { kind: "edit" }>,
 ): Refusal | undefined {
-  const nodes = sortedKeys(turn.state.nodeIds);
-  const edited = applyEdit(turn.dc.revision.configuration, request.edit, nodes);
+  const nodes = sortedKeys(context.state.nodeIds);
+  const edited = applyEdit(context.dc.revision.configuration, request.edit, nodes);
   if (edited.kind === "refused") return { code: edited.code, message: edited.message };
-  if (edited.configuration === turn.dc.revision.configuration)
-    return confirmCurrent(turn, clientOf(queued), edited.message);
-  return write(turn, queued, edited.configuration, request.comment, edited.message);
+  if (edited.configuration === context.dc.revision.configuration)
+    return confirmCurrent(context, clientOf(queued), edited.message);
+  return write(context, queued, edited.configuration, request.comment, edited.message);
 }
 
-export function secret(
-  turn: StepContext,
+export function updateSecret(
+  context: StepContext,
   queued: QueuedRequest,
   request: Extract<Request, { kind: "change-secret" }>,
 ): Refusal | undefined {
-  const changed = changeSecret(turn.dc.revision, request);
+  const changed = changeSecret(context.dc.revision, request);
   if (changed.kind === "refused") return { code: changed.code, message: changed.message };
-  return write(turn, queued, changed.configuration, request.comment, changed.message, changed.secrets);
+  return write(context, queued, changed.configuration, request.comment, changed.message, changed.secrets);
 }
 
 function write(
-  turn: StepContext,
+  context: StepContext,
   queued: QueuedRequest,
   configuration: Configuration,
   comment: string,
   message: string,
-  secrets = turn.dc.revision.secrets,
+  secrets = context.dc.revision.secrets,
 ): Refusal | undefined {
-  const obstacle = writeObstacle(turn);
+  const obstacle = writeObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `${obstacle}: the configuration cannot be changed now` };
-  const nodeCount = Object.keys(turn.state.nodeIds).length;
+  const nodeCount = Object.keys(context.state.nodeIds).length;
   const [exceeded] = limitIssues(withSecretValues({ configuration, ...(secrets && { secrets }) }), nodeCount);
   if (exceeded) return { code: "invalid", message: exceeded.message };
-  const invalid = validationRefusal(turn, configuration, sortedKeys(turn.state.nodeIds));
+  const invalid = validationRefusal(context, configuration, sortedKeys(context.state.nodeIds));
   if (invalid) return invalid;
   const { missing } = referencedSecrets(configuration, secrets);
   if (missing !== undefined) {
     const message = `${missing} is a secret that this cluster does not have: write its value, then \`crm resource secret RSC stash\``;
     return { code: "invalid", message };
   }
-  const unreliable = watchdogObstacle(turn, configuration) ?? panicObstacle(turn, configuration);
+  const unreliable = watchdogObstacle(context, configuration) ?? panicObstacle(context, configuration);
   if (unreliable) return { code: "invalid", message: unreliable };
-  const { layout, layoutBefore } = turn.dc.revision;
+  const { layout, layoutBefore } = context.dc.revision;
   const to = clientOf(queued);
   const draft = {
     requestId: queued.request.attempt?.id,
@@ -84,8 +84,8 @@ function write(
     layout,
     layoutBefore,
   };
-  const tooNew = featureObstacle(turn, draft);
+  const tooNew = featureObstacle(context, draft);
   if (tooNew) return { code: "invalid", message: tooNew };
-  propose(turn, draft, (revision) => ({ kind: "adopt", to, revision, message }));
+  propose(context, draft, (revision) => ({ kind: "adopt", to, revision, message }));
   return undefined;
 }

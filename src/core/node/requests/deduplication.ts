@@ -14,15 +14,15 @@ import { nodesToRemove } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 
 /** What became of the earlier attempts of a request: `none` took effect, one was `applied`, or why it must be refused. */
-export function findEarlierAttempt(turn: StepContext, request: Request): "none" | "applied" | Refusal {
+export function findEarlierAttempt(context: StepContext, request: Request): "none" | "applied" | Refusal {
   if (!request.attempt?.retrySince) return "none";
   const { id, retrySince } = request.attempt;
   if (REQUEST_CLASSES[request.kind] !== "revision") {
-    const { table } = turn.state;
+    const { status: table } = context.state;
     const status = request.kind === "set-status-attributes" ? table.nodes[request.node] : table;
     return status?.requestIds?.includes(id) ? "applied" : "none";
   }
-  const chain = revisionChain(turn.state.revisions, turn.dc.revision);
+  const chain = revisionChain(context.state.revisions, context.dc.revision);
   const index = chain.findIndex(({ requestId }) => requestId === id);
   const found = chain[index];
   if (found) return resultOf(found, chain.slice(0, index));
@@ -53,13 +53,13 @@ export function recordRequest(request: Request): readonly StatusChange[] {
  * do not make it stale: they cannot have been acknowledged before the reader's node had them.
  */
 export function isValidRead(
-  turn: StepContext,
+  context: StepContext,
   { version, epoch }: Extract<Request, { kind: "confirm-configuration" }>,
 ): boolean {
-  const { revision: current } = turn.dc;
-  const read = findRevision([NO_REVISION, ...turn.state.revisions], version);
+  const { revision: current } = context.dc;
+  const read = findRevision([NO_REVISION, ...context.state.revisions], version);
   if (read && deepEqual(read.configuration, current.configuration)) return true;
-  const chain = revisionChain(turn.state.revisions, current);
+  const chain = revisionChain(context.state.revisions, current);
   const child = chain.find(({ parent }) => parent && isSameVersion(parent, version));
   return child?.version.epoch === epoch && !child.revertsParent;
 }

@@ -16,60 +16,61 @@ import type { StepContext } from "../context/step-context.js";
 import { attributeChangeError } from "../controller/attribute-dampening.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { confirmAttributes, isNoNews, setAttributes } from "./attributes.js";
-import { clientOf, finish, refuse } from "./common.js";
-import { edit, replaceConfiguration, secret } from "./configuration.js";
+import { clientOf, refuse, runJournaled } from "./common.js";
+import { editConfiguration, replaceConfiguration, updateSecret } from "./configuration.js";
 import { findEarlierAttempt, isValidRead } from "./deduplication.js";
 import { confirmOff, fenceNode, tidyFencing } from "./fencing.js";
 import { guardRequest } from "./guard.js";
-import { failResource, forget, type MoveRequest, move, restart } from "./resources.js";
+import { clearResourceHistory, failResource, type MoveRequest, moveResource, restartResource } from "./resources.js";
 import { setRequestsDcState } from "./writer.js";
 
 /** A command of any node's client, here at the DC. */
-export function takeRequest(turn: StepContext, queued: QueuedRequest): void {
-  const busy = turn.dc.phase !== "ready" || (turn.dc.writing && writesConfiguration(queued.request));
+export function takeRequest(context: StepContext, queued: QueuedRequest): void {
+  const busy = context.dc.phase !== "ready" || (context.dc.writing && writesConfiguration(queued.request));
   if (busy) {
-    setRequestsDcState(turn, { queue: [...turn.dc.queue, queued] });
+    setRequestsDcState(context, { queue: [...context.dc.queue, queued] });
     return;
   }
-  const refusal = guardRequest(turn, queued.request, () => beginRequest(turn, queued));
-  refuse(turn, clientOf(queued), refusal);
+  const refusal = guardRequest(context, queued.request, () => beginRequest(context, queued));
+  refuse(context, clientOf(queued), refusal);
 }
 
-function beginRequest(turn: StepContext, queued: QueuedRequest): void {
+function beginRequest(context: StepContext, queued: QueuedRequest): void {
   const { request } = queued;
   const client = clientOf(queued);
-  const earlier = findEarlierAttempt(turn, request);
-  const invalid = request.kind === "set-status-attributes" ? attributeChangeError(turn, request) : undefined;
-  if (earlier !== "none") refuse(turn, client, earlier === "applied" ? confirmApplied(turn, client, request) : earlier);
-  else if (invalid) refuse(turn, client, { code: "invalid", message: invalid });
-  else if (request.kind === "confirm-configuration") refuse(turn, client, confirmRead(turn, client, request));
-  else if (request.kind === "set-status-attributes" && isNoNews(turn, request))
-    confirmAttributes(turn, client, request.node);
-  else if (request.kind === "move") move(turn, queued, request);
-  else finish(turn, queued, () => carryOut(turn, queued, request));
+  const earlier = findEarlierAttempt(context, request);
+  const invalid = request.kind === "set-status-attributes" ? attributeChangeError(context, request) : undefined;
+  if (earlier !== "none")
+    refuse(context, client, earlier === "applied" ? confirmApplied(context, client, request) : earlier);
+  else if (invalid) refuse(context, client, { code: "invalid", message: invalid });
+  else if (request.kind === "confirm-configuration") refuse(context, client, confirmRead(context, client, request));
+  else if (request.kind === "set-status-attributes" && isNoNews(context, request))
+    confirmAttributes(context, client, request.node);
+  else if (request.kind === "move") moveResource(context, queued, request);
+  else runJournaled(context, queued, () => carryOut(context, queued, request));
 }
 
-function confirmApplied(turn: StepContext, client: Client, request: Request): Refusal | undefined {
+function confirmApplied(context: StepContext, client: Client, request: Request): Refusal | undefined {
   const message = "the change was applied by an earlier attempt";
-  if (writesConfiguration(request)) return confirmCurrent(turn, client, message);
-  changeStatus(turn, [], { kind: "answer", to: client, message });
+  if (writesConfiguration(request)) return confirmCurrent(context, client, message);
+  changeStatus(context, [], { kind: "answer", to: client, message });
   return undefined;
 }
 
 type ConfirmRequest = Extract<Request, { kind: "confirm-configuration" }>;
 
-function confirmRead(turn: StepContext, client: Client, request: ConfirmRequest): Refusal | undefined {
-  if (isValidRead(turn, request)) return confirmCurrent(turn, client, "");
+function confirmRead(context: StepContext, client: Client, request: ConfirmRequest): Refusal | undefined {
+  if (isValidRead(context, request)) return confirmCurrent(context, client, "");
   const message = `this command read revision ${formatVersion(request.version)}, which is out of date: run it again`;
   return { code: "conflict", message };
 }
 
 /** Commands that had to wait: for the view to be ready, or for a revision to be written. */
-export function takeQueued(turn: StepContext): void {
-  while (turn.dc.phase === "ready" && turn.dc.queue.length > 0 && !turn.dc.writing) {
-    const [first, ...queue] = turn.dc.queue;
-    setRequestsDcState(turn, { queue });
-    if (first) takeRequest(turn, first);
+export function takeQueued(context: StepContext): void {
+  while (context.dc.phase === "ready" && context.dc.queue.length > 0 && !context.dc.writing) {
+    const [first, ...queue] = context.dc.queue;
+    setRequestsDcState(context, { queue });
+    if (first) takeRequest(context, first);
   }
 }
 
@@ -79,7 +80,7 @@ function writesConfiguration(request: Request): boolean {
 
 /** Begins it; a refusal is returned, everything else is answered when it is done. */
 function carryOut(
-  turn: StepContext,
+  context: StepContext,
   queued: QueuedRequest,
   request: Exclude<Request, MoveRequest | ConfirmRequest>,
 ): Refusal | undefined {
@@ -93,32 +94,32 @@ function carryOut(
     case "run-by-hand":
       return { code: "invalid", message: `${request.kind} is answered by each node itself` };
     case "replace-configuration":
-      return replaceConfiguration(turn, queued, request);
+      return replaceConfiguration(context, queued, request);
     case "edit":
-      return edit(turn, queued, request);
+      return editConfiguration(context, queued, request);
     case "change-secret":
-      return secret(turn, queued, request);
+      return updateSecret(context, queued, request);
     case "restart":
-      return restart(turn, client, request.resource);
+      return restartResource(context, client, request.resource);
     case "cleanup":
     case "refresh":
-      return forget(turn, client, request);
+      return clearResourceHistory(context, client, request);
     case "fail":
-      return failResource(turn, queued, request);
+      return failResource(context, queued, request);
     case "fence":
-      return fenceNode(turn, queued, request);
+      return fenceNode(context, queued, request);
     case "tidy-fencing":
-      return tidyFencing(turn, client, request.node);
+      return tidyFencing(context, client, request.node);
     case "confirm-off":
-      return confirmOff(turn, client, request.node, queued.author);
+      return confirmOff(context, client, request.node, queued.author);
     case "set-status-attributes":
-      return setAttributes(turn, client, request);
+      return setAttributes(context, client, request);
     case "change-layout":
-      return changeLayout(turn, queued, request);
+      return changeLayout(context, queued, request);
     case "change-credentials":
-      return changeCredentials(turn, queued, request);
+      return changeCredentials(context, queued, request);
     case "cancel-wait-for-all":
-      return cancelWaitForAll(turn, client);
+      return cancelWaitForAll(context, client);
     default:
       return assertNever(request);
   }

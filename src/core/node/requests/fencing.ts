@@ -13,66 +13,66 @@ import { abortTransition } from "../controller/abort.js";
 import { clearFencingBackoff, driveFencer, markFenced } from "../fencer/dispatch.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { clientOf, isNode, noNode } from "./common.js";
-import { addWish } from "./one-shot.js";
+import { addOneShotRequest } from "./one-shot.js";
 
 /** A shot is a wish, so that the scheduler orders everything else around it; giving back disturbs nothing. */
 export function fenceNode(
-  turn: StepContext,
+  context: StepContext,
   queued: QueuedRequest,
   { node, action }: Extract<Request, { kind: "fence" }>,
 ): Refusal | undefined {
-  if (!isNode(turn, node)) return noNode(node);
-  clearFencingBackoff(turn, node);
-  if (action === "on") return unfence(turn, queued, node);
+  if (!isNode(context, node)) return noNode(node);
+  clearFencingBackoff(context, node);
+  if (action === "on") return unfence(context, queued, node);
   const wish: OneShotRequest = { kind: "fence", node, ...(action && { action }) };
-  addWish(turn, clientOf(queued), wish, `${node} will be ${action === "off" ? "turned off" : "fenced"}`);
+  addOneShotRequest(context, clientOf(queued), wish, `${node} will be ${action === "off" ? "turned off" : "fenced"}`);
   return undefined;
 }
 
-function unfence(turn: StepContext, queued: QueuedRequest, target: NodeName): Refusal | undefined {
-  const incarnation = turn.state.table.nodes[target]?.incarnation ?? 0;
+function unfence(context: StepContext, queued: QueuedRequest, target: NodeName): Refusal | undefined {
+  const incarnation = context.state.status.nodes[target]?.incarnation ?? 0;
   const asked = { target, incarnation, action: "on", reason: `${queued.author} asked for it` } as const;
-  driveFencer(turn, { kind: "request", request: { ...asked, origin: `${queued.author}@${queued.from}` } });
-  answer(turn, clientOf(queued), { kind: "done", message: `${target} will be turned on` });
+  driveFencer(context, { kind: "request", request: { ...asked, origin: `${queued.author}@${queued.from}` } });
+  answer(context, clientOf(queued), { kind: "done", message: `${target} will be turned on` });
   return undefined;
 }
 
 /** The records stay: that a node was fenced may be what a recovery, or the trust in a device, rests on. */
-export function tidyFencing(turn: StepContext, client: Client, node: NodeName | undefined): Refusal | undefined {
-  if (node !== undefined && !isNode(turn, node)) return noNode(node);
-  const ended = shownFencing(turn.state.table).filter(
+export function tidyFencing(context: StepContext, client: Client, node: NodeName | undefined): Refusal | undefined {
+  if (node !== undefined && !isNode(context, node)) return noNode(node);
+  const ended = shownFencing(context.state.status).filter(
     ({ state, target }) => state !== "pending" && (node === undefined || target === node),
   );
   const changes = ended.map((record) => ({ kind: "fencing" as const, record: { ...record, seen: true } }));
   const message = `cleaned up ${ended.length} fencing event${ended.length === 1 ? "" : "s"}`;
-  changeStatus(turn, changes, { kind: "answer", to: client, message });
+  changeStatus(context, changes, { kind: "answer", to: client, message });
   return undefined;
 }
 
-export function confirmOff(turn: StepContext, client: Client, node: NodeName, author: string): Refusal | undefined {
-  const status = turn.state.table.nodes[node];
-  if (!status || !isNode(turn, node)) return noNode(node);
-  if (memberNames(turn.dc.view).includes(node)) {
+export function confirmOff(context: StepContext, client: Client, node: NodeName, author: string): Refusal | undefined {
+  const status = context.state.status.nodes[node];
+  if (!status || !isNode(context, node)) return noNode(node);
+  if (memberNames(context.dc.view).includes(node)) {
     return { code: "unsafe", message: `${node} is a member of the cluster right now: it is not off` };
   }
-  markFenced(turn, node, status.incarnation);
+  markFenced(context, node, status.incarnation);
   const record = {
-    id: `manual.${turn.now.wall}.${node}`,
+    id: `manual.${context.now.wall}.${node}`,
     target: node,
     action: "off" as const,
     origin: author,
-    delegate: turn.self,
+    delegate: context.self,
     device: "",
     state: "succeeded" as const,
     reason: `confirmed by ${author}`,
     progress: "",
-    time: turn.now.wall,
+    time: context.now.wall,
   };
-  changeStatus(turn, [{ kind: "fencing", record }], {
+  changeStatus(context, [{ kind: "fencing", record }], {
     kind: "answer",
     to: client,
     message: `${node} is taken to be off`,
   });
-  abortTransition(turn, cause("confirmed-off", [node, author], `${author} confirms that ${node} is off`));
+  abortTransition(context, cause("confirmed-off", [node, author], `${author} confirms that ${node} is off`));
   return undefined;
 }

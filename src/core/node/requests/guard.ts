@@ -6,17 +6,17 @@ import type { Request } from "../../protocol/client-api.js";
 import type { StepContext } from "../context/step-context.js";
 
 /** Runs `handle` unless the request is too large. If it throws, all that it did is undone and the request is refused. */
-export function guardRequest(turn: StepContext, request: Request, handle: () => void): Refusal | undefined {
+export function guardRequest(context: StepContext, request: Request, handle: () => void): Refusal | undefined {
   const tooLarge = sizeError("the request", request);
   if (tooLarge) return { code: "invalid", message: tooLarge };
-  const rollBack = turn.savepoint();
+  const rollBack = context.savepoint();
   try {
     handle();
     return undefined;
   } catch (error) {
     rollBack();
     const message = `the ${request.kind} request could not be processed and changed nothing: ${errorSummary(error)}`;
-    turn.trace("error", "node.request-failed", { request: request.kind }, message);
+    context.trace("error", "node.request-failed", { request: request.kind }, message);
     return { code: "failed", message };
   }
 }

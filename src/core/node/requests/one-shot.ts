@@ -8,18 +8,22 @@ import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
 import { changeStatus } from "../replication/broadcast.js";
 
-export function addWish(
-  turn: StepContext,
+export function addOneShotRequest(
+  context: StepContext,
   client: Client,
   wish: OneShotRequest,
   message: string,
   also: readonly StatusChange[] = [],
 ): void {
-  const others = turn.state.table.wishes.filter((other) => !concernsTheSame(other, wish));
-  changeStatus(turn, [{ kind: "wishes", wishes: [...others, wish] }, ...also], { kind: "answer", to: client, message });
+  const others = context.state.status.wishes.filter((other) => !concernsTheSame(other, wish));
+  changeStatus(context, [{ kind: "wishes", wishes: [...others, wish] }, ...also], {
+    kind: "answer",
+    to: client,
+    message,
+  });
   const subject = wish.kind === "fence" ? wish.node : wish.resource;
   abortTransition(
-    turn,
+    context,
     cause(`${wish.kind}-requested`, [subject, wish.kind === "move" ? wish.to : undefined], message),
   );
 }

@@ -20,31 +20,31 @@ import { takeResult } from "../controller/action-results.js";
 import { clearOperationBackoff } from "../controller/backoff.js";
 import { scheduleInput } from "../controller/scheduler-input.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { clientOf, finish, isNode, noNode, noResource } from "./common.js";
+import { clientOf, isNode, noNode, noResource, runJournaled } from "./common.js";
 import { recordRequest } from "./deduplication.js";
-import { addWish } from "./one-shot.js";
+import { addOneShotRequest } from "./one-shot.js";
 import { setRequestsDcState } from "./writer.js";
 
 export type MoveRequest = Extract<Request, { kind: "move" }>;
 
 /** Whether it would do anything that lasts takes a while to say. */
-export function move(turn: StepContext, queued: QueuedRequest, request: MoveRequest): void {
-  const wish = moveWish(turn, request);
+export function moveResource(context: StepContext, queued: QueuedRequest, request: MoveRequest): void {
+  const wish = moveWish(context, request);
   if (wish.kind === "refused") {
-    finish(turn, queued, () => wish);
+    runJournaled(context, queued, () => wish);
     return;
   }
-  const ticket = turn.takeTicket();
-  setRequestsDcState(turn, { moves: { ...turn.dc.moves, [ticket]: { queued, wish } } });
-  turn.emit({ kind: "think", ticket, question: { kind: "judge-move", input: scheduleInput(turn), wish } });
+  const ticket = context.takeTicket();
+  setRequestsDcState(context, { pendingMoves: { ...context.dc.pendingMoves, [ticket]: { queued, wish } } });
+  context.emit({ kind: "think", ticket, question: { kind: "judge-move", input: scheduleInput(context), wish } });
 }
 
-function moveWish(turn: StepContext, request: MoveRequest): Move | ({ readonly kind: "refused" } & Refusal) {
+function moveWish(context: StepContext, request: MoveRequest): Move | ({ readonly kind: "refused" } & Refusal) {
   const { to, from } = request;
-  const top = topLevel(turn, request.resource);
+  const top = topLevel(context, request.resource);
   if (!top) return { kind: "refused", ...noResource(request.resource) };
   const node = to ?? from;
-  if (node === undefined || !isNode(turn, node)) return { kind: "refused", ...noNode(node ?? "") };
+  if (node === undefined || !isNode(context, node)) return { kind: "refused", ...noNode(node ?? "") };
   const places = placesOf(top);
   if (to !== undefined && places.length === 1 && places[0] === to) {
     return { kind: "refused", code: "already-so", message: `${request.resource} is already on ${to}` };
@@ -58,13 +58,13 @@ function moveWish(turn: StepContext, request: MoveRequest): Move | ({ readonly k
 }
 
 /** The answer to whether a move would do anything that lasts. */
-export function moveJudged(turn: StepContext, ticket: number, refusal: Refusal | undefined): void {
-  const { [ticket]: asked, ...moves } = turn.dc.moves;
+export function moveJudged(context: StepContext, ticket: number, refusal: Refusal | undefined): void {
+  const { [ticket]: asked, ...moves } = context.dc.pendingMoves;
   if (!asked) return;
-  setRequestsDcState(turn, { moves });
+  setRequestsDcState(context, { pendingMoves: moves });
   const { queued, wish } = asked;
-  finish(turn, queued, () => {
-    if (!refusal) addWish(turn, clientOf(queued), wish, moveWords(wish), recordRequest(queued.request));
+  runJournaled(context, queued, () => {
+    if (!refusal) addOneShotRequest(context, clientOf(queued), wish, moveWords(wish), recordRequest(queued.request));
     return refusal;
   });
 }
@@ -73,12 +73,12 @@ function moveWords({ resource, to, from }: Move): string {
   return `${resource} moves ${to === undefined ? `away from ${from}` : `to ${to}`}`;
 }
 
-export function restart(turn: StepContext, client: Client, id: ResourceId): Refusal | undefined {
-  const known = allResources(turn.dc.revision.configuration).some((resource) => resource.id === id);
+export function restartResource(context: StepContext, client: Client, id: ResourceId): Refusal | undefined {
+  const known = allResources(context.dc.revision.configuration).some((resource) => resource.id === id);
   if (!known) return noResource(id);
-  const nodes = sortedKeys(turn.state.table.nodes);
-  const after = Object.fromEntries(nodes.map((node) => [node, lastCallId(turn.state.table.nodes[node])]));
-  addWish(turn, client, { kind: "restart", resource: id, after }, `${id} restarts`);
+  const nodes = sortedKeys(context.state.status.nodes);
+  const after = Object.fromEntries(nodes.map((node) => [node, lastCallId(context.state.status.nodes[node])]));
+  addOneShotRequest(context, client, { kind: "restart", resource: id, after }, `${id} restarts`);
   return undefined;
 }
 
@@ -86,33 +86,33 @@ function lastCallId(status: NodeStatus | undefined): number {
   return Math.max(0, ...Object.values(status?.operations ?? {}).map((record) => record.callId));
 }
 
-export function forget(
-  turn: StepContext,
+export function clearResourceHistory(
+  context: StepContext,
   client: Client,
   request: Extract<Request, { kind: "cleanup" | "refresh" }>,
 ): Refusal | undefined {
   const { resource, node } = request;
-  if (node !== undefined && !isNode(turn, node)) return noNode(node);
-  const ids = resource === undefined ? undefined : historyIds(turn, resource);
+  if (node !== undefined && !isNode(context, node)) return noNode(node);
+  const ids = resource === undefined ? undefined : historyIds(context, resource);
   if (resource !== undefined && ids?.length === 0) return noResource(resource);
-  const nodes = node === undefined ? sortedKeys(turn.state.table.nodes) : [node];
+  const nodes = node === undefined ? sortedKeys(context.state.status.nodes) : [node];
   const operation = request.kind === "cleanup" ? request.operation : undefined;
-  const changes = nodes.flatMap((name) => forgetOn(turn, name, ids, request.kind === "refresh", operation));
+  const changes = nodes.flatMap((name) => forgetOn(context, name, ids, request.kind === "refresh", operation));
   const message = `${resource ?? "all resources"} on ${node ?? "all nodes"}`;
-  changeStatus(turn, changes, { kind: "answer", to: client, message: `Cleaned up ${message}` });
-  clearOperationBackoff(turn);
-  abortTransition(turn, cause(request.kind, [resource, node], `${request.kind} of ${message}`));
+  changeStatus(context, changes, { kind: "answer", to: client, message: `Cleaned up ${message}` });
+  clearOperationBackoff(context);
+  abortTransition(context, cause(request.kind, [resource, node], `${request.kind} of ${message}`));
   return undefined;
 }
 
 function forgetOn(
-  turn: StepContext,
+  context: StepContext,
   node: NodeName,
   ids: readonly ResourceId[] | undefined,
   all: boolean,
   operation: string | undefined,
 ): readonly StatusChange[] {
-  const status = turn.state.table.nodes[node];
+  const status = context.state.status.nodes[node];
   if (!status) return [];
   const concerned = (id: ResourceId) => ids === undefined || ids.includes(id);
   const records = Object.entries(status.operations).filter(([, record]) => record.outcome !== "pending");
@@ -132,40 +132,40 @@ function forgetOn(
  * As if its monitor had failed. The next one that succeeds says that it runs, as ever: what counts is that a failure was there.
  */
 export function failResource(
-  turn: StepContext,
+  context: StepContext,
   queued: QueuedRequest,
   { resource, node }: Extract<Request, { kind: "fail" }>,
 ): Refusal | undefined {
-  if (!isNode(turn, node)) return noNode(node);
-  const ids = historyIds(turn, resource);
+  if (!isNode(context, node)) return noNode(node);
+  const ids = historyIds(context, resource);
   if (ids.length === 0) return noResource(resource);
-  const here = checkedView(scheduleInput(turn))
+  const here = checkedView(scheduleInput(context))
     .resources.flatMap(instanceViews)
     .filter(({ historyId, on }) => ids.includes(historyId) && on.some((place) => place.node === node));
-  const monitor = Object.values(turn.state.table.nodes[node]?.operations ?? {}).find(
+  const monitor = Object.values(context.state.status.nodes[node]?.operations ?? {}).find(
     ({ resource: id, interval }) => interval > 0 && here.some(({ historyId }) => historyId === id),
   );
   if (!monitor)
     return { code: "no-such-object", message: `${resource} is not active on ${node}, or nothing monitors it there` };
-  const exitReason = traceCause(turn, cause("failed-by", [queued.author], `${queued.author} says so`));
-  takeResult(turn, node, { ...monitor, rc: OcfRc.error, exitReason, lastRcChange: turn.now.wall });
+  const exitReason = traceCause(context, cause("failed-by", [queued.author], `${queued.author} says so`));
+  takeResult(context, node, { ...monitor, rc: OcfRc.error, exitReason, lastRcChange: context.now.wall });
   const message = `${monitor.resource} on ${node} counts as failed`;
-  changeStatus(turn, [], { kind: "answer", to: clientOf(queued), message });
+  changeStatus(context, [], { kind: "answer", to: clientOf(queued), message });
   return undefined;
 }
 
 /** The resource that is placed as a whole: the group of a member, the clone of a child. */
-function topLevel(turn: StepContext, id: ResourceId): ResourceView | undefined {
-  const { configuration } = turn.dc.revision;
+function topLevel(context: StepContext, id: ResourceId): ResourceView | undefined {
+  const { configuration } = context.dc.revision;
   const top = configuration.resources.find((resource) =>
     allResources({ ...configuration, resources: [resource] }).some((part) => part.id === id),
   );
-  return checkedView(scheduleInput(turn)).resources.find((resource) => resource.id === top?.id);
+  return checkedView(scheduleInput(context)).resources.find((resource) => resource.id === top?.id);
 }
 
 /** The ids under which nodes keep the history of a resource and of all below it; orphans included. */
-function historyIds(turn: StepContext, id: ResourceId): readonly ResourceId[] {
-  const views = checkedView(scheduleInput(turn)).resources;
+function historyIds(context: StepContext, id: ResourceId): readonly ResourceId[] {
+  const views = checkedView(scheduleInput(context)).resources;
   const whole = views.find((view) => view.id === id);
   const instances = (whole ? [whole] : views).flatMap(instanceViews);
   const wanted = whole ? instances : instances.filter((instance) => instance.id === id || instance.historyId === id);

@@ -5,16 +5,16 @@ import type { QueuedRequest } from "../../protocol/client-api.js";
 
 export interface RequestsSlice {
   /** The IDs of local clients' requests that the DC has not answered yet. */
-  readonly clients: readonly number[];
+  readonly forwardedRequests: readonly number[];
 }
 
 export interface RequestsDcSlice {
   /** Requests that wait for the join or for a revision write to finish. */
   readonly queue: readonly QueuedRequest[];
   /** Move requests that the scheduler is checking, by correlation ID. */
-  readonly moves: Readonly<Record<number, { readonly queued: QueuedRequest; readonly wish: Move }>>;
+  readonly pendingMoves: Readonly<Record<number, { readonly queued: QueuedRequest; readonly wish: Move }>>;
 }
 
-export const INITIAL_REQUESTS_STATE: RequestsSlice = { clients: [] };
+export const INITIAL_REQUESTS_STATE: RequestsSlice = { forwardedRequests: [] };
 
-export const INITIAL_REQUESTS_DC_STATE: RequestsDcSlice = { queue: [], moves: {} };
+export const INITIAL_REQUESTS_DC_STATE: RequestsDcSlice = { queue: [], pendingMoves: {} };

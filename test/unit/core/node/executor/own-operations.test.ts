@@ -27,18 +27,18 @@ function record(callId: number, outcome: OperationRecord["outcome"]): OperationR
 }
 
 function turnWith(known: OperationRecord, running: readonly number[], overtaken: Record<string, OperationRecord> = {}) {
-  const turn = beginStep(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
+  const context = beginStep(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
   const spec = { resource: "db", agent: AGENT, operation: "start", interval: 0, timeoutMs: 20_000, params: {} };
   const calls = Object.fromEntries(
     running.map((callId) => [callId, { callId, spec, expectedRc: 0, digest: "", repeats: false }]),
   );
   const row = { state: "member" as const, incarnation: 1, epoch: 1, attributes: {}, operations: { [START]: known } };
-  setReplicationState(turn, {
-    table: { ...turn.state.table, nodes: { lb1: row } },
-    overtaken,
+  setReplicationState(context, {
+    status: { ...context.state.status, nodes: { lb1: row } },
+    supersededResults: overtaken,
   });
-  setExecutorState(turn, { execution: { calls, active: {}, recurring: {}, repairs: {} } });
-  return turn;
+  setExecutorState(context, { execution: { calls, active: {}, recurring: {}, repairs: {} } });
+  return context;
 }
 
 test("what is under way is reported as it is", () => {
@@ -60,16 +60,16 @@ test("or the one that has ended meanwhile", () => {
 });
 
 test("or the one that had ended before, and not an older one", () => {
-  const turn = turnWith(record(15, "complete"), [], { [START]: record(3, "complete") });
-  followChanges(turn, [{ kind: "operation", node: "lb1", key: START, record: record(17, "pending") }]);
-  followChanges(turn, [{ kind: "operation", node: "lb1", key: START, record: record(18, "pending") }]);
-  assert.equal(turn.state.table.nodes.lb1?.operations[START]?.callId, 18);
-  assert.equal(ownOperations(turn)[START]?.callId, 15);
+  const context = turnWith(record(15, "complete"), [], { [START]: record(3, "complete") });
+  followChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(17, "pending") }]);
+  followChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(18, "pending") }]);
+  assert.equal(context.state.status.nodes.lb1?.operations[START]?.callId, 18);
+  assert.equal(ownOperations(context)[START]?.callId, 15);
 });
 
 test("what was forgotten before does not come back", () => {
-  const turn = turnWith(record(15, "complete"), [], { [START]: record(3, "complete") });
-  followChanges(turn, [{ kind: "forget-operations", node: "lb1", keys: [START] }]);
-  followChanges(turn, [{ kind: "operation", node: "lb1", key: START, record: record(17, "pending") }]);
-  assert.deepEqual(ownOperations(turn), {});
+  const context = turnWith(record(15, "complete"), [], { [START]: record(3, "complete") });
+  followChanges(context, [{ kind: "forget-operations", node: "lb1", keys: [START] }]);
+  followChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(17, "pending") }]);
+  assert.deepEqual(ownOperations(context), {});
 });

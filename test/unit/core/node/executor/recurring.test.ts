@@ -37,11 +37,11 @@ class Node {
   private ticket = 0;
   readonly began: number[] = [];
 
-  at(ms: number, act: (turn: StepContext) => void): void {
-    const turn = beginStep(this.state, { mono: ms, wall: ms });
-    act(turn);
-    this.state = turn.state;
-    for (const effect of turn.effects) {
+  at(ms: number, act: (context: StepContext) => void): void {
+    const context = beginStep(this.state, { mono: ms, wall: ms });
+    act(context);
+    this.state = context.state;
+    for (const effect of context.effects) {
       if (effect.kind !== "run-operation") continue;
       this.began.push(ms);
       this.ticket = effect.ticket;
@@ -49,7 +49,7 @@ class Node {
   }
 
   ends(ms: number): void {
-    this.at(ms, (turn) => operationFinished(turn, this.ticket, RUNS));
+    this.at(ms, (context) => operationFinished(context, this.ticket, RUNS));
   }
 
   get due(): number {
@@ -60,8 +60,8 @@ class Node {
 function monitored(): Node {
   const node = new Node();
   const view = { epoch: 1, node: "lb1", incarnation: 1 };
-  node.at(500, (turn) =>
-    execute(turn, { kind: "execute", view, callId: 1, operation: MONITOR, expectedRc: 0, digest: "" }),
+  node.at(500, (context) =>
+    execute(context, { kind: "execute", view, callId: 1, operation: MONITOR, expectedRc: 0, digest: "" }),
   );
   return node;
 }

@@ -22,24 +22,24 @@ const SETTINGS = {
 
 function reaction(properties: Values, canReboot: boolean): readonly string[] {
   const settings = { ...SETTINGS, ...(canReboot ? { canReboot: true as const } : {}) };
-  const turn = beginStep(createNode(settings, { epoch: 0, revisions: [] }, NOW).state, NOW);
+  const context = beginStep(createNode(settings, { epoch: 0, revisions: [] }, NOW).state, NOW);
   const configuration = { ...EMPTY_CONFIGURATION, properties };
-  setReplicationState(turn, { revisions: [{ ...newestRevision(turn.state), configuration }] });
-  beginToEnd(turn, "lb2");
-  return turn.effects.flatMap((effect) => (effect.kind === "trace" ? [] : [effect.kind]));
+  setReplicationState(context, { revisions: [{ ...newestRevision(context.state), configuration }] });
+  beginToEnd(context, "lb2");
+  return context.effects.flatMap((effect) => (effect.kind === "trace" ? [] : [effect.kind]));
 }
 
 test("what could not be started is stopped: it may run all the same", () => {
   const stops = (rc: number) => {
-    const turn = beginStep(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
+    const context = beginStep(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
     const agent = { class: "ocf", provider: "heartbeat", type: "Dummy" } as const;
     const spec = { resource: "vip", agent, operation: "start", interval: 0, timeoutMs: 20_000, params: {} };
-    start(turn, { callId: 1, spec, expectedRc: 0, digest: "", repeats: false });
-    const begun = turn.effects.find((effect) => effect.kind === "run-operation");
+    start(context, { callId: 1, spec, expectedRc: 0, digest: "", repeats: false });
+    const begun = context.effects.find((effect) => effect.kind === "run-operation");
     const result = { kind: "exited", rc, exitReason: "", execMs: 1, queueMs: 0 } as const;
-    operationFinished(turn, begun?.ticket ?? 0, result);
-    beginToEnd(turn, "lb2");
-    return turn.effects.flatMap((effect) => (effect.kind === "run-operation" ? effect.operation.operation : []));
+    operationFinished(context, begun?.ticket ?? 0, result);
+    beginToEnd(context, "lb2");
+    return context.effects.flatMap((effect) => (effect.kind === "run-operation" ? effect.operation.operation : []));
   };
   assert.deepEqual(stops(OcfRc.error), ["start", "stop"]);
   assert.deepEqual(stops(OcfRc.notInstalled), ["start"]);

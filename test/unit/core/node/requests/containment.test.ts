@@ -159,18 +159,18 @@ test("an exception while a request is handled undoes its changes and effects", (
     incarnation: 1,
     tokenMs: 1000,
   };
-  const turn = beginStep(productionCore.create(settings, { epoch: 0, revisions: [] }, now).state, now);
-  becomeDc(turn, { id: { epoch: 1, node: "a", incarnation: 1 }, members: [] });
-  setControllerState(turn, { wanted: "before" });
-  const before = structuredClone(turn.state);
-  const refusal = guardRequest(turn, { kind: "cleanup" }, () => {
-    setControllerState(turn, { wanted: "after" });
-    turn.persist({ kind: "journal", entries: [] }, { kind: "journal" });
+  const context = beginStep(productionCore.create(settings, { epoch: 0, revisions: [] }, now).state, now);
+  becomeDc(context, { id: { epoch: 1, node: "a", incarnation: 1 }, members: [] });
+  setControllerState(context, { rescheduleReason: "before" });
+  const before = structuredClone(context.state);
+  const refusal = guardRequest(context, { kind: "cleanup" }, () => {
+    setControllerState(context, { rescheduleReason: "after" });
+    context.persist({ kind: "journal", entries: [] }, { kind: "journal" });
     throw new Error("boom");
   });
   assert.match(refusal?.message ?? "", /changed nothing: boom/);
-  assert.deepEqual(turn.state, before);
-  assert.ok(turn.effects.every(({ kind }) => kind === "trace"));
+  assert.deepEqual(context.state, before);
+  assert.ok(context.effects.every(({ kind }) => kind === "trace"));
 });
 
 for (const [interval, runs] of [
