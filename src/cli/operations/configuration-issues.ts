@@ -2,7 +2,8 @@
 
 import type { Configuration } from "../../core/cib/configuration.js";
 import { formatPath } from "../../core/cib/path.js";
-import { type Issue, validateConfiguration } from "../../core/cib/validation/validate.js";
+import type { Issue } from "../../core/cib/validation/issue.js";
+import { validateConfiguration } from "../../core/cib/validation/validate.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { problemText } from "../../formats/common/problem.js";
 

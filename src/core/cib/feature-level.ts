@@ -15,7 +15,7 @@ export interface Feature {
 }
 
 /** The features added since level 1, in ascending order of level. */
-export const FEATURES: readonly Feature[] = [];
+const FEATURES: readonly Feature[] = [];
 
 /** The level of a build that has these features. */
 export function supportedLevel(features: readonly Feature[] = FEATURES): number {

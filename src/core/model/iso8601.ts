@@ -1,10 +1,10 @@
-/** ISO 8601 dates and times, and calendar arithmetic. Times are milliseconds since the epoch; calendars are UTC. */
+/** ISO 8601 dates, times and durations, and calendar arithmetic. Times are epoch milliseconds, in UTC. */
 
 export const SECOND = 1000;
 export const MINUTE = 60 * SECOND;
 export const HOUR = 60 * MINUTE;
 export const DAY = 24 * HOUR;
-export const WEEK = 7 * DAY;
+const WEEK = 7 * DAY;
 
 const DATE = /(?<year>\d{4})-?(?:(?<month>\d\d)-?(?<day>\d\d)|(?<ordinal>\d{3})|W(?<week>\d\d)(?:-?(?<weekday>\d))?)/;
 const CLOCK = /(?<hour>\d\d)(?::?(?<minute>\d\d)(?::?(?<second>\d\d)(?:[.,]\d+)?)?)?/;
@@ -92,4 +92,33 @@ export function addMonths(time: number, count: number): number {
   const { years, months, monthdays } = calendarFields(time);
   const day = Math.min(midnight(years, months + count, monthdays), midnight(years, months + count + 1, 0));
   return Number.isNaN(day) ? count * Number.POSITIVE_INFINITY : day + time - midnight(years, months, monthdays);
+}
+
+/** The components of a duration, named as in Pacemaker Explained, "Durations". */
+export const DURATION_FIELDS = ["years", "months", "weeks", "days", "hours", "minutes", "seconds"] as const;
+export type CalendarDuration = Readonly<Record<(typeof DURATION_FIELDS)[number], number>>;
+
+/** One group for each of `DURATION_FIELDS`. `M` means minutes only after `T` or hours. */
+const DURATION =
+  /^P(?=.)(?:(\d+)Y)?(?:(\d+)M)?(?:(\d+)W)?(?:(\d+)D)?(?:T(?=.))?(?:(\d+)H)?(?:(?<=[TH])(\d+)M)?(?:(\d+)S)?$/;
+
+/** Builds a duration from decimal strings by field name. Absent fields are 0. */
+export function calendarDuration(fields: Parts): CalendarDuration {
+  return Object.fromEntries(DURATION_FIELDS.map((name) => [name, Number(fields[name] ?? 0)])) as CalendarDuration;
+}
+
+/** Parses a duration such as `P1M` or `PT10S`. The `T` is optional, because existing configurations omit it (`P10S`). */
+export function parseIsoDuration(text: string): CalendarDuration | undefined {
+  const groups = DURATION.exec(text)?.slice(1);
+  return groups && calendarDuration(Object.fromEntries(DURATION_FIELDS.map((name, index) => [name, groups[index]])));
+}
+
+/** The length in milliseconds of a duration without its years and months, whose lengths vary. */
+export function fixedLength({ weeks, days, hours, minutes, seconds }: CalendarDuration): number {
+  return weeks * WEEK + days * DAY + hours * HOUR + minutes * MINUTE + seconds * SECOND;
+}
+
+/** Adds a duration to a time. Years and months follow the calendar, as in `addMonths`. */
+export function addDuration(time: number, duration: CalendarDuration): number {
+  return addMonths(time, 12 * duration.years + duration.months) + fixedLength(duration);
 }

@@ -34,15 +34,3 @@ export function failCountAttributes(
     return resource !== undefined && matches(resource) && isForOperation(name, operation);
   });
 }
-
-export function clearRecords(node: NodeStatus, { attributes, operations }: RecordsToClear): NodeStatus {
-  return {
-    ...node,
-    attributes: without(node.attributes, attributes),
-    operations: without(node.operations, operations),
-  };
-}
-
-function without<Value>(record: Readonly<Record<string, Value>>, names: readonly string[]): Record<string, Value> {
-  return Object.fromEntries(Object.entries(record).filter(([name]) => !names.includes(name)));
-}

@@ -7,8 +7,9 @@
 import { type Configuration, EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
 import { restoreIds } from "../../core/cib/editing/restore-ids.js";
 import { restoreSecrets } from "../../core/cib/passwords.js";
+import type { Issue } from "../../core/cib/validation/issue.js";
 import { pruneInvalid } from "../../core/cib/validation/prune-invalid.js";
-import { type Issue, validateChange } from "../../core/cib/validation/validate.js";
+import { validateChange } from "../../core/cib/validation/validate.js";
 import type { NodeName } from "../../core/model/names.js";
 import { type Position, type Problem, problemList, type Report, sortedProblems } from "./problem.js";
 import type { SourceMap } from "./source-map.js";

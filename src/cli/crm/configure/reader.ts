@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
 import type { Path } from "../../../core/cib/path.js";
-import type { Issue } from "../../../core/cib/validation/validate.js";
+import type { Issue } from "../../../core/cib/validation/issue.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { ConfigurationContext, ConfigurationResult } from "../../../formats/common/configuration-result.js";
 import { formatProblem, type Problem, problemText, sortedProblems } from "../../../formats/common/problem.js";

@@ -5,7 +5,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../../core/cib/configuration.js";
-import { type Issue } from "../../../core/cib/validation/validate.js";
+import type { Issue } from "../../../core/cib/validation/issue.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { problemText } from "../../../formats/common/problem.js";
 import { CommandError } from "../../common/command-error.js";

@@ -2,7 +2,8 @@
  * Parses the lifetime of a move or ban: an ISO 8601 duration (`PT10M`, `P1D`), a date and time, or a duration such as
  * `1h`.
  */
-import { parseDuration, parseIsoDurationFields } from "../../../core/model/duration.js";
+import { parseDuration } from "../../../core/model/duration.js";
+import { fixedLength, parseIsoDuration } from "../../../core/model/iso8601.js";
 
 const DATE = /^\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d)?(Z|[+-]\d\d:?\d\d)?)?$/;
 
@@ -20,12 +21,11 @@ export function lifetimeExpiry(word: string, now: number): string | undefined {
 
 /** Years and months follow the calendar, whereas `parseDuration` gives them a fixed length. */
 function isoDurationExpiry(word: string, now: number): number | undefined {
-  const fields = parseIsoDurationFields(word.replace(/T$/, ""));
-  if (!fields) return undefined;
-  const [years = 0, months = 0, weeks = 0, days = 0, hours = 0, minutes = 0, seconds = 0] = fields;
+  const duration = parseIsoDuration(word.replace(/T$/, ""));
+  if (!duration) return undefined;
   const end = new Date(now);
-  end.setUTCFullYear(end.getUTCFullYear() + years, end.getUTCMonth() + months, end.getUTCDate() + weeks * 7 + days);
-  return end.getTime() + ((hours * 60 + minutes) * 60 + seconds) * 1000;
+  end.setUTCFullYear(end.getUTCFullYear() + duration.years, end.getUTCMonth() + duration.months);
+  return end.getTime() + fixedLength(duration);
 }
 
 /** A date without a time zone is in local time. */

@@ -40,7 +40,7 @@ const SHORT_FORMS: readonly (readonly [words: string, xpath: string])[] = [
 ];
 
 /** The valid subjects, for error messages. */
-export const PERMISSION_SUBJECTS =
+const PERMISSION_SUBJECTS =
   "cib, status, property, node, nodeattr, nodeutil, location, meta, params, utilization, ref, type, xpath";
 
 /** Parses a permission. On failure, `problem` completes a sentence that starts with the permission's text. */

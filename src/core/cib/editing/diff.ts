@@ -20,7 +20,7 @@ import {
 import { isSecretName, OBSCURED } from "../passwords.js";
 
 /** Formatters for rules and complex constraints, which the core cannot print in crm syntax. The default is JSON. */
-export interface DiffFormatters {
+interface DiffFormatters {
   constraint(constraint: Constraint): string;
   rule(rule: Rule): string;
 }

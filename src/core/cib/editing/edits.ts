@@ -25,8 +25,6 @@ import { applySetChanges, applyValueChanges, type ValueChanges } from "../option
 import { canonicalProperty } from "../options/registry.js";
 import { mapResources, type ResourceChange } from "./map-resources.js";
 
-export { diffConfigurations } from "./diff.js";
-
 export type EditResult =
   | { readonly kind: "changed"; readonly configuration: Configuration; readonly message: string }
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };

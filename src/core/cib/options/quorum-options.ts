@@ -102,7 +102,7 @@ function witnessValues({ address, port, algorithm, tieBreaker }: WitnessOptions)
   };
 }
 
-export function formatTieBreaker(rule: TieBreaker): string {
+function formatTieBreaker(rule: TieBreaker): string {
   return rule.kind === "nodes" ? rule.nodes.join(" ") : rule.kind;
 }
 

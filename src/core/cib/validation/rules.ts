@@ -1,5 +1,5 @@
 /** Validates attribute sets and rules. */
-import { calendarFields, parseTime } from "../../model/iso8601.js";
+import { calendarFields, DURATION_FIELDS, parseTime } from "../../model/iso8601.js";
 import type { AttributeSet, Condition, DateCondition, Rule, Values } from "../configuration.js";
 import type { Path } from "../path.js";
 import { type Issues, quoteInput } from "./issue.js";
@@ -54,7 +54,6 @@ function checkCondition(issues: Issues, path: Path, condition: Condition): void 
 }
 
 const MAX_TIME_LENGTH = 64;
-const DURATION_FIELDS = ["years", "months", "weeks", "days", "hours", "minutes", "seconds"];
 const SPEC_FIELDS = Object.keys(calendarFields(0));
 
 function checkDateFields(

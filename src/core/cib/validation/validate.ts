@@ -32,8 +32,6 @@ import { checkResource, checkTemplate, checkUtilization } from "./resources.js";
 import { checkValuesOrSets } from "./rules.js";
 import { checkSelfColocations } from "./self-colocation.js";
 
-export type { Issue } from "./issue.js";
-
 export interface ValidationContext {
   /** Every node of the cluster. */
   readonly nodes: readonly NodeName[];

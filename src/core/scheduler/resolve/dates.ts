@@ -4,7 +4,16 @@
  * Quorate rule: dates without an offset and date specifications are in UTC, so that every DC gets the same result.
  */
 import type { DateCondition, Values } from "../../cib/configuration.js";
-import { addMonths, calendarFields, DAY, HOUR, MINUTE, parseTime, SECOND, WEEK } from "../../model/iso8601.js";
+import {
+  addDuration,
+  calendarDuration,
+  calendarFields,
+  DAY,
+  HOUR,
+  MINUTE,
+  parseTime,
+  SECOND,
+} from "../../model/iso8601.js";
 import { memoize } from "../../model/records.js";
 
 const FOREVER = Number.POSITIVE_INFINITY;
@@ -30,17 +39,10 @@ const periodOf = memoize(({ operation, start, end, duration }: DateCondition) =>
   if (operation === "gt") return { from: first + SECOND, until: FOREVER };
   if (operation === "lt") return { from: -FOREVER, until: last };
   if (end !== undefined) return { from: start === undefined ? -FOREVER : first, until: last + SECOND };
-  return { from: first, until: duration ? addDuration(first, duration) + SECOND : FOREVER };
+  return { from: first, until: duration ? addDuration(first, calendarDuration(duration)) + SECOND : FOREVER };
 });
 
-const FIXED_UNITS = { weeks: WEEK, days: DAY, hours: HOUR, minutes: MINUTE, seconds: SECOND };
-
-/** Pacemaker Explained, "Durations". */
-function addDuration(start: number, duration: Values): number {
-  const count = (unit: string) => Number(duration[unit] ?? 0);
-  const afterMonths = addMonths(start, 12 * count("years") + count("months"));
-  return Object.entries(FIXED_UNITS).reduce((time, [unit, length]) => time + count(unit) * length, afterMonths);
-}
+const CLOCK_UNITS = { hours: HOUR, minutes: MINUTE, seconds: SECOND };
 
 /** Pacemaker Explained, "Date Specifications". */
 function matchesSpec(spec: Values, time: number): boolean {
@@ -62,7 +64,7 @@ const LOOKAHEAD_STEPS = 60;
 /** Quorate rule: date specifications take effect on time instead of waiting for `cluster-recheck-interval`. */
 function nextSpecChange(spec: Values, now: number): number {
   const fields = Object.entries(spec).map(([field, range]) => {
-    const step = field === "seconds" || field === "minutes" || field === "hours" ? FIXED_UNITS[field] : DAY;
+    const step = field === "seconds" || field === "minutes" || field === "hours" ? CLOCK_UNITS[field] : DAY;
     const matchesAt = (time: number) => matchesSpec({ [field]: range }, time);
     const matches = matchesAt(now);
     let change = (Math.floor(now / step) + 1) * step;

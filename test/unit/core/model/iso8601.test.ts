@@ -1,6 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { addMonths, calendarFields, parseTime } from "../../../../src/core/model/iso8601.js";
+import {
+  addDuration,
+  addMonths,
+  calendarFields,
+  parseIsoDuration,
+  parseTime,
+} from "../../../../src/core/model/iso8601.js";
 
 test("calendar, ordinal and week dates are parsed in both formats", () => {
   const dates = ["2021-01-01", "20210101", "2021-001", "2021001", "2020-W53-5", "2020W535"];
@@ -26,4 +32,10 @@ test("the moon is new at a solar eclipse and full at a lunar eclipse", () => {
 test("adding months keeps the time of day and stops at the end of a shorter month", () => {
   assert.equal(addMonths(Date.UTC(2020, 0, 31, 9), 1), Date.UTC(2020, 1, 29, 9));
   assert.equal(addMonths(0, 999_999_999), Number.POSITIVE_INFINITY);
+});
+
+test("a duration adds calendar months first, then its fixed units", () => {
+  const duration = parseIsoDuration("P1M1DT2M");
+  assert.ok(duration);
+  assert.equal(addDuration(Date.UTC(2020, 0, 31), duration), Date.UTC(2020, 2, 1, 0, 2));
 });

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION, type Primitive } from "../../../../../src/core/cib/configuration.js";
-import { applyEdit, diffConfigurations, type Edit } from "../../../../../src/core/cib/editing/edits.js";
+import { diffConfigurations } from "../../../../../src/core/cib/editing/diff.js";
+import { applyEdit, type Edit } from "../../../../../src/core/cib/editing/edits.js";
 
 const NODES = ["lb1", "lb2", "lb3"];
 const INF = 1_000_000;

@@ -9,7 +9,8 @@ import {
   type Primitive,
   type Rule,
 } from "../../../../../src/core/cib/configuration.js";
-import { applyEdit, diffConfigurations } from "../../../../../src/core/cib/editing/edits.js";
+import { diffConfigurations } from "../../../../../src/core/cib/editing/diff.js";
+import { applyEdit } from "../../../../../src/core/cib/editing/edits.js";
 import { plainProperties } from "../../../../../src/core/cib/options/plain-values.js";
 import { obscureSecrets, restoreSecrets } from "../../../../../src/core/cib/passwords.js";
 import { fenceDevices } from "../../../../../src/core/fencing/device.js";
