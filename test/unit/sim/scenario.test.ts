@@ -77,7 +77,7 @@ describe("the text of a story", () => {
 describe("playing a story", () => {
   it("shows what the nodes say, folded where they say the same", () => {
     const { text, differing } = play(TEXT);
-    assert.match(text, /run for=1s\n\| \+0\.0s {3}a {2}node {8}is here {2}\[also b\]\n\n/);
+    assert.match(text, /run for=1s\n\| \+0\.0s {2}a node\.started \[also b\]\n\n/);
     assert.match(text, /holders db\n\| db: nobody\n/);
     assert.deepEqual(
       differing.map((step) => step.verb),

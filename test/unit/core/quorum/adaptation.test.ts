@@ -66,6 +66,6 @@ for (const [what, layout, members, stood, standing, why] of [
   test(`adaptation: ${what}`, () => {
     const adapted = adaptMembership(layout, members.split(" "), stood);
     if (standing === "same") assert.equal(adapted, undefined);
-    else assert.deepEqual([adapted?.layout.standing, adapted?.why], [standing, why]);
+    else assert.deepEqual([adapted?.layout.standing, adapted?.why.text], [standing, why]);
   });
 }
