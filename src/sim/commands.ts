@@ -1,7 +1,6 @@
 /**
- * The handful of `crm` commands that stories use, as the requests that they are.
- *
- * The command line tools read far more and check it against the cluster; a story needs only what changes something.
+ * Translates the few `crm` commands that scenarios use into requests. Unlike the real tools, it validates nothing
+ * against the cluster.
  */
 import { SECRET_CHANGES } from "../core/cib/secret-values.js";
 import type { Request } from "../core/protocol/client-api.js";
@@ -10,7 +9,8 @@ import type { MembershipEdit } from "../core/quorum/membership-edits.js";
 export function commandRequest(words: readonly string[]): Request {
   const [level = "", command = "", first = "", second] = words;
   const request = REQUESTS[`${level} ${command}`]?.(first, second, words.slice(2));
-  if (!request) throw new RangeError(`stories know: ${Object.keys(REQUESTS).join(", ")}; not: ${words.join(" ")}`);
+  if (!request)
+    throw new RangeError(`unsupported command "${words.join(" ")}"; use one of: ${Object.keys(REQUESTS).join(", ")}`);
   return request;
 }
 

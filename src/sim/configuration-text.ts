@@ -1,9 +1,10 @@
-/** The crm lines of a story as a configuration; a mistake in them is a mistake of the story. */
+/** Parses the crm lines of a scenario's `config` step. */
 import type { Configuration } from "../core/cib/configuration.js";
 import type { NodeName } from "../core/model/names.js";
 import { formatProblem } from "../formats/common/problem.js";
 import { parseCrmText } from "../formats/crm/parser.js";
 
+/** Throws a RangeError that lists the syntax errors. */
 export function readConfiguration(
   lines: readonly string[],
   nodeIds: Readonly<Record<NodeName, number>>,

@@ -1,9 +1,8 @@
 /**
- * The disk of one machine: what is synced stays, what is not is found later or not, and now and then it goes wrong.
+ * A simulated disk. Synced writes are durable; a crash keeps a random prefix of the writes in flight.
  *
- * Writes are carried out one after another, but for those of the journal, which delay no other. A crash keeps a beginning of those that were under way. What a daemon finds
- * after worse things (an empty disk, a backup that was put back, a damaged file) is what `loseEverything`, `restore` and
- * `damage` leave: the state that the store of the real daemon would read from such files.
+ * Writes are serialized, except journal writes, which delay no others. `wipe`, `restore` and `damage` produce the state
+ * that the real store would read from an empty disk, a restored backup or a damaged file.
  */
 
 import type { Revision } from "../core/cib/revision.js";
@@ -24,7 +23,7 @@ interface Write {
 
 interface JournalWrite {
   readonly entries: readonly JournalEntry[];
-  /** Since when it is on the disk. */
+  /** When the write became durable. */
   readonly at: Millis;
 }
 
@@ -33,7 +32,7 @@ interface Snapshot {
   readonly state: DiskState;
 }
 
-/** The files that can be damaged: the promised epoch, or the history from some revision on. */
+/** The promised epoch, or the revision history from some revision on. */
 export type DamagedFile = "epoch" | "history";
 
 const SYNC_MS = 2;
@@ -41,16 +40,16 @@ const EMPTY: DiskState = { epoch: 0, memory: "blank", revisions: [] };
 
 export class Disk {
   #state: DiskState = EMPTY;
-  /** Every state that it has had, for a backup to be taken from. */
+  /** All earlier states, for `restore`. */
   #past: Snapshot[] = [{ at: 0, state: EMPTY }];
   #incarnation = 0;
   #writes: Write[] = [];
   #journal: JournalWrite[] = [];
-  /** Journal writes under way; a crash makes them void. */
+  /** The number of journal writes in flight. A crash discards them. */
   #journalWrites = 0;
   #crashes = 0;
   full = false;
-  /** What one sync takes. */
+  /** The duration of one sync. */
   syncMs: Millis = SYNC_MS;
 
   constructor(
@@ -58,7 +57,7 @@ export class Disk {
     private readonly random: Random,
   ) {}
 
-  /** As a daemon finds it at its start. */
+  /** The state that a daemon reads at startup. */
   get state(): DiskState {
     const written = this.#journal.flatMap(({ entries }) => entries);
     const journal = withEntries([], newEntries([], written));
@@ -78,13 +77,13 @@ export class Disk {
     this.syncMs = SYNC_MS;
   }
 
-  /** Puts a state there as if it had always been. */
+  /** Sets the initial state, with no earlier one to restore. */
   preload(state: DiskState): void {
     this.#past = [];
     this.#become(state);
   }
 
-  /** Of a daemon that starts now: above any that this disk remembers, and above the clock's time. */
+  /** The incarnation of a daemon that starts now: above every earlier one on this disk, and at least the wall time. */
   nextIncarnation(wallMs: Millis): number {
     this.#incarnation = Math.max(this.#incarnation + 1, wallMs);
     return this.#incarnation;
@@ -99,7 +98,7 @@ export class Disk {
     if (this.#writes.length === 1) this.#sync();
   }
 
-  /** The writer is gone. How many of its writes are found later is left to chance; nobody is told. */
+  /** The writer has died. A random prefix of its pending writes becomes durable, and no callback runs. */
   crash(): void {
     const kept = this.full ? 0 : this.random.integer(this.#writes.length + 1);
     for (const write of this.#writes.slice(0, kept)) this.#apply(write.record);
@@ -108,7 +107,7 @@ export class Disk {
     this.#crashes++;
   }
 
-  // --- what may happen to it while no daemon runs
+  // --- faults, injected while no daemon runs
 
   loseEverything(): void {
     this.#incarnation = 0;
@@ -116,7 +115,7 @@ export class Disk {
     this.#become(EMPTY);
   }
 
-  /** Holds what it held that long ago. */
+  /** Restores a backup of the given age. */
   restore(ageMs: Millis): void {
     const then = this.queue.now - ageMs;
     this.#incarnation = 0;
@@ -124,7 +123,7 @@ export class Disk {
     this.#become((this.#past.findLast(({ at }) => at <= then) ?? this.#past[0])?.state ?? EMPTY);
   }
 
-  /** The newest epoch in the history stands in for a damaged one; what follows a damaged revision cannot be read. */
+  /** A damaged epoch falls back to the newest epoch in the history. Revisions after a damaged one are lost. */
   damage(file: DamagedFile): void {
     const { epoch, revisions } = this.#state;
     const memory = this.#state.memory === "blank" ? ("blank" as const) : ("damaged" as const);

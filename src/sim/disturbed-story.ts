@@ -1,8 +1,8 @@
 /**
- * A story with a fault or two more, each at a moment at which something happens in it. What it prints then is its own affair; but no promise
- * may be broken.
+ * Replays a scenario with one or two extra faults, injected at moments when something happens in it. The output is
+ * ignored; only the invariants are checked.
  *
- * Stories lead into corners that random faults reach once in many hours. What lies around them is seen here.
+ * Scenarios reach corner cases that random faults hit once in many hours. This explores their neighbourhood.
  */
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName } from "../core/model/names.js";
@@ -25,13 +25,13 @@ export interface DisturbedStory {
   readonly trace: () => readonly string[];
 }
 
-/** How long the healed cluster is watched: shots that are due, boots, agents that hang. */
+/** How long the healed cluster keeps running: enough for pending fencing, boots and hung agents. */
 const WATCHED_MS: Millis = 120_000;
 const NODE_WIDTH = 8;
 
 /**
- * What disturbs this story by a seed: the same one in the same way, as long as the story is the same. Throws the Violation of a story that breaks a promise
- * without that.
+ * Returns a function that runs the scenario with the extra faults of a seed, deterministically. Throws a Violation if
+ * the scenario violates an invariant without extra faults.
  */
 export function disturbing<State>(text: string, core: NodeCore<State>): (seed: number) => DisturbedStory {
   const steps = parseScenario(text);
@@ -70,7 +70,7 @@ function begin<State>(world: World<State>, planned: readonly PlannedFault[]): Fa
   return faults;
 }
 
-/** A step may ask for what cannot be done now, and wait for what does not come while a fault lasts. */
+/** With extra faults, a step may be impossible, or the cluster may not become idle in time. Neither is a bug. */
 function unlessImpossible(step: () => void): void {
   try {
     step();
@@ -90,7 +90,7 @@ function drawFaults<State>({ trace, options }: World<State>, random: Random): re
   }));
 }
 
-/** Mostly the network: what a story is about is then half done, and the halves know different things. */
+/** Mostly partitions, which interrupt the scenario's operation and leave the two sides with different knowledge. */
 function drawFault(nodes: readonly NodeName[], random: Random): Fault {
   const node = random.pick(nodes);
   const others: readonly Fault[] = [

@@ -1,14 +1,14 @@
 /**
- * Virtual time: what will happen, in the order of (time, order of scheduling), and the clock that jumps from one to the next.
+ * Virtual time: a binary heap of events, ordered by time and then by insertion, and a clock that jumps from one event
+ * to the next.
  *
- * A binary heap. Nothing is ever taken out before its time; whoever scheduled it looks, when it comes, whether it still
- * means anything.
+ * Events cannot be cancelled. A callback must check for itself whether it is still relevant.
  */
 import type { Millis } from "../core/model/duration.js";
 
 /**
- * All times are multiples of 2^-10 ms. Sums and differences of such numbers are exact, so that a node that is woken at
- * the moment it asked for finds that this moment has come.
+ * Rounds up to a multiple of 2^-10 ms. Sums and differences of such numbers are exact, so a node that is woken at its
+ * deadline finds that the deadline has come.
  */
 export function onGrid(time: Millis): Millis {
   return Math.ceil(time * 1024) / 1024;
@@ -29,7 +29,7 @@ export class EventQueue {
     return this.#now;
   }
 
-  /** When the next thing happens; Infinity when nothing will. */
+  /** The time of the next event; Infinity if there is none. */
   get next(): Millis {
     return this.#heap[0]?.at ?? Number.POSITIVE_INFINITY;
   }
@@ -42,7 +42,7 @@ export class EventQueue {
     this.at(this.#now + delay, happen);
   }
 
-  /** Lets the next thing happen. */
+  /** Advances the clock to the next event and runs it. */
   turn(): void {
     const first = this.#heap[0];
     if (!first) return;
@@ -52,9 +52,9 @@ export class EventQueue {
     first.happen();
   }
 
-  /** Nothing is left that happens before `time`: the clock may go there. */
+  /** Advances the clock. Throws a RangeError if an event is due before `time`. */
   advanceTo(time: Millis): void {
-    if (this.next < time) throw new RangeError(`something happens at ${this.next}, before ${time}`);
+    if (this.next < time) throw new RangeError(`an event is due at ${this.next}, before ${time}`);
     this.#now = Math.max(this.#now, time);
   }
 
@@ -71,7 +71,6 @@ export class EventQueue {
     heap[hole] = entry;
   }
 
-  /** From the top, where the first entry has just gone. */
   #sink(entry: Entry): void {
     const heap = this.#heap;
     let hole = 0;

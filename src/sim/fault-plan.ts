@@ -1,6 +1,6 @@
 /**
- * A plan of faults from a seed: what befalls the world when, and for how long. Plain data, made before the world begins,
- * so that it can be thinned out fault by fault until only what breaks the promise is left.
+ * Generates a fault plan from a seed: which faults begin when, and how long they last. The plan is plain data, made
+ * before the run, so that it can be shrunk to the faults that cause a violation.
  */
 import type { Values } from "../core/cib/configuration.js";
 import { formatDuration, type Millis } from "../core/model/duration.js";
@@ -12,7 +12,7 @@ import type { Link } from "./network.js";
 import { Random } from "./random.js";
 
 export interface PlannedFault {
-  /** Its place in the whole plan: stays the same when others are taken out. */
+  /** The index in the original plan, which shrinking does not change. */
   readonly number: number;
   readonly at: Millis;
   readonly lasts: Millis;
@@ -24,14 +24,14 @@ export interface PlanOptions {
   readonly nodes: readonly NodeName[];
   readonly tokenMs: Millis;
   readonly links: number;
-  /** Whether a power cut may spoil a disk. */
+  /** Whether a power cut may corrupt a disk. */
   readonly forgetful: boolean;
   /** Faults begin within this time. */
   readonly duration: Millis;
-  /** Those that can be killed, moved, restarted, and whose agents can misbehave. */
+  /** The resources that may be killed, moved or restarted, and whose agents may misbehave. */
   readonly resources: readonly string[];
   readonly devices: readonly string[];
-  /** Whether the cluster has a witness, which then has faults of its own. */
+  /** Whether the cluster has a witness, which adds witness faults. */
   readonly witness: boolean;
 }
 
@@ -46,11 +46,10 @@ interface Drawing extends PlanOptions {
   readonly number: number;
 }
 
-/** Before the first fault: the cluster has formed. */
+/** Time for the cluster to form before the first fault. */
 const PEACE_MS = 5000;
-/** On average between the beginnings of two faults. */
+/** The mean time between the beginnings of two faults. */
 const BETWEEN_MS = 6000;
-/** How long a link flaps, at most. */
 const FLAPS_MS = 20_000;
 
 export function planFaults(options: PlanOptions): readonly PlannedFault[] {
@@ -71,7 +70,10 @@ export function describeFault({ number, at, lasts, fault }: PlannedFault): strin
   return `#${number} ${time} for ${formatDuration(Math.round(lasts))}: ${kind} ${JSON.stringify(facts)}`;
 }
 
-/** Half of them: where everything happens some things hide others, and what takes two of a kind is rare (swarm testing: Groce et al., 2012). */
+/**
+ * Picks about half of the fault kinds (swarm testing: Groce et al., 2012). With all kinds enabled, some faults mask
+ * others, and bugs that need two faults of one kind are rarely hit.
+ */
 function someDrawers({ witness }: PlanOptions, random: Random): readonly Drawer[] {
   const all = witness ? [...DRAWERS, ...WITNESS_DRAWERS] : DRAWERS;
   const some = all.filter(() => random.chance(0.5));
@@ -86,7 +88,6 @@ function oneFault(options: PlanOptions, random: Random, drawers: readonly Drawer
 
 type Drawer = readonly [weight: number, drawer: (drawing: Drawing) => Drawn];
 
-/** How often each is drawn, compared with the others. */
 const DRAWERS: readonly Drawer[] = [
   [3, powerCut],
   [3, ({ random, node }) => ({ lasts: random.between(10, 10_000), fault: { kind: "daemon-killed", node } })],
@@ -130,14 +131,14 @@ function draw(drawers: readonly Drawer[], random: Random): (drawing: Drawing) =>
     if (left < weight) return drawer;
     left -= weight;
   }
-  throw new RangeError("the weights add up");
+  throw new RangeError("unreachable: the drawn number exceeds the total weight");
 }
 
 function lasting(random: Random, longest: Millis, fault: Fault): Drawn {
   return { lasts: random.between(500, longest), fault };
 }
 
-/** Mostly of one machine, whose disk is as it was; sometimes worse. */
+/** Usually one machine with its disk intact; sometimes all machines, a reset clock or a corrupted disk. */
 function powerCut({ random, node, duration, forgetful }: Drawing): Drawn {
   const lasts = random.between(100, 30_000);
   if (random.chance(0.08)) return { lasts, fault: { kind: "blackout" } };
@@ -154,14 +155,13 @@ function spoiled(random: Random, duration: Millis): DiskSpoiled {
   ] as const);
 }
 
-/** From a loop that is a bit behind to one that does not keep up with the heartbeats. */
+/** Ranges from a slight lag to an event loop that cannot keep up with the heartbeats. */
 function slowLoop({ random, node, tokenMs }: Drawing): Drawn {
   const lagMs = random.pick([0.005, 0.02, 0.05, 0.15]) * tokenMs;
   return { lasts: random.between(1000, 20_000), fault: { kind: "slow-loop", node, lagMs } };
 }
 
-/** Two or three groups, none empty unless chance wants all nodes together. */
-/** Into two or three parts. */
+/** Splits the nodes into two or three groups. Empty groups are dropped, so a single group may remain. */
 export function splitAtRandom(nodes: readonly NodeName[], random: Random): readonly (readonly NodeName[])[] {
   const sides = nodes.length > 2 && random.chance(0.2) ? 3 : 2;
   const groups: NodeName[][] = Array.from({ length: sides }, () => []);
@@ -169,7 +169,7 @@ export function splitAtRandom(nodes: readonly NodeName[], random: Random): reado
   return groups.filter((group) => group.length > 0);
 }
 
-/** A random part of all directed pairs. */
+/** A random subset of all directed pairs. */
 function torn(nodes: readonly NodeName[], random: Random): readonly (readonly [NodeName, NodeName])[] {
   const share = random.between(0.05, 0.6);
   return directions(nodes).filter(() => random.chance(share));
@@ -205,7 +205,7 @@ function interfaceDown({ random, node, links }: Drawing): Drawn {
   return lasting(random, 30_000, { kind: "interface-down", node, number: random.integer(links) });
 }
 
-/** Half a token down, half a token up: long enough to be noticed, too short to be believed. */
+/** The link is down for half a token, then up for half a token: noticeable, but too short for a timeout. */
 function flappingLink({ random, nodes, tokenMs }: Drawing): Drawn {
   return lasting(random, FLAPS_MS, { kind: "flapping-link", between: pair(nodes, random), everyMs: tokenMs / 2 });
 }
@@ -215,7 +215,7 @@ function pair(nodes: readonly NodeName[], random: Random): readonly [NodeName, N
   return [one, random.pick(nodes.filter((other) => other !== one))];
 }
 
-/** One of several, or all of them. */
+/** Picks one link; an empty object means all links. */
 function someLink(links: number, random: Random): { readonly number?: number } {
   return links > 1 && random.chance(0.7) ? { number: random.integer(links) } : {};
 }
@@ -237,7 +237,7 @@ function clockDrift({ random, node }: Drawing): Drawn {
   return lasting(random, 60_000, { kind: "clock-drift", node, rate: random.between(0.99, 1.01) });
 }
 
-/** An hour too early, or days too late: whatever an NTP server may make of it. */
+/** Steps the wall clock by up to an hour back or a day forward, as NTP might. */
 function wallJump({ random, node }: Drawing): Drawn {
   const byMs = random.pick([-3_600_000, -5000, 5000, 300_000, 86_400_000]);
   return lasting(random, 60_000, { kind: "wall-jump", node, byMs });
@@ -271,7 +271,7 @@ function witnessOptions(random: Random): Values {
 }
 
 function badAgent(resource: string, random: Random): Fault {
-  // What is promoted must not be said to be less: the cluster cannot know better than its agent.
+  // Monitors of the promotable resource never misreport its role: no cluster could detect that.
   const looks = resource === PROMOTABLE ? ["promote", "demote"] : ["monitor", "monitor"];
   const moves = MIGRATABLE.includes(resource) ? ["migrate_to", "migrate_from"] : [];
   const operation = random.pick(["start", "stop", ...looks, ...moves]);

@@ -1,8 +1,8 @@
 /**
- * What can befall a world, as data, and for how long each lasts is the plan's affair.
+ * The faults that can be injected into a world, as plain data. The fault plan decides their timing.
  *
- * Agents may say "running" of what is not, and "failed" of what is well; none says "not running" of what it has left
- * running: against that no cluster can do anything.
+ * An agent may report a stopped resource as running, or a healthy one as failed. No agent reports a running resource as
+ * stopped, because no cluster can defend against that.
  */
 
 import type { Values } from "../core/cib/configuration.js";
@@ -26,13 +26,13 @@ export type Fault =
 
 export type PowerFault =
   | { readonly kind: "power-cut"; readonly node: NodeName; readonly disk?: DiskSpoiled; readonly clockReset?: boolean }
-  /** Of all machines at once; they come back at once. */
+  /** All machines lose power at once, and boot at once. */
   | { readonly kind: "blackout" };
 
-/** What is found on a disk after the power cut that it did not survive. */
+/** The state of a disk that did not survive a power cut. */
 export type DiskSpoiled =
   | { readonly kind: "lost" }
-  /** An old backup was put back. */
+  /** An old backup was restored. */
   | { readonly kind: "restored"; readonly ageMs: Millis }
   | { readonly kind: "damaged"; readonly file: DamagedFile };
 
@@ -45,7 +45,7 @@ export type DaemonFault =
 
 export type NetworkFault =
   | { readonly kind: "partition"; readonly groups: readonly (readonly NodeName[])[] }
-  /** One direction between two nodes; of one link, or of all. */
+  /** One direction between two nodes, on link `number` or on all links. */
   | {
       readonly kind: "bad-link";
       readonly from: NodeName;
@@ -61,11 +61,11 @@ export type NetworkFault =
       readonly number?: number;
       readonly tcp: TcpCondition;
     }
-  /** The interface of one node: one link to everybody, both ways. */
+  /** One interface of one node: that link fails to all peers, in both directions. */
   | { readonly kind: "interface-down"; readonly node: NodeName; readonly number: number }
-  /** These directed pairs are broken, on all links, and no other. */
+  /** Exactly these directed pairs are cut, on all links. */
   | { readonly kind: "torn-network"; readonly broken: readonly (readonly [from: NodeName, to: NodeName])[] }
-  /** Down and up again and again, both ways, on all links. */
+  /** All links between two nodes go down and up repeatedly, in both directions. */
   | { readonly kind: "flapping-link"; readonly between: readonly [NodeName, NodeName]; readonly everyMs: Millis };
 
 export type DiskFault = {
@@ -79,14 +79,14 @@ export type ClockFault =
   | { readonly kind: "clock-drift"; readonly node: NodeName; readonly rate: number }
   | { readonly kind: "wall-jump"; readonly node: NodeName; readonly byMs: Millis };
 
-/** No faults at all, but what administrators do meanwhile. */
+/** Membership changes by an administrator, which the plan schedules like faults. */
 export type MembershipFault =
   | { readonly kind: "votes"; readonly node: NodeName; readonly votes: number }
   | { readonly kind: "quorum-options"; readonly set: Values }
-  /** Stopped, removed, and added again at the end. */
+  /** The node is stopped and removed, and added again when the fault ends. */
   | { readonly kind: "replaced-node"; readonly node: NodeName };
 
-/** Whether its daemon hears of it, and of what: that its process is gone, that its address was taken away. */
+/** How the daemon learns that a resource has died: its process exited, its address was removed, or not at all. */
 export type Death = "process" | "address" | "silent";
 
 export type WorkFault =

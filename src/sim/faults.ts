@@ -1,9 +1,9 @@
 /**
- * How faults begin and end in a world.
+ * Applies faults to a world and ends them.
  *
- * Beginning and ending are forgiving: faults overlap, so the node to be crashed may have no power already, and the one
- * to be started again may run. What is wrong with the network is worked out anew from all faults that last, whenever one
- * begins or ends, so that the end of one does not mend what another has broken.
+ * Faults overlap, so both operations are idempotent: a node to be crashed may already be off, and one to be started may
+ * already run. The network is recomputed from all active faults on every change, so that ending one fault does not
+ * repair a link that another has cut.
  */
 import { assertNever } from "../core/model/invariant.js";
 import type { NodeName } from "../core/model/names.js";
@@ -16,7 +16,7 @@ import type { World } from "./world.js";
 
 interface Lasting {
   readonly fault: NetworkFault;
-  /** Of a link that flaps: whether it is up at the moment. */
+  /** For a flapping link: whether it is currently up. */
   up: boolean;
 }
 
@@ -193,7 +193,7 @@ export class Faults<State> {
     }
   }
 
-  /** No fault is left in the world. */
+  /** Ends all faults. */
   healEverything(): void {
     const { world } = this;
     this.#network = [];
@@ -212,7 +212,7 @@ export class Faults<State> {
     }
   }
 
-  /** What is down is started, also a daemon that has just done what it was asked to, and stopped. */
+  /** Starts every machine and daemon that is down, including daemons that were shut down cleanly. */
   startEverything(): void {
     for (const { name, powered } of this.world.machines) {
       if (powered) this.#restart(name);
@@ -221,7 +221,7 @@ export class Faults<State> {
     this.#addWhoIsMissing();
   }
 
-  /** Nodes that could not be added again when they came back. */
+  /** Adds the replaced nodes that could not be added when their fault ended. */
   #addWhoIsMissing(): void {
     for (const { layout, quorate } of coordinators(this.world)) {
       const missing = this.world.options.nodes.filter((node) => !layout.nodes[node]);
@@ -308,7 +308,7 @@ export class Faults<State> {
     }
   }
 
-  // --- what administrators do
+  // --- administrator commands
 
   #setStandby(node: NodeName, value: "on" | "off"): void {
     const edit = { kind: "node-attribute", node, set: { standby: value }, remove: [] } as const;
@@ -330,7 +330,7 @@ export class Faults<State> {
   }
 }
 
-/** After which a node that was asked to stop has mostly done so. */
+/** A clean shutdown usually completes within this time. */
 const STOPS_WITHIN_MS = 4000;
 const CUT: Partial<Link> = { cut: true };
 

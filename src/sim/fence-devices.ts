@@ -1,9 +1,9 @@
 /**
- * Fence devices: what happens when a fence agent is run. Whoever runs it, the device itself is always reachable.
+ * Simulated fence devices, reachable from every node.
  *
- * An agent asks, the device cuts the victim's power after its time, the agent says so. If the machine that runs the
- * agent loses its own power first, nobody shoots, unless the device is one that shoots late: it has the order and
- * carries it out long after its agent gave up.
+ * A device cuts the target's power after a delay, and then the agent reports success. If the machine that runs the
+ * agent loses power first, the target is not fenced. The exception is a `late` device, which acts long after its agent
+ * has timed out.
  */
 
 import type { FenceAgentResult, FenceAgentSpec } from "../core/fencing/agent-call.js";
@@ -14,11 +14,11 @@ import type { EventQueue } from "./event-queue.js";
 export interface DeviceManner {
   takesMs: Millis;
   /**
-   * - `works`: shoots and says so
-   * - `fails`: says after its time that it could not, and has not
-   * - `hangs`: never answers and never shoots
-   * - `lies`: says that it has, and has not
-   * - `late`: never answers in time, and shoots `lateMs` after the order
+   * - `works`: fences the target and reports success
+   * - `fails`: reports failure after `takesMs`, without fencing
+   * - `hangs`: never answers and never fences
+   * - `lies`: reports success without fencing
+   * - `late`: times out, and fences `lateMs` after the request
    */
   manner: "works" | "fails" | "hangs" | "lies" | "late";
   lateMs: Millis;
@@ -28,7 +28,7 @@ export interface PowerGrid {
   readonly nodes: readonly NodeName[];
   powered(node: NodeName): boolean;
   shoot(node: NodeName, action: "reboot" | "off", device: string): void;
-  /** Nobody shot it, and it is said to be off. */
+  /** The device reported success, but the node is still running. */
   lie(node: NodeName, device: string): void;
   switchOn(node: NodeName): void;
 }
@@ -36,7 +36,7 @@ export interface PowerGrid {
 type Answer = Pick<FenceAgentResult, "kind" | "rc" | "output" | "exitReason">;
 
 const DEFAULT_TAKES_MS = 1000;
-/** What a question (`list`, `status`, `monitor`) takes, however slow the device shoots. */
+/** The duration of a query (`list`, `status`, `monitor`), independent of `takesMs`. */
 const ANSWERS_MS = 100;
 
 export class FenceDevices {
@@ -48,7 +48,7 @@ export class FenceDevices {
     private readonly grid: PowerGrid,
   ) {}
 
-  /** A late shot has not fallen yet. */
+  /** Whether a late fencing action is still pending. */
   get busy(): boolean {
     return this.#ordered > 0;
   }
@@ -66,7 +66,7 @@ export class FenceDevices {
     this.#manners.clear();
   }
 
-  /** `done` hears the agent's answer, or nothing when the machine that ran it (`alive`) had lost its power by then. */
+  /** Calls `done` with the agent's result, or with undefined if the agent's machine is no longer `alive`. */
   run(spec: FenceAgentSpec, alive: () => boolean, done: (result: FenceAgentResult | undefined) => void): void {
     const { takesMs, manner, lateMs } = this.manner(spec.device);
     const target = targetOf(spec);
@@ -115,7 +115,7 @@ export class FenceDevices {
   }
 }
 
-/** Fence agents know their victim as `plug` (older ones: `port`). */
+/** Fence agents receive their target as `plug`, or as `port` in older agents. */
 export function targetOf({ params }: FenceAgentSpec): NodeName | undefined {
   return params.plug ?? params.port;
 }

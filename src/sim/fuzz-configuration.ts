@@ -1,26 +1,29 @@
-/** What runs in the worlds of the fuzzer: a bit of everything that a small service needs, with short timeouts. */
+/**
+ * The configuration of the fuzzer's clusters: a primitive, a group, a clone and a promotable clone, with short
+ * timeouts.
+ */
 import type { Configuration, FencingLevel, OperationConfig, Primitive, Values } from "../core/cib/configuration.js";
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName } from "../core/model/names.js";
 
-/** How the worlds differ from each other. */
+/** The parts of the configuration that differ between seeds. */
 export interface FuzzVariety {
   readonly noQuorumPolicy: string;
   /**
-   * One device for all nodes; or two, of which the second is tried when the first fails; or two that must both shoot; or none, and a
-   * watchdog in every machine.
+   * `one`: a single device. `fallback`: a second device is tried if the first fails. `both`: two devices must both
+   * succeed. `watchdog`: no device, and a watchdog in every machine.
    */
   readonly fencing: "one" | "fallback" | "both" | "watchdog";
-  /** `stonith-watchdog-timeout`, where it is that. */
+  /** `stonith-watchdog-timeout`, for watchdog fencing. */
   readonly watchdogTimeoutMs?: Millis;
-  /** The address is leased. */
+  /** Whether the address has `requires=lease`. */
   readonly leased?: boolean;
 }
 
-/** The first of them is in every world. */
+/** Clusters with a single device use the first. */
 export const FUZZ_DEVICES: readonly string[] = ["shooter", "switch"];
 export const PROMOTABLE = "store";
-/** The address only where it is leased. */
+/** `vip` migrates only if it is leased. */
 export const MIGRATABLE: readonly string[] = ["db", "vip"];
 export const FUZZ_RESOURCES: readonly string[] = ["db", "vip", "web", "proxy", PROMOTABLE];
 
@@ -98,7 +101,7 @@ const SERVICE: Configuration = {
   opDefaults: {},
 };
 
-/** The service is its address alone: what else it had would wait for the fencing of its node. */
+/** With a lease, the group holds only the address: other members would have to wait for fencing. */
 const LEASING = SERVICE.resources.map((resource) =>
   resource.id === "service"
     ? { ...resource, members: [dummy("vip", { requires: "lease", "allow-migrate": "true" })] }

@@ -1,6 +1,6 @@
 /**
- * What kind of cluster a seed is about: how fast it counts, how many links it has, what it does without quorum, how it
- * fences. Drawn from a stream of chance of its own, so that the same faults can be tried on another kind by an option.
+ * Derives the cluster of a seed: token, links, quorum options, no-quorum policy and fencing. These use random streams
+ * of their own, so that an option can override one of them without changing the others.
  */
 import type { Configuration } from "../core/cib/configuration.js";
 import type { QuorumOptions } from "../core/cib/membership-config.js";
@@ -13,7 +13,7 @@ import { Random } from "./random.js";
 
 export interface FuzzOptions {
   readonly seed: number;
-  /** 2 and more. */
+  /** At least 2. */
   readonly nodes: number;
   /** Simulated minutes in which faults begin. */
   readonly minutes: number;
@@ -21,13 +21,13 @@ export interface FuzzOptions {
   readonly tokenMs?: Millis;
   /** By default 1 to 3. */
   readonly links?: number;
-  /** Quorum options, as in `auto_tie_breaker,last_man_standing_window=2s`; empty for none. By default drawn. */
+  /** Quorum options, as in `auto_tie_breaker,last_man_standing_window=2s`; empty for none. Random by default. */
   readonly quorum?: string;
-  /** Disks may also lose what they hold, or hold something old or damaged, after a power cut. By default they do not. */
+  /** Whether a power cut may wipe, roll back or damage a disk. Off by default. */
   readonly forgetful?: boolean;
-  /** Nothing but watchdogs fences. By default they do in one world of eight, but never with two_node. */
+  /** Fence with watchdogs only. By default one seed in eight does, but never with two_node. */
   readonly watchdog?: boolean;
-  /** The service's address is leased. By default it is in one world of eight. */
+  /** Lease the service address. By default one seed in eight does. */
   readonly leased?: boolean;
 }
 
@@ -38,16 +38,16 @@ export interface FuzzWorld {
   readonly thinkingMs: Millis;
   readonly quorum: QuorumOptions;
   readonly configuration: Configuration;
-  /** Of the machines, where they have watchdogs and nothing else can shoot them. */
+  /** The watchdog timeout of every machine, if watchdogs are the only fencing. */
   readonly watchdogMs?: Millis;
 }
 
-/** Short tokens and many links make many heartbeats, which cost time and find little: a few worlds have them. */
+/** Short tokens and many links cost simulation time for heartbeats and find few bugs, so they are rare. */
 const TOKENS_MS: readonly Millis[] = [250, 500, 1000, 1000, 1000, 1000, 1000, 1000];
 const LINKS: readonly number[] = [1, 1, 1, 1, 1, 2, 2, 3];
-/** How long the scheduler takes: most clusters are small. */
+/** The duration of a scheduler run. Most clusters are small. */
 const THINKING_MS: readonly Millis[] = [0, 0, 0, 0, 1, 20, 400];
-/** Not `ignore`: two parts that both recover may well start the same thing, and nobody has promised otherwise. */
+/** Excludes `ignore`, under which two partitions may legitimately start the same resource. */
 const POLICIES: readonly string[] = ["stop", "stop", "freeze", "demote", "suicide"];
 const FENCING: readonly FuzzVariety["fencing"][] = ["one", "one", "fallback", "both"];
 
@@ -88,7 +88,7 @@ export function fuzzWorld({ seed, nodes, tokenMs, links, quorum, ...more }: Fuzz
   };
 }
 
-/** By devices, or by nothing but watchdogs. */
+/** Configures fence devices, or watchdogs if `fencing` is undefined. */
 function fenced(
   names: readonly NodeName[],
   variety: Pick<FuzzVariety, "noQuorumPolicy" | "leased">,
@@ -102,7 +102,7 @@ function fenced(
   return { watchdogMs, configuration: fuzzConfiguration(names, guarded) };
 }
 
-/** Throws RangeError for what votequorum(5) does not know. */
+/** Throws a RangeError for options that are not in votequorum(5). */
 function quorumOptions(text: string, nodes: readonly NodeName[]): QuorumOptions {
   const words = text.split(",").filter((word) => word !== "");
   const values = words.map((word) => {

@@ -1,6 +1,7 @@
 /**
- * One seed: a world, faults by the seed's plan, and after each minute of them healing, and proof that the cluster settles as its scheduler
- * says, with every confirmed write in force. The same seed gives the same trace, byte for byte.
+ * Runs one seed: builds a world and injects the seed's faults. After each simulated minute it heals all faults, then
+ * checks that the cluster converges to the scheduler's placement and has kept every acknowledged write. The same seed
+ * gives the same trace, byte for byte.
  */
 
 import type { Configuration } from "../core/cib/configuration.js";
@@ -25,10 +26,10 @@ export interface FuzzResult {
   readonly trace: () => readonly string[];
 }
 
-/** How long a healed cluster may take: a shot that was due, a boot, timeouts of agents that hang. */
+/** The time a healed cluster may take to converge: pending fencing, a boot, and the timeouts of hung agents. */
 const SETTLES_WITHIN_MS = 300_000;
 const BOOT_MS = 8000;
-/** What keeps a cluster from settling is mostly undone by the next fault: proofs are to be had while it is there. */
+/** Convergence is checked this often, because the next fault usually hides a stuck state. */
 const CHAPTER_MS = 60_000;
 
 export function fuzzPlan(options: FuzzOptions): readonly PlannedFault[] {
@@ -46,7 +47,7 @@ export function fuzzPlan(options: FuzzOptions): readonly PlannedFault[] {
   });
 }
 
-/** `plan`: the seed's own, or what is left of it. */
+/** `plan` may be a subset of the seed's plan. */
 export function fuzz<State>(
   options: FuzzOptions,
   core: NodeCore<State>,
@@ -92,7 +93,7 @@ function resultOf<State>(
   return { violation, plan, simulatedMs: world.now, trace };
 }
 
-/** `from`: the time of the plan that is now. */
+/** Schedules the faults; `from` is the time in the plan that corresponds to now. */
 function befall<State>(
   world: World<State>,
   faults: Faults<State>,
@@ -138,7 +139,7 @@ function preload<State>(world: World<State>, configuration: Configuration): void
   world.invariants.given(revision);
 }
 
-/** It may pause on its way, as between two attempts to fence, but must arrive, and come to rest there. */
+/** The cluster may be idle on the way, as between two fencing attempts, so the check repeats until the bound. */
 function proveSettled<State>(world: World<State>, faults: Faults<State>): void {
   const bound = world.now + SETTLES_WITHIN_MS;
   let amiss: readonly string[];
@@ -147,7 +148,7 @@ function proveSettled<State>(world: World<State>, faults: Faults<State>): void {
     world.runFor(1000);
     const rests = world.runUntilIdle(bound - world.now);
     amiss = [
-      ...(rests ? [] : ["something is always under way"]),
+      ...(rests ? [] : ["the cluster never becomes idle"]),
       ...notTogether(world),
       ...unsettled(world),
       ...differingHistories(world),

@@ -1,6 +1,6 @@
 /**
- * What the world hosts: a node's core, whichever it is. The production core in every scenario and fuzz run; a
- * stand-in of a few lines where the world itself is tested.
+ * The interface of the core that a world runs: the production core in scenarios and fuzzing, a mutant, or a stub in
+ * tests of the simulator.
  */
 import type { JournalEntry } from "../core/journal/entry.js";
 import type { Now, Step } from "../core/model/step.js";
@@ -12,9 +12,9 @@ export interface NodeCore<State> {
   create(settings: NodeSettings, disk: DiskState, now: Now): Step<State, NodeEffect>;
   step(state: State, input: NodeInput, now: Now): Step<State, NodeEffect>;
   nextDeadline(state: State): number;
-  /** With the replicated status, on which decisions rest. */
+  /** The state with the replicated status, which the scheduler uses. */
   look(state: State): ClusterState;
-  /** What clients are told, if that differs. */
+  /** The state as reported to clients, if it differs. */
   report?(state: State): ClusterState;
   journal(state: State): readonly JournalEntry[];
 }

@@ -1,19 +1,19 @@
-/** The hunt for mutants: seeds are run against each broken core until an invariant catches it, and a table is printed. */
+/** Mutation testing: runs seeds against each mutant core until an invariant catches it. */
 import type { FuzzOptions } from "./fuzz-world.js";
 import { MUTANTS, type Mutant } from "./mutants.js";
 import { runSeeds } from "./seed-pool.js";
 
 export interface Caught {
   readonly rule: string;
-  /** How many it took, in the order of their numbers. */
+  /** The number of seeds that it took, counted from seed 1. */
   readonly seeds: number;
 }
 
 type Kind = Omit<FuzzOptions, "seed">;
 
-/** Prints the table; 0 when all were caught within that many seeds, 1 otherwise. */
+/** Prints a table. Returns the exit code: 0 if every mutant was caught within `bound` seeds, otherwise 1. */
 export async function hunt(kind: Kind, bound: number, workers: number): Promise<number> {
-  console.log(row("mutant", "breaks", "a core that", "caught by", "seeds"));
+  console.log(row("mutant", "breaks", "defect", "caught by", "seeds"));
   let escaped = 0;
   for (const mutant of MUTANTS) {
     const caught = await pursue(mutant, kind, bound, workers);
@@ -24,7 +24,7 @@ export async function hunt(kind: Kind, bound: number, workers: number): Promise<
   return escaped === 0 ? 0 : 1;
 }
 
-/** Until a rule of the promise that it breaks catches it; other promises may break on the way. */
+/** Runs seeds until the mutant violates the invariant that it targets. Other violations are ignored. */
 export async function pursue(mutant: Mutant, kind: Kind, bound: number, workers: number): Promise<Caught | undefined> {
   const options = { workers, core: mutant.name, rule: mutant.promise };
   const outcomes = await runSeeds({ from: 1, count: bound }, { ...kind, ...mutant.kind }, options);

@@ -1,22 +1,25 @@
 /**
- * What must hold after every event, judged from the truth of the world and from what the nodes send and store.
+ * The safety invariants, checked after every event against the true state of the world and against the messages and
+ * disk writes of the nodes.
  *
- * S1  A primitive is active on one machine at most, and is not started anywhere while it could still be active on a
- *     machine that fell silent: a machine without power looks from outside like one whose cable was pulled, so what ran
- *     there counts as active until it was shot or came back. Administrators who turn fencing off give this up. The same
- *     holds of the promoted copy of a promotable clone that has one. A leased address (`requires=lease`) is different: its lease
- *     ends by itself, and until then it has one holder also where nobody fences.
- * S2  Two revisions with one version are the same. A write is confirmed only when every member of its view has it on
- *     disk, and every later revision contains it; until disks have lost or forgotten so much that no member of that view
- *     has it any more, which is as far as the promise goes. A write that a client was told is not applied never takes
- *     effect, and no retry applies a write twice.
- * S3  A view id has one set of members; a node installs newer views only, across restarts; a node that promised a newer
- *     epoch says nothing more in an older one; two views without a common member are not both quorate (two_node
- *     gives this up).
- * S4  A node that was not run for longer than a token says and begins nothing in the view that it was in, before it is in
- *     another one.
- * And: nothing is begun, and nobody shot, before every member of the view has the intent on its table: whoever is DC next
- * knows all that could be active anywhere. A node takes leave only when nothing runs on it, and never shoots itself.
+ * S1: A primitive is active on at most one machine, and is not started while it could still be active on an unreachable
+ * one. A machine without power looks like one with a pulled cable, so its resources count as active until it is fenced
+ * or boots. The same holds for the promoted instance of a clone with promoted-max=1. Disabling fencing gives this up,
+ * except for a leased address (`requires=lease`), which has one holder until its lease expires.
+ *
+ * S2: Two revisions with the same version are identical. A write is acknowledged only when every member of its view has
+ * it on disk. Every later revision contains it, unless the disks of all those members have lost it. A write that was
+ * reported as not applied never takes effect, and no retry applies a write twice.
+ *
+ * S3: A view id has one set of members. A node installs only newer views, even across restarts. A node that has
+ * promised a newer epoch sends nothing in an older one. Two disjoint views are never both quorate, except with
+ * two_node.
+ *
+ * S4: A node that stalled for longer than a token sends and starts nothing until it has installed another view.
+ *
+ * Intent before action: no operation or fencing action starts before every member has it in its status, so the next DC
+ * knows everything that could be active. Also, a node leaves only when nothing runs on it, and never runs a fence agent
+ * against itself.
  */
 import { type Configuration, primitivesOf } from "../core/cib/configuration.js";
 import type { OperationSpec } from "../core/cib/operation-spec.js";
@@ -32,17 +35,17 @@ import type { ClusterState } from "../core/protocol/client-api.js";
 import type { PeerMessage } from "../core/protocol/peer-messages.js";
 import { Violation } from "./violation.js";
 
-/** Node attributes and utilization values of this form mark the writes whose survival is watched. */
+/** The prefix of the node attributes and utilization values that mark a write for the S2 checks. */
 export const MARK_PREFIX = "sim-write-";
 
-/** What the judge may look at. */
+/** The true state of the world, which no node can see. */
 export interface Truth {
   readonly nodes: readonly NodeName[];
   active(node: NodeName): Iterable<ResourceId>;
   isActive(node: NodeName, resource: ResourceId): boolean;
-  /** Of those that are active. */
+  /** A subset of the active resources. */
   promoted(node: NodeName): ReadonlySet<ResourceId>;
-  /** It gets nothing and does nothing, and thinks of nothing. */
+  /** Whether the daemon is paused and processes no input. */
   isFrozen(node: NodeName): boolean;
   revisionsOnDisk(node: NodeName): readonly Revision[];
 }
@@ -50,9 +53,9 @@ export interface Truth {
 interface Standing {
   readonly view: View;
   readonly quorate: boolean;
-  /** Its word is not to be compared with that of others. */
+  /** With two_node, both partitions may be quorate. */
   readonly twoNode: boolean;
-  /** It only believes its DC, and that its DC has votes of the witness: it learns a moment late that their lease is over. */
+  /** A follower whose quorum depends on witness votes learns slightly late that their lease has expired. */
   readonly hearsay: boolean;
 }
 
@@ -61,24 +64,24 @@ export class Invariants {
   readonly #lastView = new Map<NodeName, ViewId>();
   readonly #standing = new Map<NodeName, Standing>();
   readonly #promised = new Map<NodeName, number>();
-  /** The view in which a node was when it was not run for too long. */
+  /** The view that each node was in when it stalled. */
   readonly #stalledIn = new Map<NodeName, ViewId>();
-  /** Per resource the dead machines on which, for all that anybody can know, it still runs. */
+  /** Per resource, the machines that lost power while it was active there and are not yet known to be off. */
   readonly #ghosts = new Map<ResourceId, Set<NodeName>>();
-  /** Likewise those on which it is still promoted. */
+  /** The same for promoted instances. */
   readonly #promotedGhosts = new Map<ResourceId, Set<NodeName>>();
   readonly #liedAbout = new Set<NodeName>();
   readonly #revisions = new Map<string, Revision>();
-  /** Per mark the members of the view in which it was written. */
+  /** Per mark, the members of the view in which it was written. */
   readonly #writtenIn = new Map<string, readonly NodeName[]>();
-  /** Per mark the nodes that had it on a disk which is no longer what it was. */
+  /** Per mark, the nodes whose disks had it and lost it. */
   readonly #forgottenBy = new Map<string, Set<NodeName>>();
   readonly #acknowledged = new Set<string>();
   readonly #refused = new Set<string>();
   #newest: RevisionVersion | undefined;
   #manyAtOnce: ReadonlySet<ResourceId> = new Set();
   #promotedOnce: ReadonlySet<ResourceId> = new Set();
-  /** Addresses that nobody but their holder has before its lease has run out, whether there is fencing or not. */
+  /** Leased addresses, which must have a single holder even without fencing. */
   #leased: ReadonlySet<ResourceId> = new Set();
   #unmanaged: ReadonlySet<ResourceId> = new Set();
   #fencing = true;
@@ -107,7 +110,7 @@ export class Invariants {
     if (ghosts.length > 0) throw new Violation("S1: promoted before fencing", { resource, node, lastSeenOn: ghosts });
   }
 
-  /** To be called before the power goes. A leased address is gone by itself as soon as its lease has run out. */
+  /** Must be called before the machine loses power, while its resources are still active. */
   losesPower(node: NodeName): void {
     this.#standing.delete(node);
     if (this.#liedAbout.has(node)) return;
@@ -115,19 +118,19 @@ export class Invariants {
     haunt(this.#promotedGhosts, node, this.truth.promoted(node));
   }
 
-  /** A device said that it is off. No cluster can know better: what still runs there counts against nobody. */
+  /** A device falsely reported the node as off. No cluster can detect that, so its resources are exempt from S1. */
   liedAbout(node: NodeName): void {
     this.knownEmpty(node);
     this.#liedAbout.add(node);
   }
 
-  /** Shot, or up again: nothing of its past runs there. */
+  /** The node was fenced or has booted, so none of its earlier resources can be active. */
   knownEmpty(node: NodeName): void {
     this.#liedAbout.delete(node);
     for (const ghosts of [...this.#ghosts.values(), ...this.#promotedGhosts.values()]) ghosts.delete(node);
   }
 
-  /** The lease that it had there, perhaps before the power went, has run out. */
+  /** The resource's lease on that node has expired, possibly after the node lost power. */
   leaseEnded(node: NodeName, resource: ResourceId): void {
     this.#ghosts.get(resource)?.delete(node);
   }
@@ -151,16 +154,16 @@ export class Invariants {
     if (quorate && !twoNode && !hearsay) this.#onlyOneQuorum(node, view);
   }
 
-  /** It has just found, or should have, that it was not run for longer than a token. */
+  /** The node has stalled for longer than a token, whether or not it noticed. */
   stalled(node: NodeName): void {
     const standing = this.#standing.get(node);
     if (standing) this.#stalledIn.set(node, standing.view.id);
   }
 
-  /** An operation other than the next look at what runs. */
+  /** The node starts a non-recurring operation. */
   begins(node: NodeName, operation: string): void {
     const view = this.#stalledIn.get(node);
-    // Who is told that it was fenced, and was not, stops everything at once.
+    // A node that learns that it was reported as fenced stops all its resources at once.
     if (!view || (operation === "stop" && this.#liedAbout.has(node))) return;
     throw new Violation("S4: acted after a stall", { node, view: formatViewId(view), operation });
   }
@@ -186,7 +189,7 @@ export class Invariants {
         const mayStay = (resource: ResourceId) => this.#manyAtOnce.has(resource) || this.#unmanaged.has(resource);
         const active = [...this.truth.active(node)].filter((resource) => !mayStay(resource));
         if (active.length === 0 || this.#maintenance) return;
-        throw new Violation("a node takes leave with nothing running", { node, active });
+        throw new Violation("a node leaves only with nothing running", { node, active });
       }
       default: {
         const promised = this.#promised.get(node) ?? 0;
@@ -198,16 +201,16 @@ export class Invariants {
   }
 
   shoots(node: NodeName, target: NodeName | undefined, pictures: readonly ClusterState[]): void {
-    if (node === target) throw new Violation("a node never shoots itself", { node });
+    if (node === target) throw new Violation("a node never fences itself", { node });
     const known = ({ status }: ClusterState) =>
       status.fencing.some((record) => record.target === target && record.state === "pending");
     const ignorant = pictures.filter((state) => !known(state)).map(({ self }) => self);
-    if (ignorant.length > 0) throw new Violation("intent before action", { node, shoots: target, ignorant });
+    if (ignorant.length > 0) throw new Violation("intent before action", { node, target, ignorant });
   }
 
   /**
-   * An operation other than a monitor begins: every member knew before that it was meant. A start of what the node itself knows to be active
-   * there (a repair) adds nothing to what could be active anywhere.
+   * Checks that every member knew of an operation before it starts. Exempt is a repair, the start of a resource that
+   * the node already has as active, because it adds nothing to what could be active.
    */
   isIntended(
     node: NodeName,
@@ -231,14 +234,17 @@ export class Invariants {
     this.#newRevision(node, revision);
   }
 
-  /** The cluster has confirmed the write that carries this mark. A retry is confirmed by a later view than the one that wrote it. */
+  /**
+   * The cluster has acknowledged the write with this mark. A retry may be acknowledged by a later view than the one
+   * that wrote it.
+   */
   acknowledges(node: NodeName, mark: string, isRetry = false): void {
     if (isRetry && this.#writtenIn.has(mark)) {
       const holders = memberNames(this.#standing.get(node)?.view).filter((member) => this.#isOnDisk(member, mark));
       if (holders.length > 0) this.#writtenIn.set(mark, holders);
     }
     const members = this.#writtenIn.get(mark);
-    if (!members) throw new Violation("S2: confirmed what nobody wrote", { node, mark });
+    if (!members) throw new Violation("S2: confirmed a write that was never stored", { node, mark });
     const forgotten = this.#forgottenBy.get(mark) ?? new Set();
     const lacking = members.filter((member) => !forgotten.has(member) && !this.#isOnDisk(member, mark));
     if (lacking.length > 0) throw new Violation("S2: confirmed before it was on every disk", { mark, lacking });
@@ -250,7 +256,7 @@ export class Invariants {
     this.#refused.add(mark);
   }
 
-  /** The disk of that node, on which these revisions were, holds something older now, or nothing. */
+  /** The node's disk was wiped, rolled back or damaged. `before` holds its previous revisions. */
   diskForgot(node: NodeName, before: readonly Revision[]): void {
     this.#lastView.delete(node);
     this.#promised.delete(node);
@@ -269,7 +275,7 @@ export class Invariants {
     return this.truth.revisionsOnDisk(node).some(({ configuration }) => marksIn(configuration).has(mark));
   }
 
-  /** At the end, in the configuration in force. */
+  /** Checks that the configuration contains every acknowledged write and no refused one. */
   containsAllWrites(node: NodeName, configuration: Configuration): void {
     const marks = marksIn(configuration);
     const lost = this.acknowledgedMarks.filter((mark) => !marks.has(mark));
@@ -278,13 +284,13 @@ export class Invariants {
     if (applied.length > 0) throw new Violation("S2: applied a refused write", { node, applied });
   }
 
-  /** On every disk from the beginning. */
+  /** Registers the revision that is on every disk at the start. */
   given(revision: Revision): void {
     this.#revisions.set(formatVersion(revision.version), revision);
     this.configured(revision.configuration);
   }
 
-  /** In force from now on. */
+  /** Sets the configuration in force. */
   configured(configuration: Configuration): void {
     this.#manyAtOnce = runsManyTimes(configuration);
     this.#promotedOnce = isPromotedOnce(configuration);
@@ -348,13 +354,13 @@ function areLeased({ resources }: Configuration): ReadonlySet<ResourceId> {
   return new Set(leased.map(({ id }) => id));
 }
 
-/** By their own word; nothing else is simulated. */
+/** Only the resource's own `is-managed` is considered. */
 function areUnmanaged({ resources }: Configuration): ReadonlySet<ResourceId> {
   const left = resources.flatMap(primitivesOf).filter(({ meta }) => meta["is-managed"] === "false");
   return new Set(left.map(({ id }) => id));
 }
 
-/** Primitives in promotable clones of which one copy is promoted, as it is by default. */
+/** The primitives of clones with promoted-max=1, the default. */
 function isPromotedOnce(configuration: Configuration): ReadonlySet<ResourceId> {
   return new Set(
     configuration.resources.flatMap((resource) => {
@@ -364,7 +370,7 @@ function isPromotedOnce(configuration: Configuration): ReadonlySet<ResourceId> {
   );
 }
 
-/** Copies of a clone; and fence devices, whose "start" is only a note that they may be watched from there. */
+/** Clone instances, and fence devices, whose "start" only enables monitoring on that node. */
 function runsManyTimes(configuration: Configuration): ReadonlySet<ResourceId> {
   return new Set(
     configuration.resources.flatMap((resource) =>
@@ -375,7 +381,7 @@ function runsManyTimes(configuration: Configuration): ReadonlySet<ResourceId> {
   );
 }
 
-/** It was started or found there, and no stop was meant since. */
+/** Whether the resource was started or found active on the node, with no stop recorded since. */
 function isActiveThere(row: NodeStatus | undefined, resource: ResourceId): boolean {
   const records = Object.values(row?.operations ?? {}).filter((record) => record.resource === resource);
   const lastOf = (which: (record: OperationRecord) => boolean) =>

@@ -1,9 +1,9 @@
 /**
- * A machine: power, a disk, clocks, what runs on it, and at most one daemon.
+ * A simulated machine: power, a disk, clocks, resources, and at most one daemon.
  *
- * The power cut takes everything but the disk. A killed daemon takes only itself. A frozen one gets nothing: what
- * arrives waits, up to what a socket buffers, and is handed over late, in order. One with a slow loop gets one thing after
- * another, each so much later.
+ * A power cut loses everything but the disk. Killing the daemon leaves the resources running. A frozen daemon receives
+ * its inputs late and in order, up to the size of a socket buffer. A daemon with a slow event loop processes one input
+ * every `lagMs`.
  */
 
 import type { AttemptResult } from "../core/client/retry.js";
@@ -20,32 +20,32 @@ import type { Watchdog } from "./watchdog.js";
 
 /** Some 270 small datagrams fill the 208 KiB that Linux gives a UDP socket; the later ones are dropped. */
 const BUFFERED_HEARTBEATS = 270;
-/** 2025-01-01T00:00:00Z: when every simulated world begins. */
+/** 2025-01-01T00:00:00Z, the wall time at which every simulation starts. */
 export const WORLD_BEGAN = 1_735_689_600_000;
 
 export class Daemon<State> implements Endpoint {
   fate: Endpoint["fate"] = "running";
   frozen = false;
-  /** What its loop needs for each input, when it is slow. */
+  /** The time that a slow event loop takes per input. */
   lagMs: Millis = 0;
-  /** Its slow loop is at work on an input. */
+  /** Whether the slow event loop is processing an input. */
   atWork = false;
-  /** Its timer has rung, and its slow loop has not come to it. */
+  /** The timer has fired, but the slow event loop has not handled it yet. */
   timerDue = false;
-  /** Somebody asked it to stop: its end is no accident. */
+  /** A shutdown was requested, so the service manager does not restart the daemon. */
   leaving = false;
-  /** When its timer will ring, in world time. */
+  /** When the timer fires, in world time. */
   timerAt: Millis = Number.POSITIVE_INFINITY;
-  /** Of its clients, each with the callback for its result. */
+  /** Pending client requests by id. */
   readonly requests = new Map<number, (result: AttemptResult) => void>();
-  /** Of agents that it runs, each with what happens when it is answered. */
+  /** Pending requests of resource agents by id. */
   readonly agentRequests = new Map<number, () => void>();
   readonly gates: Readonly<Record<HangingPart, Gate>> = {
     disk: new Gate(),
     executor: new Gate(),
     messages: new Gate(),
   };
-  /** What its core said of the links to each peer. */
+  /** The links to each peer, as last chosen by the core. */
   readonly routes = new Map<NodeName, readonly number[]>();
   #waiting: NodeInput[] = [];
   #bufferedHeartbeats = 0;
@@ -64,7 +64,7 @@ export class Daemon<State> implements Endpoint {
     return this.routes.get(peer) ?? this.#everyLink;
   }
 
-  /** Something arrived that it cannot take now. */
+  /** Queues an input that the daemon cannot process now. */
   buffer(input: NodeInput): void {
     if (input.kind === "time") {
       this.timerDue = true;
@@ -81,7 +81,7 @@ export class Daemon<State> implements Endpoint {
     return this.timerDue || this.#waiting.length > 0;
   }
 
-  /** A loop looks at its timer first. */
+  /** A due timer comes before other inputs. */
   takeNext(): NodeInput | undefined {
     if (this.timerDue) {
       this.timerDue = false;
@@ -103,16 +103,16 @@ export class Daemon<State> implements Endpoint {
 
 export class Machine<State> {
   daemon: Daemon<State> | undefined;
-  /** Changes whenever the power does: what was planned for an earlier one is void. */
+  /** Incremented on every power change, to invalidate the events scheduled before it. */
   powerCycle = 0;
   powered = false;
   poweredSince: Millis = 0;
-  /** Its interfaces that are down, by link. */
+  /** The numbers of the links whose interface is down. */
   noCarrier: readonly number[] = [];
-  /** Its wall clock minus the world's. */
+  /** The machine's wall clock minus the world's. */
   wallOffsetMs: Millis = 0;
   watchdog: Watchdog | undefined;
-  /** No daemon ran since the power came, or the last one said that it left nothing running. */
+  /** True if no daemon has run since boot, or the last one exited with no resource running. */
   emptied = true;
   #clockRate = 1;
   /** The monotonic clock showed `#monoThen` at world time `#monoSince`. */
@@ -124,7 +124,7 @@ export class Machine<State> {
     private readonly queue: EventQueue,
     readonly disk: Disk,
     readonly resources: Resources,
-    /** What its monotonic clock shows at power-on: different everywhere, so that nobody compares two of them. */
+    /** The monotonic clock at power-on. It differs per machine, to expose code that compares two such clocks. */
     private readonly monoAtBoot: Millis,
   ) {}
 
@@ -145,7 +145,7 @@ export class Machine<State> {
     this.disk.crash();
   }
 
-  /** How fast its clock runs from now on; 1 is right. */
+  /** The speed of the monotonic clock from now on; 1 is exact. */
   set clockRate(rate: number) {
     this.#monoThen = this.#monoNow();
     this.#monoSince = this.queue.now;
@@ -160,12 +160,12 @@ export class Machine<State> {
     return Math.floor(WORLD_BEGAN + this.queue.now + this.wallOffsetMs);
   }
 
-  /** Its battery is empty: the wall clock begins anew at 1970. */
+  /** Resets the wall clock to 1970, as with a dead RTC battery. */
   resetWallClock(): void {
     this.wallOffsetMs = -(WORLD_BEGAN + this.queue.now);
   }
 
-  /** World time at which its monotonic clock will show this. */
+  /** Converts a reading of this machine's monotonic clock to world time. */
   worldTime(mono: Millis): Millis {
     return Math.max(this.queue.now, onGrid(this.#monoSince + (mono - this.#monoThen) / this.#clockRate));
   }

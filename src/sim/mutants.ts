@@ -1,8 +1,8 @@
 /**
- * Cores that are broken on purpose, to show that the invariants catch what they are there for.
+ * Deliberately broken cores, which show that the invariants catch the bugs they are meant for.
  *
- * Each is the production core with something wrapped around it that spoils one rule; the production core itself has no
- * switch for it. A mutant that no seed exposes means that a promise is not watched.
+ * Each mutant wraps the production core, which has no switches for this. A mutant that no seed exposes means that an
+ * invariant is not really checked.
  */
 import { OcfRc } from "../core/model/ocf.js";
 import type { Now } from "../core/model/step.js";
@@ -14,60 +14,63 @@ import { type NodeCore, productionCore } from "./host.js";
 
 export interface Mutant {
   readonly name: string;
-  /** The promise of the design that it breaks. */
+  /** The invariant that the mutant must violate. */
   readonly promise: "S1" | "S2" | "S3" | "S4" | "S5";
-  /** What it does wrong, after "a core that". */
+  /** A description of the injected bug. */
   readonly fault: string;
   readonly core: NodeCore<NodeState>;
-  /** In which worlds it can show. */
+  /** The fuzzer options that the bug needs in order to show. */
   readonly kind?: Pick<FuzzOptions, "watchdog">;
 }
 
 type Step = ReturnType<typeof productionCore.step>;
 
 export const MUTANTS: readonly Mutant[] = [
-  mutant("recover-before-fencing", "S1", "takes a lost node for a fenced one", { after: lostCountsAsFenced }),
-  mutant("believe-the-shot", "S1", "takes a shot for done before it was fired", { after: shotCountsAsDone }),
+  mutant("recover-before-fencing", "S1", "treats a lost node as fenced", { after: lostCountsAsFenced }),
+  mutant("skip-fence-agent", "S1", "reports fencing as done without running the agent", { after: shotCountsAsDone }),
   {
-    ...mutant("feed-unwanted", "S1", "feeds its watchdog although nobody vouches for it", { after: feedsAlways }),
+    ...mutant("always-feed-watchdog", "S1", "feeds its watchdog without a membership lease", { after: feedsAlways }),
     kind: { watchdog: true },
   },
   {
-    ...mutant("wait-too-short", "S1", "takes a node's watchdog to have reset it at once", { before: hasWaited }),
+    ...mutant("wait-too-short", "S1", "does not wait for the watchdog timeout", { before: hasWaited }),
     kind: { watchdog: true },
   },
-  mutant("skip-probes", "S1", "says that nothing runs on it, and does not look", { after: probesFindNothing }),
-  mutant("acknowledge-before-sync", "S2", "calls written what is not on its disk", { after: writtenAtOnce }),
-  mutant("acknowledge-alone", "S2", "takes one member's word for that of all", { after: oneAcknowledgementIsEnough }),
+  mutant("skip-probes", "S1", "reports every probe as not running", { after: probesFindNothing }),
+  mutant("acknowledge-before-sync", "S2", "acknowledges a revision before it is on disk", { after: writtenAtOnce }),
+  mutant("acknowledge-alone", "S2", "commits after one member's acknowledgement", {
+    after: oneAcknowledgementIsEnough,
+  }),
   mutant("refuse-when-unknown", "S2", "reports an interrupted write as not applied", {
     after: unknownBecomes({ kind: "refused", code: "failed", message: "" }),
   }),
-  mutant("ignore-request-ids", "S2", "takes a retry for a new write", { input: withoutRequestId }),
+  mutant("ignore-request-ids", "S2", "treats a retry as a new write", { input: withoutRequestId }),
   mutant("succeed-when-unknown", "S2", "reports an interrupted write as committed", {
     after: unknownBecomes({ kind: "done", message: "" }),
   }),
-  mutant("act-on-old-epoch", "S3", "acts in its old view until it is in a newer one", { after: actsOn }),
+  mutant("act-on-old-epoch", "S3", "keeps acting in its old view after promising a newer one", { after: actsOn }),
   mutant("forget-epochs", "S3", "starts without the epoch on its disk", { disk: (disk) => ({ ...disk, epoch: 0 }) }),
   mutant("count-votes-wrongly", "S3", "counts its own vote a hundredfold", { settings: manyVotes }),
-  mutant("skip-stall-check", "S4", "goes on after it was not run, as if nothing had been", { before: neverLate }),
-  mutant("believe-stale-heartbeats", "S5", "takes a restarted daemon for the one that it knew", {
+  mutant("skip-stall-check", "S4", "ignores its own stalls", { before: neverLate }),
+  mutant("believe-stale-heartbeats", "S5", "ignores the new incarnation of a restarted peer", {
     input: oldIncarnation,
   }),
-  mutant("look-once", "S5", "never looks again at what it has started", { after: looksOnce }),
-  mutant("never-settle", "S5", "decides again and again although nothing has changed", {
+  mutant("skip-monitors", "S5", "never runs recurring monitors", { after: looksOnce }),
+  mutant("never-settle", "S5", "keeps running the scheduler although nothing changes", {
     before: inItsTime,
     after: wantsMore,
   }),
 ];
 
-/** `production`, or a mutant's. */
+/** `name` is `production` or the name of a mutant. */
 export function coreNamed(name: string): NodeCore<NodeState> {
   const core = name === "production" ? productionCore : MUTANTS.find((mutant) => mutant.name === name)?.core;
-  if (!core) throw new RangeError(`no core is called ${name}: ${MUTANTS.map((mutant) => mutant.name).join(", ")}`);
+  if (!core)
+    throw new RangeError(`unknown core ${name}; the mutants are ${MUTANTS.map((mutant) => mutant.name).join(", ")}`);
   return core;
 }
 
-/** Where the production core is spoilt: what it is started with, what it is handed, what it remembers, what it answers. */
+/** Hooks that alter the production core's settings, disk state, input, state before a step, and result of a step. */
 interface Spoiling {
   readonly settings?: (settings: NodeSettings) => NodeSettings;
   readonly disk?: (disk: DiskState) => DiskState;
@@ -215,7 +218,7 @@ function wantsMore(step: Step): Step {
   return { ...step, state: { ...step.state, dc: { ...dc, rescheduleReason: NO_REASON } } };
 }
 
-/** It does what it wants for no reason once in a second; to decide at every step would take minutes to simulate. */
+/** Limits the needless scheduler runs to one per second; one per step would take minutes to simulate. */
 function inItsTime(state: NodeState, now: Now): NodeState {
   const { dc, steppedAt } = state;
   if (dc?.rescheduleReason !== NO_REASON || Math.floor(now.mono / 1000) !== Math.floor(steppedAt / 1000)) return state;

@@ -1,12 +1,12 @@
 /**
- * The network between daemons: datagrams that get lost, doubled and overtaken, and sessions that keep their order.
+ * The simulated network: datagrams that can be lost, duplicated and reordered, and ordered sessions (TCP connections).
  *
- * Two nodes are joined by one or several links, numbered from 0; every direction of every link has faults of its own. A
- * session (a TCP connection) goes over the best link by the route of the node that dials, and needs both directions of it.
- * While it does not have them it waits: a dead link is found by the cores, and nobody else takes another one. When it is
- * mended, or the route changes, the session goes on. Loss only makes it late. It dies with either of its two daemons; how much of what was under way still arrives is
- * left to chance, but always the beginning of it, never the end without the middle. A daemon that ends in good order still
- * has its words delivered, as a closed socket does.
+ * Two nodes are joined by one or more links, numbered from 0. Each direction of each link has its own faults. A session
+ * uses the link that the dialing node prefers, and needs both directions. While that link is cut, the session waits
+ * until the link is repaired or the core changes the route. Packet loss only delays a session.
+ *
+ * A session ends with either of its daemons. After a kill, a random prefix of the messages in flight still arrives.
+ * After a clean exit, all of them arrive, as with a closed socket.
  */
 import type { Millis } from "../core/model/duration.js";
 import { compareNames, type NodeName } from "../core/model/names.js";
@@ -26,15 +26,15 @@ export interface Link {
   /** 0 to 1. */
   duplication: number;
   delayMs: Millis;
-  /** Added to the delay, anew for each datagram, between nothing and this: what makes them overtake each other. */
+  /** Each datagram is delayed by a further random time up to this, which reorders datagrams. */
   jitterMs: Millis;
 }
 
-/** What the network must know of a daemon. */
+/** A daemon, as the network sees it. */
 export interface Endpoint {
   readonly node: NodeName;
   readonly fate: "running" | "exited" | "killed";
-  /** The links over which its session with that peer may go, best first. */
+  /** The links that the session with a peer may use, best first. */
   route(peer: NodeName): readonly number[];
 }
 
@@ -43,12 +43,12 @@ interface Parcel {
   readonly deliver: () => void;
 }
 
-/** The messages from one daemon to another that have not arrived. */
+/** The messages in flight from one daemon to another. */
 interface Session {
   readonly from: Endpoint;
   readonly to: Endpoint;
   readonly parcels: Parcel[];
-  /** What follows the last of them when the sender was killed. */
+  /** Delivers the close of the connection after the last message, if the sender was killed. */
   hangUp?: () => void;
   scheduled: boolean;
 }
@@ -64,12 +64,12 @@ interface Stream {
 /** The daemon replaces a silent connection after this many tokens. */
 const RECONNECT_TOKENS = 3;
 
-/** What a lost segment costs a session: about the least that Linux waits before it sends one again. */
+/** The delay that a lost segment causes: about Linux's minimum retransmission timeout. */
 const RETRANSMISSION_MS = 200;
 const HEALTHY: Link = { cut: false, tcp: "open", loss: 0, duplication: 0, delayMs: 0.25, jitterMs: 0.25 };
 
 export class Network {
-  /** By sender, by receiver, by number. */
+  /** Indexed by sender, receiver and link number. */
   readonly #links: ReadonlyMap<NodeName, ReadonlyMap<NodeName, readonly Link[]>>;
   readonly #sessions = new Map<Endpoint, Map<Endpoint, Session>>();
   readonly #streams = new WeakMap<Endpoint, WeakMap<Endpoint, Stream>>();
@@ -86,7 +86,7 @@ export class Network {
     this.#links = new Map(nodes.map((from) => [from, new Map(others(from).map((to) => [to, links()]))]));
   }
 
-  /** All links that carry from one node to the other. */
+  /** All links in one direction between two nodes. */
   links(from: NodeName, to: NodeName): readonly Link[] {
     const links = this.#links.get(from)?.get(to);
     if (!links) throw new RangeError(`no link from ${from} to ${to}`);
@@ -99,7 +99,7 @@ export class Network {
     return link;
   }
 
-  /** Everything that goes in or out by that node's interface. */
+  /** Both directions of one link between the node and every peer. */
   interfaceLinks(node: NodeName, number: number): readonly Link[] {
     const others = [...(this.#links.get(node)?.keys() ?? [])];
     return others.flatMap((other) => [this.link(node, other, number), this.link(other, node, number)]);
@@ -116,20 +116,20 @@ export class Network {
     this.resume();
   }
 
-  /** All links as on the first day. */
+  /** Repairs all links. */
   heal(): void {
     this.reset();
     this.resume();
   }
 
-  /** As `heal`, for who is about to break some of them again: `resume` is theirs to call. */
+  /** Like `heal`, but leaves the sessions waiting. The caller applies new faults and then calls `resume`. */
   reset(): void {
     for (const peers of this.#links.values()) {
       for (const links of peers.values()) for (const link of links) Object.assign(link, HEALTHY);
     }
   }
 
-  /** After a link was mended or a route changed: sessions that waited for it go on. */
+  /** Resumes the waiting sessions. Must be called after a link is repaired or a route changes. */
   resume(): void {
     for (const sessions of this.#sessions.values()) {
       for (const session of sessions.values()) this.#pump(session);
@@ -166,14 +166,14 @@ export class Network {
   }
 
   /**
-   * The kernel of a machine whose daemon was killed closes its connections. Those peers are told, after all that had left
-   * before; not those to which no way is whole. To be called before `end`.
+   * The kernel closes the connections of a killed daemon. Each reachable peer is notified after the messages already in
+   * flight. Must be called before `end`.
    */
   hangUp<Peer extends Endpoint>(endpoint: Endpoint, peers: readonly Peer[], tell: (peer: Peer) => void): void {
     for (const peer of peers) this.#session(endpoint, peer).hangUp = () => tell(peer);
   }
 
-  /** The daemon has just ended, and with it its sessions. */
+  /** Ends the sessions of a daemon that has just exited or was killed. */
   end(endpoint: Endpoint): void {
     for (const [from, sessions] of this.#sessions) {
       for (const [to, session] of sessions) {
@@ -185,7 +185,7 @@ export class Network {
     this.#sessions.delete(endpoint);
   }
 
-  /** What the dead had sent: all of it after an orderly end, a beginning of it (perhaps none) after any other. */
+  /** Delivers a dead daemon's messages: all of them after a clean exit, a random prefix after a kill. */
   #bequeath(session: Session): void {
     if (this.#waits(session)) {
       session.parcels.length = 0;
@@ -231,8 +231,8 @@ export class Network {
   }
 
   /**
-   * The best link by the one that dials (of two nodes the one whose name sorts first); none while it is cut.
-   * If only TCP fails on it, the dialer tries the other links.
+   * The link that a session uses: the preferred link of the dialer (the node whose name sorts first), or none while
+   * that link is cut. If only TCP fails on it, the dialer tries the other links.
    */
   #carrier(from: Endpoint, to: Endpoint): number | undefined {
     const [dialer, dialled] = compareNames(from.node, to.node) < 0 ? [from, to] : [to, from];

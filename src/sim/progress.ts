@@ -1,4 +1,4 @@
-/** A line on a terminal's standard error that says how far a long search has come; nothing where nobody watches. */
+/** A progress line for long searches, shown only if standard error is a terminal. */
 import type { SeedOutcome } from "./seed-outcome.js";
 
 const EVERY_MS = 2000;
@@ -9,7 +9,7 @@ export class Progress {
   #simulatedMs = 0;
   #shownAt = this.#began;
 
-  /** `of what`: as in `of 100 seeds`. */
+  /** `suffix` follows the count, as in `of 100 seeds`. */
   constructor(private readonly ofWhat: string) {}
 
   add({ simulatedMs }: SeedOutcome): void {
@@ -19,7 +19,7 @@ export class Progress {
     if (!process.stderr.isTTY || now - this.#shownAt < EVERY_MS) return;
     this.#shownAt = now;
     const speed = Math.round(this.#simulatedMs / (now - this.#began));
-    process.stderr.write(`\r${this.#seeds} ${this.ofWhat}, ${speed} simulated seconds a second\x1b[K`);
+    process.stderr.write(`\r${this.#seeds} ${this.ofWhat}, ${speed} simulated seconds per second\x1b[K`);
   }
 
   end(): void {

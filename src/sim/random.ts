@@ -1,8 +1,8 @@
 /**
- * The only source of chance in the simulator: sfc32 (C. Doty-Humphrey's PractRand), seeded by a number and a label.
+ * The simulator's only source of randomness: sfc32 (from C. Doty-Humphrey's PractRand), seeded by a number and a label.
  *
- * Each part of the world draws from a stream of its own, so that taking one fault out of a schedule does not change
- * what the network does to the rest: a failure can be shrunk.
+ * Each component has its own stream, so that removing one fault from a plan does not change the behaviour of the
+ * network. Shrinking depends on that.
  */
 import { onGrid } from "./event-queue.js";
 
@@ -30,7 +30,7 @@ export class Random {
     return (sum >>> 0) / 2 ** 32;
   }
 
-  /** From `low` to `high`, a time that the clock can show. */
+  /** A number from `low` to `high`, rounded to the clock's resolution. */
   between(low: number, high: number): number {
     return onGrid(low + this.next() * (high - low));
   }

@@ -1,16 +1,16 @@
 /**
- * What truly runs on one machine, and the agents that start, stop and look at it.
+ * The true state of the resources on one machine, and the simulated agents that act on them.
  *
- * Agents of the type `Reloadable` can be reloaded. Agents of the type `Stateful` say what their instance is worth when it is promoted, as Pacemaker's agent of that name: they ask
- * their daemon for it, and end when they are answered.
+ * An instance counts as active from the beginning of its start until a stop succeeds or the power is cut, because an
+ * agent may take its address at any point of the start. Likewise, it counts as promoted from the beginning of a
+ * promotion until a demotion or stop succeeds. The operations of one resource run in sequence, and are killed with
+ * their daemon.
  *
- * An instance counts as active from the moment its start begins until a stop of it has succeeded or the power is cut:
- * nobody can know where in a start an agent takes the address. Likewise it counts as promoted from the beginning of a
- * promotion until a demotion or a stop has succeeded. Operations of one resource run one after the other. They
- * are ended with their daemon, however far they have come.
+ * Agents of type `Reloadable` support reload. Agents of type `Stateful` set a promotion score through their daemon, and
+ * exit when the daemon has answered.
  *
- * What migrates goes on running on the target from the end of `migrate_to` on, as a virtual machine does. A leased address does not: the source
- * lets it go, and `migrate_from` gives it to the target, as the agent `vip` does.
+ * A migrating resource runs on the target from the end of `migrate_to`, like a virtual machine. A leased address
+ * follows the `vip` agent instead: `migrate_to` releases it and `migrate_from` adds it on the target.
  */
 
 import type { OperationSpec } from "../core/cib/operation-spec.js";
@@ -22,18 +22,18 @@ import type { EventQueue } from "./event-queue.js";
 
 export type Activity = "starting" | "started" | "stopping";
 
-/** What an agent shall do instead of its best. */
+/** An injected fault of a resource agent. */
 export interface Misbehaviour {
   readonly resource: ResourceId;
   readonly operation: string;
-  /** Absent: everywhere. */
+  /** By default, all nodes. */
   readonly node?: NodeName;
-  /** How often it still happens. */
+  /** The number of operations that are still affected. */
   times: number;
   readonly how:
     | { readonly kind: "fails"; readonly rc: ExitCode; readonly leavesRunning: boolean }
     | { readonly kind: "hangs"; readonly leavesRunning: boolean }
-    /** Does its work and says something else. */
+    /** Performs the operation, but returns `rc`. */
     | { readonly kind: "lies"; readonly rc: ExitCode }
     | { readonly kind: "slow"; readonly takesMs: Millis };
 }
@@ -45,30 +45,34 @@ interface Job {
   begunAt?: Millis;
 }
 
-/** What an operation takes when nothing is wrong. */
+/** The duration of each operation without faults. */
 const TAKES_MS: Readonly<Record<string, Millis>> = { start: 100, stop: 50, monitor: 10 };
 const OTHERS_TAKE_MS = 30;
 
-/** Measured: a lifetime of a second ends after 1.01 to 1.04 s. */
+/** Measured: the kernel removes an address with a lifetime of 1 s after 1.01 to 1.04 s. */
 const KERNEL_LATE_MS = 50;
 
 const ONLY_LOOKING: readonly string[] = ["monitor", "notify"];
 
 const STATEFUL = "Stateful";
-/** All of its parameters but `file`. */
+/** Can reload all its parameters except `file`. */
 const RELOADABLE = "Reloadable";
 
-/** The world around the agents. */
+/** The callbacks through which agents affect the rest of the world. */
 export interface Surroundings {
   /** An instance has just become active. */
   readonly becameActive: (resource: ResourceId) => void;
-  /** Its promotion has just begun. */
+  /** A promotion has just begun. */
   readonly becamePromoted: (resource: ResourceId) => void;
-  /** The lease of its address has run out; `wasHere`: it ran until then, the machine has not lost power meanwhile. */
+  /**
+   * The lease of an address has expired. `wasActive` is false if the address was already gone, as after a power cut.
+   */
   readonly ranOut: (resource: ResourceId, wasHere: boolean) => void;
-  /** What runs here goes on running on that node, and no longer here; false when that node has no power, or was without since then. */
+  /**
+   * Moves a running instance to `target`. Returns false if the target has been without power at any time after `since`.
+   */
   readonly handOver: (resource: ResourceId, target: NodeName, since: Millis) => boolean;
-  /** The node's attribute is to have that value, or none; `answered` is called when the daemon has answered, or is gone. */
+  /** Sets or deletes a node attribute. `answered` is called when the daemon has answered or exited. */
   readonly setAttribute: (name: string, value: string | undefined, answered: () => void) => void;
 }
 
@@ -77,7 +81,7 @@ export class Resources {
   readonly #promoted = new Set<ResourceId>();
   readonly #jobs = new Map<ResourceId, Job[]>();
   readonly #notifications: string[] = [];
-  /** Of leased addresses: when the kernel takes them away. */
+  /** When the kernel removes each leased address. */
   readonly #leases = new Map<ResourceId, Millis>();
 
   constructor(
@@ -91,7 +95,7 @@ export class Resources {
     return this.#active;
   }
 
-  /** What agents were told of other copies since they were asked last: each as `RESOURCE TYPE-OPERATION NAME=VALUE...`. */
+  /** Returns and clears the clone notifications received, each as `RESOURCE TYPE-OPERATION NAME=VALUE...`. */
   takeNotifications(): readonly string[] {
     return this.#notifications.splice(0);
   }
@@ -100,7 +104,7 @@ export class Resources {
     return this.#promoted;
   }
 
-  /** An operation other than a recurring one is at work or waits. */
+  /** Whether a non-recurring operation is running or queued. */
   get busy(): boolean {
     for (const jobs of this.#jobs.values()) if (jobs.some((job) => job.spec.interval === 0)) return true;
     return false;
@@ -113,10 +117,7 @@ export class Resources {
     if (jobs.length === 1) this.#begin(jobs);
   }
 
-  /**
-   * The kernel's clock for a leased address is set anew; 0: it is taken away, Infinity: it stays. It is late by a few
-   * hundredths of a second.
-   */
+  /** Sets the kernel's lifetime of a leased address: 0 removes it, and Infinity makes it permanent. */
   lease(resource: ResourceId, seconds: number): void {
     if (!this.#active.has(resource)) return;
     const until = this.queue.now + seconds * 1000 + (seconds > 0 ? KERNEL_LATE_MS : 0);
@@ -130,13 +131,13 @@ export class Resources {
     this.surroundings.ranOut(resource, this.kill(resource));
   }
 
-  /** The instance dies by itself. False when there was none. */
+  /** Ends an instance without an operation. Returns false if it was not active. */
   kill(resource: ResourceId): boolean {
     this.#promoted.delete(resource);
     return this.#active.delete(resource);
   }
 
-  /** The daemon is gone, and its agents with it. `hadDone`: whether one had done its work already, of which nobody heard. */
+  /** Kills the running agents, as when the daemon dies. `hadFinished` decides whether an agent's work took effect. */
   cutShort(hadDone: () => boolean): void {
     for (const [job] of [...this.#jobs.values()]) {
       if (job?.begunAt === undefined || ONLY_LOOKING.includes(job.spec.operation)) continue;
@@ -184,7 +185,10 @@ export class Resources {
     });
   }
 
-  /** What the agent has to say: nothing of what it finds stopped, only of what it stops. */
+  /**
+   * The promotion score that the agent sets after an operation. A stop deletes it; a probe of a stopped instance leaves
+   * it alone.
+   */
   #worth({ resource, operation }: OperationSpec): { readonly score: string | undefined } | undefined {
     if (operation === "stop") return { score: undefined };
     if (!this.#active.has(resource)) return undefined;
@@ -259,7 +263,7 @@ export class Resources {
     return OcfRc.ok;
   }
 
-  /** From another machine, where it does not run any more. */
+  /** Completes a live migration to this machine. */
   receive(resource: ResourceId): void {
     this.#set(resource, "started");
   }
@@ -270,7 +274,7 @@ export class Resources {
     this.surroundings.becamePromoted(resource);
   }
 
-  /** A promotion that failed has left it as it was, unless it is said to have gone through. */
+  /** A failed promotion leaves the instance unpromoted, unless `leavesRunning` is set. */
   #settlePromotion({ resource }: OperationSpec, leavesRunning: boolean): void {
     if (!leavesRunning) this.#promoted.delete(resource);
   }
@@ -307,7 +311,7 @@ export class Resources {
 
 const NOTIFY = "CRM_meta_notify_";
 
-/** Only what is not empty. */
+/** Omits empty variables. */
 function notificationText({ resource, params }: OperationSpec): string {
   const facts = Object.entries(params)
     .filter(([name, value]) => name.startsWith(NOTIFY) && value.trim() !== "")
@@ -329,7 +333,7 @@ function isLeased({ params }: OperationSpec): boolean {
   return params.CRM_meta_requires === "lease";
 }
 
-/** It is here by this operation, and was not before. */
+/** Whether the operation makes the resource active on this machine. */
 function isArrival(spec: OperationSpec): boolean {
   return spec.operation === "start" || (spec.operation === "migrate_from" && isLeased(spec));
 }

@@ -1,4 +1,4 @@
-/** Plays a story against a core: each step's output, and where it stopped if a promise was broken. */
+/** Runs a scenario against a core and collects the output of each step. */
 import type { NodeCore } from "./host.js";
 import { parseScenario, ScenarioError, type ScenarioStep, withOutput } from "./scenario.js";
 import { Story } from "./story.js";
@@ -7,13 +7,16 @@ import { type ParseConfiguration, runVerb } from "./verbs.js";
 import { Violation } from "./violation.js";
 
 export interface Played {
-  /** The story with the output that it has now. */
+  /** The scenario with its actual output. */
   readonly text: string;
-  /** The steps whose output is not the expected one. */
+  /** The steps whose actual output differs from the expected output. */
   readonly differing: readonly ScenarioStep[];
 }
 
-/** With `debug` the output has the finest lines too, and differs from what is expected. */
+/**
+ * With `debug`, the output is the log text of all events, so it never matches the expected output. Throws a
+ * ScenarioError for an invalid step or a violated invariant.
+ */
 export function playScenario<State>(
   text: string,
   core: NodeCore<State>,

@@ -1,17 +1,16 @@
 /**
- * The text of a cluster story (`.scn`): comments, steps at the margin, indented bodies, expected output behind `|`.
- *
- * Reading it and putting fresh output into it are the only things done here; what the steps mean is in verbs.ts.
+ * The syntax of a scenario file (`.scn`): `#` comments, unindented steps, indented bodies, and expected output after
+ * `|`. The steps are defined in verbs.ts.
  */
 export interface ScenarioStep {
   /** Counted from 1. */
   readonly line: number;
   readonly verb: string;
   readonly words: readonly string[];
-  /** The indented lines below it, without their indentation. */
+  /** The indented lines below the step, trimmed. */
   readonly body: readonly string[];
   readonly expected: readonly string[];
-  /** Of its last line that is not output, counted from 0. */
+  /** The index, from 0, of the step's last line before its output. */
   readonly lastLine: number;
 }
 
@@ -38,8 +37,8 @@ export function parseScenario(text: string): readonly ScenarioStep[] {
     if (take((line) => COMMENT.test(line)).length > 0) continue;
     const line = at + 1;
     const head = lines[at++] as string;
-    if (head.startsWith("|")) throw new ScenarioError(line, "output that belongs to no step");
-    if (INDENTED.test(head)) throw new ScenarioError(line, "an indented line below a step that ended");
+    if (head.startsWith("|")) throw new ScenarioError(line, "expected output must directly follow a step");
+    if (INDENTED.test(head)) throw new ScenarioError(line, "an indented line must directly follow a step");
     const body = take((next) => INDENTED.test(next)).map((next) => next.trim());
     const lastLine = at - 1;
     const expected = take((next) => next.startsWith("|")).map((next) => next.replace(/^\| ?/, "").trimEnd());
@@ -49,7 +48,7 @@ export function parseScenario(text: string): readonly ScenarioStep[] {
   return steps;
 }
 
-/** The same text with the output of each step (in their order) in place of the one that it has. */
+/** Replaces the expected output of each step with `outputs`, given in the order of the steps. */
 export function withOutput(
   text: string,
   steps: readonly ScenarioStep[],

@@ -1,6 +1,6 @@
 /**
- * The search for a broken promise: seed after seed; the first that breaks one is shrunk to the faults that it takes, and
- * printed with its last lines and the command that replays it.
+ * Searches seeds for an invariant violation. The first failing seed is shrunk to the faults that it needs, and printed
+ * with the end of its trace and the command that replays it.
  */
 import { createHash } from "node:crypto";
 import { describeFault, type PlannedFault } from "./fault-plan.js";
@@ -17,7 +17,7 @@ const LAST_LINES = 40;
 
 type Kind = Omit<FuzzOptions, "seed">;
 
-/** 0 when no seed breaks a promise, 1 otherwise. */
+/** Returns the exit code: 0 if no seed violates an invariant, otherwise 1. */
 export async function search(range: SeedRange, kind: Kind, workers: number): Promise<number> {
   const began = performance.now();
   const progress = new Progress(`of ${range.count} seeds`);
@@ -36,9 +36,9 @@ function summarise(outcomes: readonly SeedOutcome[], { nodes, minutes }: Kind, s
   const simulated = outcomes.reduce((sum, { simulatedMs }) => sum + simulatedMs, 0) / 1000;
   const digest = createHash("sha256");
   for (const outcome of outcomes) digest.update(outcome.digest);
-  console.log(`${outcomes.length} seeds, ${nodes} nodes, ${minutes} min of faults each: no promise broken`);
+  console.log(`${outcomes.length} seeds, ${nodes} nodes, ${minutes} min of faults each: no invariant violated`);
   const speed = Math.round(simulated / seconds);
-  console.log(`${Math.round(simulated)} simulated seconds in ${seconds.toFixed(1)} s: ${speed} a second`);
+  console.log(`${Math.round(simulated)} simulated seconds in ${seconds.toFixed(1)} s: ${speed} per second`);
   console.log(`digest of all traces: ${digest.digest("hex").slice(0, 16)}`);
 }
 
@@ -49,7 +49,7 @@ function report(options: FuzzOptions): void {
   if (smallest.violation?.facts.stack) console.log(smallest.violation.facts.stack);
   describeWorld(options);
   console.log(
-    `${smallest.plan.length} of its ${whole.plan.length} faults are enough (their times leave out the healing between them):`,
+    `${smallest.plan.length} of its ${whole.plan.length} faults are enough (times exclude the healing phases):`,
   );
   for (const fault of smallest.plan) console.log(`  ${describeFault(fault)}`);
   for (const line of smallest.trace().slice(-LAST_LINES)) console.log(line);
@@ -84,13 +84,13 @@ function replayArguments(options: FuzzOptions, plan: readonly PlannedFault[]): s
   return [`--seed ${seed} --nodes ${nodes} --minutes ${minutes}`, ...pinned, `--only ${only || "none"}`].join(" ");
 }
 
-/** 0 when that world breaks no promise, 1 otherwise. */
+/** Runs one seed, optionally with only some of its faults. Returns the exit code: 1 for a violation, otherwise 0. */
 export function replay(options: FuzzOptions, only: readonly number[] | undefined, trace: boolean): number {
   const plan = fuzzPlan(options).filter((fault) => only === undefined || only.includes(fault.number));
   const result = fuzz(options, productionCore, plan);
   describeWorld(options);
   for (const fault of plan) console.log(describeFault(fault));
   if (trace) for (const line of result.trace()) console.log(line);
-  console.log(`seed ${options.seed}: ${result.violation?.message ?? "no promise broken"}`);
+  console.log(`seed ${options.seed}: ${result.violation?.message ?? "no invariant violated"}`);
   return result.violation ? 1 : 0;
 }

@@ -1,4 +1,4 @@
-/** What came of one seed, small enough to be handed from a worker to the one who counts. */
+/** The result of one seed, small enough to send from a worker thread. */
 import { createHash } from "node:crypto";
 import type { Millis } from "../core/model/duration.js";
 import { fuzz } from "./fuzz.js";
@@ -8,9 +8,9 @@ import type { NodeCore } from "./host.js";
 export interface SeedOutcome {
   readonly seed: number;
   readonly simulatedMs: Millis;
-  /** SHA-256 of its trace. */
+  /** The SHA-256 of the trace. */
   readonly digest: string;
-  /** The rule that was broken. */
+  /** The violated rule, if any. */
   readonly broken: string | undefined;
 }
 

@@ -1,8 +1,8 @@
 /**
- * Many seeds, spread over the cores of this machine.
+ * Runs many seeds on worker threads.
  *
- * Each seed is a world of its own, so it matters to nobody where it runs: the outcomes are handed over in the order of the
- * seeds, and end with the first one that breaks a promise, however many workers there are.
+ * The result does not depend on the number of workers: outcomes are returned in seed order, and end with the first seed
+ * that violates an invariant.
  */
 import { Worker } from "node:worker_threads";
 import type { FuzzOptions } from "./fuzz-world.js";
@@ -18,15 +18,15 @@ export interface PoolOptions {
   readonly workers: number;
   /** `production`, or the name of a mutant. */
   readonly core: string;
-  /** What the name of a rule must begin with for the search to end there; by default any rule will do. */
+  /** Only a violated rule with this prefix ends the search. By default any rule does. */
   readonly rule?: string;
-  /** Told whenever a seed is done, in whatever order they end. */
+  /** Called for each finished seed, in any order. */
   readonly onDone?: (outcome: SeedOutcome) => void;
 }
 
 type Kind = Omit<FuzzOptions, "seed">;
 
-/** All outcomes up to the first seed that breaks a promise (or such a one as is looked for), in the order of the seeds. */
+/** Returns the outcomes in seed order, up to and including the first matching violation. */
 export async function runSeeds(range: SeedRange, kind: Kind, options: PoolOptions): Promise<readonly SeedOutcome[]> {
   const queue = new SeedQueue(range, options.rule ?? "");
   const take = (outcome: SeedOutcome) => {
@@ -68,7 +68,7 @@ function runInThread(
   });
 }
 
-/** Which seeds are left to run: none above one that broke a promise. */
+/** Hands out seeds, but none above a seed that has failed. */
 class SeedQueue {
   readonly #outcomes: SeedOutcome[] = [];
   #next: number;

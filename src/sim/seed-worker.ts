@@ -1,4 +1,4 @@
-/** A thread that runs one seed after another, each as it is told, against the core that it was started for. */
+/** A worker thread of seed-pool.ts: runs each seed that it receives against one core. */
 import { parentPort, workerData } from "node:worker_threads";
 import type { FuzzOptions } from "./fuzz-world.js";
 import { coreNamed } from "./mutants.js";

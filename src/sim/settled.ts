@@ -1,9 +1,8 @@
 /**
- * S5: has the cluster reached what its scheduler computes, and is that what truly runs?
+ * The convergence invariant (S5), checked when the cluster is idle.
  *
- * Asked when nothing happens any more. The scheduler is handed the DC's own configuration and status: it must find
- * nothing left to do; what it places on a node must be truly active there, and what it places nowhere must be active on
- * no member.
+ * Given the DC's configuration and status, the scheduler must find nothing to do. A resource that it places on a node
+ * must really be active there, and one that it places nowhere must be active on no member.
  */
 import { buildHistory } from "../core/cib/history.js";
 import { nodeIdsByName } from "../core/cib/membership-config.js";
@@ -19,14 +18,14 @@ import type { Action } from "../core/scheduler/graph.js";
 import { type Placement, schedule } from "../core/scheduler/schedule.js";
 import type { World } from "./world.js";
 
-/** What is still amiss in the partitions that may act, in sentences; empty when settled. */
+/** Describes how the quorate partitions differ from the scheduler's placement. Empty if they have converged. */
 export function unsettled<State>(world: World<State>): readonly string[] {
   return coordinators(world)
     .filter((state) => state.quorate)
     .flatMap((state) => amissWith(world, state));
 }
 
-/** What each running DC shows. One in a healthy cluster, none or several in a broken one. */
+/** The state of each running DC: one in a healthy cluster, otherwise none or several. */
 export function coordinators<State>(world: World<State>): readonly ClusterState[] {
   return world.machines.flatMap(({ name, daemon }) => {
     const state = daemon?.frozen ? undefined : world.stateOf(name);
@@ -34,7 +33,7 @@ export function coordinators<State>(world: World<State>): readonly ClusterState[
   });
 }
 
-/** After all faults: every node is in one quorate view. */
+/** Empty if all nodes are in one quorate view. */
 export function notTogether<State>(world: World<State>): readonly string[] {
   const dcs = coordinators(world);
   if (dcs.length !== 1) return [`there are ${dcs.length} DCs: ${dcs.map((state) => state.self).join(" ")}`];
@@ -45,7 +44,7 @@ export function notTogether<State>(world: World<State>): readonly string[] {
   return state?.quorate ? [] : ["the view of all nodes is not quorate"];
 }
 
-/** All who run have the same history on their disks: what one of them lacked was brought to it. */
+/** Empty if all running nodes have the same revision history on disk. */
 export function differingHistories<State>(world: World<State>): readonly string[] {
   const histories = world.machines
     .filter(({ daemon }) => daemon)
@@ -83,13 +82,13 @@ function amissWith<State>(world: World<State>, state: ClusterState): readonly st
   ];
 }
 
-/** What is promoted is known to be, and nothing else is taken for it. */
+/** Compares the instances that the DC has as promoted on a node with those that really are. */
 function misjudged<State>(world: World<State>, state: ClusterState, node: NodeName): readonly string[] {
   const known = sortedNames(promotedOn(state, node)).join(" ");
   const truly = sortedNames(world.machine(node).resources.promoted).join(" ");
   return known === truly
     ? []
-    : [`on ${node} is promoted: ${truly || "nothing"}; ${state.self} knows: ${known || "nothing"}`];
+    : [`promoted on ${node}: ${truly || "nothing"}; according to ${state.self}: ${known || "nothing"}`];
 }
 
 function promotedOn({ revision, status, layout, quorate }: ClusterState, node: NodeName): ReadonlySet<string> {
@@ -128,7 +127,7 @@ function inWords(action: Action): string {
   }
 }
 
-/** The journal is the same at every member: the same entries, with the same content, in the same order. */
+/** Empty if every member has the same journal entries as its DC, in the same order. */
 export function differingJournals<State>(world: World<State>): readonly string[] {
   return coordinators(world).flatMap(({ self, view }) => {
     const own = world.journalOf(self);

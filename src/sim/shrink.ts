@@ -1,15 +1,15 @@
 /**
- * Shrinks a plan that breaks a promise: takes faults out, half of them at a time, then fewer, as long as the same
- * promise still breaks. What is left is a story that a person can read.
+ * Shrinks a failing fault plan by delta debugging: removes ever smaller chunks of faults while the same rule is still
+ * violated.
  */
 import type { PlannedFault } from "./fault-plan.js";
 
 export function shrink(
   plan: readonly PlannedFault[],
-  /** The rule that this plan breaks, if any. */
+  /** Returns the rule that a plan violates, if any. */
   broken: (plan: readonly PlannedFault[]) => string | undefined,
   rule: string,
-  /** How often `broken` may be asked. */
+  /** The maximum number of runs. */
   tries: number,
 ): readonly PlannedFault[] {
   let best = plan;

@@ -1,4 +1,4 @@
-/** Stories in files: played, compared with what they say, brought up to date, or disturbed. */
+/** Runs scenario files for the command line: compares or rewrites their output, or adds random faults. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { readConfiguration } from "./configuration-text.js";
 import { disturbing } from "./disturbed-story.js";
@@ -10,7 +10,7 @@ import type { SeedRange } from "./seed-pool.js";
 
 const LAST_LINES = 40;
 
-/** 0 when all of them print what they say, 1 otherwise. */
+/** Returns the exit code: 0 if every file has the expected output, otherwise 1. */
 export function playStories(files: readonly string[], rewrite: boolean, trace: boolean): number {
   return files.map((file) => playFile(file, rewrite, trace)).every((fine) => fine) ? 0 : 1;
 }
@@ -21,7 +21,11 @@ function playFile(file: string, rewrite: boolean, trace: boolean): boolean {
     const { text: fresh, differing } = playScenario(text, productionCore, readConfiguration, trace);
     if (trace) console.log(fresh);
     else if (rewrite) writeFileSync(file, fresh);
-    else for (const step of differing) console.log(`${file}:${step.line}: ${step.verb} prints something else`);
+    else
+      for (const step of differing)
+        console.log(
+          `${file}:${step.line}: the output of "${step.verb}" differs; to see how, run with --rewrite and read git diff`,
+        );
     return differing.length === 0 || rewrite || trace;
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
@@ -30,7 +34,7 @@ function playFile(file: string, rewrite: boolean, trace: boolean): boolean {
   }
 }
 
-/** Each of them as often as there are seeds, or until a promise is broken. 0 when none is, 1 otherwise. */
+/** Runs each file once per seed with extra faults. Returns the exit code: 1 for a violation, otherwise 0. */
 export function disturbStories(files: readonly string[], seeds: SeedRange, trace: boolean): number {
   return files.map((file) => disturbFile(file, seeds, trace)).every((fine) => fine) ? 0 : 1;
 }
@@ -41,7 +45,7 @@ function disturbFile(file: string, { from, count }: SeedRange, traced: boolean):
     const { violation, faults, trace } = disturb(seed);
     if (traced) console.log(trace().join("\n"));
     if (!violation) continue;
-    console.log(`${file}: ${violation.message}\nwith these faults more:`);
+    console.log(`${file}: ${violation.message}\nwith these extra faults:`);
     for (const fault of faults) console.log(`  ${describeFault(fault)}`);
     if (!traced) console.log(trace().slice(-LAST_LINES).join("\n"));
     console.log(`replay: npm run sim -- ${file} --disturbed 1 --from ${seed} --trace`);

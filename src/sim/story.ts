@@ -1,6 +1,4 @@
-/**
- * A story in progress: the world of a scenario, what was set up before it began, and how far its trace was shown.
- */
+/** A running scenario: its world, its setup, and how much of the trace and the journal it has printed. */
 import type { Configuration } from "../core/cib/configuration.js";
 import { entryKey, type JournalEntry } from "../core/journal/entry.js";
 import { formatDuration, type Millis, parseDuration } from "../core/model/duration.js";
@@ -29,19 +27,19 @@ export class Story<State> {
     return this.#world;
   }
 
-  /** Nodes have started at least once: what is configured now goes through a command. */
+  /** Whether the nodes have started. From then on, `config` steps go through a request. */
   get begun(): boolean {
     return this.#begun;
   }
 
   found(options: WorldOptions, off: readonly NodeName[]): void {
-    if (this.#world) throw new RangeError("one cluster to a story");
+    if (this.#world) throw new RangeError("a scenario can have only one cluster step");
     this.#world = new World(this.core, options);
     this.#off = off;
     for (const node of off) this.#world.machine(node);
   }
 
-  /** Every disk holds this configuration from the beginning. */
+  /** Puts the configuration on every disk before the nodes start. */
   preload(configuration: Configuration): void {
     const version = { epoch: 0, number: 1 };
     const comment = this.world.noteCause("", { code: "initial", text: "initial configuration" });
@@ -50,7 +48,7 @@ export class Story<State> {
     this.world.invariants.given(revision);
   }
 
-  /** All nodes start at once, at the first `run`. */
+  /** Boots all nodes at once. Called by the first `run` step. */
   begin(): void {
     if (this.#begun) return;
     this.#begun = true;
@@ -75,7 +73,7 @@ export class Story<State> {
     });
   }
 
-  /** Entries of the journal that this story has not shown yet. */
+  /** Returns the entries that no earlier call has returned. */
   unshown(entries: readonly JournalEntry[]): readonly JournalEntry[] {
     const fresh = entries.filter(({ id }) => !this.#entriesShown.has(entryKey(id)));
     for (const { id } of fresh) this.#entriesShown.add(entryKey(id));
@@ -101,6 +99,6 @@ export class Story<State> {
 
 export function duration(text: string): Millis {
   const ms = parseDuration(text);
-  if (ms === undefined) throw new RangeError(`${text} is no duration: 500ms, 5s, 2min`);
+  if (ms === undefined) throw new RangeError(`invalid duration "${text}"; use a form such as 500ms, 5s or 2min`);
   return ms;
 }

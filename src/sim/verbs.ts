@@ -1,43 +1,61 @@
 /**
- * What the steps of a story mean: one short handler per verb, from the words of the step to lines of output.
+ * The steps of a scenario: one handler per verb, from the step's arguments to its output lines.
  *
- * cluster NODE[:VOTES]... [token=1s] [boot=10s|never] [off=NODE,...] [seed=1] [links=1]
- *         [two_node] [wait_for_all] [auto_tie_breaker] [last_man_standing] [expected_votes=5] ...
- *         [later=NODE,...]                    machines that are no nodes yet, and do not start by themselves
- * config                                      body: crm lines; before the first run on every disk, later by a command
- * run until=idle [within=120s] | run for=5s   output: the trace
- * crash NODE...   boot NODE...                power
- * kill NODE...    restart NODE...             the daemon alone
- * reset NODE...                               its connections, as seen by its peers; it lives on
- * slow-loop NODE lag=300ms                    each input takes its loop so long; lag=0s: as quick as ever
- * freeze NODE...  thaw NODE...  shutdown NODE...
- * partition a b | c      heal      cut a->b   (a<->b: both ways)      mend a->b
- * loss 30% [a->b]   duplicate 30% [a->b]   delay 50ms [a->b]   jitter 50ms [a->b]
- *                                             cut, mend and these four take link=1: on no other link than that
- * tcp drop|reset|mtu|open [a->b] [link=1]     heartbeats still pass
- * hang NODE disk|executor|messages            until `release NODE PART`, or until the daemon ends
- * shown NODE                                  the faults and running resources that status reports there
- * link-down NODE LINK     link-up NODE LINK   the interface of one node
- * disk NODE full | disk NODE ok | disk NODE sync=500ms
- * disk NODE lost | restored=60s | damaged=history|epoch     while no daemon runs there
- * clock NODE rate=1.01 | clock NODE wall=-3600s | clock NODE reset           to 1970
- * fence-device NAME [takes=5s] [works|fails|hangs|lies|late=30s]
- * op-fail RSC OP rc=7 [on NODE] [times=1] [leaves=running]     op-hang RSC OP ...    op-lie RSC OP rc=0 ...
- * op-slow RSC OP takes=5s ...
- * kill-resource RSC on NODE [silent|address]  address: what is gone is its address
- * witness cut NODE... | mend [NODE...] | delay 50ms [NODE...]     its lines to the nodes
- * witness kill | crash | start | rate=1.01    its process, its power, its clock
- * witness                                     who has its votes
- * repeat 20                                   body: steps that have no body, that many times
- * crm ... [via=NODE]                          as an operator types it
- * join NODE ADDRESS    joined                 a machine with a token is taken in; what its command does when it is a node
- * attribute NODE NAME VALUE [delay=5s]        as an agent there says it
- * retries                                     from now on commands retry, as the real client does
- * mark NAME [via=NODE]                        a write whose survival is watched
- * notified NODE                               what agents there were told of other copies, since it was asked last
- * status      holders RSC      history NODE    what is on its disk
- * fencing NODE                                what it knows of fencing, newest first
- * journal NODE                                what is new in its journal, and who has the same one
+ * Setup and time
+ *   cluster NODE[:VOTES]... [token=1s] [boot=10s|never] [seed=1] [links=1] [QUORUM-OPTION[=VALUE]]...
+ *           [off=NODE,...]                    nodes that stay powered off at first
+ *           [later=NODE,...]                  machines that are not members yet, and stay powered off
+ *           [watchdog=5s] [no_watchdog=NODE,...]
+ *   config                                    body: crm lines; preloaded before the first run, later loaded
+ *   run until=idle [within=120s] | for=5s     prints the trace
+ *   repeat COUNT                              body: steps without bodies
+ *
+ * Machines and daemons
+ *   crash NODE... | boot NODE...              cut or restore power
+ *   kill NODE... | restart NODE...            kill or start the daemon only
+ *   shutdown NODE...                          stop the daemon cleanly
+ *   freeze NODE... | thaw NODE...             pause or resume the daemon
+ *   slow-loop NODE lag=300ms                  delay each input; lag=0s ends this
+ *   hang NODE disk|executor|messages          until `release NODE PART`, or until the daemon exits
+ *   disk NODE full|ok|sync=500ms
+ *   disk NODE lost|restored=60s|damaged=history|damaged=epoch      only while no daemon runs
+ *   clock NODE rate=1.01|wall=-3600s|reset    reset: set the wall clock to 1970
+ *   watchdog NODE broken
+ *
+ * Network (PATH is a->b, a<->b or a node, and by default all paths; link=1 selects one link)
+ *   partition a b | c
+ *   heal
+ *   cut PATH | mend PATH
+ *   loss 30% [PATH] | duplicate 30% [PATH] | delay 50ms [PATH] | jitter 50ms [PATH]
+ *   tcp drop|reset|mtu|open [PATH]            heartbeats still pass
+ *   reset NODE...                             peers see its connections closed, but the daemon lives
+ *   link-down NODE LINK | link-up NODE LINK   one interface
+ *   witness cut NODE... | mend [NODE...] | delay 50ms [NODE...]
+ *   witness kill|crash|start|rate=1.01        its process, power and clock
+ *
+ * Agents and fence devices (the op- verbs also take [on NODE] [times=1])
+ *   op-fail RSC OP rc=7 [leaves=running] | op-hang RSC OP [leaves=running]
+ *   op-lie RSC OP rc=0 | op-slow RSC OP takes=5s
+ *   kill-resource RSC on NODE [silent|address]
+ *   attribute NODE NAME VALUE [delay=5s]      set a transient attribute, as an agent would
+ *   fence-device NAME [takes=5s] [works|fails|hangs|lies|late=30s]
+ *
+ * Commands
+ *   crm ... [via=NODE]                        see commands.ts
+ *   join NODE ADDRESS                         admit a machine, as with a join token
+ *   finish-join                               adapt the quorum options to the new cluster size
+ *   write NAME [via=NODE]                     a configuration write that the S2 invariant tracks
+ *   retries                                   from now on, commands retry like the real client
+ *
+ * Output
+ *   status                                    each DC's node states, and what really runs on the nodes
+ *   holders RSC                               where the resource really runs
+ *   reported NODE                             the faults and resources in the node's status report
+ *   history NODE                              the revisions on its disk, newest first
+ *   fencing NODE                              its fencing history, newest first
+ *   journal NODE                              its new journal entries, and the nodes with an identical journal
+ *   notifications NODE                        the clone notifications since the last such step
+ *   witness                                   the view that holds the witness's votes
  */
 
 import type { Configuration } from "../core/cib/configuration.js";
@@ -65,7 +83,7 @@ export type ParseConfiguration = (
   nodeIds: Readonly<Record<NodeName, number>>,
 ) => Configuration;
 
-/** The words of a step: bare ones in order, `name=value` ones by name. */
+/** The arguments of a step: positional ones in order, and `name=value` ones by name. */
 interface Arguments {
   readonly bare: readonly string[];
   readonly named: ReadonlyMap<string, string>;
@@ -91,7 +109,8 @@ export function runVerb<State>(
   if (verb === "config") return configure(story, body, parse);
   if (verb === "repeat") return repeat(story, Number(word(words, 0)), body, parse);
   const handler = HANDLERS[verb];
-  if (!handler) throw new RangeError(`no such verb: ${verb}; there are config, ${sortedKeys(HANDLERS).join(", ")}`);
+  if (!handler)
+    throw new RangeError(`unknown verb ${verb}; use one of: config, repeat, ${sortedKeys(HANDLERS).join(", ")}`);
   return handler(story, { bare, named, body }) ?? [];
 }
 
@@ -149,7 +168,7 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   "kill-resource": (story, { bare }) => {
     const [resource = "", on, node = "", how = "process"] = bare;
     if (on !== "on" || (how !== "process" && how !== "silent" && how !== "address")) {
-      throw new RangeError("kill-resource RSC on NODE [silent|address]");
+      throw new RangeError("usage: kill-resource RSC on NODE [silent|address]");
     }
     story.world.killResource(node, resource, how);
     return [];
@@ -206,7 +225,7 @@ function foundCluster<State>(story: Story<State>, { bare, named }: Arguments): u
   story.found(options, [...(named.get("off")?.split(",") ?? []), ...later]);
 }
 
-/** The words that are quorum options, as an administrator would write them. */
+/** Reads the quorum options among the arguments of `cluster`. */
 function storyQuorum(
   bare: readonly string[],
   named: ReadonlyMap<string, string>,
@@ -262,11 +281,11 @@ function joined<State>(story: Story<State>): readonly string[] {
   return [];
 }
 
-/** The node on which a command is typed: the first with a daemon that answers. */
+/** The node that receives a command: `via`, or else the first one with a responsive daemon. */
 function typedOn<State>(story: Story<State>, via?: NodeName): NodeName {
   if (via !== undefined) return via;
   const machine = story.world.machines.find(({ daemon }) => daemon && !daemon.frozen);
-  if (!machine) throw new RangeError("no daemon runs that could take a command");
+  if (!machine) throw new RangeError("no daemon is running to receive the command");
   return machine.name;
 }
 
@@ -277,12 +296,12 @@ function partition<State>(story: Story<State>, words: readonly string[]): readon
     .map((group) => group.trim().split(/\s+/));
   for (const node of groups.flat()) story.world.machine(node);
   const missing = story.world.options.nodes.filter((node) => !groups.flat().includes(node));
-  if (missing.length > 0) throw new RangeError(`on which side is ${missing.join(" and ")}?`);
+  if (missing.length > 0) throw new RangeError(`every node must be in a partition; missing: ${missing.join(" ")}`);
   story.world.network.partition(groups);
   return [];
 }
 
-/** `a->b` one way, `a<->b` both, a bare name: everything to and from it; nothing: everything. */
+/** `path` is `a->b` for one direction, `a<->b` for both, a node for all its links, or undefined for all links. */
 function setLinks<State>(
   story: Story<State>,
   { named }: Arguments,
@@ -344,7 +363,8 @@ function fenceDevice<State>(story: Story<State>, { bare, named }: Arguments): un
 
 function breakWatchdog<State>(story: Story<State>, node: NodeName, how: string): void {
   const { watchdog } = story.world.machine(node);
-  if (!watchdog || how !== "broken") throw new RangeError("watchdog NODE broken: of a node that has one");
+  if (!watchdog || how !== "broken")
+    throw new RangeError("usage: watchdog NODE broken (the node must have a watchdog)");
   watchdog.broken = true;
 }
 
@@ -354,7 +374,7 @@ function misbehave<State>(
   how: Misbehaviour["how"],
 ): readonly string[] {
   const [resource = "", operation = "", on, node] = bare;
-  if (on !== undefined && on !== "on") throw new RangeError(`${on}: OP-FAULT RSC OP [on NODE] [times=N]`);
+  if (on !== undefined && on !== "on") throw new RangeError(`unexpected "${on}"; expected RSC OP [on NODE] [times=N]`);
   if (node !== undefined) story.world.machine(node);
   const times = Number(named.get("times") ?? 1);
   story.world.misbehaviours.push({ resource, operation, ...(node === undefined ? {} : { node }), times, how });
@@ -388,7 +408,7 @@ function witness<State>(story: Story<State>, { bare, named }: Arguments): readon
   }
 }
 
-/** What each DC says of its nodes, and beside it what truly runs there. */
+/** Each DC's view of its nodes, with the resources that really run there. */
 function status<State>(story: Story<State>): readonly string[] {
   const dcs = coordinators(story.world);
   if (dcs.length === 0) return ["no DC"];
@@ -418,7 +438,7 @@ function history<State>(story: Story<State>, node: NodeName): readonly string[] 
 }
 
 function each(nodes: readonly NodeName[], act: (node: NodeName) => void): readonly string[] {
-  if (nodes.length === 0) throw new RangeError("which node?");
+  if (nodes.length === 0) throw new RangeError("a node name is missing");
   for (const node of nodes) act(node);
   return [];
 }
@@ -431,7 +451,7 @@ function journal<State>(story: Story<State>, node: NodeName): readonly string[] 
   return [...story.unshown(own).map((entry) => formatEntry(entry, story.formatter)), `identical on: ${text}`];
 }
 
-/** Newest first, as that node knows it. */
+/** The node's fencing history, newest first. */
 function fencing<State>(story: Story<State>, node: NodeName): readonly string[] {
   const records = (story.world.stateOf(node)?.status.fencing ?? []).map(
     ({ action, target, delegate, device, state, reason }) =>
@@ -482,13 +502,13 @@ function need(named: ReadonlyMap<string, string>, name: string): string {
 
 function word(words: readonly string[], index: number): string {
   const found = words[index];
-  if (found === undefined) throw new RangeError("a word is missing");
+  if (found === undefined) throw new RangeError("an argument is missing");
   return found;
 }
 
 function share(text = ""): number {
   const match = /^(\d+(?:\.\d+)?)%$/.exec(text);
-  if (!match) throw new RangeError(`${text} is no share: 30%`);
+  if (!match) throw new RangeError(`invalid percentage "${text}"; use a form such as 30%`);
   return Math.min(1, Number(match[1]) / 100);
 }
 

@@ -1,4 +1,4 @@
-/** A promise that did not hold, or a core that threw: the run ends here, with the facts. */
+/** A violated invariant, or an exception in a core. It ends the run. */
 export class Violation extends Error {
   constructor(
     readonly rule: string,
@@ -9,7 +9,7 @@ export class Violation extends Error {
   }
 }
 
-/** What it throws of that kind; anything else it throws is passed on. */
+/** Runs `act` and returns the Violation that it throws, if any. Other errors propagate. */
 export function violationOf(act: () => void): Violation | undefined {
   try {
     act();

@@ -1,14 +1,14 @@
 /**
- * A machine's watchdog: a clock of its own that resets the machine when it was not fed in time, whatever its daemon does.
+ * A machine's hardware watchdog, which resets the machine unless it is fed in time.
  *
- * It is the truth by which the promise is judged: what ran on a guarded machine that lost its power some other way is over, for
- * all that the survivors may count on, when the device would have reset it.
+ * The timer keeps running after a power cut: its expiry is the moment from which survivors may assume that the
+ * machine's resources have stopped, and S1 is checked against that.
  */
 import type { Millis } from "../core/model/duration.js";
 import type { EventQueue } from "./event-queue.js";
 
 export class Watchdog {
-  /** It no longer resets anything; nobody can see that. */
+  /** A broken watchdog silently fails to reset its machine. */
   broken = false;
   #fedAt: Millis | undefined;
 

@@ -1,10 +1,10 @@
 /**
- * The witness of a world: a machine of its own, with a line to each node, that runs the production arbiter.
+ * The simulated witness: a separate machine with a link to each node, which runs the production arbiter.
  *
- * A question goes over a connection, as over TCP: while the line is cut it waits, and goes on when it is mended; in a third
- * of the lease that it asks for it is given up, and the connection with it. What was on its way over that still reaches the
- * witness as long as no newer connection of the node has taken its place, but is answered to nobody. A process that is not
- * there refuses at once; a machine without power says nothing. A new process knows nothing of the old one.
+ * Requests travel over a TCP-like connection and wait while the link is cut. After a third of the requested lease, the
+ * node times out and drops the connection. Requests in flight on a dropped connection still reach the witness, unless a
+ * newer connection has replaced it, but their answers are lost. A stopped process refuses connections; a machine
+ * without power does not respond. A restarted process keeps only its disk state.
  */
 
 import type { WitnessOptions } from "../core/cib/membership-config.js";
@@ -25,12 +25,12 @@ import type { WitnessAnswer, WitnessQuestion } from "../core/witness/question.js
 import type { EventQueue } from "./event-queue.js";
 import type { Endpoint } from "./network.js";
 
-/** What the production witness has by default. */
+/** The production default. */
 const LONGEST_LEASE_MS: Millis = 10_000;
 const DELAY_MS: Millis = 0.5;
 const CLUSTER = "sim";
 
-/** Both ways. */
+/** Applies to both directions. */
 export interface WitnessLine {
   cut: boolean;
   delayMs: Millis;
@@ -38,31 +38,30 @@ export interface WitnessLine {
 
 interface Connection {
   readonly node: NodeName;
-  /** Of the process at the other end. */
+  /** The number of the witness process that the connection was opened to. */
   readonly process: number;
   readonly open: Map<number, (outcome: AskOutcome) => void>;
   ended: boolean;
 }
 
 export class Witness {
-  /** `no power`: nothing comes back. */
   state: "runs" | "ended" | "no power" = "runs";
-  /** Of its own clock; 1 is right. */
+  /** The speed of the witness's clock; 1 is exact. */
   #clockRate = 1;
   #clockSince: Millis = 0;
   #clockThen: Millis = 0;
-  /** Counts its starts. */
+  /** Incremented on every start. */
   #process = 1;
-  /** The first one was there long before the world began. */
+  /** The first process started long before the simulation. */
   #startedAt: Millis = Number.NEGATIVE_INFINITY;
-  /** By address and port: each is a witness of its own. */
+  /** One independent arbiter per address and port. */
   readonly #arbiters = new Map<string, ArbiterState>();
   readonly #disk = new Map<string, OldestRevisions>();
   readonly #lines = new Map<NodeName, WitnessLine>();
-  /** A daemon's own, and the newest of each node as the witness knows it. */
+  /** Each daemon's current connection; `#accepted` has the newest one per node that the witness has seen. */
   readonly #connections = new Map<Endpoint, Connection>();
   readonly #accepted = new Map<NodeName, Connection>();
-  /** What waits at a cut line, in order. */
+  /** The deliveries that wait at a cut link, in order. */
   readonly #waiting = new Map<NodeName, (() => void)[]>();
 
   constructor(
@@ -79,7 +78,7 @@ export class Witness {
     return line;
   }
 
-  /** What waited goes on. */
+  /** Repairs the link to a node, and resumes the waiting deliveries. */
   mend(node: NodeName): void {
     this.line(node).cut = false;
     const waiting = this.#waiting.get(node) ?? [];
@@ -87,7 +86,7 @@ export class Witness {
     for (const arrive of waiting) this.#carry(node, arrive);
   }
 
-  /** `silently`: its machine has lost its power. */
+  /** With `silently`, the machine loses power and closes no connections. */
   stop(silently: boolean): void {
     if (this.state === "no power") return;
     this.state = silently ? "no power" : "ended";
@@ -112,7 +111,7 @@ export class Witness {
     this.#clockRate = rate;
   }
 
-  /** No fault is left in it. */
+  /** Ends all faults of the witness. */
   heal(): void {
     this.start();
     this.clockRate = 1;
@@ -126,7 +125,7 @@ export class Witness {
     }
   }
 
-  /** Who has the votes of each arbiter that was ever asked, in words. */
+  /** One line per arbiter that has received a request: the view that holds its votes. */
   describe(): readonly string[] {
     if (this.state !== "runs") return [this.state === "ended" ? "not running" : "powered off"];
     return [...this.#arbiters].map(([address, arbiter]) => {
@@ -149,7 +148,7 @@ export class Witness {
     this.#carry(connection.node, () => this.#arrive(connection, `${address}:${port}`, question));
   }
 
-  /** The daemon has ended. A machine that has lost its power closes no connections. */
+  /** Drops the connection of a daemon that has exited. The witness notices only if the machine still has power. */
   hangUp(daemon: Endpoint, withPower: boolean): void {
     const connection = this.#connections.get(daemon);
     if (!connection) return;
@@ -218,7 +217,7 @@ export class Witness {
     for (const settle of open) settle({ kind: "failed", why });
   }
 
-  /** The witness reads the end of that connection. */
+  /** The witness sees that the connection was closed. */
   #closed(connection: Connection): void {
     if (this.#accepted.get(connection.node) !== connection) return;
     this.#accepted.delete(connection.node);
