@@ -1,4 +1,4 @@
-/** Shadow configurations: made, changed, compared, committed; the running cluster learns of the last step only. */
+/** `crm cib` and `crm cibstatus`: a shadow CIB affects the cluster only when it is committed. */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -31,7 +31,7 @@ function play(transcript: string): Promise<void> {
   return playOn({ daemon, shown: formatRequest, environment: { CIB_shadow_dir: directory } }, transcript);
 }
 
-test("what is tried out on a shadow reaches the cluster when it is committed", async () => {
+test("changes to a shadow CIB reach the cluster only on commit", async () => {
   await play(`
 $ crm cib new t
 ! INFO: t shadow CIB created
@@ -53,7 +53,7 @@ $ crm cib commit t
 `);
 });
 
-test("names that are wrong, or taken", async () => {
+test("invalid, duplicate and unknown shadow names are rejected", async () => {
   await play(`
 $ crm cib new t
 ! ERROR: cib.new: shadow CIB t already exists; add --force to overwrite it
@@ -70,7 +70,7 @@ $ crm cib list
 `);
 });
 
-test("what if: taken as given as long as the shell lasts", async () => {
+test("simulated events last until the status is reloaded", async () => {
   const notice = "! INFO: recorded for this shell session; use `run` or `simulate` to see the effect";
   await playOn(
     { daemon, shown: formatRequest, environment: { CIB_shadow_dir: directory } },

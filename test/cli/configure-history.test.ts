@@ -1,4 +1,4 @@
-/** `crm configure history` against a daemon that has one revision of a lost side of a split. */
+/** `crm configure history`, `diff` and `rollback`, against a daemon with one revision orphaned by a partition. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { EMPTY_CONFIGURATION } from "../../src/core/cib/configuration.js";
@@ -29,7 +29,7 @@ before(async () => {
 
 after(() => daemon.close());
 
-test("every revision with its author, time and comment, the one in force first, orphans marked", async () => {
+test("history lists revisions newest first, and marks the current and orphaned ones", async () => {
   const { stdout, exitCode } = await runTool("crm", ["configure", "history"], daemon.socket, "");
   assert.equal(exitCode, 0);
   assert.deepEqual(stdout.trimEnd().split("\n"), [
@@ -40,7 +40,7 @@ test("every revision with its author, time and comment, the one in force first, 
   ]);
 });
 
-test("the same as JSON", async () => {
+test("history supports JSON output", async () => {
   const { stdout } = await runTool("crm", ["configure", "history", "--output-as=json"], daemon.socket, "");
   const { format, revisions } = JSON.parse(stdout);
   assert.equal(format, "quorate-configuration-history/1");
@@ -61,7 +61,7 @@ test("the same as JSON", async () => {
   assert.equal(revisions[0].time, new Date(NINE).toISOString());
 });
 
-test("a new cluster has none; another form is refused", async () => {
+test("history is empty on a new cluster, and rejects unknown output formats", async () => {
   storedRevisions = [];
   const empty = await runTool("crm", ["configure", "history"], daemon.socket, "");
   assert.equal(empty.stdout, "The cluster has never been configured.\n");
@@ -70,7 +70,7 @@ test("a new cluster has none; another form is refused", async () => {
   assert.notEqual(refused.exitCode, 0);
 });
 
-test("between revisions, and back to one of them", async () => {
+test("diff compares revisions, and rollback restores one", async () => {
   const options = { ...EMPTY_CONFIGURATION, properties: { "stonith-enabled": "true" } };
   const older: Revision = {
     ...revision({ epoch: 7, number: 4 }, { epoch: 7, number: 3 }, "x"),

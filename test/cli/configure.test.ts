@@ -1,4 +1,4 @@
-/** `crm configure`, one line each: what is typed, what is answered, and how the configuration changes. */
+/** Transcripts of `crm configure` commands: their output and the resulting configuration changes. */
 import { after, before, test } from "node:test";
 import { diffConfigurations } from "../../src/core/cib/editing/diff.js";
 import type { Request } from "../../src/core/protocol/client-api.js";
@@ -18,13 +18,13 @@ function play(transcript: string, input?: string, environment?: Readonly<Record<
   return playOn({ daemon, shown: formatRequest, ...(environment ? { environment } : {}) }, transcript, input);
 }
 
-/** The comment, and what is different. */
+/** Formats a configuration change as its comment followed by the differences. */
 function formatRequest(request: Request): string {
   if (request.kind !== "replace-configuration") return JSON.stringify(request);
   return [request.comment, ...diffConfigurations(BEFORE, request.configuration)].join("\n");
 }
 
-test("objects, as one line each", async () => {
+test("primitives, groups, constraints and nodes can be defined", async () => {
   await play(`
 $ crm configure primitive e ocf:quorate:Dummy params state='/run/a b' op monitor interval=5s timeout=20s meta priority=3
 > crm configure primitive e ocf:quorate:Dummy params state=/run/a b op monitor interval=5s timeout=20s meta priority=3
@@ -57,7 +57,7 @@ exit 78
 `);
 });
 
-test("options for all", async () => {
+test("cluster properties and defaults can be set and removed", async () => {
   await play(`
 $ crm configure property no-quorum-policy=freeze stonith-enabled=
 > crm configure property no-quorum-policy=freeze stonith-enabled=
@@ -70,7 +70,7 @@ $ crm configure rsc_defaults night: rule date spec hours=0-6 resource-stickiness
 `);
 });
 
-test("one thing about an object that is there", async () => {
+test("modgroup, set, monitor and default-timeouts change existing objects", async () => {
   await play(`
 $ crm configure modgroup g-web add d before haproxy
 > crm configure modgroup g-web add d before haproxy
@@ -89,7 +89,7 @@ $ crm configure default-timeouts d
 `);
 });
 
-test("what refers to an object is named before it is gone", async () => {
+test("delete reports the objects that refer to its target", async () => {
   await play(`
 $ crm configure delete g-web
 ! ERROR: configure.delete: g-web: still used by location l-web, colocation c-web; delete those as well, or add --force
@@ -110,7 +110,7 @@ $ crm configure delete haproxy web
 `);
 });
 
-test("another name is another resource", async () => {
+test("renaming a running resource requires --force", async () => {
   await play(`
 $ crm configure rename d dummy
 > crm configure rename d dummy
@@ -122,7 +122,7 @@ exit 107
 `);
 });
 
-test("parts of the configuration", async () => {
+test("show filters by id, type, tag and relation", async () => {
   await play(`
 $ crm configure show type:group or l-web
 group g-web vip haproxy
@@ -148,7 +148,7 @@ $ crm configure show changed
 `);
 });
 
-test("what was typed wrongly is named, with what was meant", async () => {
+test("errors name the invalid argument and suggest a correction", async () => {
   await play(`
 $ crm configure primitive vip ocf:quorate:Dummy
 ! ERROR: configure.primitive: vip already exists; change it with \`crm configure edit vip\` or \`crm configure set\`, or add --force to replace it
@@ -181,7 +181,7 @@ exit 107
 `);
 });
 
-test("edited as text: what is changed there is changed, what is deleted is deleted", async () => {
+test("edit applies the changes and deletions made in the editor", async () => {
   const sed = (script: string) => ({ EDITOR: `sed -i -e '${script}'`, VISUAL: "" });
   const changed = `
 $ crm configure edit type:location d
@@ -208,7 +208,7 @@ fencing_topology lb1: fence-lb1
 property stonith-enabled=true
 `;
 
-test("a plan says what changes, what the cluster would do, and how long services would be away", async () => {
+test("plan shows the differences, actions and downtime, and apply checks the base version", async () => {
   await play(
     `
 $ crm -F configure plan -

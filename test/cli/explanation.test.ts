@@ -1,6 +1,6 @@
 /**
- * What operators see when they ask why: `crm why` and `crm explain`, as processes of their own, of a cluster in which lb2 is in
- * standby and haproxy has failed on lb1. Standard error stands after `!`. The sentences themselves: explain.test.ts.
+ * The output of `crm why` and `crm explain` for a cluster in which lb2 is in standby and haproxy has failed on lb1.
+ * Lines on standard error start with `!`. The wording of each reason is tested in explain.test.ts.
  */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -136,6 +136,6 @@ for (const [command, answer] of TRANSCRIPTS) {
     const { stdout, stderr, exitCode } = await runTool("crm", argv, daemon.socket);
     const errors = stderr && `! ${stderr}`;
     assert.equal(`\n${stdout}${errors}${exitCode === 0 ? "" : `exit ${exitCode}\n`}`, answer);
-    assert.deepEqual(daemon.requests, [], "nothing but the state is asked");
+    assert.deepEqual(daemon.requests, [], "the command only reads the state");
   });
 }

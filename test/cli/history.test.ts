@@ -1,4 +1,4 @@
-/** `crm history`: a hand-written journal in, what operators read out. Played like test/cli/transcripts.test.ts. */
+/** The output of `crm history` for a hand-written journal, in the notation of transcripts.test.ts. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -182,13 +182,13 @@ const FAILOVER = `
 2020-11-21 09:20:31.510  lb2  transition 7@lb2#1 complete after 1.5 s; 2 probes and monitors as expected
 `;
 
-test("a transition with its trigger, the decision and its reasons, what was done, how it ended", async () => {
+test("transition shows the trigger, the planned changes with reasons, the actions and the result", async () => {
   for (const which of [["transition", "1"], ["transition", "-1"], ["transition", "7@lb2#1"], ["latest"]]) {
     assert.equal(await runHistory(...which), FAILOVER, which.join(" "));
   }
 });
 
-test("the latest one, with what was stopped for it", async () => {
+test("latest includes the aborted transitions that precede the last one", async () => {
   const moves = (from: string, to: string) => [{ change: "move", subject: "vip", from, to, because: [] }] as const;
   const decided = (number: number, ms: number, why: string, summary: ReturnType<typeof moves>) =>
     entry(id("7@lb2", number), ms, { kind: "decided", transition: number, why, summary, more: 0 });
@@ -214,7 +214,7 @@ test("the latest one, with what was stopped for it", async () => {
   ]);
 });
 
-test("a transition that is not there, and one that is none", async () => {
+test("unknown and malformed transition names are rejected", async () => {
   assert.equal(
     await runHistory("transition", "9"),
     `
@@ -231,7 +231,7 @@ exit 64
   );
 });
 
-test("all transitions, one line each", async () => {
+test("transitions lists one transition per line", async () => {
   assert.equal(
     await runHistory("transitions", SINCE),
     `
@@ -240,7 +240,7 @@ test("all transitions, one line each", async () => {
   );
 });
 
-test("what happened in a time; commands with their authors, and those that were refused", async () => {
+test("limit shows a time range, including commands with their authors and rejections", async () => {
   assert.equal(
     await runHistory("limit", "2020-11-21", "2020-11-21T09:20"),
     `
@@ -262,7 +262,7 @@ Commands: 2
   );
 });
 
-test("what an operator should know of", async () => {
+test("events shows only notable entries", async () => {
   assert.equal(
     await runHistory("events", SINCE),
     `
@@ -277,7 +277,7 @@ test("what an operator should know of", async () => {
   );
 });
 
-test("what concerns a resource, with reasons; what concerns a node", async () => {
+test("resource and node filter the entries", async () => {
   assert.equal(
     await runHistory("resource", "vip", "--detail", SINCE),
     `
@@ -307,7 +307,7 @@ exit 105
   );
 });
 
-test("for programs", async () => {
+test("latest supports JSON output", async () => {
   const { format, transition, how, entries } = JSON.parse(await runHistory("latest", "--output-as=json"));
   assert.deepEqual([format, transition, how], ["quorate-journal/1", "7@lb2#1", "complete"]);
   const started = entries.find(({ kind }: { kind: string }) => kind === "operation");
@@ -322,7 +322,7 @@ test("for programs", async () => {
   });
 });
 
-test("nothing in the last hour is said, and what is no time", async () => {
+test("an empty time range is reported, and an invalid time is rejected", async () => {
   assert.equal(
     await runHistory("log"),
     `
@@ -338,7 +338,7 @@ exit 64
   );
 });
 
-test("the journal in a report, without any cluster", async () => {
+test("the journal of a report can be read without a cluster", async () => {
   const directory = mkdtempSync(join(tmpdir(), "quorate-history-"));
   const live = await runTool("crm", ["history", "transition", "-1"], daemon.socket);
   assert.notEqual(live.stdout, "");

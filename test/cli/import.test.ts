@@ -1,4 +1,7 @@
-/** `crm configure import` of what keepalived and corosync run by: told apart by their content, printed with their lines, applied only when told. */
+/**
+ * `crm configure import` detects keepalived.conf and corosync.conf, prints annotated YAML, and applies it only with
+ * --apply.
+ */
 import { after, before, test } from "node:test";
 import { clusterState } from "../unit/tui/cluster-states.js";
 import { type CannedDaemon, cannedDaemon, done } from "./support/canned-daemon.js";

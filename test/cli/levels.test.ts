@@ -1,4 +1,4 @@
-/** The smaller levels of `crm`, and what it says of the next decision: what is typed, what is printed (standard error after `!`). */
+/** The `ra`, `maintenance` and `options` levels, and the `verify`, `simulate` and `report` commands. */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -26,7 +26,7 @@ async function runCrm(line: string): Promise<string> {
   return stdout + stderr.replace(/^(?=.)/gm, "! ") + requests.join("") + (exitCode === 0 ? "" : `exit ${exitCode}\n`);
 }
 
-test("crm ra: agents, and what they say of themselves", async () => {
+test("crm ra lists, describes and validates agents", async () => {
   assert.match(await runCrm("ra classes"), /^lsb\nocf \/ .*quorate.*\nservice\nstonith\nsystemd\n$/);
   assert.match(await runCrm("ra list ocf quorate"), /^Dummy +Stateful +/);
   assert.match(await runCrm("ra providers Dummy"), /\bquorate\b/);
@@ -50,13 +50,13 @@ test("crm ra: agents, and what they say of themselves", async () => {
   );
 });
 
-test("crm maintenance: everything, or one resource", async () => {
+test("crm maintenance applies to the cluster or to one resource", async () => {
   assert.match(await runCrm("maintenance on"), /"maintenance-mode":"true"/);
   assert.match(await runCrm("maintenance off vip"), /"resource":"vip","set":\{"maintenance":"false"\}/);
   assert.match(await runCrm("maintenance on vpi"), /Resource 'vpi' not found, nearest: vip\nexit 105\n$/);
 });
 
-test("crm verify and crm simulate: what the cluster would do next", async () => {
+test("crm verify and crm simulate show the planned actions", async () => {
   assert.match(await runCrm("verify -F"), /^Planned actions:\n {2}\* Start +api:2 +\( lb3 \)\n {6}because: /);
   assert.match(await runCrm("verify -F scores"), /^fence-lb1 score on lb1: .*\nPlanned actions:\n/s);
   assert.match(
@@ -67,7 +67,7 @@ test("crm verify and crm simulate: what the cluster would do next", async () => 
   assert.match(await runCrm("simulate"), /specify an event with .*\nexit 64\n$/);
 });
 
-test("what is not supported names what to use instead", async () => {
+test("unsupported commands suggest an alternative", async () => {
   assert.match(
     await runCrm("site ticket grant t"),
     /^! ERROR: site\.ticket: `crm site ticket` is not supported: .*witness.*\nexit 3\n$/,
@@ -78,7 +78,7 @@ test("what is not supported names what to use instead", async () => {
   );
 });
 
-test("crm report: an archive that tells of everything, but no secret", async () => {
+test("crm report collects all diagnostic files and masks secrets", async () => {
   const directory = mkdtempSync(join(tmpdir(), "quorate-report-"));
   const log = join(directory, "haproxy.log");
   writeFileSync(log, 'login failed: user=admin passwd="a b" usern=bob\n');
@@ -100,7 +100,7 @@ test("crm report: an archive that tells of everything, but no secret", async () 
   rmSync(directory, { recursive: true });
 });
 
-test("crm options: kept for the next runs, overruled by -o", async () => {
+test("crm options saves preferences, and -o overrides them", async () => {
   const directory = mkdtempSync(join(tmpdir(), "quorate-options-"));
   const run = async (line: string) => {
     const result = await runTool("crm", line.split(" "), daemon.socket, "", undefined, { XDG_CONFIG_HOME: directory });

@@ -1,4 +1,7 @@
-/** What is asked for, and changed, of single resources and nodes: `crm resource param|meta|failcount...`, `crm node utilization|server`. */
+/**
+ * Commands that show and change single values: `crm resource param|meta|failcount...` and `crm node
+ * utilization|server`.
+ */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type CannedDaemon, cannedDaemon, done } from "./support/canned-daemon.js";
@@ -16,7 +19,7 @@ before(async () => {
 
 after(() => daemon.close());
 
-test("parameters, meta-attributes and capacities of a resource", async () => {
+test("resource parameters, meta-attributes and utilization can be shown, set and deleted", async () => {
   await playOn(
     { daemon },
     `
@@ -56,7 +59,7 @@ Set 'vip' option: id=vip-utilization-memory set=vip-utilization name=memory valu
   );
 });
 
-test("fail counts", async () => {
+test("fail counts can be shown, set and deleted", async () => {
   await playOn(
     { daemon },
     `
@@ -84,7 +87,7 @@ exit 105
   );
 });
 
-test("constraints, operations and scores", async () => {
+test("constraints, operations and scores are listed", async () => {
   await playOn(
     { daemon },
     `
@@ -107,7 +110,7 @@ $ crm resource operations api lb3
   assert.match(stdout, /^api score on lb3: -INFINITY \(constraint l-ban: -INFINITY\)$/m);
 });
 
-test("what nodes have to give, and where they are", async () => {
+test("node utilization and server show capacities and addresses", async () => {
   await playOn(
     { daemon },
     `

@@ -1,4 +1,4 @@
-/** `crm resource secret`: what is typed and answered; the value is in the request alone. */
+/** `crm resource secret`: the value appears in the request, but not in the comment or the configuration. */
 import { after, before, test } from "node:test";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { playOn } from "./support/transcript.js";
@@ -16,7 +16,7 @@ before(async () => {
 
 after(() => daemon.close());
 
-test("secrets are set, looked at by name, and shown nowhere else", async () => {
+test("a secret is revealed only by secret show", async () => {
   await playOn(
     { daemon, shown: JSON.stringify },
     `

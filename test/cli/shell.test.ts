@@ -1,6 +1,6 @@
 /**
- * The shell: lines by pipe and from files, and what a person sees who types on a real (pseudo-)terminal. Standard error stands
- * after `!`, what was asked of the cluster after `>`, the exit code last if it is not 0.
+ * The crm shell, run from pipes, files and a pseudo-terminal. In the expected output, standard error starts with `!`
+ * and requests to the cluster with `>`. A non-zero exit code comes last.
  */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -29,7 +29,7 @@ after(async () => {
   rmSync(home, { recursive: true });
 });
 
-/** What comes of the lines of `input`. */
+/** Runs `crm` with `input` on standard input and returns a transcript. */
 async function runCrm(input: string, ...argv: string[]): Promise<string> {
   const requestCount = daemon.requests.length;
   const { stdout, stderr, exitCode } = await runTool("crm", argv, daemon.socket, input);
@@ -40,7 +40,7 @@ async function runCrm(input: string, ...argv: string[]): Promise<string> {
   return stdout + stderr.replace(/^(?=.)/gm, "! ") + requests.join("") + (exitCode === 0 ? "" : `exit ${exitCode}\n`);
 }
 
-test("lines by pipe: levels, comments, continued lines, quotes", async () => {
+test("a script may use levels, comments, continuation lines and quotes", async () => {
   const lines = `# what runs where
 resource
   status \\
@@ -60,7 +60,7 @@ never read
   assert.equal(await runCrm("show lb3\n", "node"), "lb3(3): member\n");
 });
 
-test("the first error ends it, unless it is forced", async () => {
+test("a script stops at its first error unless forced", async () => {
   const lines = "node shwo\nnode show lb1\n";
   const error = "! ERROR: crm: unknown command 'shwo' of `crm node`, nearest: show\n";
   assert.equal(await runCrm(lines), `${error}exit 64\n`);
@@ -72,7 +72,7 @@ test("the first error ends it, unless it is forced", async () => {
   );
 });
 
-test("changes of the configuration wait for the end of the level, and are dropped after an error", async () => {
+test("configuration changes are committed on leaving the level, and discarded after an error", async () => {
   const change = "> crm configure delete l-web: 0 constraints\n";
   assert.equal(
     await runCrm("configure delete l-web\nnode shwo\n"),
@@ -88,7 +88,7 @@ test("changes of the configuration wait for the end of the level, and are droppe
   assert.equal(await runCrm("", "-f", file), `lb1(1): member\n${change}`);
 });
 
-test("hostile lines are refused in few words", async () => {
+test("control characters and oversized lines get a short error", async () => {
   assert.match(
     await runCrm("node show l\u0007b1\n"),
     /^! ERROR: crm: control character at position 2 of "l\\u0007b1"\nexit 64\n$/,
@@ -98,7 +98,7 @@ test("hostile lines are refused in few words", async () => {
   assert.ok(long.length < 2100);
 });
 
-test("a command that destroys asks a person, and takes no for an answer", async () => {
+test("a destructive command asks for confirmation and can be declined", async () => {
   for (const [answer, said] of [
     ["n", "nothing was done"],
     ["y", "INFO: "],
@@ -115,13 +115,13 @@ test("a command that destroys asks a person, and takes no for an answer", async 
   }
 });
 
-test("a person is prompted, asked before changes are lost, and finds the last lines again", async () => {
+test("the interactive shell prompts, completes, asks about pending changes and saves its history", async () => {
   const shell = new PseudoTerminal(`${process.execPath} ${launcher}`, {
     QUORATE_SOCKET: daemon.socket,
     XDG_STATE_HOME: home,
   });
   await shell.expect("crm(live/lb1)# ");
-  // Ctrl-C ends what is waited for, and not the shell.
+  // Ctrl-C interrupts the running command without ending the shell.
   shell.type("fence test lb2 -y\r");
   await shell.expect("fence-lb1: responding");
   shell.type("\u0003");
@@ -134,7 +134,7 @@ test("a person is prompted, asked before changes are lost, and finds the last li
   shell.type("show lb2\r");
   await shell.expect("lb2(2): member");
   await shell.expect("node# ");
-  // A TAB that was typed, and not pasted, completes.
+  // readline completes on a tab only if it arrives at the end of the input, as when typed.
   shell.type("resource loc\t");
   await shell.expect("locate ");
   shell.type("vi\t");
@@ -149,7 +149,7 @@ test("a person is prompted, asked before changes are lost, and finds the last li
   shell.type("c\r");
   await shell.expect("configure# ");
   const requestCount = daemon.requests.length;
-  // Ctrl-D leaves, too.
+  // Ctrl-D also leaves the level.
   shell.type("\u0004");
   await shell.expect("Do you want to commit them (y/n/c)? ");
   shell.type("y\r");

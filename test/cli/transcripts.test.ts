@@ -1,6 +1,6 @@
 /**
- * What operators type and what they see: standard output, standard error after `!`, what was asked of the cluster after `>`, and
- * the exit code if it is not 0. The tools run as processes of their own and talk to a socket with a hand-written cluster.
+ * Transcripts of `crm` and `crm_mon`, run as processes against a fake daemon. Standard error starts with `!` and
+ * requests to the cluster with `>`. A non-zero exit code comes last.
  */
 import assert from "node:assert/strict";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
@@ -52,14 +52,14 @@ function play(transcript: string, input?: string): Promise<void> {
   return playOn({ daemon, shown }, transcript, input);
 }
 
-/** Of a whole configuration only how many resources it has. */
+/** Abbreviates a whole configuration to its number of resources. */
 function shown(request: Request): string {
   if (request.kind !== "replace-configuration") return JSON.stringify(request);
   const { kind, comment, configuration } = request;
   return JSON.stringify({ kind, comment, resources: configuration.resources.length });
 }
 
-test("looking", async () => {
+test("status and query commands", async () => {
   await play(`
 $ crm status
 Cluster Summary:
@@ -106,7 +106,7 @@ stop
 `);
 });
 
-test("nodes", async () => {
+test("node standby and fence", async () => {
   await play(`
 $ crm node standby lb2
 ! INFO: standby node lb2
@@ -129,7 +129,7 @@ exit 1
 `);
 });
 
-test("resources", async () => {
+test("resource stop, move and cleanup", async () => {
   await play(`
 $ crm resource stop vip
 > {"kind":"edit","edit":{"kind":"resource-meta","resource":"vip","set":{"target-role":"Stopped"},"remove":[]},"comment":"crm resource stop vip"}
@@ -156,7 +156,7 @@ exit 64
 `);
 });
 
-test("tracing", async () => {
+test("resource trace and untrace", async () => {
   await play(`
 $ crm resource trace g-web start /tmp/t
 ! INFO: Trace for vip:start is written to /tmp/t on each node that runs it
@@ -181,7 +181,7 @@ exit 108
 `);
 });
 
-test("configuring", async () => {
+test("configure reports conflicts and invalid arguments", async () => {
   await play(`
 $ crm configure property no-quorum-policy=freeze
 ! ERROR: configure.property: the configuration has changed since: it was 1.4 and is 1.5; load it again
@@ -199,7 +199,7 @@ exit 64
 `);
 });
 
-test("a text with mistakes changes nothing, and says where they are", async () => {
+test("load rejects an invalid file and reports the position of the error", async () => {
   await play(
     `
 $ crm configure load replace -
@@ -210,7 +210,7 @@ exit 78
   );
 });
 
-test("a text without resources does not take all of them away unasked", async () => {
+test("load asks for confirmation before deleting all resources", async () => {
   await play(
     `
 $ crm configure load replace -
@@ -221,7 +221,7 @@ exit 107
   );
 });
 
-test("parameters are those that the agent has", async () => {
+test("load checks parameters against the agent's metadata unless forced", async () => {
   await play(
     `
 $ crm configure load update -
@@ -236,7 +236,7 @@ exit 103
   );
 });
 
-test("a document is taken over only if nobody changed the configuration meanwhile", async () => {
+test("load sends its base version and reports a concurrent change", async () => {
   const asked = daemon.requests.length;
   const document = "properties: { stonith-enabled: true }\nnodes: { lb1: { attributes: { rack: r1 } } }\n";
   const result = await runTool("crm", ["configure", "load", "update", "-"], daemon.socket, document);
@@ -252,7 +252,7 @@ test("a document is taken over only if nobody changed the configuration meanwhil
   assert.equal(request.configuration.resources.length, 3);
 });
 
-test("crm lines are taken over like a document, and shown again", async () => {
+test("crm syntax can be loaded and shown", async () => {
   const asked = daemon.requests.length;
   const text = "location l-web g-web 100: lb2\nproperty no-quorum-policy=freeze\n";
   await runTool("crm", ["configure", "load", "update", "-"], daemon.socket, text);
@@ -303,7 +303,7 @@ const FOREIGN = `<cib validate-with="pacemaker-3.9"><configuration>
 </configuration><status/></cib>
 `;
 
-test("what a Pacemaker cluster ran is taken over, or what is not supported of it is named", async () => {
+test("import converts a Pacemaker CIB and reports the unsupported parts", async () => {
   await play(
     `
 $ crm configure import -
@@ -350,7 +350,7 @@ exit 64
   );
 });
 
-test("the configuration as a CIB", async () => {
+test("show xml prints the configuration as a CIB", async () => {
   const result = await runTool("crm", ["configure", "show", "xml"], daemon.socket, "");
   const { configuration, problems } = readCib(result.stdout, "shown");
   assert.deepEqual(problems, []);
@@ -361,7 +361,7 @@ test("the configuration as a CIB", async () => {
   assert.deepEqual([configuration.properties, withoutIds], [properties, resources]);
 });
 
-test("words that are not known, and words that are for later", async () => {
+test("unknown and unsupported commands are rejected", async () => {
   await play(`
 $ crm cluster geo_init
 ! ERROR: cluster.geo_init: \`crm cluster geo_init\` is not supported: one cluster can span the sites, with a witness at a third; a rule on a node attribute keeps a resource at a site
@@ -378,7 +378,7 @@ exit 64
 `);
 });
 
-test("setting up a cluster: what is no token, and what is done elsewhere", async () => {
+test("cluster setup commands validate their tokens, names and options", async () => {
   await play(`
 $ crm cluster rotate-key
 ! INFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid
@@ -418,7 +418,7 @@ exit 64
 `);
 });
 
-test("without a daemon", async () => {
+test("status reports an unreachable daemon", async () => {
   const result = await runTool("crm", ["status"], "/nonexistent.sock");
   assert.equal(result.exitCode, 102);
   assert.match(
@@ -430,12 +430,12 @@ test("without a daemon", async () => {
   assert.match(verdict.stdout, /^CLUSTER CRIT: Connection to cluster failed: /);
 });
 
-test("for programs", async () => {
+test("crm_mon supports JSON output", async () => {
   const result = await runTool("crm_mon", ["-1", "--output-as", "json"], daemon.socket);
   assert.equal(JSON.parse(result.stdout).format, "quorate-status/1");
 });
 
-test("to a file, whole", async () => {
+test("crm_mon writes its output to a file", async () => {
   const directory = await mkdtemp(join(tmpdir(), "quorate-mon-"));
   const file = join(directory, "status.txt");
   await play(`
@@ -448,7 +448,7 @@ exit 73
   await rm(directory, { recursive: true });
 });
 
-test("a node or a resource that is not there", async () => {
+test("crm_mon rejects an unknown node or resource", async () => {
   await play(`
 $ crm_mon -1 --node=lb9
 ! crm_mon: no node and no tag is called 'lb9', nearest: lb1
@@ -459,7 +459,7 @@ exit 105
 `);
 });
 
-test("quorum, and nodes that come and go", async () => {
+test("quorum options and the node list can be shown and changed", async () => {
   await play(`
 $ crm cluster quorum
 quorum: yes, 3 of 3 votes, 2 needed

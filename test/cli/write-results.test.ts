@@ -16,13 +16,13 @@ const ROWS: readonly [
   exitCode: number,
   input?: string,
 ][] = [
-  ["a refusal after an unknown attempt", "node standby lb1", ["outcome-unknown", "invalid"], 112],
-  ["a conflict after an unknown commit", `configure ${CHANGE}`, ["outcome-unknown", "conflict"], 112],
+  ["a rejection after an attempt with unknown outcome", "node standby lb1", ["outcome-unknown", "invalid"], 112],
+  ["a conflict after a commit with unknown outcome", `configure ${CHANGE}`, ["outcome-unknown", "conflict"], 112],
   ["the second of two writes is refused", "node standby lb1 lb2", ["done", "no-quorum"], 112],
   ["the first of two writes is refused", "node standby lb1 lb2", ["no-quorum"], 106],
   ["a node seems to be online already", "node online lb1", ["no-quorum"], 106],
   ["a value seems to be deleted already", "resource meta d delete priority", ["no-quorum"], 106],
-  ["a draft seems to change nothing", `configure ${NO_CHANGE}`, ["no-quorum"], 106],
+  ["pending changes seem to be empty", `configure ${NO_CHANGE}`, ["no-quorum"], 106],
   ["a script seems to change nothing", "-f -", ["no-quorum"], 106, `configure\n${NO_CHANGE}\n`],
   [
     "a forced script commits again",

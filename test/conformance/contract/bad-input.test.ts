@@ -1,6 +1,7 @@
 /**
- * Every command of the contract with something wrong in its line: a word too many or missing, a name misspelt, or words that mean harm. It
- * says what is wrong in few words, with the right name where there is one, and nothing has changed. `TEST_SEED=N` draws other lines.
+ * Mutates the commands of the contract scenarios by adding or dropping an argument, misspelling a name, or inserting
+ * hostile text. A command that fails must print a short error, suggest the correct name, and change nothing.
+ * `TEST_SEED=N` selects other lines.
  */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
@@ -31,9 +32,11 @@ const HOSTILE = [
   "__proto__",
   "x".repeat(1 << 20),
 ];
-/** Commands of this machine, and not of the simulated cluster: with a word less they would mean it. */
+/**
+ * Commands that act on the real machine rather than the simulated cluster. Dropping an argument could make them run.
+ */
 const LOCAL_COMMANDS = /^crm (-\w+ )*cluster (start|stop|restart|enable|disable|init|join|crash_test|run)/;
-/** They take any text. */
+/** Commands that accept arbitrary text. */
 const FREE_TEXT = /^crm (options|cluster run)/;
 const NAMES = [
   "lb1",
@@ -45,11 +48,11 @@ const MAX_OUTPUT_LENGTH = 4000;
 
 interface BadLine {
   readonly words: readonly string[];
-  /** What a refusal must name. */
+  /** The name that the error must suggest. */
   readonly nearest?: string;
 }
 
-/** Undefined where that mistake cannot be made in this line. */
+/** Returns undefined if the mutation does not apply to the line. */
 type Mutation = (words: readonly string[], from: number, variant: number) => BadLine | undefined;
 
 const MUTATIONS: readonly Mutation[] = [
@@ -68,13 +71,13 @@ const MUTATIONS: readonly Mutation[] = [
   },
 ];
 
-/** A third of the lines, with a mistake each. */
+/** Applies one mutation each to a third of the scenario's lines. */
 function badLines(story: string): readonly BadLine[] {
   return readScenario(story).flatMap(({ text, exitCode }, index) => {
     const words = splitWords(text);
     if (exitCode === null || (index + SEED) % 3 !== 0 || words[0]?.includes("=")) return [];
     const variant = Math.floor((index + SEED) / 3);
-    // Behind the tool; of `crm` behind level and command.
+    // Mutate only the arguments, not the tool name or crm's level and command.
     const from = words[0] === "crm" ? words.findIndex((word, at) => at > 0 && !word.startsWith("-")) + 2 : 1;
     const line = MUTATIONS[variant % MUTATIONS.length]?.(words, from, Math.floor(variant / MUTATIONS.length));
     return line && !opensShell(line.words) ? [{ ...line, words: withOneShot(line.words) }] : [];
@@ -85,12 +88,12 @@ function opensShell(words: readonly string[]): boolean {
   return words[0] === "crm" && Object.hasOwn(LEVELS, words.at(-1) ?? "");
 }
 
-/** The live screen is no mistake. */
+/** Adds -1 to crm_mon, which would otherwise run forever. */
 function withOneShot(words: readonly string[]): readonly string[] {
   return words[0] === "crm_mon" ? [...words, "-1"] : words;
 }
 
-/** What is not as it should be; empty: nothing. */
+/** Lists the ways in which a failed command misbehaved. */
 function findProblems(
   { stdout, stderr, exitCode }: ToolResult,
   nearest: string | undefined,
@@ -100,20 +103,18 @@ function findProblems(
   const output = stderr + stdout;
   const repeatsName = nearest !== undefined && output.includes(`${nearest}x`);
   return [
-    ...(exitCode === null ? ["does not end"] : []),
-    ...(exitCode === ExitCode.internal ? ["is a fault of the program"] : []),
-    ...(output.trim() === "" ? ["does not say why"] : []),
-    ...(output.length > MAX_OUTPUT_LENGTH ? [`says ${output.length} letters`] : []),
-    ...(stripVTControlCharacters(output) === output && !output.includes("\u0007")
-      ? []
-      : ["repeats control characters"]),
-    ...(!repeatsName || new RegExp(`${nearest}(?!x)`).test(output) ? [] : [`does not name ${nearest}`]),
+    ...(exitCode === null ? ["does not exit"] : []),
+    ...(exitCode === ExitCode.internal ? ["fails with an internal error"] : []),
+    ...(output.trim() === "prints no error" ? ["does not say why"] : []),
+    ...(output.length > MAX_OUTPUT_LENGTH ? [`prints ${output.length} characters`] : []),
+    ...(stripVTControlCharacters(output) === output && !output.includes("\u0007") ? [] : ["echoes control characters"]),
+    ...(!repeatsName || new RegExp(`${nearest}(?!x)`).test(output) ? [] : [`does not suggest ${nearest}`]),
     ...(hasChanged ? ["has changed the configuration"] : []),
   ];
 }
 
 for (const scenario of SCENARIOS) {
-  test(`lines with mistakes: ${scenario}`, async () => {
+  test(`invalid commands are rejected cleanly: ${scenario}`, async () => {
     const cluster = await SimulatedCluster.open(CLUSTER);
     let runner = await CommandRunner.start(cluster.socket);
     const failures: object[] = [];
@@ -129,7 +130,7 @@ for (const scenario of SCENARIOS) {
         cluster.settle();
       }
       assert.deepEqual(failures, []);
-      assert.ok(!existsSync(join(runner.folder, "harmed")), "a shell has read what was typed");
+      assert.ok(!existsSync(join(runner.folder, "harmed")), "an argument was interpreted by a shell");
     } finally {
       await runner.close();
       await cluster.close();

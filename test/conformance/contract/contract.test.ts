@@ -1,4 +1,4 @@
-/** Everything that operators know from other tools is typed, and does what the contract says or says what does it here. */
+/** Every command and option in the CLI contract either works as specified or is refused with an alternative. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readContract } from "./contract.js";
@@ -9,7 +9,7 @@ import { type LineResult, runScenario } from "./scenario-runner.js";
 const results: LineResult[] = [];
 
 for (const scenario of SCENARIOS) {
-  test(`what operators type: ${scenario}`, async () => {
+  test(`CLI contract scenario: ${scenario}`, async () => {
     const lines = await runScenario(scenario);
     results.push(...lines);
     const mismatch = lines.flatMap(({ text, mismatch, result }) => (mismatch ? [{ text, mismatch, result }] : []));
@@ -19,8 +19,8 @@ for (const scenario of SCENARIOS) {
 
 const contract = readContract();
 
-test("no word of the contract is left out", {
-  skip: contract ? false : "the contract is not beside the checkout",
+test("the scenarios cover every command and option of the contract", {
+  skip: contract ? false : "the contract file is not available",
 }, () => {
   const missing = computeCoverage(contract ?? [], results).filter(({ verdict }) => verdict === "missing");
   assert.deepEqual(missing, []);

@@ -1,23 +1,23 @@
 /**
- * What the CLI contract promises, read from its text: every command of the crm shell, and every option of the other tools.
+ * Extracts the required crmsh commands and tool options from the Markdown text of the CLI contract.
  *
- * Its sections have a shape each. Commands are the first words in a table's cells, of the lines of a fenced block, or of what stands in
- * backquotes; options are what begins with a dash there. What is in capitals is a placeholder, and everything else is prose.
+ * Each section has its own layout. Commands are the first words of table cells, fenced lines or code spans; options
+ * start with a dash. Words in capitals are placeholders.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
 export interface ContractItem {
-  /** `crm node`, `crm_resource`. */
+  /** For example `crm node` or `crm_resource`. */
   readonly command: string;
-  /** `standby`, `--locate`; empty: the command itself. */
+  /** For example `standby` or `--locate`. Empty for the command itself. */
   readonly word: string;
 }
 
-/** It lies beside the checkout. */
+/** The default location, outside the repository. */
 const FILE = fileURLToPath(new URL("../../../../../shared/cli-contract.md", import.meta.url));
 
-/** Undefined where the contract is not there. */
+/** Returns undefined if the file does not exist. */
 export function readContract(file = process.env.QUORATE_CONTRACT ?? FILE): readonly ContractItem[] | undefined {
   if (!existsSync(file)) return undefined;
   const found = readFileSync(file, "utf8")
@@ -72,7 +72,7 @@ function fenced(section: string): readonly string[] {
   return (/^```\n(.*?)^```/ms.exec(section)?.[1] ?? "").split("\n");
 }
 
-/** `show [NODE]`, `start RSC / stop RSC`; in parentheses stand other names. */
+/** Parses a list such as `show [NODE]`, `start RSC / stop RSC`. Aliases follow in parentheses. */
 function parseList(command: string, text: string): readonly ContractItem[] {
   const others = [...text.matchAll(/\((`[^)]*`)\)/g)].flatMap(([, list = ""]) => spans(list).join(" ").split(" "));
   const named = spans(text.replace(/\(`[^)]*`\)/g, "")).flatMap((span) => commands(command, span));
@@ -80,8 +80,8 @@ function parseList(command: string, text: string): readonly ContractItem[] {
 }
 
 /**
- * Several on a line have a gap between them, and what is indented goes on. What begins with capitals explains them, and what has an equals
- * sign between words.
+ * Parses one line of a usage block. Wide gaps separate commands, and an indented line continues the previous one. Parts
+ * that start with a capital or contain ` = ` are explanations.
  */
 function parseUsageLine(command: string, text: string): readonly ContractItem[] {
   const line = text.replace("(old)", "");
@@ -91,14 +91,17 @@ function parseUsageLine(command: string, text: string): readonly ContractItem[] 
   return commands(command, [...usages, alias].join(" ").replace(/\([^)]*\)|\.\.\. as .*/g, ""));
 }
 
-/** `ra classes`, `list CLASS`: the first names the level. */
+/** Parses a list such as `ra classes`, `list CLASS`, whose first word is the level. */
 function parseLevel(text: string): readonly ContractItem[] {
   const [, level, rest = ""] = /^`([a-z]+)(?:` | (?=.))(.*)/s.exec(text) ?? [];
   const remainder = text.startsWith(`\`${level}\``) ? rest : `\`${rest}`;
   return level === undefined ? [] : parseList(`crm ${level}`, remainder);
 }
 
-/** All words that are typed as they stand, but for what is given a value: `standby [--all | NODE...] [reboot|forever]`. */
+/**
+ * Extracts the literal words of a usage string such as `standby [--all | NODE...] [reboot|forever]`, skipping `KEY=`
+ * names.
+ */
 function commands(command: string, usage: string): readonly ContractItem[] {
   const words = usage.matchAll(/(?<![\w$:./<-])(?:--)?[a-z][\w-]*(?![\w=:./-])/g);
   return [...words].map(([word]) => ({ command, word }));

@@ -1,4 +1,4 @@
-/** What the lines that were typed prove of the contract: each word of it must stand in one that was answered as it should. */
+/** Computes the coverage of the contract: each command or option must appear in a scenario line that passed. */
 import { ExitCode } from "../../../src/cli/common/exit-codes.js";
 import type { ContractItem } from "./contract.js";
 import { splitWords } from "./scenario-files.js";
@@ -6,7 +6,7 @@ import type { LineResult } from "./scenario-runner.js";
 
 export interface ItemCoverage extends ContractItem {
   readonly verdict: "supported" | "instead" | "missing";
-  /** Of what is missing. */
+  /** The reason, if the item is missing. */
   readonly why?: string;
 }
 
@@ -28,7 +28,7 @@ interface CommandPart {
   readonly words: ReadonlySet<string>;
 }
 
-/** What stands before the first level that is named belongs to `crm` itself. */
+/** Splits a line at its level. The words before the level belong to `crm` itself. */
 function splitByLevel(text: string, levels: ReadonlySet<string>): readonly CommandPart[] {
   const [tool = "", ...words] = splitWords(text.replace(/^\w+=\S* /, ""));
   const at = words.findIndex((word) => levels.has(`${tool} ${word}`));
@@ -41,10 +41,10 @@ function splitByLevel(text: string, levels: ReadonlySet<string>): readonly Comma
 }
 
 function evaluate(lines: readonly LineResult[]): Pick<ItemCoverage, "verdict" | "why"> {
-  // That something is refused as mistyped proves nothing of it.
+  // A usage error does not show that the item is supported.
   const passed = lines.filter(({ mismatch, exitCode }) => mismatch === undefined && exitCode !== ExitCode.usage);
   if (passed.some(({ exitCode }) => exitCode !== ExitCode.unimplemented)) return { verdict: "supported" };
   if (passed.length > 0) return { verdict: "instead" };
   const [line] = lines.filter(({ mismatch }) => mismatch !== undefined);
-  return { verdict: "missing", why: line ? `\`${line.text}\` ${line.mismatch}` : "never typed" };
+  return { verdict: "missing", why: line ? `\`${line.text}\` ${line.mismatch}` : "not in any scenario" };
 }

@@ -1,8 +1,9 @@
 /**
- * `npm run conformance -- contract`: how much of what operators know is there, in a table by command. The contract says what should be, a
- * simulated cluster is typed to, and nothing in the table is written by hand.
+ * `npm run conformance -- contract`: runs the scenarios on a simulated cluster and prints the contract's coverage per
+ * command.
  *
- * `supported`: a line with that word did what it should. `instead`: it is refused, with what does it here. `missing`: neither; each is named.
+ * `supported`: a line with that command or option passed. `instead`: it is refused with an alternative. `missing`:
+ * neither; these are listed individually.
  */
 import { alignedLines } from "../ocf/table.js";
 import { readContract } from "./contract.js";
@@ -11,7 +12,7 @@ import { SCENARIOS } from "./scenario-files.js";
 import { type LineResult, runScenario } from "./scenario-runner.js";
 
 const contract = readContract();
-if (!contract) throw new Error("the contract is not there: name its file in QUORATE_CONTRACT");
+if (!contract) throw new Error("the contract file was not found; set QUORATE_CONTRACT to its path");
 
 const results: LineResult[] = [];
 for (const scenario of SCENARIOS) results.push(...(await runScenario(scenario)));
@@ -39,4 +40,4 @@ console.log(alignedLines(rows).join("\n"));
 
 const missing = coverage.filter(({ verdict }) => verdict === "missing");
 for (const { command, word, why } of missing) console.log(`missing: ${command} ${word}: ${why}`);
-console.log(`${results.length} lines typed`);
+console.log(`${results.length} commands run`);

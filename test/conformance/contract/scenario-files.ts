@@ -1,8 +1,8 @@
 /**
- * Lines that operators type, and what the contract has them answered: the files in `typed/`.
+ * Reads the contract scenarios in `scenarios/`. The commands of one file run in order on one cluster.
  *
- * A line that begins with `$` is typed. Each line below it must be in what is said, on either stream and in that order; more may be said. The
- * exit code is 0 unless `exit N` says otherwise, or `goes on`: it ends when it is stopped. One file is one story on one cluster: what was done stays done.
+ * A line that starts with `$` is a command. Each line below it must appear in the output, in that order, on either
+ * stream. The expected exit code is 0, unless a line says `exit N`, or `keeps running` for a command that never exits.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -26,13 +26,13 @@ export function readScenario(scenario: string): readonly ScenarioLine[] {
   const blocks = readFileSync(join(SCENARIO_DIRECTORY, `${scenario}.txt`), "utf8").split(/^\$ /m);
   return blocks.slice(1).map((block) => {
     const [text = "", ...below] = block.split("\n").filter((line) => line !== "" && !line.startsWith("# "));
-    const end = below.find((line) => /^(exit \d+|goes on)$/.test(line));
-    const exitCode = end === "goes on" ? null : Number(end?.slice(5) ?? 0);
+    const end = below.find((line) => /^(exit \d+|keeps running)$/.test(line));
+    const exitCode = end === "keeps running" ? null : Number(end?.slice(5) ?? 0);
     return { text, expected: below.filter((line) => line !== end), exitCode };
   });
 }
 
-/** As a shell takes them: `'...'` is one. */
+/** Splits a line as a shell would, supporting single quotes only. */
 export function splitWords(text: string): readonly string[] {
   return (text.match(/(?:'[^']*'|[^\s'])+/g) ?? []).map((word) => word.replaceAll("'", ""));
 }

@@ -1,4 +1,4 @@
-/** Types the lines of a story to a cluster that is simulated, and compares what they say with what the contract has them say. */
+/** Runs a contract scenario on a simulated cluster and compares each command's output with the expected one. */
 import { cp } from "node:fs/promises";
 import { ExitCode } from "../../../src/cli/common/exit-codes.js";
 import { CommandRunner } from "../../cli/support/command-runner.js";
@@ -6,12 +6,12 @@ import type { ToolResult } from "../../cli/support/run-tool.js";
 import { SimulatedCluster } from "../../cli/support/simulated-cluster.js";
 import { CLUSTER, readScenario, SCENARIO_DIRECTORY, type ScenarioLine, splitWords } from "./scenario-files.js";
 
-/** A refusal says what serves instead. */
+/** The error for an unsupported command must name an alternative. */
 const ADVICE = / is not supported(?: yet)?: \S/;
 
 export interface LineResult extends ScenarioLine {
   readonly result: ToolResult;
-  /** Why it is not what the contract says; absent: it is. */
+  /** How the result differs from the expected one. Absent if the line passed. */
   readonly mismatch?: string;
 }
 
@@ -39,14 +39,14 @@ export async function runScenario(scenario: string): Promise<readonly LineResult
 }
 
 function findMismatch({ expected, exitCode }: ScenarioLine, result: ToolResult): string | undefined {
-  if (result.exitCode !== exitCode) return `ends with ${result.exitCode}, not ${exitCode}`;
+  if (result.exitCode !== exitCode) return `exits with ${result.exitCode}, not ${exitCode}`;
   const output = [...result.stdout.split("\n"), ...result.stderr.split("\n")];
   if (exitCode === ExitCode.unimplemented && !output.some((line) => ADVICE.test(line)))
-    return "does not say what to use instead";
+    return "does not suggest an alternative";
   let from = 0;
   for (const text of expected) {
     const at = output.findIndex((line, index) => index >= from && line.includes(text));
-    if (at < 0) return `does not say: ${text}`;
+    if (at < 0) return `does not print: ${text}`;
     from = at + 1;
   }
   return undefined;

@@ -11,13 +11,13 @@ function problems(change: Partial<ClusterState>, local: Partial<LocalHealth> = {
   return findings.flatMap(({ subject, problems: all }) => all.map((problem) => `${subject}: ${problem}`));
 }
 
-test("a good cluster has no troubles; one whose fencing was never proved has that one", () => {
+test("a healthy cluster passes, and untested fencing is reported", () => {
   assert.deepEqual(problems({}), []);
   const status = { ...clusterState().status, fencing: [] };
   assert.deepEqual(problems({ status }), ["fencing: never tested on lb1 lb2 lb3 (crm fence test lb1)"]);
 });
 
-test("clocks, versions, links, key, disk and nodes are named with what to do", () => {
+test("clock, version, link, key and disk problems are reported with remedies", () => {
   const machines = [
     { node: "lb2", version: "0.2.0", clockAheadMs: 0 },
     { node: "lb3", version: "0.1.0", clockAheadMs: -90_000 },

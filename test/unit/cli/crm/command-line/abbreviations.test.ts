@@ -10,7 +10,7 @@ const WORDS = new Map([
   ["configure", "configure"],
 ]);
 
-test("a whole word, a prefix of one, letters of one", () => {
+test("matches an exact word, a prefix or a subsequence", () => {
   for (const [word, value] of [
     ["stop", "stop"],
     ["sta" + "rt", "start"],
@@ -22,11 +22,11 @@ test("a whole word, a prefix of one, letters of one", () => {
   }
 });
 
-test("what could be several is refused with them", () => {
+test("an ambiguous word returns the candidates", () => {
   assert.deepEqual(matchWord("sta", WORDS), { kind: "ambiguous", candidates: ["status", "start"] });
 });
 
-test("two spellings of one thing are no ambiguity", () => {
+test("aliases of one value are not ambiguous", () => {
   const words = new Map([
     ["move", "move"],
     ["moves", "move"],
@@ -34,7 +34,7 @@ test("two spellings of one thing are no ambiguity", () => {
   assert.deepEqual(matchWord("mo", words), { kind: "found", value: "move" });
 });
 
-test("what is unknown names the nearest, if one is near", () => {
+test("an unknown word returns the nearest spelling, if any is close", () => {
   assert.deepEqual(matchWord("stattus", WORDS), { kind: "unknown", nearest: "status" });
   assert.deepEqual(matchWord("frobnicate", WORDS), { kind: "unknown" });
   assert.deepEqual(matchWord("", WORDS), { kind: "unknown" });

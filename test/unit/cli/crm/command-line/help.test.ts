@@ -1,4 +1,4 @@
-/** Help for every level and command, and for what is refused; examples that can be typed as they stand. */
+/** Every level and command has help, and every example is a valid command. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { LEVELS } from "../../../../../src/cli/crm/command-line/command-table.js";
@@ -7,7 +7,7 @@ import { formatHelp } from "../../../../../src/cli/crm/command-line/help.js";
 import { loadCommand, SUPPORTED_LEVELS } from "../../../../../src/cli/crm/command-line/levels.js";
 import { findTarget, parseCommandLine } from "../../../../../src/cli/crm/command-line/parser.js";
 
-test("every level and every word of it has help, or an answer why not", async () => {
+test("every level and command has help or is reported as unsupported", async () => {
   for (const [level, words] of Object.entries(LEVELS)) {
     for (const name of ["", ...Object.keys(words)]) {
       const [first = ""] = await formatHelp([level, name].filter(Boolean));
@@ -22,13 +22,13 @@ test("every level and every word of it has help, or an answer why not", async ()
   for (const level of Object.keys(SUPPORTED_LEVELS)) assert.match(overview, new RegExp(`^ {2}${level} +\\w`, "m"));
 });
 
-test("what will not come names what to use instead", async () => {
+test("help for an unsupported command suggests an alternative", async () => {
   for (const words of [["site"], ["script", "run"], ["configure", "rsctest"], ["corosync", "push"]]) {
     assert.match((await formatHelp(words)).join(), /^`crm [\w ]+` is not supported: \w/);
   }
 });
 
-test("each example is a line of the command that it is for", async () => {
+test("each example parses as the command that it illustrates", async () => {
   for (const [command, lines] of Object.entries(EXAMPLES)) {
     for (const line of lines) {
       const target = findTarget(line.split(" ").slice(1));

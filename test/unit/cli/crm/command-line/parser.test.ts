@@ -1,4 +1,4 @@
-/** What was typed, and which command that is. */
+/** Resolving a command line to a command and its options. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { CommandError } from "../../../../../src/cli/common/command-error.js";
@@ -25,7 +25,7 @@ function resolveLine(line: string, at?: string): string {
   }
 }
 
-test("levels and commands, whole and shortened", () => {
+test("levels and commands can be abbreviated", () => {
   const lines: readonly (readonly [string, string])[] = [
     ["status", "status"],
     ["st", "status"],
@@ -51,7 +51,7 @@ test("levels and commands, whole and shortened", () => {
   for (const [line, command] of lines) assert.equal(resolveLine(line), command, line);
 });
 
-test("at a level its own commands come first, then whatever can be typed at the top", () => {
+test("a level's own commands take precedence over top-level commands", () => {
   const lines: readonly (readonly [string, string])[] = [
     ["standby lb1", "node standby lb1"],
     ["stan lb1", "node standby lb1"],
@@ -79,7 +79,7 @@ test("at a level its own commands come first, then whatever can be typed at the 
   assert.equal(resolveLine("node lb1 attributes rack=r1", "configure"), "configure node lb1 attributes rack=r1");
 });
 
-test("what is typed wrongly is refused before anything is asked", () => {
+test("invalid command lines are rejected with a suggestion", () => {
   const lines: readonly (readonly [string, RegExp])[] = [
     ["cd nod/xyz", /^64: unknown command 'xyz', known: /],
     ["ndoe standby", /^64: unknown command 'ndoe', nearest: node$/],
@@ -96,7 +96,7 @@ test("what is typed wrongly is refused before anything is asked", () => {
   for (const [line, error] of lines) assert.match(resolveLine(line), error, line);
 });
 
-test("every command of the contract is known by its own name", () => {
+test("every command resolves by its name and by each alias", () => {
   for (const [level, words] of Object.entries(LEVELS)) {
     for (const [name, aliases] of Object.entries(words)) {
       for (const word of [name, ...aliases]) assert.equal(resolveLine(`${level} ${word}`), `${level} ${name}`);
@@ -104,7 +104,7 @@ test("every command of the contract is known by its own name", () => {
   }
 });
 
-test("options stand before the level or behind the command", () => {
+test("common options are accepted before the level and after the command", () => {
   const fence = NODE.fence;
   assert.ok(fence);
   const line = parseCommandLine("crm node fence", fence, ["lb1", "--yes", "-w"]);
@@ -115,14 +115,14 @@ test("options stand before the level or behind the command", () => {
   assert.equal(parseGlobalLine(["--force", "status"]).options.force, true);
 });
 
-test("missing and surplus words", () => {
+test("missing and extra arguments are rejected", () => {
   const fence = NODE.fence;
   assert.ok(fence);
   assert.throws(() => parseCommandLine("crm node fence", fence, []), /missing required argument 'node'/);
   assert.throws(() => parseCommandLine("crm node fence", fence, ["a", "b"]), /too many arguments/);
 });
 
-test("colour where it is wanted", () => {
+test("colour depends on the terminal, -D and the output preference", () => {
   delete process.env.NO_COLOR;
   process.env.TERM = "xterm";
   const colour = (argv: readonly string[], isTty: boolean) =>
@@ -135,7 +135,7 @@ test("colour where it is wanted", () => {
   assert.equal(colour(["-o", "output=plain", "-D", "color"], true), true);
 });
 
-test("what is preferred is given with -o, or refused", () => {
+test("-o overrides preferences and rejects invalid ones", () => {
   const { options } = parseGlobalLine(["-o", "wait=yes", "-o", "core.pager=cat", "status"]);
   assert.equal(effectiveOptions(options, false).wait, true);
   assert.equal(effectiveOptions(parseGlobalLine(["status"]).options, false).wait, false);

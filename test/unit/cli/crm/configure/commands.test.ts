@@ -1,4 +1,4 @@
-/** `crm configure`: texts and settings in, requests, merged configurations and statements out. */
+/** Format detection, option parsing and merging for `crm configure`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mergeConfiguration } from "../../../../../src/cli/crm/configure/merge.js";
@@ -7,7 +7,7 @@ import { textForm } from "../../../../../src/cli/operations/configuration-text.j
 import { EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
 import { API, CONFIGURATION, FENCE, HAPROXY, VIP, WEB } from "../../../tui/cluster-states.js";
 
-test("YAML, crm lines and XML are told apart by how they begin", () => {
+test("YAML, crm syntax and XML are detected from the start of the text", () => {
   const texts: readonly (readonly [string, string])[] = [
     ["properties:\n  a: b\n", "yaml"],
     ["# a comment\n\n---\nresources: {}\n", "yaml"],
@@ -24,7 +24,7 @@ test("YAML, crm lines and XML are told apart by how they begin", () => {
   for (const [text, form] of texts) assert.equal(textForm(text), form, text);
 });
 
-test("settings of the cluster", () => {
+test("NAME=VALUE sets an option and NAME= removes it", () => {
   assert.deepEqual(parseSettings(["no-quorum-policy=freeze", "stonith-action="]), {
     set: { "no-quorum-policy": "freeze" },
     remove: ["stonith-action"],
@@ -34,7 +34,7 @@ test("settings of the cluster", () => {
   assert.throws(() => parseSettings(["batch-limit=1", "batch-limit="]), /batch-limit is set twice/);
 });
 
-test("an update is laid over what is there", () => {
+test("an update is merged into the existing configuration", () => {
   const base = {
     ...CONFIGURATION,
     nodes: { lb1: { attributes: { rack: "r1", zone: "a" } } },
@@ -66,7 +66,7 @@ test("an update is laid over what is there", () => {
   assert.deepEqual(merged.fencingTopology, base.fencingTopology);
 });
 
-test("an update that groups loose resources takes them from where they were", () => {
+test("an update that groups top-level resources moves them into the group", () => {
   const base = { ...CONFIGURATION, resources: [VIP, HAPROXY, FENCE] };
   const merged = mergeConfiguration(base, { ...EMPTY_CONFIGURATION, resources: [WEB] });
   assert.deepEqual(merged.resources, [FENCE, WEB]);

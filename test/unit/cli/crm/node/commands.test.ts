@@ -1,4 +1,4 @@
-/** `crm node`: words and a picture of the cluster in, requests or lines out. */
+/** The argument parsing, requests and output of `crm node`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
@@ -14,7 +14,7 @@ import { CONFIGURATION, clusterState, member, NOW, running, VIP } from "../../..
 
 const STATE = clusterState();
 
-test("which nodes are meant, and for how long", () => {
+test("node names, --all and the lifetime are parsed", () => {
   assert.deepEqual(parseNodeArguments([], false, STATE), { nodes: ["lb1"], reboot: false });
   assert.deepEqual(parseNodeArguments(["lb2", "lb3", "lb2"], false, STATE), { nodes: ["lb2", "lb3"], reboot: false });
   assert.deepEqual(parseNodeArguments(["lb2", "reboot"], false, STATE), { nodes: ["lb2"], reboot: true });
@@ -42,7 +42,7 @@ test("standby is permanent, or lasts until the node restarts", () => {
   });
 });
 
-test("online takes standby away wherever it is", () => {
+test("online removes both permanent and transient standby", () => {
   const state = clusterState({
     configuration: { ...CONFIGURATION, nodes: { lb2: { attributes: { standby: "on" } } } },
     nodes: { lb2: member([], { attributes: { standby: "on" } }) },
@@ -58,14 +58,14 @@ test("online takes standby away wherever it is", () => {
   );
 });
 
-test("resources that stay as they are when a node is ready again", () => {
+test("finds the resources that stay unmanaged after node ready", () => {
   const vip = { ...VIP, meta: { "is-managed": "false" } };
   const state = clusterState({ configuration: { ...CONFIGURATION, resources: [vip] } });
   assert.deepEqual(unmanagedFlags(state), [{ id: "vip", name: "is-managed" }]);
   assert.deepEqual(unmanagedFlags(STATE), []);
 });
 
-test("a node with its attributes", () => {
+test("show prints a node with its attributes", () => {
   const state = clusterState({
     configuration: { ...CONFIGURATION, nodes: { lb2: { attributes: { standby: "on", rack: "r1" } } } },
     nodes: { lb3: { ...member([]), state: "lost" } },
@@ -95,7 +95,7 @@ test("attributes: set, delete, show", () => {
   assert.throws(() => formatAttribute(state, "lb1", "toString", "nodes"), { exitCode: 105 });
 });
 
-test("the evidence before a node is said to be off", () => {
+test("clearstate shows the last known state of the node", () => {
   const lost = { ...member(running(VIP)), state: "lost" as const };
   const evidence = formatLastKnownState("lb1", clusterState({ nodes: { lb1: lost } }), NOW).join("\n");
   assert.match(evidence, /Node lb1: UNCLEAN \(offline\)/);

@@ -1,9 +1,9 @@
-/** Values of secrets are taken out of texts of any form, and nothing else is. */
+/** Masking secret values in the files of a report. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { secretMask } from "../../../../../src/cli/crm/report/secret-mask.js";
 
-test("passwords are masked wherever they are written", () => {
+test("passwords are masked in crm syntax, YAML, JSON, XML and environment variables", () => {
   const mask = secretMask([]);
   const cases: readonly (readonly [text: string, masked: string])[] = [
     ["params ip=192.0.2.1 password=geheim lanplus=1", "params ip=192.0.2.1 password=****** lanplus=1"],
@@ -19,7 +19,7 @@ test("passwords are masked wherever they are written", () => {
   for (const [text, masked] of cases) assert.equal(mask(text), masked);
 });
 
-test("others are named by patterns; what is none is refused", () => {
+test("additional name patterns are masked, and invalid patterns are rejected", () => {
   const mask = secretMask(["usern.*", "token"]);
   assert.equal(mask("username=a token=b tokens=c"), "username=****** token=****** tokens=c");
   assert.throws(() => secretMask(["(a+)+$"]), /invalid name pattern/);

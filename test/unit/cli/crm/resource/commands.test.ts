@@ -1,4 +1,4 @@
-/** `crm resource`: words and a picture of the cluster in, requests or lines out. */
+/** The argument parsing, requests and output of `crm resource`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
@@ -32,13 +32,13 @@ function move(words: string, options: Readonly<Record<string, unknown>> = {}, fo
   return parseMove(words.split(" "), options, STATE, forced, NOW);
 }
 
-test("a move goes once and is no change of the configuration", () => {
+test("a plain move is a one-shot request, not a configuration change", () => {
   assert.deepEqual(move("g-web lb2"), { kind: "move", resource: "g-web", to: "lb2" });
   assert.deepEqual(move("g-web force"), { kind: "move", resource: "g-web", from: "lb1" });
   assert.deepEqual(move("g-web", {}, true), { kind: "move", resource: "g-web", from: "lb1" });
 });
 
-test("a pin is asked for, for good or with an end", () => {
+test("--pin or a lifetime turns a move into a location constraint", () => {
   const pin = { kind: "pin", resource: "g-web", node: "lb2", score: 1_000_000 };
   assert.deepEqual(move("g-web lb2", { pin: true }), pin);
   const until = "2026-11-21T09:38:33Z";
@@ -48,7 +48,7 @@ test("a pin is asked for, for good or with an end", () => {
   assert.deepEqual(move("g-web force", { pin: true }), away);
 });
 
-test("moves that cannot be meant", () => {
+test("invalid moves are rejected", () => {
   const wrong: readonly (readonly [string, number, RegExp])[] = [
     ["g-web", 64, /^Move requires either a target node or 'force'$/],
     ["g-wep lb2", 105, /^Resource 'g-wep' not found, nearest: g-web$/],
@@ -60,13 +60,13 @@ test("moves that cannot be meant", () => {
   for (const [words, exitCode, message] of wrong) assert.throws(() => move(words), { exitCode, message }, words);
 });
 
-test("a ban keeps off the node that is named, else off where it runs", () => {
+test("a ban applies to the given node, or else to the current one", () => {
   const edit = { kind: "pin", resource: "g-web", node: "lb1", score: -1_000_000 };
   assert.deepEqual(parseBan(["g-web"], {}, STATE, NOW), edit);
   assert.deepEqual(parseBan(["g-web", "lb3"], {}, STATE, NOW), { ...edit, node: "lb3" });
 });
 
-test("lifetimes", () => {
+test("a lifetime is converted to an expiry time", () => {
   const ends: readonly (readonly [string, string | undefined])[] = [
     ["PT10M", "2026-11-21T09:38:33Z"],
     ["P1D", "2026-11-22T09:28:33Z"],
@@ -86,7 +86,7 @@ test("lifetimes", () => {
   for (const [word, end] of ends) assert.equal(lifetimeExpiry(word, NOW), end, word);
 });
 
-test("where resources are", () => {
+test("locate lists the nodes on which a resource is running", () => {
   const lines = (id: string, state = STATE) => {
     const resource = findResource(takePicture(state, NOW).view.resources, id);
     assert.ok(resource);
@@ -100,7 +100,7 @@ test("where resources are", () => {
   ]);
 });
 
-test("start and stop, and children that say otherwise", () => {
+test("start and stop find children with a conflicting target-role", () => {
   assert.deepEqual(optionRequest("vip", "target-role", "Stopped", "x"), {
     kind: "edit",
     edit: { kind: "resource-meta", resource: "vip", set: { "target-role": "Stopped" }, remove: [] },
@@ -113,14 +113,14 @@ test("start and stop, and children that say otherwise", () => {
   assert.deepEqual(conflictingChildren(state, "vip", "target-role", "Started"), []);
 });
 
-test("a child's own word for is-managed is contrary only if it means something else", () => {
+test("a child's is-managed is compared as a boolean", () => {
   const vip = { ...VIP, meta: { "is-managed": "no" } };
   const state = clusterState({ configuration: { ...CONFIGURATION, resources: [{ ...WEB, members: [vip] }] } });
   assert.deepEqual(conflictingChildren(state, "g-web", "is-managed", "true"), ["vip"]);
   assert.deepEqual(conflictingChildren(state, "g-web", "is-managed", "false"), []);
 });
 
-test("cleanup and refresh of all, of one, on one node", () => {
+test("cleanup and refresh accept an optional resource and node", () => {
   assert.deepEqual(clearHistoryRequest("cleanup", [], STATE), { kind: "cleanup" });
   assert.deepEqual(clearHistoryRequest("cleanup", ["force"], STATE), { kind: "cleanup" });
   assert.deepEqual(clearHistoryRequest("refresh", ["vip", "lb2", "force"], STATE), {
@@ -133,7 +133,7 @@ test("cleanup and refresh of all, of one, on one node", () => {
   assert.deepEqual(clearHistoryRequest("cleanup", ["vip"], orphaned), { kind: "cleanup", resource: "vip" });
 });
 
-test("the progress of a restart: each start and stop once, of this resource only", () => {
+test("restart reports each start and stop of the resource once", () => {
   const before = running(VIP, FENCE);
   const progress = new RestartProgress("g-web", clusterState({ nodes: { lb1: member(before) } }));
   assert.deepEqual(progress.newSteps(clusterState({ nodes: { lb1: member(before) } })), []);

@@ -1,4 +1,4 @@
-/** What TAB offers: a line up to the cursor, the level where it is typed, and the candidates. */
+/** Tab completion in the crm shell. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -47,7 +47,7 @@ async function offered(line: string, level?: string): Promise<string> {
 
 type Case = readonly [line: string, candidates: string];
 
-test("levels, commands, resources, nodes and options", async () => {
+test("completes levels, commands, resources, nodes and options", async () => {
   const cases: readonly Case[] = [
     ["no", "node "],
     ["node st", "standby,status-attr"],
@@ -71,7 +71,7 @@ test("levels, commands, resources, nodes and options", async () => {
   for (const [line, candidates] of cases) assert.equal(await offered(line), candidates, line);
 });
 
-test("at a level its commands, and the words of the shell", async () => {
+test("completes a level's commands and the shell commands", async () => {
   assert.match(await offered("", "node"), /^attribute,cd,.*,standby,/);
   assert.equal(await offered("mig", "resource"), "migrate ");
   assert.equal(await offered("standby ", "node"), "lb1,lb2,lb3");
@@ -79,7 +79,7 @@ test("at a level its commands, and the words of the shell", async () => {
   assert.equal(await offered("node sho"), "show ");
 });
 
-test("lines of the configuration", async () => {
+test("completes configure statements", async () => {
   const cases: readonly Case[] = [
     ["property no-q", "no-quorum-policy="],
     ["property no-quorum-policy=f", "no-quorum-policy=fence,no-quorum-policy=freeze"],
@@ -93,7 +93,7 @@ test("lines of the configuration", async () => {
   assert.equal(await offered("configure property no-q"), "no-quorum-policy=");
 });
 
-test("parts of a resource, as its agent describes itself", async () => {
+test("completes parameters and operations from the agent's metadata", async () => {
   const cases: readonly Case[] = [
     ["primitive x IPaddr2 params i", "ip="],
     ["primitive x IPaddr2 params ip=192.0.2.1 ", "params meta utilization op lvs_support="],
@@ -118,7 +118,7 @@ test("parts of a resource, as its agent describes itself", async () => {
   }
 });
 
-test("an agent is found step by step, or by its type alone", () => {
+test("completes an agent by class and provider, or by type alone", () => {
   const offers = (prefix: string) =>
     [...new Set(agentNames(NAMES.agents(), prefix))].filter((name) => name.startsWith(prefix)).join(" ");
   assert.equal(offers(""), "systemd: lsb: service: ocf: stonith: IPaddr2 Dummy");
