@@ -1,6 +1,4 @@
-/** The interface that every `crm` command implements. */
 import { usageError } from "../common/command-error.js";
-import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
 
 export interface Command {
@@ -39,10 +37,4 @@ export function wantsJson({ outputAs }: Invocation["options"]): boolean {
   if (outputAs === undefined || outputAs === "text") return false;
   if (outputAs === "json") return true;
   throw usageError(`unknown output format '${String(outputAs)}': use text or json`);
-}
-
-/** Reports that the user declined a confirmation prompt, and returns the exit code for that. */
-export function reportDeclined(session: Session): number {
-  session.info("nothing was done");
-  return ExitCode.error;
 }

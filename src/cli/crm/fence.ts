@@ -12,7 +12,8 @@ import { ExitCode } from "../common/exit-codes.js";
 import { firstOf, shoot } from "../operations/fence.js";
 import { knownNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
-import { type Commands, type Invocation, reportDeclined } from "./command.js";
+import { reportDeclined } from "../operations/session.js";
+import { type Commands, type Invocation } from "./command.js";
 
 const DEFAULT_TIMEOUT_MS = 300_000;
 /** How long to watch a node that was powered off. If it is still alive, its heartbeats arrive well within this time. */

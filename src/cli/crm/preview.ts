@@ -6,11 +6,10 @@
 import type { Run } from "../../core/scheduler/explain/context.js";
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { issuesIn, issueText } from "../operations/configuration-issues.js";
+import { agentIssues, issuesIn, issueText } from "../operations/configuration-issues.js";
 import { currentRun } from "../operations/explanation.js";
 import { knownNode } from "../operations/object-names.js";
 import type { Invocation } from "./command.js";
-import { agentIssues } from "./configure/reader.js";
 
 /** Exits with 1 if there are any errors or warnings. */
 export async function verify({ args, session }: Invocation): Promise<number> {

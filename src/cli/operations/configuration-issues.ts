@@ -1,5 +1,6 @@
-/** Validates a configuration against the cluster's node list. */
+/** Validates a configuration against the cluster's node list and the installed agents. */
 
+import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../core/cib/configuration.js";
 import { formatPath } from "../../core/cib/path.js";
 import type { Issue } from "../../core/cib/validation/issue.js";
@@ -13,4 +14,19 @@ export function issuesIn(configuration: Configuration, { layout }: ClusterState)
 
 export function issueText(issue: Issue): string {
   return `${formatPath(issue.path)}: ${problemText(issue)}`;
+}
+
+/** Keeps only new and changed resources. The others were checked when they were added, possibly on another node. */
+export function changedResources(configuration: Configuration, base: Configuration): Configuration {
+  const known = (id: string) => base.resources.find((resource) => resource.id === id);
+  const resources = configuration.resources.filter((resource) => !isDeepStrictEqual(resource, known(resource.id)));
+  return { ...configuration, resources };
+}
+
+/** Runs each agent that is named, once, for its description of itself. `whole`: what it is a part of. */
+export async function agentIssues(configuration: Configuration, whole = configuration): Promise<readonly Issue[]> {
+  if (configuration.resources.length === 0) return [];
+  const { checkAgainstAgents, lookUpAgents } = await import("../../agents/agent-checks.js");
+  const { cachedAgentMetadata: agentKnowledge } = await import("../../agents/metadata-cache.js");
+  return checkAgainstAgents(configuration, await lookUpAgents(configuration, agentKnowledge), whole);
 }

@@ -15,7 +15,7 @@ import type { Session } from "./session.js";
 export type ValueKind = "param" | "meta" | "utilization";
 
 /** For each kind: the edit that changes it, its fields in a resource, and its element name in a CIB. */
-export const KINDS = {
+const KINDS = {
   param: { edit: "resource-params", values: "params", sets: "paramSets", set: "instance_attributes" },
   meta: { edit: "resource-meta", values: "meta", sets: "metaSets", set: "meta_attributes" },
   utilization: { edit: "resource-utilization", values: "utilization", sets: "utilizationSets", set: "utilization" },

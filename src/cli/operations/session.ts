@@ -38,6 +38,12 @@ export interface CommonOptions {
 
 export type { Environment };
 
+/** A session with the command line that is being run in it, which is recorded in the configuration history. */
+export interface CommandContext {
+  readonly session: Session;
+  readonly line: string;
+}
+
 export class Session {
   private client: ClusterClient | undefined;
   private changed = false;
@@ -266,4 +272,10 @@ export interface Looking {
   readonly detail?: boolean;
   /** Lines that match are hidden. */
   readonly exclude?: Pattern;
+}
+
+/** Reports that the user declined a confirmation prompt, and returns the exit code for that. */
+export function reportDeclined(session: Session): number {
+  session.info("nothing was done");
+  return ExitCode.error;
 }

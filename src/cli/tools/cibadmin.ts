@@ -141,6 +141,8 @@ async function erase(options: ParsedOptions, session: Session): Promise<number> 
       ExitCode.unsafe,
       "this removes every resource, constraint and option; add --force to mean it",
     );
-  const { runCrmCommand } = await import("../crm/main.js");
-  return runCrmCommand("configure", "erase", { args: [], line: "cibadmin --erase", options: {}, session });
+  const { validateAndStage } = await import("../operations/staging.js");
+  const state = await session.draft.state();
+  const { nodes } = state.revision.configuration;
+  return validateAndStage({ session, line: "cibadmin --erase" }, state, { ...EMPTY_CONFIGURATION, nodes }, true);
 }

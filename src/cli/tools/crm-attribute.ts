@@ -216,13 +216,16 @@ async function change(
       return;
     }
     case "default": {
-      const { runCrmCommand } = await import("../crm/main.js");
-      await runCrmCommand("configure", subject.section, {
-        args: [`${name}=${value ?? ""}`],
-        options: {},
-        line: comment,
-        session,
-      });
+      const { changedOptions } = await import("../operations/cluster-options.js");
+      const { validateAndStage } = await import("../operations/staging.js");
+      const state = await session.draft.state();
+      // As in `crm configure`, an empty value restores the default.
+      const changes = value ? edited : { set: {}, remove: [name] };
+      await validateAndStage(
+        { session, line: comment },
+        state,
+        changedOptions(state.revision.configuration, subject.section, changes),
+      );
       return;
     }
     case "pattern": {

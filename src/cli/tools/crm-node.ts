@@ -44,9 +44,9 @@ async function run(options: ParsedOptions, session: Session): Promise<number> {
     .findLast((name): name is Command => (COMMANDS as readonly string[]).includes(name));
   if (command === undefined) throw usageError("what to show? --name, --list, --partition, --quorum...");
   if (command === "remove") {
-    const { runCrmCommand } = await import("../crm/main.js");
+    const { removeNode } = await import("../operations/node-removal.js");
     const name = options.get("remove") ?? "";
-    return runCrmCommand("node", "delete", { args: [name], options: {}, session, line: `crm_node --remove ${name}` });
+    return removeNode({ session, line: `crm_node --remove ${name}` }, name);
   }
   session.print(lines(command, options, await session.state()));
   return ExitCode.ok;

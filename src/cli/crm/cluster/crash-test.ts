@@ -13,7 +13,8 @@ import { asCommandError, CommandError, usageError } from "../../common/command-e
 import { ExitCode } from "../../common/exit-codes.js";
 import { firstOf } from "../../operations/fence.js";
 import type { Session } from "../../operations/session.js";
-import { type Command, type Invocation, reportDeclined } from "../command.js";
+import { reportDeclined } from "../../operations/session.js";
+import { type Command, type Invocation } from "../command.js";
 import { FENCE } from "../fence.js";
 import { crashDaemon } from "./service.js";
 import { isolateFrom } from "./split-brain.js";

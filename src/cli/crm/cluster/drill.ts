@@ -12,8 +12,9 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { standbyRequest } from "../../operations/node-attributes.js";
 import { knownNode } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";
+import { reportDeclined } from "../../operations/session.js";
 import { followStates, underWay } from "../../operations/wait-idle.js";
-import { type Command, type Invocation, reportDeclined } from "../command.js";
+import { type Command, type Invocation } from "../command.js";
 import { availableServices, DowntimeTracker, servicesOn } from "./downtime.js";
 
 export const DRILL: Command = {

@@ -13,7 +13,8 @@ import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-prin
 import { CommandError, notSupported, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
-import { type Command, type Invocation, reportDeclined } from "../command.js";
+import { reportDeclined } from "../../operations/session.js";
+import { type Command, type Invocation } from "../command.js";
 import { chooseAddresses, machineName } from "./local-identity.js";
 import {
   configStep,

@@ -5,7 +5,7 @@
  */
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { issuesIn, issueText } from "../../operations/configuration-issues.js";
+import { agentIssues, issuesIn, issueText } from "../../operations/configuration-issues.js";
 import type { Command, Commands, Invocation } from "../command.js";
 import { edit } from "./edit.js";
 import { modifyGroup } from "./group-members.js";
@@ -14,7 +14,6 @@ import { load } from "./load.js";
 import { addStatement, defineNode, definitionCommand } from "./objects.js";
 import { defaultTimeouts, monitor, validateAll } from "./operations.js";
 import { getProperty, type OptionKeyword, runOptionsCommand } from "./options.js";
-import { agentIssues } from "./reader.js";
 import { deleteObjects, erase, rename } from "./removal.js";
 import { diff, rollback } from "./revisions.js";
 import { set } from "./set.js";

@@ -12,12 +12,12 @@ import { definedIds } from "../../../formats/crm/parser.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
+import { stageChange } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 import { readConfiguration } from "./reader.js";
 import { planRemoval } from "./removal.js";
 import { selectObjects } from "./selection.js";
 import { configurationText } from "./show.js";
-import { stageChange } from "./staging.js";
 
 export async function edit(call: Invocation): Promise<number> {
   const { args, session } = call;

@@ -5,8 +5,8 @@ import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { knownResource } from "../../operations/object-names.js";
+import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
-import { validateAndStage } from "./staging.js";
 
 /** `ID add RSC [after|before RSC]`, `ID remove RSC` */
 export async function modifyGroup(call: Invocation): Promise<number> {

@@ -4,9 +4,9 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { notSupported, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { readText } from "../../operations/configuration-text.js";
+import { stageChange } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 import { LOAD_METHODS, type LoadMethod, type ReadOptions, readConfiguration } from "./reader.js";
-import { stageChange } from "./staging.js";
 
 export async function load(call: Invocation): Promise<number> {
   const { args, session } = call;

@@ -12,11 +12,11 @@ import { CommandError, notSupported } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { issuesIn } from "../../operations/configuration-issues.js";
 import { objectIds } from "../../operations/object-names.js";
+import { stageChange } from "../../operations/staging.js";
 import type { Command, Invocation } from "../command.js";
 import { joinAsCrmSyntax } from "../command-line/join-arguments.js";
 import { mergeConfiguration } from "./merge.js";
 import { readConfiguration } from "./reader.js";
-import { stageChange } from "./staging.js";
 
 /** Defines the command for the statement that starts with `keyword`. `expected` is its syntax, for the help text. */
 export function definitionCommand(keyword: string, syntax: string, summary: string): Command {

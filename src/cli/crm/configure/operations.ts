@@ -7,8 +7,8 @@ import { parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { knownResource } from "../../operations/object-names.js";
+import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
-import { validateAndStage } from "./staging.js";
 
 /** `RSC[:ROLE] INTERVAL[:TIMEOUT]` */
 export async function monitor(call: Invocation): Promise<number> {

@@ -2,19 +2,18 @@
  * `property`, `rsc_defaults` and `op_defaults`: cluster-wide options. `NAME=` removes an option, restoring its default.
  * Sets with an id, a score or a rule go through the crm syntax parser.
  */
-import type { AttributeSet, Configuration, Values } from "../../../core/cib/configuration.js";
-import { applyEdit } from "../../../core/cib/editing/edits.js";
-import { applySetChanges, applyValueChanges, type ValueChanges } from "../../../core/cib/options/changes.js";
-import { findOption } from "../../../core/cib/options/option.js";
+
+import type { Configuration, Values } from "../../../core/cib/configuration.js";
+import type { ValueChanges } from "../../../core/cib/options/changes.js";
 import { plainProperties, plainValues } from "../../../core/cib/options/plain-values.js";
 import { CLUSTER_PROPERTIES, canonicalProperty, effectiveProperty } from "../../../core/cib/options/registry.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
-import { nearestName } from "../../../core/model/nearest-name.js";
-import { CommandError, usageError } from "../../common/command-error.js";
+import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { changedOptions, knownProperty } from "../../operations/cluster-options.js";
+import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 import { addStatement } from "./objects.js";
-import { validateAndStage } from "./staging.js";
 
 const DEFAULT_SET_IDS = {
   property: "cib-bootstrap-options",
@@ -52,34 +51,6 @@ function currentOptions(configuration: Configuration, keyword: OptionKeyword): V
   }
 }
 
-export function changedOptions(
-  configuration: Configuration,
-  keyword: OptionKeyword,
-  changes: ValueChanges,
-): Configuration {
-  const { rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = configuration;
-  const change = <P extends string, S extends string>(
-    plain: P,
-    sets: S,
-    values: Values,
-    old?: readonly AttributeSet[],
-  ) => (old ? { [sets]: applySetChanges(old, changes) } : { [plain]: applyValueChanges(values, changes) });
-  switch (keyword) {
-    case "property":
-      return changedProperties(configuration, changes);
-    case "rsc_defaults":
-      return { ...configuration, ...change("rscDefaults", "rscDefaultSets", rscDefaults, rscDefaultSets) };
-    case "op_defaults":
-      return { ...configuration, ...change("opDefaults", "opDefaultSets", opDefaults, opDefaultSets) };
-  }
-}
-
-function changedProperties(configuration: Configuration, { set, remove }: ValueChanges): Configuration {
-  for (const name of [...Object.keys(set), ...remove]) knownProperty(name);
-  const edited = applyEdit(configuration, { kind: "property", set, remove }, []);
-  return edited.kind === "changed" ? edited.configuration : configuration;
-}
-
 /** Parses `NAME=VALUE` arguments. `NAME=` removes the option. */
 export function parseSettings(settings: readonly string[]): ValueChanges {
   const set: Record<string, string> = {};
@@ -94,16 +65,6 @@ export function parseSettings(settings: readonly string[]): ValueChanges {
     else set[name] = value;
   }
   return { set, remove };
-}
-
-function knownProperty(name: string): string {
-  if (findOption(CLUSTER_PROPERTIES, canonicalProperty(name))) return name;
-  const nearest = nearestName(
-    name,
-    CLUSTER_PROPERTIES.map((option) => option.name),
-  );
-  const hint = nearest === undefined ? "" : `, nearest: ${nearest}`;
-  throw new CommandError(ExitCode.invalidConfiguration, `unknown property '${name}'${hint}`);
 }
 
 export async function getProperty({ args, session, options: own }: Invocation): Promise<number> {

@@ -1,15 +1,14 @@
 /** Parses and validates a configuration in any supported format, reporting all errors with their source positions. */
 
-import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
 import type { Path } from "../../../core/cib/path.js";
-import type { Issue } from "../../../core/cib/validation/issue.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { ConfigurationContext, ConfigurationResult } from "../../../formats/common/configuration-result.js";
 import { formatProblem, type Problem, problemText, sortedProblems } from "../../../formats/common/problem.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { agentIssues, changedResources } from "../../operations/configuration-issues.js";
 import { type TextForm, textForm } from "../../operations/configuration-text.js";
 import { mergeConfiguration } from "./merge.js";
 
@@ -97,19 +96,4 @@ function problemsError(
 ): CommandError {
   const lines = sortedProblems(problems).map(formatter);
   return new CommandError(exitCode, lines.join("\n"));
-}
-
-/** Keeps only new and changed resources. The others were checked when they were added, possibly on another node. */
-export function changedResources(configuration: Configuration, base: Configuration): Configuration {
-  const known = (id: string) => base.resources.find((resource) => resource.id === id);
-  const resources = configuration.resources.filter((resource) => !isDeepStrictEqual(resource, known(resource.id)));
-  return { ...configuration, resources };
-}
-
-/** Runs each agent that is named, once, for its description of itself. `whole`: what it is a part of. */
-export async function agentIssues(configuration: Configuration, whole = configuration): Promise<readonly Issue[]> {
-  if (configuration.resources.length === 0) return [];
-  const { checkAgainstAgents, lookUpAgents } = await import("../../../agents/agent-checks.js");
-  const { cachedAgentMetadata: agentKnowledge } = await import("../../../agents/metadata-cache.js");
-  return checkAgainstAgents(configuration, await lookUpAgents(configuration, agentKnowledge), whole);
 }

@@ -9,8 +9,8 @@ import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { objectIds, unknownObject } from "../../operations/object-names.js";
 import { placesOf } from "../../operations/resource-location.js";
+import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
-import { validateAndStage } from "./staging.js";
 
 export async function deleteObjects(call: Invocation): Promise<number> {
   const { args, session } = call;

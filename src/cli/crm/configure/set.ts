@@ -18,11 +18,12 @@ import { formatDuration } from "../../../core/model/duration.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
+import { changedOptions } from "../../operations/cluster-options.js";
 import { unknownObject } from "../../operations/object-names.js";
+import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 import { requireDuration, withOption } from "./operations.js";
-import { changedOptions, type OptionKeyword } from "./options.js";
-import { validateAndStage } from "./staging.js";
+import type { OptionKeyword } from "./options.js";
 
 export async function set(call: Invocation): Promise<number> {
   const [path = "", value = ""] = call.args;

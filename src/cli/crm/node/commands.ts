@@ -9,10 +9,11 @@ import type { ClusterState, Request } from "../../../core/protocol/client-api.js
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { permanentAttribute, standbyRequest, withoutAttribute } from "../../operations/node-attributes.js";
+import { removeNode } from "../../operations/node-removal.js";
 import { knownNode } from "../../operations/object-names.js";
+import { reportDeclined } from "../../operations/session.js";
 import { membershipChangeRequest, parseWholeNumber } from "../cluster/membership-requests.js";
-import { type Commands, type Invocation, reportDeclined } from "../command.js";
-import { removeNode } from "./removal.js";
+import { type Commands, type Invocation } from "../command.js";
 
 const ALL = [{ flags: "--all", summary: "Apply to all nodes." }];
 

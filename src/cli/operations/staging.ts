@@ -4,22 +4,21 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import type { Configuration } from "../../../core/cib/configuration.js";
-import type { Issue } from "../../../core/cib/validation/issue.js";
-import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { problemText } from "../../../formats/common/problem.js";
-import { CommandError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
-import { issuesIn } from "../../operations/configuration-issues.js";
-import type { Invocation } from "../command.js";
-import { agentIssues, changedResources } from "./reader.js";
+import type { Configuration } from "../../core/cib/configuration.js";
+import type { Issue } from "../../core/cib/validation/issue.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { problemText } from "../../formats/common/problem.js";
+import { CommandError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+import { agentIssues, changedResources, issuesIn } from "./configuration-issues.js";
+import type { CommandContext } from "./session.js";
 
 /**
  * Validates and stages `after`. Throws CommandError with all new errors. `before` is the state that `after` was derived
  * from. With `whole`, `after` replaces the configuration instead of being merged with concurrent changes.
  */
 export async function validateAndStage(
-  call: Invocation,
+  call: CommandContext,
   before: ClusterState,
   after: Configuration,
   replaceAll = false,
@@ -41,7 +40,7 @@ async function newIssues(before: ClusterState, after: Configuration, checkAgents
 
 /** Stages a configuration that has already been validated, and prints its warnings. */
 export async function stageChange(
-  { session, line }: Invocation,
+  { session, line }: CommandContext,
   before: ClusterState,
   after: Configuration,
   warnings: readonly string[],

@@ -1,0 +1,48 @@
+/** Changes cluster properties, resource defaults and operation defaults. */
+
+import type { AttributeSet, Configuration, Values } from "../../core/cib/configuration.js";
+import { applyEdit } from "../../core/cib/editing/edits.js";
+import { applySetChanges, applyValueChanges, type ValueChanges } from "../../core/cib/options/changes.js";
+import { findOption } from "../../core/cib/options/option.js";
+import { CLUSTER_PROPERTIES, canonicalProperty } from "../../core/cib/options/registry.js";
+import { nearestName } from "../../core/model/nearest-name.js";
+import { CommandError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+
+export function changedOptions(
+  configuration: Configuration,
+  keyword: "property" | "rsc_defaults" | "op_defaults",
+  changes: ValueChanges,
+): Configuration {
+  const { rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = configuration;
+  const change = <P extends string, S extends string>(
+    plain: P,
+    sets: S,
+    values: Values,
+    old?: readonly AttributeSet[],
+  ) => (old ? { [sets]: applySetChanges(old, changes) } : { [plain]: applyValueChanges(values, changes) });
+  switch (keyword) {
+    case "property":
+      return changedProperties(configuration, changes);
+    case "rsc_defaults":
+      return { ...configuration, ...change("rscDefaults", "rscDefaultSets", rscDefaults, rscDefaultSets) };
+    case "op_defaults":
+      return { ...configuration, ...change("opDefaults", "opDefaultSets", opDefaults, opDefaultSets) };
+  }
+}
+
+function changedProperties(configuration: Configuration, { set, remove }: ValueChanges): Configuration {
+  for (const name of [...Object.keys(set), ...remove]) knownProperty(name);
+  const edited = applyEdit(configuration, { kind: "property", set, remove }, []);
+  return edited.kind === "changed" ? edited.configuration : configuration;
+}
+
+export function knownProperty(name: string): string {
+  if (findOption(CLUSTER_PROPERTIES, canonicalProperty(name))) return name;
+  const nearest = nearestName(
+    name,
+    CLUSTER_PROPERTIES.map((option) => option.name),
+  );
+  const hint = nearest === undefined ? "" : `, nearest: ${nearest}`;
+  throw new CommandError(ExitCode.invalidConfiguration, `unknown property '${name}'${hint}`);
+}

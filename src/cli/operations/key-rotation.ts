@@ -1,0 +1,30 @@
+/** Waits for a rotation of the cluster key, which the DC performs. */
+
+import { setTimeout as delay } from "node:timers/promises";
+import { keyRotationWarnings } from "../../status/text/key-rotation.js";
+import type { Session } from "./session.js";
+
+const POLL_MS = 100;
+
+const TIMEOUT_MS = 60_000;
+
+/** Applies while a node or the witness is offline. */
+const OFFLINE_TIMEOUT_MS = 3000;
+
+/** Reports the outcome. Returns false if the old key is still valid; the cluster then finishes the rotation later. */
+export async function waitForRotation(session: Session): Promise<boolean> {
+  for (const start = performance.now(); ; await delay(POLL_MS)) {
+    // The request is committed, so losing the daemon now must not look like a refusal.
+    const state = await session.liveState().catch((error: Error) => {
+      session.warn(`cannot follow the key rotation (${error.message}); to check it, run: crm cluster health`);
+    });
+    if (!state) return false;
+    if (!state.keyRotation) break;
+    if (performance.now() - start < (state.keyRotation.waitingFor.length > 0 ? OFFLINE_TIMEOUT_MS : TIMEOUT_MS))
+      continue;
+    for (const warning of keyRotationWarnings(state)) session.warn(warning);
+    return false;
+  }
+  session.info("the cluster key was rotated: the old key and earlier join tokens are no longer valid");
+  return true;
+}
