@@ -29,9 +29,9 @@ test("keepalived.conf", async () => {
     `
 $ crm configure import lb1=-
 properties:
-  stonith-enabled: false                                        # keepalived has no fencing: two nodes that lose each other both hold an address
+  stonith-enabled: false                                        # keepalived has no fencing: in a network partition, both nodes hold the address
 rsc_defaults:
-  failure-timeout: 10min                                        # where something failed it is tried again then
+  failure-timeout: 10min                                        # retry on a node this long after a failure
 resources:
   VI_1:                                                         # stdin:1 vrrp_instance VI_1
     agent: ocf:quorate:vip                                      # stdin:1
@@ -99,8 +99,8 @@ nodes:                                                             # stdin:6
 quorum:                                                            # stdin:20
   two_node: "true"                                                 # stdin:22
   wait_for_all: "true"                                             # stdin:20
-! WARNING: stdin:24:1: loging: is unknown to corosync.conf(5) (did you mean "logging"?)
-! INFO: stdin:4:3: crypto_cipher: messages are always sealed, with the key in /etc/quorate/key
+! WARNING: stdin:24:1: loging: not a corosync.conf(5) setting; ignored (did you mean "logging"?)
+! INFO: stdin:4:3: crypto_cipher: not needed: messages are always encrypted with the key in /etc/quorate/key
 `,
     text,
   );

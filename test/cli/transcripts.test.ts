@@ -327,7 +327,7 @@ exit 103
   await play(
     `
 $ crm configure import -
-! ERROR: configure.import: stdin:1:1: <html> is no CIB: <cib> is expected
+! ERROR: configure.import: stdin:1:1: not a CIB: the root element is <html>, not <cib>
 exit 65
 `,
     "<html/>",
@@ -566,7 +566,7 @@ $ crm corosync set nodelist.node.9.quorum_votes 2
 ! ERROR: corosync.set: nodelist.node.9.quorum_votes: there is no such node
 exit 64
 $ crm corosync set totem.token 1000
-! ERROR: corosync.set: totem.token cannot be set here: known are quorum.* and nodelist.node.N.*
+! ERROR: corosync.set: totem.token cannot be set: only quorum.* and nodelist.node.N.* are supported
 exit 64
 `);
 });

@@ -22,7 +22,7 @@ export class AccessReader {
   readSection(section: XmlElement | undefined): Pick<Configuration, "aclRoles" | "aclTargets"> {
     for (const each of section?.children ?? []) {
       const unknown = [each, ...each.children].find(({ tag }) => !KNOWN.includes(tag));
-      if (unknown) this.problems.warning(unknown, `<${unknown.tag}> is not supported: it allows nobody anything here`);
+      if (unknown) this.problems.warning(unknown, `<${unknown.tag}> is not supported and grants no access`);
     }
     const aclRoles = childrenOf(section, "acl_role").map((role) => this.readRole(role));
     const aclTargets = childrenOf(section, "acl_target").map((target) => this.readTarget(target));

@@ -54,10 +54,7 @@ export class AlertReader {
   private readValues(from: XmlElement, tag: string): Values {
     const { plain, sets = [] } = this.sets.readValuesOrSets(from, tag);
     if (sets.length === 0) return plain;
-    this.problems.warning(
-      from,
-      `<${tag}> of an alert in several sets, or with a rule, is not supported yet: passed over`,
-    );
+    this.problems.warning(from, `<${tag}> of an alert is ignored: multiple sets and rules are not supported yet`);
     return {};
   }
 }

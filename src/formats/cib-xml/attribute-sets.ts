@@ -80,7 +80,7 @@ export class SetReader {
   private readPair(original: XmlElement, into: Record<string, string>): void {
     const pair = this.resolve(original);
     const name = original.attributes.name ?? this.read.required(pair, "name");
-    if (name === "__proto__") this.problems.error(pair, "this name is not allowed", "name");
+    if (name === "__proto__") this.problems.error(pair, "the name __proto__ is not allowed", "name");
     else if (!Object.hasOwn(into, name)) into[name] = pair.attributes.value ?? "";
   }
 
@@ -163,7 +163,7 @@ export class SetReader {
   }
 
   private reportInvalidOperation<T>(element: XmlElement, fallback: T): T {
-    this.problems.error(element, `<${element.tag}> without an operation that is known`, "operation");
+    this.problems.error(element, `<${element.tag}> has a missing or invalid operation attribute`, "operation");
     return fallback;
   }
 }

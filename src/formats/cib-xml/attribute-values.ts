@@ -20,7 +20,7 @@ export class AttributeReader {
   required(element: XmlElement, attribute: string): string {
     const value = element.attributes[attribute];
     if (value) return value;
-    this.problems.error(element, `<${element.tag}> without ${attribute}`);
+    this.problems.error(element, `<${element.tag}> has no ${attribute} attribute`);
     return "";
   }
 
@@ -54,7 +54,7 @@ export class AttributeReader {
     if (text === undefined) return undefined;
     const value = parse(text);
     if (value === undefined) {
-      this.problems.warning(element, `${quoted(text)} is no ${typeName}: taken as if it were not there`, attribute);
+      this.problems.warning(element, `${quoted(text)} is not a valid ${typeName} and is ignored`, attribute);
     }
     return value;
   }

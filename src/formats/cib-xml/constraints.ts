@@ -87,7 +87,7 @@ export class ConstraintReader {
     if (pattern !== undefined) return { kind: "pattern", pattern };
     const sets = this.readResourceSets(element);
     if (sets.length > 0) return { kind: "sets", sets };
-    this.problems.error(element, "a location without a resource, a pattern or a set");
+    this.problems.error(element, "<rsc_location> needs rsc, rsc-pattern or a <resource_set>");
     return undefined;
   }
 

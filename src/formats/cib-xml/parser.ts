@@ -9,7 +9,7 @@ export function parseCibXml(text: string, file: string, context: ConfigurationCo
   const { problems, report } = problemList(file);
   const skipped = problemList(file);
   const reportBundle: Report = context.dropInvalid
-    ? (at, message) => skipped.report(at, `left out: ${message}`)
+    ? (at, message) => skipped.report(at, `skipped: ${message}`)
     : report;
   const { configuration, problems: errors, problemKind, warnings } = readCib(text, file, { sourceMap, reportBundle });
   if (errors.length > 0)

@@ -124,7 +124,7 @@ function readRoot(text: string, histories: Histories, problems: CibProblems): Xm
     return undefined;
   }
   if (result.root.tag === "cib") return result.root;
-  problems.error(result.root, `<${result.root.tag}> is no CIB: <cib> is expected`);
+  problems.error(result.root, `not a CIB: the root element is <${result.root.tag}>, not <cib>`);
   return undefined;
 }
 
@@ -142,7 +142,7 @@ function readSection(section: XmlElement | undefined, problems: CibProblems) {
 
 function readDocument(cib: XmlElement, histories: Histories, problems: CibProblems, notes: boolean): CibDocument {
   const section = childOf(cib, "configuration");
-  if (!section) problems.error(cib, "a CIB without <configuration>");
+  if (!section) problems.error(cib, "the CIB has no <configuration>");
   const { byId, configuration } = readSection(section, problems);
   const status = childOf(cib, "status");
   const nodes = childrenOf(childOf(section, "nodes"), "node");

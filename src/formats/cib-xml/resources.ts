@@ -100,7 +100,7 @@ export class ResourceReader {
   private readOwnAgent(element: XmlElement): AgentName {
     const { class: agentClass = "", provider } = element.attributes;
     const known = CLASSES.find((word) => word === agentClass);
-    if (!known) this.problems.error(element, `agents of the class ${quoted(agentClass)} are not known`, "class");
+    if (!known) this.problems.error(element, `unsupported agent class ${quoted(agentClass)}`, "class");
     return { class: known ?? "ocf", ...defined({ provider }), type: this.read.required(element, "type") };
   }
 
@@ -132,15 +132,15 @@ export class ResourceReader {
 
   private readGroup(element: XmlElement): Group {
     const members = childrenOf(element, "primitive").map((child) => this.readPrimitive(child));
-    if (members.length === 0) this.problems.error(element, "a group without primitives");
+    if (members.length === 0) this.problems.error(element, "a group must contain at least one primitive");
     return { kind: "group", ...this.readCollectiveOptions(element), members };
   }
 
   private readClone(element: XmlElement): Clone[] {
     const inner = element.children.filter((child) => child.tag === "primitive" || child.tag === "group");
     const [cloned, second] = inner.flatMap((child) => this.readResource(child, ["primitive", "group"]));
-    if (second) this.problems.error(element, "a clone of more than one resource");
-    if (!cloned) this.problems.error(element, "a clone without a resource");
+    if (second) this.problems.error(element, "a clone must contain only one resource");
+    if (!cloned) this.problems.error(element, "a clone must contain a primitive or a group");
     if (cloned?.kind !== "primitive" && cloned?.kind !== "group") return [];
     return [{ kind: "clone", ...this.readCollectiveOptions(element), child: cloned }];
   }

@@ -69,14 +69,14 @@ export function checkStructure(configuration: XmlElement, problems: CibProblems)
 function checkElement(element: XmlElement, byId: Map<string, XmlElement>, problems: CibProblems): void {
   const { id } = element.attributes;
   if (id !== undefined && !NON_UNIQUE_ID_TAGS.has(element.tag)) {
-    if (byId.has(id)) problems.error(element, `the id ${quoted(id)} a second time`, "id");
+    if (byId.has(id)) problems.error(element, `duplicate id ${quoted(id)}`, "id");
     else byId.set(id, element);
   }
   if (OPAQUE.has(element.tag)) return;
   const allowed = CHILDREN[element.tag] ?? [];
   for (const child of element.children) {
     if (allowed.includes(child.tag)) checkElement(child, byId, problems);
-    else problems.error(child, `<${child.tag}> is not known in <${element.tag}>`);
+    else problems.error(child, `<${child.tag}> is not allowed in <${element.tag}>`);
   }
 }
 
@@ -105,5 +105,5 @@ function checkReference(
   problems: CibProblems,
 ): void {
   if (byId.has(name) || byId.has(name.replace(/:\d+$/, ""))) return;
-  problems.warning(from, `there is no resource ${quoted(name)}: passed over`, attribute);
+  problems.warning(from, `unknown resource ${quoted(name)}; the reference is ignored`, attribute);
 }

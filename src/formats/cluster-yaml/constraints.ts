@@ -131,7 +131,7 @@ export class YamlConstraints {
     const list = this.fields.list(item, "order", [...path, "order"]);
     const [first, then, ...more] = list;
     if (!first || !then || more.length > 0) {
-      const message = "order must name two resources; or write sets: { sets: [{ resources: [a, b, c] }] }";
+      const message = "order must name two resources; for more, use a set: { sets: [{ resources: [a, b, c] }] }";
       if (item?.kind === "list") this.fields.report(item.at, message);
       return undefined;
     }
@@ -149,7 +149,7 @@ export class YamlConstraints {
     const [resource = "", actionName, ...rest] = text.split(":");
     const action = actionName === undefined ? defaultAction : ORDER_ACTIONS.find((name) => name === actionName);
     if (action && rest.length === 0) return { resource, action };
-    const message = `${quoted(text)} must be RESOURCE or RESOURCE:ACTION, with ${ORDER_ACTIONS.join(", ")}`;
+    const message = `${quoted(text)} must be RESOURCE or RESOURCE:ACTION, where ACTION is one of ${ORDER_ACTIONS.join(", ")}`;
     this.fields.report(item.at, message, nearestName(actionName ?? "", ORDER_ACTIONS));
     return undefined;
   }

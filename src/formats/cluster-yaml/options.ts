@@ -54,7 +54,8 @@ export class OptionsReader {
     const keys = ["id", "score", "score-attribute", "role", "and", "or"] as const;
     const record = this.fields.record(item, "a rule", path, keys);
     const { fields } = this;
-    if (!record.and === !record.or) fields.report(item.at, "a rule needs its conditions, as a list after and: or or:");
+    if (!record.and === !record.or)
+      fields.report(item.at, "a rule must have either an `and` key or an `or` key, with a list of conditions");
     const conditions = fields.list(record.and ?? record.or, "the conditions of a rule", path);
     return {
       kind: "rule",
@@ -78,7 +79,10 @@ export class OptionsReader {
       if (keys.includes("op")) return this.readOperation(item, path);
       if (keys.includes("and") || keys.includes("or")) return this.readRule(item, path);
     }
-    this.fields.report(item.at, "a condition must be a mapping with attribute, date, resource, op, and, or or");
+    this.fields.report(
+      item.at,
+      "a condition must be a mapping with one of these keys: attribute, date, resource, op, and, or",
+    );
     return undefined;
   }
 

@@ -93,7 +93,7 @@ class ClusterReader {
   }
 
   readConfiguration(root: YamlItem): Configuration {
-    const record = this.fields.record(root, "the cluster document", [], SECTIONS);
+    const record = this.fields.record(root, "the cluster configuration", [], SECTIONS);
     const properties = this.options.readValuesOrSets(record.properties, "properties", ["properties"]);
     const rscDefaults = this.options.readValuesOrSets(record.rsc_defaults, "rsc_defaults", ["rsc_defaults"]);
     const opDefaults = this.options.readValuesOrSets(record.op_defaults, "op_defaults", ["op_defaults"]);
@@ -159,7 +159,7 @@ class ClusterReader {
   }
 
   private readTag({ key, value }: YamlEntry, path: Path): Tag {
-    return { id: key, members: this.fields.texts(value, `what is tagged ${key}`, path) };
+    return { id: key, members: this.fields.texts(value, `the members of tag ${key}`, path) };
   }
 
   // ---- fencing topology ----
@@ -171,7 +171,7 @@ class ClusterReader {
     return levels.map(([level, levelPath], index) => {
       const detailed = level.kind === "mapping";
       const record = detailed ? fields.record(level, "a level", levelPath, ["id", "index", "devices"]) : {};
-      const label = "a level (the devices that are all needed)";
+      const label = "the devices of a fencing level";
       const devices = fields.texts(detailed ? record.devices : level, label, levelPath);
       const number = fields.text(record.index, "index");
       if (number !== undefined && !/^\d{1,3}$/.test(number))

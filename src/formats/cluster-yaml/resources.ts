@@ -123,7 +123,7 @@ export class YamlResources {
     const children = this.fields.entries(record.clone, `clone ${entry.key}`, path);
     const [first] = children;
     if (!first || children.length > 1) {
-      this.fields.report(record.clone?.at ?? entry.at, `clone ${entry.key} must hold exactly one resource`);
+      this.fields.report(record.clone?.at ?? entry.at, `clone ${entry.key} must contain exactly one resource`);
       if (!first) return { kind: "group", id: entry.key, members: [], meta: {} };
     }
     const child = this.readCloneChild(first, [...path, first.key]);
@@ -159,7 +159,7 @@ export class YamlResources {
     return items.flatMap((item, index) => {
       const name = operationName(item);
       if (!name || item.kind !== "mapping") {
-        this.fields.report(item.at, "an operation in a list must be a mapping with its name");
+        this.fields.report(item.at, "an operation in a list must be a mapping with a `name` key");
         return [];
       }
       const number = items.slice(0, index).filter((other) => operationName(other) === name).length;
@@ -184,7 +184,7 @@ export class YamlResources {
     const { id, interval, ...options } = written;
     const ms = parseDuration(interval ?? "0");
     if (ms === undefined) {
-      const message = `interval is ${quoted(interval ?? "")}, which is no duration such as 10s or 500ms`;
+      const message = `interval is ${quoted(interval ?? "")}, but must be a duration such as 10s or 500ms`;
       fields.report(fields.sourceMap.find([...path, "interval"]), message);
     }
     return { name, interval: ms ?? 0, options, ...defined({ id, paramSets, metaSets }) };

@@ -61,7 +61,7 @@ export function validateParsed(
     ? pruneInvalid(complete, { nodes })
     : { configuration: complete, removed: [] };
   for (const { path, part, message } of leftOut)
-    warnings.report(text.sourceMap.find(path, part), `left out: ${message}`);
+    warnings.report(text.sourceMap.find(path, part), `skipped: ${message}`);
   const issues = validateChange(context.base ?? EMPTY_CONFIGURATION, configuration, { nodes });
   const reported = new Set(text.problems.map(positionKey));
   for (const { severity, path, part, message, hint, unsupported } of issues) {

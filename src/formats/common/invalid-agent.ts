@@ -10,5 +10,5 @@ export function invalidAgentMessage(text: string): string {
   const [agentClass = ""] = text.split(":");
   if (["upstart", "nagios"].includes(agentClass))
     return `agents of class ${agentClass} are not supported yet: use one of class ocf, systemd, lsb, service or stonith`;
-  return `agent is ${quoted(text)}, but must be ocf:PROVIDER:TYPE, TYPE alone (ocf:heartbeat:TYPE), systemd:UNIT, lsb:SCRIPT, service:NAME or stonith:TYPE`;
+  return `agent is ${quoted(text)}, but must be ocf:PROVIDER:TYPE, TYPE (short for ocf:heartbeat:TYPE), systemd:UNIT, lsb:SCRIPT, service:NAME or stonith:TYPE`;
 }

@@ -83,7 +83,7 @@ export class YamlFields {
   }
 
   interval(item: YamlItem | undefined, key = "interval"): Millis | undefined {
-    return this.parse(item, key, "a time, such as 10s or 500ms", parseDuration);
+    return this.parse(item, key, "a duration such as 10s or 500ms", parseDuration);
   }
 
   /** Matches case-insensitively. */

@@ -40,7 +40,7 @@ export interface YamlEntry {
 const MAX_FILE_LENGTH = 4 * 1024 * 1024;
 const MAX_ITEMS = 200_000;
 const MAX_DEPTH = 40;
-const TOO_DEEP = "this is nested too deeply to be read";
+const TOO_DEEP = "the YAML is nested too deeply";
 
 /** Returns undefined, after reporting the reason, if the text is not a single valid YAML document. */
 export function readYaml(text: string, report: Report): YamlItem | undefined {
@@ -78,7 +78,7 @@ function parseSingleDocument(text: string, lines: LineCounter, report: Report): 
     if (!first) report(START, "the file is empty");
     else if (second) {
       const { line, col } = lines.linePos(second.range[0]);
-      report({ line, column: col }, "a second document begins here; only one can be read");
+      report({ line, column: col }, "a second document starts here, but the file must contain only one");
     } else return first;
   } catch (error) {
     // The yaml package is recursive and overflows the stack on deep nesting. It catches most such errors itself.
@@ -123,7 +123,7 @@ class ItemConverter {
 
   private expandAlias(name: string, depth: number, at: Position): YamlItem | undefined {
     if (this.anchors.has(name)) return this.convert(this.anchors.get(name), depth + 1, at);
-    this.report(at, `no anchor &${name} above this alias`);
+    this.report(at, `no anchor &${name} is defined before this alias`);
     return undefined;
   }
 
@@ -138,12 +138,12 @@ class ItemConverter {
       const key = this.convert(pair.key, depth + 1, alias);
       if (!key) continue;
       if (key.kind !== "scalar") {
-        this.report(key.at, "a key must be a plain word");
+        this.report(key.at, "a key must be a string, not a list or mapping");
         continue;
       }
       const firstUse = seen.get(key.text);
       if (firstUse) {
-        this.report(key.at, `${quoted(key.text)} is already there in line ${firstUse.line}`);
+        this.report(key.at, `${quoted(key.text)} is already defined on line ${firstUse.line}`);
         continue;
       }
       seen.set(key.text, key.at);
@@ -156,9 +156,9 @@ class ItemConverter {
   }
 
   private exceedsLimits(at: Position, depth: number): boolean {
-    if (depth > MAX_DEPTH) this.report(at, `this is nested more than ${MAX_DEPTH} levels deep`);
+    if (depth > MAX_DEPTH) this.report(at, `the YAML is nested more than ${MAX_DEPTH} levels deep`);
     // Reported only once; all further items are dropped.
-    else if (this.remaining-- === 0) this.report(at, `this unfolds to more than ${MAX_ITEMS} items`);
+    else if (this.remaining-- === 0) this.report(at, `the YAML expands to more than ${MAX_ITEMS} items`);
     return depth > MAX_DEPTH || this.remaining < 0;
   }
 }
@@ -173,7 +173,7 @@ function scalar(node: { value: unknown; type?: string }, at: Position): YamlScal
 const KINDS = { scalar: "a single value", list: "a list", mapping: "a mapping" } as const;
 
 export function reportWrongKind(item: YamlItem, label: string, kind: keyof typeof KINDS, report: Report): void {
-  const found = item.kind === "scalar" && item.absent ? "nothing is there" : `this is ${KINDS[item.kind]}`;
+  const found = item.kind === "scalar" && item.absent ? "it is empty" : `it is ${KINDS[item.kind]}`;
   report(item.at, `${label} must be ${KINDS[kind]}, but ${found}`);
 }
 

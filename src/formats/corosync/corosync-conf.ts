@@ -51,7 +51,7 @@ export function importCorosync(
     const errors = result.kind === "problems" ? result.problems : [];
     // Some messages mention a second line of the generated YAML, which must be mapped as well.
     const mapLineNumbers = (message: string) =>
-      message.replace(/(?<=in line )\d+/, (line) => String(translation.sourcePosition(Number(line), names).line));
+      message.replace(/(?<=on line )\d+/, (line) => String(translation.sourcePosition(Number(line), names).line));
     for (const { line, message, hint } of errors)
       report(translation.sourcePosition(line, names), mapLineNumbers(message), hint);
     const findSource = (path: Path) => ({
@@ -103,10 +103,9 @@ function readSections(text: string, report: Report): Section {
       current.sections.push(inner);
       open.push(inner);
     } else if (key !== undefined) current.entries.push({ key, value, at });
-    else if (trimmed !== "}")
-      report(at, `${quoted(trimmed)} is neither \`key: value\` nor the beginning or end of a section`);
+    else if (trimmed !== "}") report(at, `${quoted(trimmed)} must be \`key: value\`, \`section {\` or \`}\``);
     else if (open.length > 1) open.pop();
-    else report(at, "this } closes nothing: no section is open");
+    else report(at, "unmatched }: no section is open");
   }
   for (const { name, at } of open.slice(1)) report(at, `the section ${name} is never closed: a } is missing`);
   return root;
@@ -119,28 +118,28 @@ const UNNEEDED_KEYS: Readonly<Record<string, readonly (readonly [keys: string, r
   totem: [
     [
       "version config_version transport ip_version clear_node_high_bit block_unlisted_ips",
-      "there is one way to talk, and revisions count by themselves",
+      "not needed: Quorate has one transport and numbers its revisions automatically",
     ],
     [
       "secauth crypto_model crypto_hash crypto_cipher keyfile key",
-      "messages are always sealed, with the key in /etc/quorate/key",
+      "not needed: messages are always encrypted with the key in /etc/quorate/key",
     ],
     [
       "token_warning token_coefficient token_retransmit hold token_retransmits_before_loss_const join send_join consensus merge downcheck " +
         "fail_recv_const seqno_unchanged_const heartbeat_failures_allowed max_network_delay window_size max_messages miss_count_const netmtu " +
         "knet_mtu knet_pmtud_interval knet_compression_model knet_compression_threshold knet_compression_level cancel_token_hold_on_retransmit",
-      "all times follow from the token",
+      "not needed: protocol timing is derived from `token`",
     ],
   ],
   interface: [
     [
       "ringnumber linknumber bindnetaddr broadcast mcastaddr ttl knet_link_priority knet_ping_interval knet_ping_timeout " +
         "knet_ping_precision knet_pong_count knet_transport",
-      "a link is an address of each node, and is watched by itself",
+      "not needed: links are defined by the nodes' addresses and monitored automatically",
     ],
   ],
-  quorum: [["provider", "its rules are built in"]],
-  device: [["model votes timeout sync_timeout", "the witness has as many votes as it needs"]],
+  quorum: [["provider", "not needed: votequorum is built in"]],
+  device: [["model votes timeout sync_timeout", "not needed: the witness's votes and timeouts are set automatically"]],
 };
 const IMPORTED_KEYS: Readonly<Record<string, readonly string[]>> = {
   totem: ["cluster_name", "token", "link_mode", "rrp_mode"],
@@ -149,12 +148,12 @@ const IMPORTED_KEYS: Readonly<Record<string, readonly string[]>> = {
   net: ["host", "port", "algorithm", "tie_breaker", "tls"],
 };
 const UNNEEDED_SECTIONS: Readonly<Record<string, string>> = {
-  logging: "the daemon writes JSON lines to standard error; `log` says how much",
-  system: "quorated sees to that itself",
-  resources: "`watchdog` in quorate.yaml watches the node",
-  service: "there is one daemon for all",
-  nozzle: "there is no such device here",
-  uidgid: "who is in the group haclient may change the cluster",
+  logging: "not needed: quorated logs JSON lines to standard error; set the level with `log` in quorate.yaml",
+  system: "not needed: quorated configures its own process",
+  resources: "not needed: configure a watchdog with `watchdog` in quorate.yaml",
+  service: "not needed: Quorate is a single daemon",
+  nozzle: "ignored: Quorate has no nozzle device",
+  uidgid: "not needed: members of the group haclient may change the cluster",
 };
 const WITNESS_OPTIONS: Readonly<Record<string, string>> = {
   ...{ host: "witness", port: "witness_port", algorithm: "witness_algorithm", tie_breaker: "witness_tie_breaker" },
@@ -201,8 +200,8 @@ class Translation {
   private readNodes(nodes: readonly Section[], root: Section): MembershipConfig["nodes"] {
     if (nodes.length === 0) {
       const [nodelist = root] = findSections(root, "nodelist");
-      const remedy = "`crm cluster init` on the first node and `crm cluster join` on each other one make a list";
-      this.report(nodelist.at, `no nodes are named here, they found each other by multicast: ${remedy}`);
+      const remedy = "run `crm cluster init` on the first node and `crm cluster join` on the others";
+      this.report(nodelist.at, `the file lists no nodes, and multicast discovery is not supported: ${remedy}`);
     }
     for (const { at } of findSections(root, "nodelist")) this.sourceMap.record(["nodes"], at);
     return Object.fromEntries(nodes.map((node, index) => this.readNode(node, index)));
@@ -224,7 +223,7 @@ class Translation {
     if (!entry || parseIpAddress(entry.value)) return entry?.value;
     const address = this.resolveHost(entry.value);
     if (address === undefined)
-      this.report(entry.at, `${quoted(entry.value)} is no address, and no host of that name is known here`);
+      this.report(entry.at, `${quoted(entry.value)} is neither an IP address nor a resolvable host name`);
     return address;
   }
 
@@ -253,7 +252,7 @@ class Translation {
       "unsupported",
       host.at,
       `host: ${host.value}`,
-      "corosync-qnetd does not speak with nodes of ours: run quorate-witness there",
+      "Quorate cannot use corosync-qnetd: run quorate-witness on this host instead",
     );
     const value = this.resolveAddress(host) ?? host.value;
     const known = [...net].flatMap(([key, entry]) =>
@@ -293,7 +292,7 @@ class Translation {
 
   private noteUnknown(at: Position, name: string, known: readonly string[]): void {
     const hint = nearestName(name, known);
-    const note = { at: { file: this.file, ...at }, subject: name, message: "is unknown to corosync.conf(5)" };
+    const note = { at: { file: this.file, ...at }, subject: name, message: "not a corosync.conf(5) setting; ignored" };
     this.notes.push({ kind: "unknown", ...note, ...defined({ hint }) });
   }
 

@@ -114,7 +114,7 @@ export function parseCorosyncChange(membership: MembershipConfig, path: string, 
   if (node) return parseNodeChange(membership, path, nodesById(membership)[Number(node[1])], node[2] ?? "", value);
   const option = WITNESS_OPTIONS[path] ?? /^quorum\.([a-z_]+)$/.exec(path)?.[1];
   if (option === undefined || !Object.hasOwn(QUORUM_OPTIONS, option)) {
-    return { kind: "refused", reason: `${path} cannot be set here: known are quorum.* and nodelist.node.N.*` };
+    return { kind: "refused", reason: `${path} cannot be set: only quorum.* and nodelist.node.N.* are supported` };
   }
   return { kind: "edit", edit: { kind: "quorum", set: { [option]: value }, remove: [] } };
 }
@@ -131,7 +131,7 @@ function parseNodeChange(
   if (link !== undefined) {
     const addresses = [...(membership.nodes[node]?.addresses ?? [])];
     if (Number(link) > addresses.length)
-      return { kind: "refused", reason: `${path}: link ${addresses.length} comes first` };
+      return { kind: "refused", reason: `${path}: set ring${addresses.length}_addr first` };
     addresses[Number(link)] = value;
     return { kind: "edit", edit: { kind: "node-addresses", node, addresses } };
   }

@@ -58,7 +58,7 @@ function readRecipient(first: Word, words: readonly Word[], path: Path, report: 
   const closed = braced && isWord(words.at(-1), "}");
   const [value, ...rest] = braced ? words.slice(1, closed ? -1 : undefined) : words;
   if (!expectWord(value, first, "a recipient after to", report)) return undefined;
-  if (braced && !closed) report(value.at, `the recipient ${quoted(value.text)} has no } at its end`);
+  if (braced && !closed) report(value.at, `missing } after recipient ${quoted(value.text)}`);
   const { parts, positions } = readAlertOptions(rest, path, report);
   const recipient: AlertRecipient = { value: value.text, ...parts };
   return { recipient, positions: [{ path, key: value.at, value: value.at }, ...positions] };
@@ -86,7 +86,7 @@ function readSelection(words: readonly Word[], report: Report) {
   const parts = { select, ...defined({ selectAttributes: names }) };
   if (select.length > 0 && (!next || isWord(next, "meta"))) return { parts, others: [...before, ...words.slice(at)] };
   const { text, at: position } = next ?? (words[start] as Word);
-  const message = `${quoted(text)}: select takes ${ALERT_SUBJECTS.join(", ")}`;
+  const message = `unexpected ${quoted(text)}: select must be followed by one or more of ${ALERT_SUBJECTS.join(", ")}`;
   report(position, message, nearestName(text, ALERT_SUBJECTS));
   return { parts, others: before };
 }
@@ -97,7 +97,7 @@ function readAlertOptions(words: readonly Word[], path: Path, report: Report) {
     findSections(sections, keyword).flatMap((section) => readPairs(section.words, report));
   const [attributes, meta, descriptionPairs] = [pairs("attributes"), pairs("meta"), pairs("description")];
   const other = descriptionPairs.find(({ name }) => name !== "description");
-  if (other) report(other.at, `${other.name} stands after neither attributes nor meta`);
+  if (other) report(other.at, `unexpected option ${other.name}: put it after attributes or meta`);
   return {
     parts: {
       attributes: readValues(attributes, report),

@@ -80,7 +80,7 @@ export class CrmBuilder {
   /** Reserves an id. Reports an error and returns false if the text has already defined it. */
   reserveId(id: string, at: Position): boolean {
     const previous = this.defined.get(id);
-    if (previous) this.report(at, `${quoted(id)} is already defined in line ${previous.line}`);
+    if (previous) this.report(at, `${quoted(id)} is already defined on line ${previous.line}`);
     else this.defined.set(id, at);
     return !previous;
   }
@@ -115,10 +115,11 @@ export class CrmBuilder {
       return { message: `unknown resource ${quoted(id)} in ${parent.id}`, hint };
     }
     if (currentParent !== undefined)
-      return { message: `${id} is in ${currentParent} already, and cannot be in ${parent.id}, too` };
+      return { message: `cannot add ${id} to ${parent.id}: it is already in ${currentParent}` };
     if (parent.kind !== "clone" && child.kind !== "primitive")
-      return { message: `${id} is a ${child.kind}: a ${parent.kind} holds primitives only` };
-    if (child.kind === "clone") return { message: `${id} is a ${child.kind}: a clone holds a primitive or a group` };
+      return { message: `${id} is a ${child.kind}: a ${parent.kind} can contain only primitives` };
+    if (child.kind === "clone")
+      return { message: `${id} is a ${child.kind}: a clone can contain only a primitive or a group` };
     return undefined;
   }
 

@@ -104,7 +104,7 @@ export class ConstraintReader {
     }
     for (let word = words[next]; word; word = words[next]) {
       if (!isWord(word, "rule") && !isWord(word, "lifetime")) {
-        this.report(word.at, `${quoted(word.text)} is too much: the constraint ends before it`);
+        this.report(word.at, `unexpected ${quoted(word.text)} after the end of the constraint`);
         return undefined;
       }
       const parsed = readRule(words, next + 1, word, this.report);
@@ -129,7 +129,7 @@ export class ConstraintReader {
     const { members, options: optionWords, lifetime } = this.splitClauses(rest, { lifetimeOfPair: true });
     const [from, to] = members;
     if (!expectWord(from, first, "a resource", this.report)) return;
-    if (!expectWord(to, first, "the resource to be with", this.report)) return;
+    if (!expectWord(to, first, "the second resource", this.report)) return;
     const options = this.readColocationOptions(optionWords);
     const path = ["constraints", id.text];
     if (score === undefined) return;
@@ -163,7 +163,7 @@ export class ConstraintReader {
     const { members, options: optionWords } = this.splitClauses(afterId.slice(kindWord ? 1 : 0));
     const [before, after] = members;
     if (!expectWord(before, first, "a resource", this.report)) return;
-    if (!expectWord(after, first, "the resource that follows", this.report)) return;
+    if (!expectWord(after, first, "the second resource", this.report)) return;
     const pairs = this.readOptions(
       optionWords,
       hasResourceSets(members) ? ["symmetrical"] : ["symmetrical", "require-all"],
@@ -198,7 +198,7 @@ export class ConstraintReader {
     const [id, ticketWord, ...rest] = words;
     if (!expectWord(id, first, "an id", this.report) || !expectWord(ticketWord, first, "a ticket", this.report)) return;
     if (ticketWord.quoted || !ticketWord.text.endsWith(":")) {
-      this.report(ticketWord.at, `${quoted(ticketWord.text)} should be a ticket: TICKET:`);
+      this.report(ticketWord.at, `${quoted(ticketWord.text)} must be a ticket name followed by a colon`);
       return;
     }
     const { members, options } = this.splitClauses(rest);
@@ -224,7 +224,7 @@ export class ConstraintReader {
     const keyword = words[cut];
     const parsed = keyword && readRule(words, cut + 1, keyword, this.report);
     const extra = parsed && words[parsed.next];
-    if (extra) this.report(extra.at, `${quoted(extra.text)} is too much: the rule ends before it`);
+    if (extra) this.report(extra.at, `unexpected ${quoted(extra.text)} after the end of the rule`);
     const firstOption = firstOptionIndex(before);
     const members = before.slice(0, firstOption);
     if (keyword && (!lifetimeOfPair || hasResourceSets(members)))
@@ -283,7 +283,7 @@ export class ConstraintReader {
     const [id = "", name, ...more] = word.text.split(":");
     const action = name === undefined ? defaultAction : ORDER_ACTIONS.find((each) => each === name.toLowerCase());
     if (action && more.length === 0) return { id, action };
-    const message = `${quoted(word.text)} must be RESOURCE or RESOURCE:ACTION, with ${ORDER_ACTIONS.join(", ")}`;
+    const message = `${quoted(word.text)} must be RESOURCE or RESOURCE:ACTION, where ACTION is one of ${ORDER_ACTIONS.join(", ")}`;
     this.report(word.at, message, nearestName(name ?? "", ORDER_ACTIONS));
     return undefined;
   }
@@ -305,7 +305,8 @@ export class ConstraintReader {
 
   private readScore(word: Word): Score | undefined {
     const score = word.text.endsWith(":") ? parseScore(word.text.slice(0, -1)) : undefined;
-    if (score === undefined) this.report(word.at, `${quoted(word.text)} should be a score: 100: or inf: or -inf:`);
+    if (score === undefined)
+      this.report(word.at, `${quoted(word.text)} must be a score followed by a colon, such as 100: or -inf:`);
     return score;
   }
 

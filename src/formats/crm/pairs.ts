@@ -31,7 +31,7 @@ export function isPair(word: Word): boolean {
 export function readPair(word: Word, report: Report): Pair | undefined {
   if (word.equals > 0)
     return { name: word.text.slice(0, word.equals), value: word.text.slice(word.equals + 1), at: word.at };
-  else report(word.at, `${quoted(word.text)} should be NAME=VALUE`);
+  else report(word.at, `${quoted(word.text)} must be NAME=VALUE`);
   return undefined;
 }
 

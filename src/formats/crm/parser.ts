@@ -286,7 +286,11 @@ class CrmReader {
     if (!expectWord(word, first, "the name of a node", this.report)) return;
     const [name = "", type] = word.text.split(":");
     if (type !== undefined && !["normal", "member", "remote"].includes(type))
-      this.report(word.at, `${quoted(type)} is no type of node`, nearestName(type, ["normal", "member", "remote"]));
+      this.report(
+        word.at,
+        `node type is ${quoted(type)}, but must be normal, member or remote`,
+        nearestName(type, ["normal", "member", "remote"]),
+      );
     this.checkNodeId(name, withId ? words[0] : undefined);
     const sections = readSections(rest, "attributes", ["attributes", "utilization"]);
     const attributes = readOptions(findSections(sections, "attributes"), ["attributes"], this.report);

@@ -106,14 +106,15 @@ class Resolver {
     const [, name = "", key] = REFERENCE.exec(word.text) ?? [];
     const pairs = this.find(word, name).filter(isPair);
     const [only, ...more] = pairs;
-    if (only && more.length > 0) this.report(word.at, `${name} has several values: $id-ref=${name} takes them all`);
+    if (only && more.length > 0)
+      this.report(word.at, `${name} has several values: use $id-ref=${name} to refer to all of them`);
     return only ? [key === undefined ? only : renamePair(only, key)] : [];
   }
 
   private find(word: Word, name: string): readonly Word[] {
     const found = this.known.get(name);
     if (!found)
-      this.report(word.at, `${quoted(word.text)}: nothing is called so`, nearestName(name, this.known.keys()));
+      this.report(word.at, `${quoted(word.text)} refers to an undefined name`, nearestName(name, this.known.keys()));
     return found ?? [];
   }
 }

@@ -106,7 +106,7 @@ function splitGroups(words: readonly Word[], report: Report): readonly Group[] {
       groups.push(group);
       open = { group, closing, at: word.at };
     } else if (!word.quoted && /^[()[\]{}]$/.test(word.text)) {
-      report(word.at, open ? "sets cannot be in sets" : `${word.text} without its beginning`);
+      report(word.at, open ? "resource sets cannot be nested" : `unmatched ${word.text}`);
     } else addWord(groups, open?.group, word);
   }
   if (open) report(open.at, `${open.closing} is missing`);

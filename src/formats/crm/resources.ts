@@ -57,7 +57,7 @@ export class CrmResources {
     const body = this.readBody(first, words);
     if (!body) return;
     const { id, positions, parts, template } = body;
-    if (template !== undefined) this.report(id.at, "a template cannot be of another template");
+    if (template !== undefined) this.report(id.at, "a template cannot be based on another template");
     if (!this.builder.reserveId(id.text, id.at)) return;
     this.sourceMap.record(["templates", id.text], id.at);
     this.recordPositions(["templates", id.text], positions);
@@ -150,7 +150,7 @@ export class CrmResources {
       const ms = parseDuration(interval ?? "0");
       if (ms === undefined) {
         const at = pairs.find((pair) => pair.name === "interval")?.at ?? name.at;
-        this.report(at, `interval is ${quoted(interval ?? "")}, which is no duration such as 10s or 500ms`);
+        this.report(at, `interval is ${quoted(interval ?? "")}, but must be a duration such as 10s or 500ms`);
       }
       const config = {
         name: name.text,

@@ -97,7 +97,7 @@ class RuleReader {
     for (let word = this.peek(); isWord(word, "and") || isWord(word, "or"); word = this.peek()) {
       const { text, at } = this.take("and");
       if (boolean !== undefined && boolean !== text)
-        this.fail(at, "and and or cannot be mixed in one rule: put some of it in ( )");
+        this.fail(at, "cannot mix `and` and `or` in one rule: group the expressions with ( )");
       boolean = text as Rule["boolean"];
       conditions.push(this.readCondition());
     }
@@ -109,8 +109,8 @@ class RuleReader {
     for (let word = this.peek(); word && isPair(word) && word.text.startsWith("$"); word = this.peek()) {
       const { name, value, at } = this.readPair();
       if (name === "$id") header.id = value;
-      else if (name === "$role") header.role = parseRole(value) ?? this.fail(at, `${quoted(value)} is no role`);
-      else this.fail(at, `${quoted(name)} is not known in a rule`, nearestName(name, ["$id", "$role"]));
+      else if (name === "$role") header.role = parseRole(value) ?? this.fail(at, `unknown role ${quoted(value)}`);
+      else this.fail(at, `unknown rule option ${quoted(name)}`, nearestName(name, ["$id", "$role"]));
     }
     return header;
   }
@@ -136,7 +136,7 @@ class RuleReader {
     this.take("(");
     const rule = this.readRule();
     const end = this.take(")");
-    if (!isWord(end, ")")) this.fail(end.at, `${quoted(end.text)} stands where ) is due`);
+    if (!isWord(end, ")")) this.fail(end.at, `expected ) but found ${quoted(end.text)}`);
     return rule;
   }
 
@@ -160,7 +160,7 @@ class RuleReader {
     const operation = COMPARISONS.find((name) => name === operationText);
     if (operation && (type || typeText === undefined)) return { operation, ...defined({ type }) };
     const known = [...COMPARISONS, ...DEFINITIONS];
-    const message = `${quoted(word.text)} should be a comparison: ${COMPARISONS.join(", ")}, perhaps with ${TYPES.join(": or ")}: in front`;
+    const message = `${quoted(word.text)} must be a comparison (${COMPARISONS.join(", ")}) with an optional type prefix (${TYPES.join(":, ")}:)`;
     return this.fail(word.at, message, nearestName(operationText, known));
   }
 
@@ -176,7 +176,7 @@ class RuleReader {
     const operation = Object.hasOwn(DATE_OPERATIONS, word.text) ? DATE_OPERATIONS[word.text] : undefined;
     if (!operation) {
       const words = ["lt", "gt", "in", "spec"];
-      this.fail(word.at, `${quoted(word.text)} should be one of ${words.join(", ")}`, nearestName(word.text, words));
+      this.fail(word.at, `${quoted(word.text)} must be one of ${words.join(", ")}`, nearestName(word.text, words));
     }
     const limit: Values =
       operation === "lt"
@@ -203,7 +203,7 @@ class RuleReader {
     this.take("resource");
     const { text, at } = this.take("CLASS:PROVIDER:TYPE");
     const parts = text.split(":");
-    if (parts.length !== 3) this.fail(at, `${quoted(text)} should be CLASS:PROVIDER:TYPE, with * for any`);
+    if (parts.length !== 3) this.fail(at, `${quoted(text)} must be CLASS:PROVIDER:TYPE, where * matches anything`);
     const [standard, provider, type] = parts.map((part) => (part === "*" ? undefined : part));
     return { kind: "resource", id: "", ...defined({ class: standard, provider, type }) };
   }
@@ -213,7 +213,8 @@ class RuleReader {
     const name = this.take("the name of an operation").text;
     if (!isPairNamed(this.peek(), "interval")) return { kind: "operation", id: "", name };
     const { value, at } = this.readPair();
-    const interval = parseDuration(value) ?? this.fail(at, `interval is ${quoted(value)}, which is no duration`);
+    const interval =
+      parseDuration(value) ?? this.fail(at, `interval is ${quoted(value)}, but must be a duration such as 10s`);
     return { kind: "operation", id: "", name, interval };
   }
 

@@ -53,8 +53,8 @@ function routeMember(from: Statement, instance: Instance, builder: ImportBuilder
     else if (/^(default|[\da-f.:]+(\/\d+)?)$/i.test(word) && params.destination === undefined)
       params.destination = word;
     else {
-      const instead = "let a resource of its own make it, such as ocf:quorate:process";
-      builder.addNote("unsupported", from, `ocf:heartbeat:Route makes no route with \`${word}\`: ${instead}`);
+      const instead = "add the route with a separate resource, such as ocf:quorate:process";
+      builder.addNote("unsupported", from, `ocf:heartbeat:Route does not support \`${word}\`: ${instead}`);
       return [];
     }
   }

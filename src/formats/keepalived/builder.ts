@@ -96,11 +96,13 @@ export class ImportBuilder {
   /** `isLeased` is true if the addresses use leases, which keep them on one node at a time without fencing. */
   build(isLeased: boolean): Configuration {
     const { resources, constraints, alerts } = this;
-    const safety = isLeased ? "an address is given up by lease" : "two nodes that lose each other both hold an address";
+    const safety = isLeased
+      ? "leases keep each address on one node"
+      : "in a network partition, both nodes hold the address";
     this.sources.record(["properties", "stonith-enabled"], { at: "", text: `keepalived has no fencing: ${safety}` });
     this.sources.record(["rsc_defaults", "failure-timeout"], {
       at: "",
-      text: "where something failed it is tried again then",
+      text: "retry on a node this long after a failure",
     });
     return {
       ...EMPTY_CONFIGURATION,

@@ -90,18 +90,18 @@ export class Checks {
     const { probe, rise, fall, initFail, interval, timeout } = check;
     const script = this.readScript(probe.target, probe.from.at.file);
     if (script !== undefined && stopsProgram(script, "keepalived")) {
-      const instead = "let it end with `exit 1` instead";
+      const instead = "make it `exit 1` instead";
       this.builder.addNote(
         "ineffective",
         probe.from,
-        `stops keepalived when something is wrong, which helps nobody here: ${instead}`,
+        `the script stops keepalived on failure, which no longer moves the address: ${instead}`,
       );
     }
     if (script === undefined && /^\S*\//.test(probe.target) && probe.kind === "command") {
       this.builder.addNote(
         "assumed",
         probe.from,
-        "is not here to be read: its exit code is taken to say whether all is well",
+        "cannot read the script; assuming that its exit code reports the service's health",
       );
     }
     const params = {

@@ -18,27 +18,25 @@ const unneeded = (message: string): Handling => ({ kind: "unneeded", message });
 const unsupported = (message: string): Handling => ({ kind: "unsupported", message });
 
 const VRRP = unneeded(
-  "there is no VRRP here: nodes know each other by quorate.yaml, and their messages are sealed with the cluster's key",
+  "not needed: Quorate does not use VRRP; nodes are listed in quorate.yaml and authenticate with the cluster key",
 );
-const TIMEOUTS = unneeded("how long a silent node is waited for is `token` in quorate.yaml, by default a second");
+const TIMEOUTS = unneeded("not needed: set the failure detection timeout with `token` in quorate.yaml (default: 1s)");
 const GRATUITOUS_ARP = unneeded(
-  "a moved address is announced at once, after 1, 5 and 30 s, and when the network comes back",
+  "not needed: a moved address is announced immediately, after 1, 5 and 30 s, and when the network recovers",
 );
-const INTERNAL = unneeded("this is about keepalived's own processes");
-const ROUTER_ID = unneeded("a node is known by its own name");
+const INTERNAL = unneeded("not needed: applies only to the keepalived daemon");
+const ROUTER_ID = unneeded("not needed: nodes are identified by their names");
 const SCRIPT_USER = unneeded(
-  "agents run as root, alerts as hacluster: let a script that shall be somebody else call setpriv itself",
+  "ignored: agents run as root and alerts as hacluster; use setpriv in the script to run as another user",
 );
-const MONITORING = unsupported(
-  "whoever wants to know asks crm_mon --output-as=json or quorate-metrics, or is told by an alert",
+const MONITORING = unsupported("not supported: use crm_mon --output-as=json, quorate-metrics or an alert instead");
+const STATIC_NETWORK = unsupported(
+  "not supported: put static addresses, routes and rules in each node's network configuration",
 );
-const STATIC_NETWORK = unsupported("what every machine has all the time belongs into its own network configuration");
-const MAC = unsupported("an address moves without a MAC address of its own: its neighbours are told the new one");
-const LVS = unsupported(
-  "Quorate does not drive LVS: let HAProxy balance behind the address (ocf:quorate:haproxy, with `mode tcp`), or run ocf:heartbeat:ldirectord",
-);
+const MAC = unsupported("virtual MAC addresses are not supported: the new node announces its own MAC address instead");
+const LVS = unsupported("LVS is not supported: use ocf:quorate:haproxy with `mode tcp`, or ocf:heartbeat:ldirectord");
 const OTHER_TRACKING = unsupported(
-  "let ocf:quorate:check run a command that looks at it, and a rule follow its attribute",
+  "not supported: test it with ocf:quorate:check and add a location rule on its attribute",
 );
 
 function keywords(names: string, handling: Handling, block?: Block): Entries {
@@ -101,10 +99,10 @@ const BLOCKS: Readonly<Record<Block, Entries>> = {
     ),
     ...keywords(
       "startup_script shutdown_script",
-      unsupported("let a resource of its own do that, such as ocf:quorate:process"),
+      unsupported("not supported: run the script as a resource, such as ocf:quorate:process"),
     ),
     ...keywords("vmac_prefix vmac_addr_prefix", MAC),
-    ...keywords("default_interface", unneeded("an address finds the interface whose network it is in")),
+    ...keywords("default_interface", unneeded("not needed: an address uses the interface that is in its subnet")),
     ...keywords(
       "tmp_config_directory config_save_dir process_names process_name vrrp_process_name checker_process_name bfd_process_name " +
         "startup_script_timeout shutdown_script_timeout nftables nftables_priority nftables_counters nftables_ifindex vrrp_iptables " +
@@ -126,7 +124,7 @@ const BLOCKS: Readonly<Record<Block, Entries>> = {
     ...keywords("process weight", USED),
     ...keywords(
       "param_match full_command quorum quorum_max fork_delay terminate_delay delay",
-      unneeded("only whether the program runs is asked"),
+      unneeded("ignored: the check only tests whether the process is running"),
     ),
   },
   instance: {
@@ -137,7 +135,7 @@ const BLOCKS: Readonly<Record<Block, Entries>> = {
     ...keywords("unicast_src_ip unicast_peer mcast_src_ip", USED),
     ...TRACKING,
     ...NOTIFYING,
-    ...keywords("preempt", unneeded("that is so without a word")),
+    ...keywords("preempt", unneeded("not needed: this is the default")),
     ...keywords(
       "virtual_router_id authentication version mcast_dst_ip vrf track_src_ip check_unicast_src unicast_fault_no_peer unicast_ttl " +
         "old_unicast_checksum lower_prio_no_advert higher_prio_send_advert skip_check_adv_addr strict_mode native_ipv6 accept",
@@ -152,16 +150,16 @@ const BLOCKS: Readonly<Record<Block, Entries>> = {
     ...keywords("use_vmac use_vmac_addr vmac_xmit_base use_ipvlan", MAC),
     ...keywords(
       "dont_track_primary",
-      unsupported("an address on an interface without a carrier has failed, and moves"),
+      unsupported("not supported: an address always moves when its interface loses carrier"),
     ),
-    ...keywords("no_accept", unsupported("whoever holds an address answers for it: a firewall can keep packets away")),
+    ...keywords("no_accept", unsupported("not supported: use a firewall to block packets to the address")),
     ...keywords(
       "promote_secondaries",
-      unsupported("set it on each machine: sysctl net.ipv4.conf.all.promote_secondaries=1"),
+      unsupported("not supported: on each node, run sysctl net.ipv4.conf.all.promote_secondaries=1"),
     ),
     ...keywords(
       "virtual_rules",
-      unsupported("put the rules on every machine: where the address is not they do nothing"),
+      unsupported("not supported: add the rules on every node; they have no effect without the address"),
     ),
     ...keywords("lvs_sync_daemon_interface", LVS),
     ...keywords("debug kernel_rx_buf_size", INTERNAL),
@@ -172,7 +170,7 @@ const BLOCKS: Readonly<Record<Block, Entries>> = {
     ...NOTIFYING,
     ...keywords(
       "global_tracking sync_group_tracking_weight",
-      unneeded("what one address waits for the whole group waits for"),
+      unneeded("not needed: a member's checks always apply to the whole group"),
     ),
   },
   /** One table covers all nesting levels, because no LVS setting is imported. */
@@ -198,7 +196,7 @@ export function checkKeywords(statements: readonly Statement[], block: Block = "
     const entry = Object.hasOwn(known, keyword) ? known[keyword] : undefined;
     if (!entry) {
       const hint = nearestName(keyword, Object.keys(known));
-      const message = "is no keyword here: keepalived passes over it";
+      const message = "unknown keyword in this block; keepalived ignores it too";
       return [{ kind: "unknown", at, subject: keyword, message, ...defined({ hint }) }];
     }
     const inner = entry.block ? checkKeywords(statement.block ?? [], entry.block) : [];

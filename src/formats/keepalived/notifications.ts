@@ -39,9 +39,13 @@ export function addAlerts(
   for (const each of groupsAndInstances(unit).flatMap(({ notify }) => notify)) {
     const script = readScript(each.values.join(" "), each.at.file);
     if (each.keyword === "notify_stop")
-      builder.addNote("unneeded", each, "a node that is stopped tells that it is BACKUP");
+      builder.addNote("unneeded", each, "not needed: a node that stops sends a BACKUP notification");
     else if (script !== undefined && isDoneByCluster(script, programs)) {
-      builder.addNote("unneeded", each, "was read: it starts or stops what the cluster starts and stops itself now");
+      builder.addNote(
+        "unneeded",
+        each,
+        "not needed: the script starts or stops a service that the cluster now manages",
+      );
     } else keepFirstCommand(commands, each, builder);
   }
   const [first] = commands.values();
@@ -58,7 +62,11 @@ export function addAlerts(
     );
     for (const [keyword, from] of commands)
       builder.recordSource(["alerts", id, "attributes", STATES.get(keyword) ?? keyword], from);
-    builder.addNote("unneeded", first, "runs as hacluster, the user of alerts: what needs root must be allowed to it");
+    builder.addNote(
+      "unneeded",
+      first,
+      "the script now runs as user hacluster; grant that user any privileges that it needs",
+    );
   }
   addMail(unit, address, builder, alertAgents);
 }
@@ -78,7 +86,11 @@ function keepFirstCommand(commands: Map<string, Statement>, each: Statement, bui
   const before = commands.get(each.keyword);
   if (!before) commands.set(each.keyword, each);
   else if (before.values.join(" ") !== each.values.join(" "))
-    builder.addNote("unsupported", each, `all nodes run the same: \`${before.values.join(" ")}\``);
+    builder.addNote(
+      "unsupported",
+      each,
+      `ignored: alerts are cluster-wide, so all nodes run \`${before.values.join(" ")}\``,
+    );
 }
 
 function addMail(unit: FailoverUnit, address: ResourceId, builder: ImportBuilder, alertAgents: string): void {
@@ -87,7 +99,7 @@ function addMail(unit: FailoverUnit, address: ResourceId, builder: ImportBuilder
   const from = smtpAlerts.find(isOn) ?? (smtpAlerts.length === 0 ? definition?.settings.mail.alert : undefined);
   if (!from) return;
   if (!definition) {
-    builder.addNote("ineffective", from, "has nobody to write to: notification_email is missing");
+    builder.addNote("ineffective", from, "has no effect: notification_email is not set");
     return;
   }
   const { to, sender, server } = definition.settings.mail;

@@ -153,7 +153,7 @@ class SettingsReader {
     const { block = [] } = from;
     const priority = lastStatement(block, "priority");
     const addresses = [...listItems(block, "virtual_ipaddress"), ...listItems(block, "virtual_ipaddress_excluded")];
-    if (addresses.length === 0) this.addNote("ineffective", from, "has no address: there is nothing that could move");
+    if (addresses.length === 0) this.addNote("ineffective", from, "has no virtual address and is skipped");
     return {
       name: from.values[0] ?? "",
       from,
@@ -186,7 +186,7 @@ class SettingsReader {
         this.addNote(
           "ineffective",
           each,
-          "does nothing beside `state MASTER`: the address goes back at once, with keepalived and so here",
+          "has no effect with `state MASTER`: the address fails back immediately, as it does in keepalived",
         );
     }
     return {};
@@ -196,16 +196,12 @@ class SettingsReader {
     const [ip = "", prefix, ...more] = from.keyword.split("/");
     const address = parseIpAddress(ip);
     if (!address || more.length > 0 || !/^\d{1,3}$/.test(prefix ?? "0")) {
-      this.addNote("unknown", from, "is no address: it is left out");
+      this.addNote("unknown", from, "not an IP address; skipped");
       return [];
     }
     const holder = this.holders.get(address.canonical);
     if (holder !== undefined) {
-      this.addNote(
-        "ineffective",
-        from,
-        `is an address of ${holder} already, and can only be in one place: it is left out here`,
-      );
+      this.addNote("ineffective", from, `already belongs to ${holder}; skipped`);
       return [];
     }
     this.holders.set(address.canonical, instance);
@@ -264,7 +260,7 @@ class SettingsReader {
     const { block = [] } = from;
     const statement = lastStatement(block, keyword);
     if (!statement || statement.values.length === 0) {
-      this.addNote("unknown", from, `has no ${keyword}: nothing is asked`);
+      this.addNote("unknown", from, `has no ${keyword} and is skipped`);
       return [];
     }
     const weight = lastStatement(block, "weight");
@@ -295,7 +291,7 @@ class SettingsReader {
     const value = statement?.values[0];
     if (statement === undefined || (value !== undefined && /^\d{1,6}(\.\d{1,6})?$/.test(value) && Number(value) > 0))
       return value;
-    this.addNote("unknown", statement, "is no time in seconds: the default is taken");
+    this.addNote("unknown", statement, "must be a positive number of seconds; using the default");
     return undefined;
   }
 
@@ -303,13 +299,13 @@ class SettingsReader {
     if (!statement) return fallback;
     const value = Number(statement.values[0] ?? Number.NaN);
     if (value >= min && value <= max) return Math.round(value);
-    this.addNote("unknown", statement, `must be a number from ${min} to ${max}: ${fallback} is taken`);
+    this.addNote("unknown", statement, `must be a number from ${min} to ${max}; using ${fallback}`);
     return fallback;
   }
 
   private noteUnknownName(from: Statement, keyword: string, names: readonly string[]): void {
     const hint = nearestName(from.keyword, names);
-    const message = `is not defined: there is no ${keyword} ${quoted(from.keyword)}, and keepalived passes over it`;
+    const message = `${keyword} ${quoted(from.keyword)} is not defined; keepalived ignores it too`;
     this.onNote({ kind: "unknown", at: from.at, subject: from.keyword, message, ...defined({ hint }) });
   }
 

@@ -75,10 +75,13 @@ class StatementReader {
       .entries()) {
       if (this.linesLeft-- <= 0) return;
       const at = { file, line: index + 1, column: 1 };
-      if (this.linesLeft === 0) this.context.reportError(at, `more than ${MAX_LINES} lines, with all that is included`);
+      if (this.linesLeft === 0) this.context.reportError(at, `more than ${MAX_LINES} lines after expanding includes`);
       const control = line.search(CONTROL_CHARACTER);
       if (control >= 0) {
-        this.context.reportError({ ...at, column: control + 1 }, "a control character: this line is not read");
+        this.context.reportError(
+          { ...at, column: control + 1 },
+          "the line contains a control character and is skipped",
+        );
         continue;
       }
       const continues = /\\\s*$/.test(line);
@@ -108,7 +111,7 @@ class StatementReader {
     if (first && (/^~(SEQ|LST)/.test(first.text) || (parameter !== undefined && continues))) {
       this.context.reportError(
         first.at,
-        `${quoted(first.text)} writes several lines at once: write them out, they are not read`,
+        `${quoted(first.text)} expands to several lines, which is not supported: write the lines out`,
       );
       return false;
     }
@@ -130,7 +133,7 @@ class StatementReader {
       else {
         this.add(statement, includeStack);
         if (word.text === "{") this.openBlock(word.at, statement.length > 0);
-        else if (!this.open.pop()) this.context.reportError(word.at, "this } closes nothing: no block is open");
+        else if (!this.open.pop()) this.context.reportError(word.at, "unmatched }: no block is open");
         statement = [];
       }
     }
@@ -152,8 +155,7 @@ class StatementReader {
   private openBlock(at: FilePosition, follows: boolean): void {
     const owner: Mutable<Statement> | undefined = this.current.at(-1);
     const block: Statement[] = [];
-    if (!owner || owner.block)
-      this.context.reportError(at, "this { opens the block of nothing: a keyword belongs in front of it");
+    if (!owner || owner.block) this.context.reportError(at, "expected a keyword before {");
     else owner.block = block;
     this.open.push({ at: follows && owner ? owner.at : at, keyword: owner?.keyword ?? "{", block });
   }
@@ -163,15 +165,11 @@ class StatementReader {
     const pattern = values.join(" ");
     const found = include(pattern, at.file);
     if (found.length === 0 && !/[*?[{]/.test(pattern))
-      reportError(at, `${keyword} ${pattern}: there is no such file to read`);
+      reportError(at, `${keyword} ${pattern}: the file does not exist or is not readable`);
     for (const file of found) {
       const cycleStart = includeStack.indexOf(file.file);
       if (cycleStart < 0) this.read(file, includeStack);
-      else
-        reportError(
-          at,
-          `files include each other in a circle: ${[...includeStack.slice(cycleStart), file.file].join(" -> ")}`,
-        );
+      else reportError(at, `include cycle: ${[...includeStack.slice(cycleStart), file.file].join(" -> ")}`);
     }
   }
 
@@ -212,7 +210,7 @@ function splitWords(line: string, at: FilePosition, { reportError }: ReadingCont
     if (token === "{" || token === "}") return [{ text: token, at: position, brace: true }];
     return [
       {
-        text: unquote(token, () => reportError(position, "a quoted text begins here and does not end in this line")),
+        text: unquote(token, () => reportError(position, "this quote is not closed on its line")),
         at: position,
       },
     ];

@@ -119,7 +119,7 @@ class Translation {
       builder.addNote(
         "assumed",
         unit.from,
-        `${nodesWithoutInstance.map(({ node }) => node).join(", ")} may have it, too: their files do not know it`,
+        `${nodesWithoutInstance.map(({ node }) => node).join(", ")} may also hold this address, although it is missing from their files`,
       );
     const weightedMembers = planned.filter(({ isGroupMember, score }) => isGroupMember && score !== INFINITY);
     const stickiness = weightedMembers.reduce((sum, { score }) => sum + score, election.stickiness);
@@ -153,13 +153,13 @@ class Translation {
     const isBackup = definition?.instance.isBackup === true && !only.nopreempt;
     const priority = only.priority + (isBackup ? 1 : -1);
     if (definition) {
-      const how = `want ${definition.instance.name} a little ${isBackup ? "more" : "less"}`;
+      const assumption = `have a ${isBackup ? "higher" : "lower"} priority for ${definition.instance.name}`;
       const peers = definition.settings.peers.map(({ keyword }) => keyword).join(", ");
       const others = peers === "" ? "the other nodes" : `the nodes at ${peers}`;
       this.builder.addNote(
         "assumed",
         definition.instance.priorityFrom,
-        `${others} ${how}: their files would say it (NODE=FILE for each)`,
+        `assuming that ${others} ${assumption}; pass NODE=FILE for each node to import the real priorities`,
       );
     }
     return { ...only, node: OTHER_NODES, priority, nopreempt: false, hasPreemptDelay: false };
@@ -214,12 +214,12 @@ class Translation {
     else this.checks.addCheckRule(id, tracked, score);
     if (!ineffectiveChecks.has(tracked.check.name)) return;
     const constraint = program ? `with-${program.name}` : tracked.check.name;
-    const why =
-      "does not move the address when it fails: its weight is too small, or nopreempt keeps the others from taking it";
+    const reason =
+      "a failure of this check does not move the address, because its weight is too small or nopreempt is set";
     this.builder.addNote(
       "ineffective",
       tracked.from,
-      `${why}. It is the same here; a larger score of ${id}-${constraint} changes it`,
+      `${reason}; to change that, raise the score of ${id}-${constraint}`,
     );
   }
 

@@ -10,7 +10,7 @@ export type PrintedConfig = Pick<
   "cluster" | "tokenMs" | "port" | "linkMode" | "membership" | "watchdog"
 >;
 
-const HEADER = " The daemon keeps nodes and quorum as the cluster has them: change them with `crm cluster`.";
+const HEADER = " quorated keeps `nodes` and `quorum` in sync with the cluster. Change them with `crm cluster`.";
 
 export function printQuorateYaml({ cluster, tokenMs, port, linkMode, membership, watchdog }: PrintedConfig): string {
   const document = new Document({

@@ -87,13 +87,13 @@ class XmlReader {
 
   readDocument(): XmlElement {
     if (this.text.length > this.limits.length) {
-      throw new XmlSyntaxError(0, `longer than ${this.limits.length} characters: too large to be read`);
+      throw new XmlSyntaxError(0, `the document is longer than ${this.limits.length} characters`);
     }
     if (this.text.startsWith("\ufeff")) this.offset = 1;
     while (this.offset < this.text.length) this.readNext();
     const unclosed = this.open.at(-1);
-    if (unclosed) throw new XmlSyntaxError(this.text.length, `the end of the text inside of <${unclosed.tag}>`);
-    if (!this.root) throw new XmlSyntaxError(0, "no element: this is no XML document");
+    if (unclosed) throw new XmlSyntaxError(this.text.length, `unexpected end of file inside <${unclosed.tag}>`);
+    if (!this.root) throw new XmlSyntaxError(0, "not an XML document: no root element");
     return this.root;
   }
 
@@ -106,7 +106,7 @@ class XmlReader {
     if (text[offset] !== "<") throw new XmlSyntaxError(offset, "text between elements is not allowed");
     const second = text[offset + 1];
     if (second === "/") this.readEndTag();
-    else if (second === "?") this.readDelimited("<?", "?>", "a processing instruction");
+    else if (second === "?") this.readDelimited("<?", "?>", "processing instruction");
     else if (second === "!") this.readDeclaration();
     else this.readStartTag();
   }
@@ -123,7 +123,7 @@ class XmlReader {
   private readDeclaration(): void {
     const { text, offset } = this;
     const parent = this.open.at(-1);
-    if (text.startsWith("<!--", offset)) this.readDelimited("<!--", "-->", "a comment");
+    if (text.startsWith("<!--", offset)) this.readDelimited("<!--", "-->", "comment");
     else if (text.startsWith("<!DOCTYPE", offset)) this.skipDocumentType();
     else if (this.lenient && parent && text.startsWith("<![CDATA[", offset)) {
       parent.text = (parent.text ?? "") + this.readDelimited("<![CDATA[", "]]>", "CDATA section");
@@ -131,7 +131,7 @@ class XmlReader {
   }
 
   private skipDocumentType(): void {
-    if (!this.lenient) throw new XmlSyntaxError(this.offset, "a document type is not allowed");
+    if (!this.lenient) throw new XmlSyntaxError(this.offset, "<!DOCTYPE> is not allowed");
     // Declarations in the internal subset have angle brackets of their own.
     let depth = 0;
     for (let index = this.offset; index < this.text.length; index++) {
@@ -148,18 +148,18 @@ class XmlReader {
   private readDelimited(opening: string, closing: string, construct: string): string {
     const start = this.offset + opening.length;
     const end = this.text.indexOf(closing, start);
-    if (end < 0) throw new XmlSyntaxError(this.offset, `${construct} that does not end`);
+    if (end < 0) throw new XmlSyntaxError(this.offset, `unterminated ${construct}`);
     this.offset = end + closing.length;
     return this.text.slice(start, end);
   }
 
   private readStartTag(): void {
     const offset = this.offset++;
-    if (this.root) throw new XmlSyntaxError(offset, "a second element beside the first");
+    if (this.root) throw new XmlSyntaxError(offset, "more than one root element");
     if (++this.count > this.limits.elements)
-      throw new XmlSyntaxError(offset, `more than ${this.limits.elements} elements`);
+      throw new XmlSyntaxError(offset, `the document has more than ${this.limits.elements} elements`);
     if (this.open.length >= this.limits.depth) {
-      throw new XmlSyntaxError(offset, `elements more than ${this.limits.depth} levels deep`);
+      throw new XmlSyntaxError(offset, `elements are nested more than ${this.limits.depth} levels deep`);
     }
     const tag = this.readName();
     const opened: OpenElement = { tag, attributes: this.readAttributes(tag), children: [], offset };
@@ -187,7 +187,7 @@ class XmlReader {
     else
       throw new XmlSyntaxError(
         offset,
-        opened ? `</${tag}> where </${opened.tag}> is due` : `</${tag}> without its start`,
+        opened ? `expected </${opened.tag}> but found </${tag}>` : `</${tag}> has no start tag`,
       );
   }
 
@@ -209,11 +209,11 @@ class XmlReader {
       this.skipSpace();
       const next = this.text[this.offset];
       if (next === ">" || next === "/" || next === undefined) return;
-      if (this.offset === before) throw new XmlSyntaxError(this.offset, "a space is due before an attribute");
+      if (this.offset === before) throw new XmlSyntaxError(this.offset, "expected a space before the attribute");
       const start = this.offset;
       const name = this.readName();
-      if (name === "__proto__") throw new XmlSyntaxError(start, "an attribute of this name is not allowed");
-      if (Object.hasOwn(into, name)) throw new XmlSyntaxError(start, `the attribute ${name} twice`);
+      if (name === "__proto__") throw new XmlSyntaxError(start, "the attribute name __proto__ is not allowed");
+      if (Object.hasOwn(into, name)) throw new XmlSyntaxError(start, `duplicate attribute ${name}`);
       this.skipSpace();
       this.expect("=");
       this.skipSpace();
@@ -223,13 +223,14 @@ class XmlReader {
 
   private readValue(): string {
     const quote = this.text[this.offset];
-    if (quote !== '"' && quote !== "'") throw new XmlSyntaxError(this.offset, "a value in quotes is due");
+    if (quote !== '"' && quote !== "'") throw new XmlSyntaxError(this.offset, "expected a quoted value");
     const start = this.offset + 1;
     const end = this.text.indexOf(quote, start);
-    if (end < 0) throw new XmlSyntaxError(this.offset, "a value whose quotes do not end");
+    if (end < 0) throw new XmlSyntaxError(this.offset, "unterminated attribute value");
     const raw = this.text.slice(start, end);
     const angle = raw.indexOf("<");
-    if (angle >= 0 && !this.lenient) throw new XmlSyntaxError(start + angle, "< in a value (written as &lt;)");
+    if (angle >= 0 && !this.lenient)
+      throw new XmlSyntaxError(start + angle, "< must be written as &lt; in an attribute value");
     this.offset = end + 1;
     return this.decodeValue(raw, start);
   }
@@ -243,17 +244,17 @@ class XmlReader {
     return raw.replace(/&([^;&]{0,12};?)/g, (match, reference: string, index: number) => {
       const character = resolveReference(reference);
       if (character !== undefined || this.lenient) return character ?? match;
-      throw new XmlSyntaxError(start + index, `&${reference} stands for no character`);
+      throw new XmlSyntaxError(start + index, `&${reference} is not a valid character reference`);
     });
   }
 
   private readName(): string {
     const start = this.offset;
     NAME.lastIndex = start;
-    if (!NAME.test(this.text)) throw new XmlSyntaxError(start, "a name is due");
+    if (!NAME.test(this.text)) throw new XmlSyntaxError(start, "expected a name");
     this.offset = NAME.lastIndex;
     if (this.offset - start > MAX_NAME_LENGTH)
-      throw new XmlSyntaxError(start, `a name of more than ${MAX_NAME_LENGTH} characters`);
+      throw new XmlSyntaxError(start, `the name is longer than ${MAX_NAME_LENGTH} characters`);
     return this.text.slice(start, this.offset);
   }
 
@@ -262,7 +263,7 @@ class XmlReader {
   }
 
   private expect(mark: string): void {
-    if (this.text[this.offset] !== mark) throw new XmlSyntaxError(this.offset, `${mark} is due`);
+    if (this.text[this.offset] !== mark) throw new XmlSyntaxError(this.offset, `expected ${mark}`);
     this.offset++;
   }
 }

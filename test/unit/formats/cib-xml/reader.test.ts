@@ -268,10 +268,10 @@ test("upgrades older schemas", () => {
 test("distinguishes text that is not a CIB from an invalid configuration", () => {
   const kind = (text: string) => readCib(text, "cib.xml").problemKind;
   assert.equal(kind("<cib"), "data");
-  assert.deepEqual(problems("<html/>"), ["cib.xml:1:1: <html> is no CIB: <cib> is expected"]);
+  assert.deepEqual(problems("<html/>"), ["cib.xml:1:1: not a CIB: the root element is <html>, not <cib>"]);
   assert.equal(kind("<html/>"), "data");
   assert.equal(kind("<cib/>"), "configuration");
-  assert.deepEqual(problems("<cib/>"), ["cib.xml:1:1: a CIB without <configuration>"]);
+  assert.deepEqual(problems("<cib/>"), ["cib.xml:1:1: the CIB has no <configuration>"]);
 });
 
 test("reports unknown elements, duplicate ids and dangling references", () => {
@@ -286,12 +286,12 @@ ${primitive("a")}
 ${primitive("d", '<meta_attributes id-ref="none"/>')}
 </resources>`;
   assert.deepEqual(problems(cib(resources)), [
-    'cib.xml:4:12: the id "a" a second time',
-    "cib.xml:5:1: <container> is not known in <resources>",
+    'cib.xml:4:12: duplicate id "a"',
+    "cib.xml:5:1: <container> is not allowed in <resources>",
     'cib.xml:6:19: no template has the id "t"',
-    'cib.xml:7:19: agents of the class "upstart" are not known',
-    "cib.xml:8:1: a group without primitives",
-    "cib.xml:9:1: a clone without a resource",
+    'cib.xml:7:19: unsupported agent class "upstart"',
+    "cib.xml:8:1: a group must contain at least one primitive",
+    "cib.xml:9:1: a clone must contain a primitive or a group",
     "cib.xml:10:1: bundle u: bundles are not supported; run the container with ocf:heartbeat:podman instead",
     'cib.xml:11:77: id-ref to "none", but no <meta_attributes> has this id',
   ]);
@@ -300,13 +300,15 @@ ${primitive("d", '<meta_attributes id-ref="none"/>')}
 test("ignores a constraint on an unknown resource, with a warning", () => {
   const constraint = '<rsc_order id="o" first="a" then="nobody"/>';
   const document = read(`<resources>${primitive("a")}</resources><constraints>\n${constraint}</constraints>`);
-  assert.deepEqual(document.warnings.map(formatProblem), ['cib.xml:4:29: there is no resource "nobody": passed over']);
+  assert.deepEqual(document.warnings.map(formatProblem), [
+    'cib.xml:4:29: unknown resource "nobody"; the reference is ignored',
+  ]);
 });
 
 test("reports errors in a 100 MB document and enforces the element limit", () => {
   const pairs = '<nvpair id="i" name="n" value="'.concat("x".repeat(1024), '"/>\n');
   const large = `<cib><configuration><crm_config><cluster_property_set id="s">${pairs.repeat(100_000)}`;
-  assert.match(problems(large)[0] ?? "", /the end of the text inside of <cluster_property_set>$/);
+  assert.match(problems(large)[0] ?? "", /unexpected end of file inside <cluster_property_set>$/);
   const many = `<cib>${"<a/>".repeat(1_000_001)}</cib>`;
   assert.match(problems(many)[0] ?? "", /more than 1000000 elements$/);
 });

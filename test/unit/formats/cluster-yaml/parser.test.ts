@@ -133,7 +133,7 @@ constraints:
     assert.deepEqual(found, [
       'c.yaml:1:15: unknown property "stonith-enable" (did you mean "stonith-enabled"?)',
       'c.yaml:3:34: unknown key "parms" in resource a (did you mean "params"?)',
-      'c.yaml:3:79: interval is "often", which is no duration such as 10s or 500ms',
+      'c.yaml:3:79: interval is "often", but must be a duration such as 10s or 500ms',
       "c.yaml:4:3: group b has no members",
       'c.yaml:4:40: target-role is "Startd", but must be one of Stopped, Started, Unpromoted, Promoted (did you mean "Started"?)',
       'c.yaml:6:40: score is "much", but must be a whole number, INFINITY or -INFINITY',
@@ -144,7 +144,7 @@ constraints:
 
   for (const [title, text, expected] of [
     ["an unknown section", "resource: {}", /1:1: unknown key "resource" .*mean "resources"/],
-    ["a list instead of a mapping", "resources: [a]", /1:12: resources must be a mapping, but this is a list/],
+    ["a list instead of a mapping", "resources: [a]", /1:12: resources must be a mapping, but it is a list/],
     ["a resource without an agent", "resources: { a: { params: { x: 1 } } }", /1:14: resource a needs an agent/],
     [
       "an unsupported agent class",
@@ -159,10 +159,10 @@ constraints:
     [
       "a clone of two resources",
       "resources: { a: { clone: { b: { agent: x }, c: { agent: x } } } }",
-      /1:26: clone a must hold exactly one/,
+      /1:26: clone a must contain exactly one/,
     ],
-    ["an empty clone", "resources: { a: { clone: {} } }", /1:26: clone a must hold exactly one/],
-    ["a duplicate key", "resources: { a: { agent: x }, a: { agent: y } }", /1:31: "a" is already there in line 1/],
+    ["an empty clone", "resources: { a: { clone: {} } }", /1:26: clone a must contain exactly one/],
+    ["a duplicate key", "resources: { a: { agent: x }, a: { agent: y } }", /1:31: "a" is already defined on line 1/],
     [
       "a duplicate id",
       "resources: { a: { agent: x }, g: { group: { a: { agent: y } } } }",
@@ -194,7 +194,7 @@ constraints:
     [
       "a missing value",
       "properties:\n  stonith-enabled:\n",
-      /2:\d+: stonith-enabled must be a single value, but nothing/,
+      /2:\d+: stonith-enabled must be a single value, but it is empty/,
     ],
     [
       "a line break in a value",

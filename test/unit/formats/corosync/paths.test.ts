@@ -75,12 +75,12 @@ for (const [path, value, change] of [
     "198.18.1.1",
     { kind: "node-addresses", node: "lb1", addresses: ["198.18.0.1", "198.18.1.1"] },
   ],
-  ["nodelist.node.0.ring2_addr", "198.18.2.1", "nodelist.node.0.ring2_addr: link 1 comes first"],
+  ["nodelist.node.0.ring2_addr", "198.18.2.1", "nodelist.node.0.ring2_addr: set ring1_addr first"],
   ["nodelist.node.2.quorum_votes", "1", "nodelist.node.2.quorum_votes: there is no such node"],
   ["nodelist.node.0.quorum_votes", "-1", "nodelist.node.0.quorum_votes must be a whole number"],
   ["nodelist.node.0.name", "x", "nodelist.node.0.name cannot be changed"],
-  ["totem.token", "1000", "totem.token cannot be set here: known are quorum.* and nodelist.node.N.*"],
-  ["quorum.constructor", "1", "quorum.constructor cannot be set here: known are quorum.* and nodelist.node.N.*"],
+  ["totem.token", "1000", "totem.token cannot be set: only quorum.* and nodelist.node.N.* are supported"],
+  ["quorum.constructor", "1", "quorum.constructor cannot be set: only quorum.* and nodelist.node.N.* are supported"],
 ] as const) {
   test(`set ${path} ${value}`, () => {
     const result = parseCorosyncChange(MEMBERSHIP, path, value);

@@ -64,7 +64,5 @@ test("reports invalid ACLs with their position, and warns about ignored group AC
   ]);
   const group = '<cib><configuration><acls><acl_group id="ops"/></acls></configuration></cib>';
   const { warnings } = readCib(group, "cib.xml");
-  assert.deepEqual(warnings.map(formatProblem), [
-    "cib.xml:1:27: <acl_group> is not supported: it allows nobody anything here",
-  ]);
+  assert.deepEqual(warnings.map(formatProblem), ["cib.xml:1:27: <acl_group> is not supported and grants no access"]);
 });

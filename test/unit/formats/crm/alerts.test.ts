@@ -101,14 +101,12 @@ test("reports syntax errors with their position", () => {
     'c.crm:1:9: path is "alert.sh", but must be a whole path, such as /srv/alert.sh',
   ]);
   assert.deepEqual(problems("alert a /x select node\n"), [
-    'c.crm:1:19: "node": select takes nodes, fencing, resources, attributes (did you mean "nodes"?)',
+    'c.crm:1:19: unexpected "node": select must be followed by one or more of nodes, fencing, resources, attributes (did you mean "nodes"?)',
   ]);
   assert.deepEqual(problems("alert a /x meta timout=3s to x\n"), [
     'c.crm:1:17: unknown meta attribute of an alert "timout" (did you mean "timeout"?)',
   ]);
-  assert.deepEqual(problems("alert a /x to { x attributes a=b\n"), [
-    'c.crm:1:17: the recipient "x" has no } at its end',
-  ]);
+  assert.deepEqual(problems("alert a /x to { x attributes a=b\n"), ['c.crm:1:17: missing } after recipient "x"']);
   assert.deepEqual(problems("alert a /x to\n"), ["c.crm:1:1: alert: a recipient after to is missing"]);
   assert.deepEqual(problems("alert a /x select attributes { b\n"), ["c.crm:1:30: this { is not closed"]);
 });

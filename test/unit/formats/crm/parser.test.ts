@@ -167,7 +167,7 @@ property $id="x"
     it("rejects a resource in two groups", () => {
       const result = parseCrmText("group h b", "f", { ...CONTEXT, base, merge: (read) => read });
       assert.ok(result.kind === "problems");
-      assert.deepEqual(result.problems.map(formatProblem), ["f:1:9: b is in g already, and cannot be in h, too"]);
+      assert.deepEqual(result.problems.map(formatProblem), ["f:1:9: cannot add b to h: it is already in g"]);
     });
   });
 
@@ -185,13 +185,13 @@ property stonth-enabled=true
 `),
       [
         'c.crm:1:1: unknown command "primtive" (did you mean "primitive"?)',
-        'c.crm:2:23: "parms" should be NAME=VALUE',
+        'c.crm:2:23: "parms" must be NAME=VALUE',
         'c.crm:3:13: unknown operation option "intervall" (did you mean "interval"?)',
         'c.crm:3:27: unknown operation option "timeot" (did you mean "timeout"?)',
         'c.crm:4:7: target-role is "Startd", but must be one of Stopped, Started, Unpromoted, Promoted (did you mean "Started"?)',
         'c.crm:5:13: unknown resource "hapoxy" in g',
         'c.crm:6:19: unknown node "lb9" (did you mean "lb1"?)',
-        'c.crm:7:14: "much:" should be a score: 100: or inf: or -inf:',
+        'c.crm:7:14: "much:" must be a score followed by a colon, such as 100: or -inf:',
         'c.crm:8:9: unknown resource "vpi" in c (did you mean "vip"?)',
         'c.crm:9:10: unknown property "stonth-enabled" (did you mean "stonith-enabled"?)',
       ],
@@ -202,26 +202,26 @@ property stonth-enabled=true
   for (const [title, text, expected] of [
     ["a file without any statement", "# nothing\n\n", /1:1: the file is empty/],
     ["an unterminated quote", 'primitive a X p="one\nprimitive b X', /1:17: this " is not closed on its line/],
-    ["a duplicate id", "primitive a X\nprimitive a Y", /2:11: "a" is already defined in line 1/],
+    ["a duplicate id", "primitive a X\nprimitive a Y", /2:11: "a" is already defined on line 1/],
     [
       "a resource and a constraint with the same id",
       `${A}location a a 1: lb1`,
-      /4:10: "a" is already defined in line 1/,
+      /4:10: "a" is already defined on line 1/,
     ],
     ["an unsupported agent class", "primitive a nagios:http", /1:13: agents of class nagios are not supported yet/],
     ["a resource without an agent", "primitive a", /1:1: primitive: an agent is missing/],
     ["a duplicate parameter", "primitive a X p=1 p=2", /1:19: p is set twice/],
-    ["an undefined reference", "primitive a X $id-ref=b", /1:15: "\$id-ref=b": nothing is called so/],
+    ["an undefined reference", "primitive a X $id-ref=b", /1:15: "\$id-ref=b" refers to an undefined name/],
     ["an unknown template", "primitive a @t", /1:13: unknown template "t"/],
-    ["a template of a template", "rsc_template t X\nrsc_template u @t", /2:14: a template cannot be of another/],
+    ["a template of a template", "rsc_template t X\nrsc_template u @t", /2:14: a template cannot be based on another/],
     ["non-numeric utilization", "primitive a X utilization cpu=x", /1:27: cpu is "x", but must be a whole number/],
     ["an op without a name", "primitive a X op interval=1", /1:15: op: the name of an operation is missing/],
     ["an invalid interval", "primitive a X op monitor interval=soon", /1:26: interval is "soon"/],
-    ["a group in a group", `${A}group g a\ngroup h g b`, /5:9: g is a group: a group holds primitives only/],
-    ["a clone of a clone", `${A}clone c a\nclone d c`, /5:9: c is a clone: a clone holds/],
+    ["a group in a group", `${A}group g a\ngroup h g b`, /5:9: g is a group: a group can contain only primitives/],
+    ["a clone of a clone", `${A}clone c a\nclone d c`, /5:9: c is a clone: a clone can contain only/],
     ["a group that contains itself", "group g g", /1:9: g is a group/],
     ["guest nodes", "primitive a X meta remote-node=far", /1:\d+: remote-node is not supported yet/],
-    ["a set in a set", `${A}colocation c inf: ( a ( b ) ) z`, /4:23: sets cannot be in sets/],
+    ["a set in a set", `${A}colocation c inf: ( a ( b ) ) z`, /4:23: resource sets cannot be nested/],
     ["an unterminated set", `${A}colocation c inf: ( a b`, /4:19: \) is missing/],
     [
       "an unknown option of a set",
@@ -239,14 +239,14 @@ property stonth-enabled=true
       `${A}location l a rule -inf: #uname eq lb1 and date`,
       /4:43: lt, gt, in or spec is missing after date/,
     ],
-    ["an unknown comparison", `${A}location l a rule 1: pingd gtt 5`, /4:28: "gtt" should be a comparison.*mean "gt"/],
+    ["an unknown comparison", `${A}location l a rule 1: pingd gtt 5`, /4:28: "gtt" must be a comparison.*mean "gt"/],
     [
       "mixed boolean operators",
       `${A}location l a rule 1: defined x and defined y or defined z`,
-      /4:46: and and or cannot be mixed/,
+      /4:46: cannot mix `and` and `or`/,
     ],
     ["an invalid time", `${A}location l a rule 1: date lt soon`, /4:14: end is "soon", but must be a time/],
-    ["words after a rule", `${A}location l a rule 1: defined x lb1`, /4:32: "lb1" is too much/],
+    ["words after a rule", `${A}location l a rule 1: defined x lb1`, /4:32: unexpected "lb1"/],
     ["an invalid resource-discovery", `${A}location l a resource-discovery=nevr 1: lb1`, /4:14: .*mean "never"/],
     ["an unknown resource in a set", `${A}order o ( a bb ) z`, /4:13: unknown resource "bb"/],
     ["a bundle", "bundle u podman image=i", /1:1: bundle u: bundles are not supported/],
@@ -270,7 +270,7 @@ property stonth-enabled=true
     ["a remote node", "node 1: lb1:remote", /1:9: lb1: remote nodes are not supported yet/],
     ["a wrong node id", "node 2: lb1", /1:6: node lb1 has the id 1, not 2/],
     ["an unknown node", "node lb7", /1:6: unknown node "lb7".*mean "lb1"/],
-    ["a ticket without a colon", "rsc_ticket t T a", /1:14: "T" should be a ticket: TICKET:/],
+    ["a ticket without a colon", "rsc_ticket t T a", /1:14: "T" must be a ticket name followed by a colon/],
     ["an invalid pattern", "fencing_topology pattern:[: f", /1:18: .*is not a valid regular expression/],
     ["an obscured password", "primitive f stonith:fence_x params passwd=******", /1:36: passwd is obscured/],
   ] as const) {
@@ -415,7 +415,7 @@ primitive b Dummy \\
     });
     assert.ok(later.kind === "ok");
     assert.match(printCrmText(later.configuration), /primitive c Dummy \\\n\tparams fake="\/run\/a" state="\/run\/a"/);
-    assert.match(problems("primitive a Dummy params @none")[0] ?? "", /"@none": nothing is called so/);
+    assert.match(problems("primitive a Dummy params @none")[0] ?? "", /"@none" refers to an undefined name/);
   });
 
   it("expands a reference to the operations of another resource", () => {

@@ -39,13 +39,13 @@ describe("keepalived.conf syntax", () => {
       "vrrp_instance VI{\r\n\tstate  MASTER # 初始状态 }\r\n virtual_ipaddress { 198.18.0.100 dev eth0 } }",
       "! first\nvrrp_instance VI\n\n{\nstate\u00a0MASTER!\nvirtual_ipaddress\n{ 198.18.0.100\u3000dev eth0\n} # } {\n}",
     ]) {
-      assert.deepEqual(read(text), { text: plain, complaints: [] });
+      assert.deepEqual(read(text), { text: plain, errors: [] });
     }
   });
 
   test("keeps special characters inside quotes", () => {
     const script = read(`script "killall -0 haproxy || [ ! -e '/a b' ] # {" x'y z'\\ w`);
-    assert.deepEqual(script, { text: "script killall -0 haproxy || [ ! -e '/a b' ] # { xy z w", complaints: [] });
+    assert.deepEqual(script, { text: "script killall -0 haproxy || [ ! -e '/a b' ] # { xy z w", errors: [] });
   });
 
   test("evaluates node conditions and parameters", () => {
@@ -68,23 +68,23 @@ describe("keepalived.conf syntax", () => {
 describe("syntax errors", () => {
   const cases: readonly (readonly [title: string, text: string, error: string])[] = [
     ["a missing closing brace", "a {\n  b {\n}\n", "k.conf:1:1: the block of a is never closed: a } is missing"],
-    ["an extra closing brace", "a {\n} }", "k.conf:2:3: this } closes nothing: no block is open"],
+    ["an extra closing brace", "a {\n} }", "k.conf:2:3: unmatched }: no block is open"],
+    ["a block without a keyword", "{\na 1\n}", "k.conf:1:1: expected a keyword before {"],
+    ["an unterminated quote", 'script "a b\nc', "k.conf:1:8: this quote is not closed on its line"],
     [
-      "a block without a keyword",
-      "{\na 1\n}",
-      "k.conf:1:1: this { opens the block of nothing: a keyword belongs in front of it",
+      "a missing include file",
+      "\n include x.conf",
+      "k.conf:2:2: include x.conf: the file does not exist or is not readable",
     ],
-    ["an unterminated quote", 'script "a b\nc', "k.conf:1:8: a quoted text begins here and does not end in this line"],
-    ["a missing include file", "\n include x.conf", "k.conf:2:2: include x.conf: there is no such file to read"],
     [
       "a sequence",
       "~SEQ(A, 1, 3) x",
-      'k.conf:1:1: "~SEQ(A," writes several lines at once: write them out, they are not read',
+      'k.conf:1:1: "~SEQ(A," expands to several lines, which is not supported: write the lines out',
     ],
     [
       "a multi-line parameter",
       "$A= \\\nb 1 \\\nc",
-      'k.conf:1:1: "$A=" writes several lines at once: write them out, they are not read',
+      'k.conf:1:1: "$A=" expands to several lines, which is not supported: write the lines out',
     ],
   ];
   for (const [title, text, error] of cases) {
@@ -93,8 +93,8 @@ describe("syntax errors", () => {
 
   test("an include cycle", () => {
     const files = { "a.conf": "a 1\ninclude b.conf", "b.conf": "b 1\ninclude a.conf" };
-    const message = "b.conf:2:1: files include each other in a circle: a.conf -> b.conf -> a.conf";
-    assert.deepEqual(read("include a.conf\nc 1", files), { text: "a 1; b 1; c 1", complaints: [message] });
+    const message = "b.conf:2:1: include cycle: a.conf -> b.conf -> a.conf";
+    assert.deepEqual(read("include a.conf\nc 1", files), { text: "a 1; b 1; c 1", errors: [message] });
   });
 
   test("includes that would expand to millions of lines", () => {

@@ -113,7 +113,7 @@ describe("the imported configuration", () => {
 
   test("reports unsupported settings with an alternative", () => {
     assert.deepEqual(noteLines(example, "unsupported", "ineffective", "unknown"), [
-      "1/keepalived.conf:32:5: blackhole 198.18.8.0/24: ocf:heartbeat:Route makes no route with `blackhole`: let a resource of its own make it, such as ocf:quorate:process",
+      "1/keepalived.conf:32:5: blackhole 198.18.8.0/24: ocf:heartbeat:Route does not support `blackhole`: add the route with a separate resource, such as ocf:quorate:process",
     ]);
   });
 
@@ -141,7 +141,7 @@ describe("a single file", () => {
   test("reports the priority assumed for the other nodes", () => {
     const active = importOneNode("state MASTER\npriority 101\nunicast_peer { 198.18.0.12 }");
     assert.deepEqual(noteLines(active, "assumed"), [
-      "keepalived.conf:3:1: priority 101: the nodes at 198.18.0.12 want VI a little less: their files would say it (NODE=FILE for each)",
+      "keepalived.conf:3:1: priority 101: assuming that the nodes at 198.18.0.12 have a lower priority for VI; pass NODE=FILE for each node to import the real priorities",
     ]);
     assert.match(
       printImported(active),
@@ -155,27 +155,27 @@ describe("invalid and ineffective settings", () => {
   const cases: readonly (readonly [string, string])[] = [
     [
       "vrrp_instnce VI {\n}",
-      '1:1: vrrp_instnce (and 1 more): is no keyword here: keepalived passes over it (did you mean "vrrp_instance"?)',
+      '1:1: vrrp_instnce (and 1 more): unknown keyword in this block; keepalived ignores it too (did you mean "vrrp_instance"?)',
     ],
     [
       "vrrp_instance VI {\n priority 300\n virtual_ipaddress { 198.18.0.1 }\n}",
-      "2:2: priority 300 (and 1 more): must be a number from 1 to 255: 100 is taken",
+      "2:2: priority 300 (and 1 more): must be a number from 1 to 255; using 100",
     ],
     [
       "vrrp_instance VI {\n virtual_ipaddress {\n 198.18.0.300\n 198.18.0.1 }\n}",
-      "3:2: 198.18.0.300 (and 1 more): is no address: it is left out",
+      "3:2: 198.18.0.300 (and 1 more): not an IP address; skipped",
     ],
     [
       "vrrp_instance VI { virtual_ipaddress { 198.18.0.1 } }\nvrrp_instance VJ {\n virtual_ipaddress { fd00::1\n 198.18.0.1/24 } }",
-      "4:2: 198.18.0.1/24 (and 1 more): is an address of VI already, and can only be in one place: it is left out here",
+      "4:2: 198.18.0.1/24 (and 1 more): already belongs to VI; skipped",
     ],
     [
       "vrrp_script chk_web { script x }\nvrrp_instance VI {\n virtual_ipaddress { 198.18.0.1 }\n track_script { chk_wbe }\n}",
-      '4:17: chk_wbe (and 1 more): is not defined: there is no vrrp_script "chk_wbe", and keepalived passes over it (did you mean "chk_web"?)',
+      '4:17: chk_wbe (and 1 more): vrrp_script "chk_wbe" is not defined; keepalived ignores it too (did you mean "chk_web"?)',
     ],
     [
       "vrrp_instance VI {\n virtual_ipaddress { 198.18.0.1 }\n state MASTER\n nopreempt\n}",
-      "4:2: nopreempt (and 1 more): does nothing beside `state MASTER`",
+      "4:2: nopreempt (and 1 more): has no effect with `state MASTER`",
     ],
   ];
   for (const [text, expected] of cases) {

@@ -155,9 +155,9 @@ nodes:
   for (const [title, text, expected] of [
     ["an empty file", "", /1:1: the file is empty/],
     ["a file with only a comment", "# nothing\n", /1:1: .*/],
-    ["a list at the top level", "- a\n- b\n", /1:1: quorate.yaml must be a mapping, but this is a list/],
+    ["a list at the top level", "- a\n- b\n", /1:1: quorate.yaml must be a mapping, but it is a list/],
     ["broken YAML", `${MINIMAL}quorum: { two_node: true\nport: 1`, /q.yaml:\d+:\d+: /],
-    ["a duplicate key", `${MINIMAL}cluster: b\n`, /5:1: "cluster" is already there in line 1/],
+    ["a duplicate key", `${MINIMAL}cluster: b\n`, /5:1: "cluster" is already defined on line 1/],
     ["a tag", "cluster: !secret x\n", /1:10: Unresolved tag/],
     ["two documents", `${MINIMAL}---\n${MINIMAL}`, /5:\d: a second document/],
     ["an undefined alias", "cluster: *x\n", /1:10: no anchor &x/],
@@ -170,8 +170,8 @@ nodes:
       /2:9: missing key "id" in entry 1 of nodes/,
     ],
     ["a node that is not a mapping", "cluster: a\nnodes: [a]", /2:9: entry 1 of nodes must be a mapping/],
-    ["a list instead of a value", `${MINIMAL}port: [1]`, /5:7: port must be a single value, but this is a list/],
-    ["a missing value", `${MINIMAL}port:\n`, /5:\d+: port must be a single value, but nothing is there/],
+    ["a list instead of a value", `${MINIMAL}port: [1]`, /5:7: port must be a single value, but it is a list/],
+    ["a missing value", `${MINIMAL}port:\n`, /5:\d+: port must be a single value, but it is empty/],
     [
       "a token in milliseconds without a unit",
       `${MINIMAL}token: 1000`,
@@ -268,14 +268,14 @@ nodes:
       const [from, to] = [String.fromCharCode(97 + i), String.fromCharCode(98 + i)];
       bomb.push(`${to}: &${to} [${Array(9).fill(`*${from}`).join(",")}]`);
     }
-    assert.match(problems(bomb.join("\n")).join("\n"), /unfolds to more than 200000 items/);
+    assert.match(problems(bomb.join("\n")).join("\n"), /expands to more than 200000 items/);
     assert.match(problems("cluster: &a [*a]").join("\n"), /nested more than 40 levels/);
   });
 
   it("limits nesting depth", () => {
     for (const piece of ["[", "- ", "{a: ", "? "]) {
       assert.ok(problems(piece.repeat(3000)).length > 0);
-      assert.match(problems(piece.repeat(100_000)).join("\n"), /^q.yaml:1:\d+: this is nested too deeply to be read$/);
+      assert.match(problems(piece.repeat(100_000)).join("\n"), /^q.yaml:1:\d+: the YAML is nested too deeply$/);
     }
   });
 

@@ -39,25 +39,25 @@ test("line breaks in a value are spaces, unless they are written as references",
 
 test("reports syntax errors with their position", () => {
   for (const [text, expected] of [
-    ["", "1:1 no element: this is no XML document"],
+    ["", "1:1 not an XML document: no root element"],
     ["hello", "1:1 text between elements is not allowed"],
-    ["<a>\n  <b>\n</a>", "3:1 </a> where </b> is due"],
-    ["<a/>\n</b>", "2:1 </b> without its start"],
-    ["<a/><b/>", "1:5 a second element beside the first"],
-    ["<a>\n", "2:1 the end of the text inside of <a>"],
-    ['<a x="1" x="2"/>', "1:10 the attribute x twice"],
-    ['<a x="1"y="2"/>', "1:9 a space is due before an attribute"],
-    ["<a x=1/>", "1:6 a value in quotes is due"],
-    ['<a x="1/>', "1:6 a value whose quotes do not end"],
-    ['<a x="<"/>', "1:7 < in a value (written as &lt;)"],
-    ['<a x="&nbsp;"/>', "1:7 &nbsp; stands for no character"],
-    ['<a x="&#0;"/>', "1:7 &#0; stands for no character"],
-    ['<a x="&#xD800;"/>', "1:7 &#xD800; stands for no character"],
-    ['<a x="a & b"/>', "1:9 & b stands for no character"],
-    ["<a><!-- -- </a>", "1:4 a comment that does not end"],
+    ["<a>\n  <b>\n</a>", "3:1 expected </b> but found </a>"],
+    ["<a/>\n</b>", "2:1 </b> has no start tag"],
+    ["<a/><b/>", "1:5 more than one root element"],
+    ["<a>\n", "2:1 unexpected end of file inside <a>"],
+    ['<a x="1" x="2"/>', "1:10 duplicate attribute x"],
+    ['<a x="1"y="2"/>', "1:9 expected a space before the attribute"],
+    ["<a x=1/>", "1:6 expected a quoted value"],
+    ['<a x="1/>', "1:6 unterminated attribute value"],
+    ['<a x="<"/>', "1:7 < must be written as &lt; in an attribute value"],
+    ['<a x="&nbsp;"/>', "1:7 &nbsp; is not a valid character reference"],
+    ['<a x="&#0;"/>', "1:7 &#0; is not a valid character reference"],
+    ['<a x="&#xD800;"/>', "1:7 &#xD800; is not a valid character reference"],
+    ['<a x="a & b"/>', "1:9 & b is not a valid character reference"],
+    ["<a><!-- -- </a>", "1:4 unterminated comment"],
     ["<a>text</a>", "1:4 text between elements is not allowed"],
-    ["<1/>", "1:2 a name is due"],
-    ['<a __proto__="1"/>', "1:4 an attribute of this name is not allowed"],
+    ["<1/>", "1:2 expected a name"],
+    ['<a __proto__="1"/>', "1:4 the attribute name __proto__ is not allowed"],
   ] as const) {
     assert.equal(parseError(text), expected, text);
   }
@@ -66,17 +66,17 @@ test("reports syntax errors with their position", () => {
 test("rejects document types and CDATA by default", () => {
   const laughs =
     '<?xml version="1.0"?>\n<!DOCTYPE lolz [<!ENTITY lol "lol"><!ENTITY lol2 "&lol;&lol;">]>\n<cib x="&lol2;"/>';
-  assert.equal(parseError(laughs), "2:1 a document type is not allowed");
+  assert.equal(parseError(laughs), "2:1 <!DOCTYPE> is not allowed");
   assert.equal(parseError("<a><![CDATA[x]]></a>"), "1:4 only elements and comments are allowed");
 });
 
 test("limits length, depth and element count", () => {
   const limits = { length: 100, elements: 4, depth: 3 };
-  assert.equal(parseError("<a>".padEnd(101), limits), "1:1 longer than 100 characters: too large to be read");
-  assert.equal(parseError("<a><b><c><d/></c></b></a>", limits), "1:10 elements more than 3 levels deep");
-  assert.equal(parseError("<a><b/><c/><d/><e/></a>", limits), "1:16 more than 4 elements");
+  assert.equal(parseError("<a>".padEnd(101), limits), "1:1 the document is longer than 100 characters");
+  assert.equal(parseError("<a><b><c><d/></c></b></a>", limits), "1:10 elements are nested more than 3 levels deep");
+  assert.equal(parseError("<a><b/><c/><d/><e/></a>", limits), "1:16 the document has more than 4 elements");
   assert.match(parseError("<a>".repeat(100_000)), /levels deep/);
-  assert.match(parseError(`<${"a".repeat(100_000)}/>`), /a name of more than 200 characters/);
+  assert.match(parseError(`<${"a".repeat(100_000)}/>`), /the name is longer than 200 characters/);
 });
 
 test("printed attributes parse back unchanged", () => {
