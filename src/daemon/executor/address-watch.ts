@@ -1,8 +1,8 @@
 /**
  * Reports immediately when a resource's address is removed from its interface, or when that interface comes back up.
  *
- * Agents list their addresses in the watch file. Events come from the kernel (system/network-monitor.ts), and only while at
- * least one address is watched. Recurring monitors catch any event that is missed.
+ * Agents list their addresses in the watch file. Events come from the kernel (system/network-monitor.ts), and only
+ * while at least one address is watched. Recurring monitors catch any event that is missed.
  */
 import type { ResourceId } from "../../core/model/names.js";
 import { NetworkMonitor } from "../system/network-monitor.js";

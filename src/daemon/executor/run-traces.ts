@@ -1,6 +1,6 @@
 /**
- * Writes a trace file for each run of a traced operation (core/cib/options/tracing.ts), with the command, environment, times,
- * result and output.
+ * Writes a trace file for each run of a traced operation (core/cib/options/tracing.ts), with the command,
+ * environment, times, result and output.
  *
  * With OCF_TRACE_RA set, Debian's shell agents log every command to the descriptor named by OCF_TRACE_FILE. Under dash,
  * standard error goes there too.

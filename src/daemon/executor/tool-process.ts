@@ -1,5 +1,5 @@
 /**
- * The helper process that answers the tools that agents call (cli/agent-tools/tool-server.ts). It is an ordinary client
+ * The helper process that answers the tools that agents call (cli/tools/tool-server.ts). It is an ordinary client
  * of the daemon's socket.
  *
  * Most agents never call a tool, so the helper is socket-activated: the daemon listens, starts it for the first

@@ -1,7 +1,7 @@
 /**
  * The main process's side of IPC. Sockets, decoding, access control, queries and encoding are all in ipc-worker.ts.
  *
- * That worker handles untrusted input and holds no state of its own, so it is restarted if it dies or hangs. To its
+ * The worker handles untrusted input and holds no state of its own, so it is restarted if it dies or hangs. To its
  * clients this looks like a restart of the daemon.
  */
 import type { Request, Response } from "../../core/protocol/client-api.js";

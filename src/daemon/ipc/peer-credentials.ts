@@ -57,7 +57,7 @@ export class ClientAuthenticator {
   }
 }
 
-/** A file could be a hard link to another user's, and a directory that others can write to could have been moved here. */
+/** Rejects files (possibly hard links) and directories writable by others (possibly moved here by another user). */
 function consumeProof(path: string): number | undefined {
   try {
     const proof = lstatSync(path);

@@ -82,7 +82,9 @@ export class Quota {
     this.buffering.add(active);
   }
 
-  /** Runs a long job one step per turn. A user's bulk jobs run one after another, which bounds their partial results. */
+  /**
+   * Runs a long job one step per turn. A user's bulk jobs run one after another, which bounds their partial results.
+   */
   addBulkJob(owner: Connection, steps: Iterator<void>): void {
     if (this.bulkJobs.push({ owner, steps }) === 1) this.continueBulkJob();
   }

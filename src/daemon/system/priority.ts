@@ -9,7 +9,7 @@ import { setFlagsFromString } from "node:v8";
 
 /**
  * V8's helper threads must have the same priority as the main thread. During garbage collection the main thread polls
- * for their results without sleeping, so at a higher priority it would starve them, and spin for ever, on a single core.
+ * for their results without sleeping, so at a higher priority it would starve them on a single core and spin forever.
  */
 export const PRIORITY = "1";
 

@@ -37,7 +37,7 @@ function spawnWorker(program: string): ChildProcess {
 
 const prestarted = new Map<string, ChildProcess>();
 
-/** Lets a worker load its code before it is needed. Until a `WorkerProcess` adopts it, it does not keep this process alive. */
+/** Starts a worker early so that it can load its code. Until adopted, it does not keep this process alive. */
 export function prestartWorker(program: string): void {
   const child = spawnWorker(program);
   prestarted.set(program, child);

@@ -269,7 +269,7 @@ test("the stream restarts when a peer that stops acknowledging fills its buffer"
   const dialer = await dial(port);
   dialer.send(hello({}));
   assert.equal(await dialer.received.take(), "hello");
-  // It never acknowledges, so everything stays in the buffer until that overflows.
+  // The dialer never acknowledges, so everything stays in the buffer until it overflows.
   for (let sent = 0; sent < 500; sent++) lb2.links.send(["lb1"], numbered(sent));
   const line = await lb2.lines.until((one) => one.level === "warn");
   assert.match(line.msg, /lb1 is not acknowledging messages: dropped its full send buffer/);
