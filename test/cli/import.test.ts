@@ -47,9 +47,9 @@ constraints:
         score: 99                                               # stdin:1
         and:                                                    # stdin:1
           - { attribute: "#uname", operation: ne, value: lb1 }  # stdin:1
-! WARNING: stdin:1:1: vrrp_instance VI_1: the other nodes want VI_1 a little less: their files would say it (NODE=FILE for each)
+! WARNING: stdin:1:1: vrrp_instance VI_1: assuming that the other nodes have a lower priority for VI_1; pass NODE=FILE for each node to import the real priorities
 $ crm configure import lb1=- --apply
-! WARNING: stdin:1:1: vrrp_instance VI_1: the other nodes want VI_1 a little less: their files would say it (NODE=FILE for each)
+! WARNING: stdin:1:1: vrrp_instance VI_1: assuming that the other nodes have a lower priority for VI_1; pass NODE=FILE for each node to import the real priorities
 > replace-configuration
 `,
     text,
@@ -89,7 +89,7 @@ loging {
   await play(
     `
 $ crm configure import -
-# The daemon keeps nodes and quorum as the cluster has them: change them with \`crm cluster\`.
+# quorated keeps \`nodes\` and \`quorum\` in sync with the cluster. Change them with \`crm cluster\`.
 
 cluster: web                                                       # stdin:2
 token: 3s                                                          # stdin:3

@@ -313,11 +313,11 @@ $ crm configure import -
 ! ERROR: configure.import: stdin:14:35: unknown resource "web"
 exit 78
 $ crm -F configure import - --apply
-! WARNING: stdin:4:3: left out: shutdown-lock is not supported yet
-! WARNING: stdin:6:34: left out: unknown node "lb9"
+! WARNING: stdin:4:3: skipped: shutdown-lock is not supported yet
+! WARNING: stdin:6:34: skipped: unknown node "lb9"
 ! WARNING: stdin:7:1: there is no fence device: what runs on a lost node is not recovered until someone confirms it is off
-! WARNING: stdin:8:3: left out: bundle web: bundles are not supported; run the container with ocf:heartbeat:podman instead
-! WARNING: stdin:14:35: left out: unknown resource "web"
+! WARNING: stdin:8:3: skipped: bundle web: bundles are not supported; run the container with ocf:heartbeat:podman instead
+! WARNING: stdin:14:35: skipped: unknown resource "web"
 ! ERROR: configure.import: the configuration has changed since: it was 1.4 and is 1.5; load it again
 > {"kind":"replace-configuration","comment":"crm configure import - --apply","resources":1}
 exit 103
@@ -335,7 +335,7 @@ exit 65
   await play(
     `
 $ crm configure load xml replace -
-! ERROR: configure.load: stdin:2:6: </b> where </a> is due
+! ERROR: configure.load: stdin:2:6: expected </a> but found </b>
 exit 65
 `,
     "<a>\n     </b>",
