@@ -2,6 +2,7 @@
  * Parses attribute sets and rules (Pacemaker Explained, "Rules" and "Reusing Parts of the Configuration"). An element
  * with `id-ref` is replaced by a copy of its target.
  */
+
 import type {
   AttributeCondition,
   AttributeSet,
@@ -12,6 +13,7 @@ import type {
   Rule,
   Values,
 } from "../../core/cib/configuration.js";
+import { ATTRIBUTE_OPERATIONS, DATE_OPERATIONS, VALUE_SOURCES, VALUE_TYPES } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
 import { childOf, type XmlElement } from "../xml/element.js";
@@ -23,11 +25,6 @@ export interface ValuesOrSets {
   readonly plain: Values;
   readonly sets?: readonly AttributeSet[];
 }
-
-const COMPARISONS = ["lt", "gt", "lte", "gte", "eq", "ne", "defined", "not_defined"] as const;
-const VALUE_TYPES = ["string", "integer", "number", "version"] as const;
-const VALUE_SOURCES = ["literal", "param", "meta"] as const;
-const DATE_OPERATIONS = ["gt", "lt", "in_range", "date_spec"] as const;
 
 export class SetReader {
   constructor(
@@ -127,7 +124,8 @@ export class SetReader {
       kind: "attribute",
       id,
       attribute: this.read.required(element, "attribute"),
-      operation: this.read.choice(element, "operation", COMPARISONS) ?? this.reportInvalidOperation(element, "eq"),
+      operation:
+        this.read.choice(element, "operation", ATTRIBUTE_OPERATIONS) ?? this.reportInvalidOperation(element, "eq"),
       ...defined({
         type: this.read.choice(element, "type", VALUE_TYPES),
         value,

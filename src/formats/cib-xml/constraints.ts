@@ -1,4 +1,5 @@
 /** Parses the constraints section of a CIB. */
+
 import type {
   ColocationConstraint,
   ColocationSetConstraint,
@@ -6,23 +7,18 @@ import type {
   LocationConstraint,
   LocationRuleConstraint,
   LocationSubject,
-  OrderAction,
   OrderConstraint,
   OrderSetConstraint,
   ResourceSet,
   TicketConstraint,
 } from "../../core/cib/configuration.js";
+import { DISCOVERIES, LOSS_POLICIES, ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { toExpiringLocation } from "../common/expiring-location.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import type { SetReader } from "./attribute-sets.js";
 import type { AttributeReader } from "./attribute-values.js";
 import type { CibProblems } from "./problems.js";
-
-const ORDER_KINDS = ["Mandatory", "Optional", "Serialize"] as const;
-const ORDER_ACTIONS: readonly OrderAction[] = ["start", "stop", "promote", "demote"];
-const DISCOVERIES = ["always", "never", "exclusive"] as const;
-const LOSS_POLICIES = ["fence", "stop", "freeze", "demote"] as const;
 
 export class ConstraintReader {
   constructor(

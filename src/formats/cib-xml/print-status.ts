@@ -10,7 +10,7 @@ import type {
 import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { printXml } from "../xml/printer.js";
-import { configurationElement } from "./printer.js";
+import { configurationElement, SCHEMA } from "./printer.js";
 import { applyNotes } from "./xml-notes.js";
 
 export function printSchedulerInput(input: ScheduleInput, attributes: Values): string {
@@ -30,8 +30,6 @@ export function schedulerInputElement(input: ScheduleInput, attributes: Values):
   };
   return element("cib", cibAttributes, [section, statusElement(states, tickets)]);
 }
-
-const SCHEMA = "pacemaker-3.10";
 
 function statusElement(states: readonly NodeStateInput[], tickets: ScheduleInput["tickets"]): XmlElement {
   const ticketElements = Object.entries(tickets).map(([name, ticket]) => printTicket(name, ticket));

@@ -9,20 +9,18 @@
  *     o-all: { order: { sets: [{ resources: [a, b], sequential: false }, { resources: [c] }] } }
  *     t-web: { ticket: site-a, resource: web, loss-policy: stop }
  */
+
 import type { Constraint, LocationSubject, OrderAction, ResourceSet } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import type { Score } from "../../core/model/score.js";
+import { DISCOVERIES, LOSS_POLICIES, ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
 import type { YamlFields } from "../common/yaml-fields.js";
 import { readText, type YamlEntry, type YamlItem, type YamlMapping } from "../common/yaml-item.js";
 import type { OptionsReader } from "./options.js";
 
-const ORDER_KINDS = ["Mandatory", "Optional", "Serialize"] as const;
-const ORDER_ACTIONS: readonly OrderAction[] = ["start", "stop", "promote", "demote"];
-const DISCOVERIES = ["always", "never", "exclusive"] as const;
-const LOSS_POLICIES = ["fence", "stop", "freeze", "demote"] as const;
 const SET_KEYS = [
   ...(["id", "resources", "sequential", "require-all", "ordering", "action", "role", "score", "kind"] as const),
 ];

@@ -9,16 +9,13 @@
  *         rule: { and: [{ date: date_spec, spec: { hours: 9-16 } }] }
  *         values: { resource-stickiness: INFINITY }
  */
+
 import type { AttributeSet, Condition, Rule, Values } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
+import { ATTRIBUTE_OPERATIONS, DATE_OPERATIONS, VALUE_SOURCES, VALUE_TYPES } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import type { YamlFields } from "../common/yaml-fields.js";
 import type { YamlItem, YamlMapping } from "../common/yaml-item.js";
-
-const COMPARISONS = ["lt", "gt", "lte", "gte", "eq", "ne", "defined", "not_defined"] as const;
-const VALUE_TYPES = ["string", "integer", "number", "version"] as const;
-const VALUE_SOURCES = ["literal", "param", "meta"] as const;
-const DATE_OPERATIONS = ["gt", "lt", "in_range", "date_spec"] as const;
 
 export interface ValuesOrSets {
   readonly plain: Values;
@@ -95,7 +92,8 @@ export class OptionsReader {
       id: fields.text(record.id, "id") ?? "",
       attribute: fields.text(record.attribute, "attribute") ?? "",
       operation:
-        fields.choice(record.operation, "operation", COMPARISONS) ?? this.reportMissing(item, "operation", "eq"),
+        fields.choice(record.operation, "operation", ATTRIBUTE_OPERATIONS) ??
+        this.reportMissing(item, "operation", "eq"),
       ...defined({
         type: fields.choice(record.type, "type", VALUE_TYPES),
         value: fields.text(record.value, "value"),

@@ -11,7 +11,7 @@ import { type Position, quoted, type Report, START } from "./problem.js";
 
 export type YamlItem = YamlScalar | YamlList | YamlMapping;
 
-export interface YamlScalar {
+interface YamlScalar {
   readonly kind: "scalar";
   readonly text: string;
   /** True for a key without a value. */
@@ -19,7 +19,7 @@ export interface YamlScalar {
   readonly at: Position;
 }
 
-export interface YamlList {
+interface YamlList {
   readonly kind: "list";
   readonly items: readonly YamlItem[];
   readonly at: Position;

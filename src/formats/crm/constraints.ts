@@ -1,4 +1,5 @@
 /** Parses constraints in crm syntax: location, colocation, order and rsc_ticket. */
+
 import type {
   ColocationSetConstraint,
   LocationRuleConstraint,
@@ -8,13 +9,13 @@ import type {
   ResourceDiscovery,
   ResourceSet,
   Rule,
-  TicketConstraint,
 } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { parseRole, type Role } from "../../core/model/role.js";
 import { parseScore, type Score } from "../../core/model/score.js";
+import { DISCOVERIES, LOSS_POLICIES, ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { toExpiringLocation } from "../common/expiring-location.js";
 import { type Position, quoted, type Report } from "../common/problem.js";
@@ -24,11 +25,6 @@ import type { Word } from "./lexer.js";
 import { expectWord, isPair, isWord, type Pair, readPair } from "./pairs.js";
 import { detachBrackets, readSets } from "./resource-sets.js";
 import { readRule } from "./rules.js";
-
-const ORDER_KINDS = ["Mandatory", "Optional", "Serialize"] as const;
-const ORDER_ACTIONS: readonly OrderAction[] = ["start", "stop", "promote", "demote"];
-const DISCOVERIES: readonly ResourceDiscovery[] = ["always", "never", "exclusive"];
-const LOSS_POLICIES: readonly NonNullable<TicketConstraint["lossPolicy"]>[] = ["stop", "demote", "fence", "freeze"];
 
 export class ConstraintReader {
   constructor(

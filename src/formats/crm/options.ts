@@ -64,7 +64,7 @@ export function readSet(words: readonly Word[], report: Report): ParsedSet {
   return { ...set, pairs };
 }
 
-export function isSet({ id, score, rule }: ParsedSet): boolean {
+function isSet({ id, score, rule }: ParsedSet): boolean {
   return id !== undefined || score !== undefined || rule !== undefined;
 }
 

@@ -8,19 +8,18 @@
  * that crmsh 4.4 produces.
  */
 
-import type { OrderAction, ResourceSet } from "../../core/cib/configuration.js";
+import type { ResourceSet } from "../../core/cib/configuration.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { parseRole } from "../../core/model/role.js";
 import { parseScore } from "../../core/model/score.js";
+import { ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { type Position, quoted, type Report } from "../common/problem.js";
 import type { Word } from "./lexer.js";
 import { isPair, type Pair, readPair } from "./pairs.js";
 
 const CLOSING: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}" };
-const ACTIONS: readonly OrderAction[] = ["start", "stop", "promote", "demote"];
-const KINDS = ["Mandatory", "Optional", "Serialize"] as const;
 const OPTIONS = ["sequential", "require-all", "ordering", "action", "role", "score", "kind"];
 
 export interface ParsedSets {
@@ -141,10 +140,10 @@ function readOption({ name, value, at }: Pair, into: Options, report: Report): v
   else if (name === "sequential") assign(option, "sequential", flag());
   else if (name === "require-all") assign(option, "requireAll", flag());
   else if (name === "ordering") assign(option, "ordering", word(["group", "listed"]));
-  else if (name === "action") assign(option, "action", word(ACTIONS));
+  else if (name === "action") assign(option, "action", word(ORDER_ACTIONS));
   else if (name === "role") assign(option, "role", read(parseRole(value), "a role"));
   else if (name === "score") assign(option, "score", read(parseScore(value), "a score"));
-  else if (name === "kind") assign(option, "kind", word(KINDS));
+  else if (name === "kind") assign(option, "kind", word(ORDER_KINDS));
   else report(at, `unknown option ${quoted(name)} of a set`, nearestName(name, OPTIONS));
   Object.assign(into, option);
 }
@@ -157,7 +156,7 @@ function readMember(member: Word, kind: SuffixKind, report: Report): { id: strin
   const [id = "", word, ...more] = member.text.split(":");
   if (word === undefined) return { id };
   const role = kind === "role" ? parseRole(word) : undefined;
-  const action = kind === "action" ? ACTIONS.find((each) => each === word.toLowerCase()) : undefined;
+  const action = kind === "action" ? ORDER_ACTIONS.find((each) => each === word.toLowerCase()) : undefined;
   if (more.length > 0 || (role === undefined && action === undefined))
     report(member.at, `${quoted(member.text)} must be RESOURCE or RESOURCE:${kind.toUpperCase()}`);
   return { id, ...defined({ role, action }) };

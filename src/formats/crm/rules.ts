@@ -7,6 +7,7 @@
  * start=START end=END` or `date spec hours=9-16`. Quorate adds `resource CLASS:PROVIDER:TYPE`, `operation NAME
  * [interval=TIME]` and nested rules in parentheses.
  */
+
 import type {
   AttributeCondition,
   Condition,
@@ -19,6 +20,7 @@ import { parseDuration } from "../../core/model/duration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { parseRole, type Role } from "../../core/model/role.js";
 import { parseScore, type Score } from "../../core/model/score.js";
+import { VALUE_SOURCES, VALUE_TYPES } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { type Position, quoted, type Report } from "../common/problem.js";
 import type { Word } from "./lexer.js";
@@ -26,8 +28,6 @@ import { isKeyword, isPair, isWord } from "./pairs.js";
 
 const COMPARISONS = ["lt", "gt", "lte", "gte", "eq", "ne"] as const;
 const DEFINITIONS = ["defined", "not_defined"] as const;
-const TYPES = ["string", "integer", "number", "version"] as const;
-const SOURCES = ["literal", "param", "meta"] as const;
 const DATE_OPERATIONS: Readonly<Record<string, DateCondition["operation"]>> = {
   lt: "lt",
   gt: "gt",
@@ -156,18 +156,21 @@ class RuleReader {
   /** Parses `[TYPE:]OPERATION`, such as `eq` or `number:gt`. */
   private readComparison(word: Word): Pick<AttributeCondition, "operation" | "type"> {
     const [, typeText, operationText = ""] = /^(?:([^:]*):)?(.*)$/s.exec(word.text) ?? [];
-    const type = TYPES.find((name) => name === typeText);
+    const type = VALUE_TYPES.find((name) => name === typeText);
     const operation = COMPARISONS.find((name) => name === operationText);
     if (operation && (type || typeText === undefined)) return { operation, ...defined({ type }) };
     const known = [...COMPARISONS, ...DEFINITIONS];
-    const message = `${quoted(word.text)} must be a comparison (${COMPARISONS.join(", ")}) with an optional type prefix (${TYPES.join(":, ")}:)`;
+    const message = `${quoted(word.text)} must be a comparison (${COMPARISONS.join(", ")}) with an optional type prefix (${VALUE_TYPES.join(":, ")}:)`;
     return this.fail(word.at, message, nearestName(operationText, known));
   }
 
   private readValueSource(): AttributeCondition["valueSource"] | undefined {
     if (!isPairNamed(this.peek(), "value-source")) return undefined;
     const { value, at } = this.readPair();
-    return SOURCES.find((name) => name === value) ?? this.fail(at, `value-source must be one of ${SOURCES.join(", ")}`);
+    return (
+      VALUE_SOURCES.find((name) => name === value) ??
+      this.fail(at, `value-source must be one of ${VALUE_SOURCES.join(", ")}`)
+    );
   }
 
   private readDate(): DateCondition {

@@ -8,7 +8,7 @@ import type { Instance, NodeSettings, SyncGroup, Tracked } from "./settings.js";
 import type { Statement } from "./statements.js";
 
 /** One node's definition of an instance. */
-export interface InstanceDefinition {
+interface InstanceDefinition {
   readonly settings: NodeSettings;
   readonly instance: Instance;
 }

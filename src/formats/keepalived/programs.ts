@@ -4,6 +4,7 @@
  * Check scripts are inspected to find the service, and whether they restart it (script-analysis.ts).
  */
 import type { OperationConfig, Primitive } from "../../core/cib/configuration.js";
+import { parseDuration } from "../../core/model/duration.js";
 import type { PathSource } from "./builder.js";
 import type { FailoverUnit } from "./failover-units.js";
 import { findTestedProgram, isPlainProcessTest, startsProgram } from "./script-analysis.js";
@@ -72,6 +73,7 @@ export function checkSources({ probe, intervalFrom }: Check): readonly PathSourc
   ];
 }
 
+/** `seconds` may have a fraction. The default of 1 s is keepalived's. */
 export function monitor(seconds: string): OperationConfig {
-  return { name: "monitor", interval: Math.round(Number(seconds) * 1000), options: {} };
+  return { name: "monitor", interval: parseDuration(seconds) ?? 1000, options: {} };
 }

@@ -89,7 +89,7 @@ export interface Check {
   readonly initFail: boolean;
 }
 
-export interface MailSettings {
+interface MailSettings {
   readonly to: readonly Statement[];
   readonly sender?: string;
   readonly server?: string;

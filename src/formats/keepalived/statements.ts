@@ -27,7 +27,7 @@ export interface TextFile {
   readonly text: string;
 }
 
-export type ReportError = (at: FilePosition, message: string, hint?: string) => void;
+type ReportError = (at: FilePosition, message: string, hint?: string) => void;
 
 export interface ReadingContext {
   /** The node that the file belongs to, for `@NAME` conditions. */

@@ -28,7 +28,7 @@ const node = fc.constantFrom(...Object.keys(NODE_IDS));
 const score = fc.oneof(fc.integer({ min: -1_000_000, max: 1_000_000 }), fc.constantFrom(1_000_000, -1_000_000));
 
 /** Any single-line value, including ones that have a special meaning in YAML. */
-export const text = fc.oneof(
+const text = fc.oneof(
   fc.constantFrom(
     "yes",
     "no",
