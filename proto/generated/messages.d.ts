@@ -18,21 +18,21 @@ export namespace quorate {
         cleanup?: (quorate.CleanupRequest.$Properties|null);
         refresh?: (quorate.CleanupRequest.$Properties|null);
         fence?: (quorate.FenceRequest.$Properties|null);
-        confirmOff?: (quorate.ConfirmFenced.$Properties|null);
+        confirmFenced?: (quorate.ConfirmFenced.$Properties|null);
         setStatusAttributes?: (quorate.AttributesRequest.$Properties|null);
-        changeLayout?: (quorate.ChangeMembership.$Properties|null);
+        changeMembership?: (quorate.ChangeMembership.$Properties|null);
         cancelWaitForAll?: (quorate.CancelWaitForAll.$Properties|null);
         confirmConfiguration?: (quorate.ConfirmConfiguration.$Properties|null);
         getJournal?: (quorate.GetJournal.$Properties|null);
-        askDevice?: (quorate.QueryDevice.$Properties|null);
+        queryDevice?: (quorate.QueryDevice.$Properties|null);
         changeSecret?: (quorate.ChangeSecret.$Properties|null);
-        runByHand?: (quorate.ForceOperation.$Properties|null);
+        forceOperation?: (quorate.ForceOperation.$Properties|null);
         fail?: (quorate.FailRequest.$Properties|null);
-        tidyFencing?: (quorate.ClearFencingHistory.$Properties|null);
+        clearFencingHistory?: (quorate.ClearFencingHistory.$Properties|null);
         changeCredentials?: (quorate.ChangeCredentials.$Properties|null);
         getJoinTokens?: (quorate.GetJoinTokens.$Properties|null);
         attempt?: (quorate.RequestAttempt.$Properties|null);
-        kind?: ("getState"|"getHistory"|"replaceConfiguration"|"edit"|"move"|"restart"|"cleanup"|"refresh"|"fence"|"confirmOff"|"setStatusAttributes"|"changeLayout"|"cancelWaitForAll"|"confirmConfiguration"|"getJournal"|"askDevice"|"changeSecret"|"runByHand"|"fail"|"tidyFencing"|"changeCredentials"|"getJoinTokens");
+        kind?: ("getState"|"getHistory"|"replaceConfiguration"|"edit"|"move"|"restart"|"cleanup"|"refresh"|"fence"|"confirmFenced"|"setStatusAttributes"|"changeMembership"|"cancelWaitForAll"|"confirmConfiguration"|"getJournal"|"queryDevice"|"changeSecret"|"forceOperation"|"fail"|"clearFencingHistory"|"changeCredentials"|"getJoinTokens");
         static encode(message: quorate.Request.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Request & quorate.Request.$Shape;
     }
@@ -48,21 +48,21 @@ export namespace quorate {
             cleanup?: (quorate.CleanupRequest.$Properties|null);
             refresh?: (quorate.CleanupRequest.$Properties|null);
             fence?: (quorate.FenceRequest.$Properties|null);
-            confirmOff?: (quorate.ConfirmFenced.$Properties|null);
+            confirmFenced?: (quorate.ConfirmFenced.$Properties|null);
             setStatusAttributes?: (quorate.AttributesRequest.$Properties|null);
-            changeLayout?: (quorate.ChangeMembership.$Properties|null);
+            changeMembership?: (quorate.ChangeMembership.$Properties|null);
             cancelWaitForAll?: (quorate.CancelWaitForAll.$Properties|null);
             confirmConfiguration?: (quorate.ConfirmConfiguration.$Properties|null);
             getJournal?: (quorate.GetJournal.$Properties|null);
-            askDevice?: (quorate.QueryDevice.$Properties|null);
+            queryDevice?: (quorate.QueryDevice.$Properties|null);
             changeSecret?: (quorate.ChangeSecret.$Properties|null);
-            runByHand?: (quorate.ForceOperation.$Properties|null);
+            forceOperation?: (quorate.ForceOperation.$Properties|null);
             fail?: (quorate.FailRequest.$Properties|null);
-            tidyFencing?: (quorate.ClearFencingHistory.$Properties|null);
+            clearFencingHistory?: (quorate.ClearFencingHistory.$Properties|null);
             changeCredentials?: (quorate.ChangeCredentials.$Properties|null);
             getJoinTokens?: (quorate.GetJoinTokens.$Properties|null);
             attempt?: (quorate.RequestAttempt.$Properties|null);
-            kind?: ("getState"|"getHistory"|"replaceConfiguration"|"edit"|"move"|"restart"|"cleanup"|"refresh"|"fence"|"confirmOff"|"setStatusAttributes"|"changeLayout"|"cancelWaitForAll"|"confirmConfiguration"|"getJournal"|"askDevice"|"changeSecret"|"runByHand"|"fail"|"tidyFencing"|"changeCredentials"|"getJoinTokens");
+            kind?: ("getState"|"getHistory"|"replaceConfiguration"|"edit"|"move"|"restart"|"cleanup"|"refresh"|"fence"|"confirmFenced"|"setStatusAttributes"|"changeMembership"|"cancelWaitForAll"|"confirmConfiguration"|"getJournal"|"queryDevice"|"changeSecret"|"forceOperation"|"fail"|"clearFencingHistory"|"changeCredentials"|"getJoinTokens");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -75,23 +75,23 @@ export namespace quorate {
           cleanup?: quorate.CleanupRequest.$Shape|null;
           refresh?: quorate.CleanupRequest.$Shape|null;
           fence?: quorate.FenceRequest.$Shape|null;
-          confirmOff?: quorate.ConfirmFenced.$Shape|null;
+          confirmFenced?: quorate.ConfirmFenced.$Shape|null;
           setStatusAttributes?: quorate.AttributesRequest.$Shape|null;
-          changeLayout?: quorate.ChangeMembership.$Shape|null;
+          changeMembership?: quorate.ChangeMembership.$Shape|null;
           cancelWaitForAll?: quorate.CancelWaitForAll.$Shape|null;
           confirmConfiguration?: quorate.ConfirmConfiguration.$Shape|null;
           getJournal?: quorate.GetJournal.$Shape|null;
-          askDevice?: quorate.QueryDevice.$Shape|null;
+          queryDevice?: quorate.QueryDevice.$Shape|null;
           changeSecret?: quorate.ChangeSecret.$Shape|null;
-          runByHand?: quorate.ForceOperation.$Shape|null;
+          forceOperation?: quorate.ForceOperation.$Shape|null;
           fail?: quorate.FailRequest.$Shape|null;
-          tidyFencing?: quorate.ClearFencingHistory.$Shape|null;
+          clearFencingHistory?: quorate.ClearFencingHistory.$Shape|null;
           changeCredentials?: quorate.ChangeCredentials.$Shape|null;
           getJoinTokens?: quorate.GetJoinTokens.$Shape|null;
           attempt?: quorate.RequestAttempt.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "getState"; getState: quorate.GetState.$Shape; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "getHistory"; getState?: null; getHistory: quorate.GetHistory.$Shape; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "replaceConfiguration"; getState?: null; getHistory?: null; replaceConfiguration: quorate.ReplaceConfiguration.$Shape; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "edit"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit: quorate.EditRequest.$Shape; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "move"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move: quorate.MoveRequest.$Shape; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "restart"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart: quorate.RestartRequest.$Shape; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "cleanup"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup: quorate.CleanupRequest.$Shape; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "refresh"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh: quorate.CleanupRequest.$Shape; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "fence"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence: quorate.FenceRequest.$Shape; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "confirmOff"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff: quorate.ConfirmFenced.$Shape; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "setStatusAttributes"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes: quorate.AttributesRequest.$Shape; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "changeLayout"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout: quorate.ChangeMembership.$Shape; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "cancelWaitForAll"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll: quorate.CancelWaitForAll.$Shape; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "confirmConfiguration"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration: quorate.ConfirmConfiguration.$Shape; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "getJournal"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal: quorate.GetJournal.$Shape; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "askDevice"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice: quorate.QueryDevice.$Shape; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "changeSecret"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret: quorate.ChangeSecret.$Shape; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "runByHand"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand: quorate.ForceOperation.$Shape; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "fail"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail: quorate.FailRequest.$Shape; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "tidyFencing"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing: quorate.ClearFencingHistory.$Shape; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "changeCredentials"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials: quorate.ChangeCredentials.$Shape; getJoinTokens?: null }|{ kind?: "getJoinTokens"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens: quorate.GetJoinTokens.$Shape })
+          ({ kind?: undefined; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "getState"; getState: quorate.GetState.$Shape; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "getHistory"; getState?: null; getHistory: quorate.GetHistory.$Shape; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "replaceConfiguration"; getState?: null; getHistory?: null; replaceConfiguration: quorate.ReplaceConfiguration.$Shape; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "edit"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit: quorate.EditRequest.$Shape; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "move"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move: quorate.MoveRequest.$Shape; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "restart"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart: quorate.RestartRequest.$Shape; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "cleanup"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup: quorate.CleanupRequest.$Shape; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "refresh"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh: quorate.CleanupRequest.$Shape; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "fence"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence: quorate.FenceRequest.$Shape; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "confirmFenced"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced: quorate.ConfirmFenced.$Shape; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "setStatusAttributes"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes: quorate.AttributesRequest.$Shape; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "changeMembership"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership: quorate.ChangeMembership.$Shape; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "cancelWaitForAll"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll: quorate.CancelWaitForAll.$Shape; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "confirmConfiguration"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration: quorate.ConfirmConfiguration.$Shape; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "getJournal"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal: quorate.GetJournal.$Shape; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "queryDevice"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice: quorate.QueryDevice.$Shape; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "changeSecret"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret: quorate.ChangeSecret.$Shape; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "forceOperation"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation: quorate.ForceOperation.$Shape; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "fail"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail: quorate.FailRequest.$Shape; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "clearFencingHistory"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory: quorate.ClearFencingHistory.$Shape; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "changeCredentials"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials: quorate.ChangeCredentials.$Shape; getJoinTokens?: null }|{ kind?: "getJoinTokens"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmFenced?: null; setStatusAttributes?: null; changeMembership?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; queryDevice?: null; changeSecret?: null; forceOperation?: null; fail?: null; clearFencingHistory?: null; changeCredentials?: null; getJoinTokens: quorate.GetJoinTokens.$Shape })
         );
     }
 
@@ -665,7 +665,7 @@ export namespace quorate {
         constructor(properties?: quorate.QueryDevice.$Properties);
         $unknowns?: Uint8Array[];
         device: string;
-        question: quorate.DeviceQuery;
+        query: quorate.DeviceQuery;
         node?: (string|null);
         static encode(message: quorate.QueryDevice.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QueryDevice & quorate.QueryDevice.$Shape;
@@ -674,7 +674,7 @@ export namespace quorate {
     namespace QueryDevice {
         interface $Properties {
             device?: (string|null);
-            question?: (quorate.DeviceQuery|null);
+            query?: (quorate.DeviceQuery|null);
             node?: (string|null);
             $unknowns?: Uint8Array[];
         }
@@ -723,11 +723,11 @@ export namespace quorate {
         nodeAttribute?: (quorate.AttributesRequest.$Properties|null);
         resourceMeta?: (quorate.ResourceEdit.$Properties|null);
         resourceParams?: (quorate.ResourceEdit.$Properties|null);
-        pin?: (quorate.AddLocationEdit.$Properties|null);
-        clearPins?: (quorate.ClearLocationsEdit.$Properties|null);
+        addLocation?: (quorate.AddLocationEdit.$Properties|null);
+        clearLocations?: (quorate.ClearLocationsEdit.$Properties|null);
         resourceUtilization?: (quorate.ResourceEdit.$Properties|null);
         nodeUtilization?: (quorate.AttributesRequest.$Properties|null);
-        kind?: ("property"|"nodeAttribute"|"resourceMeta"|"resourceParams"|"pin"|"clearPins"|"resourceUtilization"|"nodeUtilization");
+        kind?: ("property"|"nodeAttribute"|"resourceMeta"|"resourceParams"|"addLocation"|"clearLocations"|"resourceUtilization"|"nodeUtilization");
         static encode(message: quorate.Edit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Edit & quorate.Edit.$Shape;
     }
@@ -738,11 +738,11 @@ export namespace quorate {
             nodeAttribute?: (quorate.AttributesRequest.$Properties|null);
             resourceMeta?: (quorate.ResourceEdit.$Properties|null);
             resourceParams?: (quorate.ResourceEdit.$Properties|null);
-            pin?: (quorate.AddLocationEdit.$Properties|null);
-            clearPins?: (quorate.ClearLocationsEdit.$Properties|null);
+            addLocation?: (quorate.AddLocationEdit.$Properties|null);
+            clearLocations?: (quorate.ClearLocationsEdit.$Properties|null);
             resourceUtilization?: (quorate.ResourceEdit.$Properties|null);
             nodeUtilization?: (quorate.AttributesRequest.$Properties|null);
-            kind?: ("property"|"nodeAttribute"|"resourceMeta"|"resourceParams"|"pin"|"clearPins"|"resourceUtilization"|"nodeUtilization");
+            kind?: ("property"|"nodeAttribute"|"resourceMeta"|"resourceParams"|"addLocation"|"clearLocations"|"resourceUtilization"|"nodeUtilization");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -750,13 +750,13 @@ export namespace quorate {
           nodeAttribute?: quorate.AttributesRequest.$Shape|null;
           resourceMeta?: quorate.ResourceEdit.$Shape|null;
           resourceParams?: quorate.ResourceEdit.$Shape|null;
-          pin?: quorate.AddLocationEdit.$Shape|null;
-          clearPins?: quorate.ClearLocationsEdit.$Shape|null;
+          addLocation?: quorate.AddLocationEdit.$Shape|null;
+          clearLocations?: quorate.ClearLocationsEdit.$Shape|null;
           resourceUtilization?: quorate.ResourceEdit.$Shape|null;
           nodeUtilization?: quorate.AttributesRequest.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "property"; property: quorate.PropertyEdit.$Shape; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "nodeAttribute"; property?: null; nodeAttribute: quorate.AttributesRequest.$Shape; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "resourceMeta"; property?: null; nodeAttribute?: null; resourceMeta: quorate.ResourceEdit.$Shape; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "resourceParams"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams: quorate.ResourceEdit.$Shape; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "pin"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin: quorate.AddLocationEdit.$Shape; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "clearPins"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins: quorate.ClearLocationsEdit.$Shape; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "resourceUtilization"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization: quorate.ResourceEdit.$Shape; nodeUtilization?: null }|{ kind?: "nodeUtilization"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization: quorate.AttributesRequest.$Shape })
+          ({ kind?: undefined; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; addLocation?: null; clearLocations?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "property"; property: quorate.PropertyEdit.$Shape; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; addLocation?: null; clearLocations?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "nodeAttribute"; property?: null; nodeAttribute: quorate.AttributesRequest.$Shape; resourceMeta?: null; resourceParams?: null; addLocation?: null; clearLocations?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "resourceMeta"; property?: null; nodeAttribute?: null; resourceMeta: quorate.ResourceEdit.$Shape; resourceParams?: null; addLocation?: null; clearLocations?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "resourceParams"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams: quorate.ResourceEdit.$Shape; addLocation?: null; clearLocations?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "addLocation"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; addLocation: quorate.AddLocationEdit.$Shape; clearLocations?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "clearLocations"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; addLocation?: null; clearLocations: quorate.ClearLocationsEdit.$Shape; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "resourceUtilization"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; addLocation?: null; clearLocations?: null; resourceUtilization: quorate.ResourceEdit.$Shape; nodeUtilization?: null }|{ kind?: "nodeUtilization"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; addLocation?: null; clearLocations?: null; resourceUtilization?: null; nodeUtilization: quorate.AttributesRequest.$Shape })
         );
     }
 
@@ -892,7 +892,7 @@ export namespace quorate {
         $unknowns?: Uint8Array[];
         set: quorate.StringEntry.$Properties[];
         remove: string[];
-        agentsSet?: (string|null);
+        propertySet?: (string|null);
         static encode(message: quorate.PropertyEdit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.PropertyEdit & quorate.PropertyEdit.$Shape;
     }
@@ -901,7 +901,7 @@ export namespace quorate {
         interface $Properties {
             set?: (quorate.StringEntry.$Properties[]|null);
             remove?: (string[]|null);
-            agentsSet?: (string|null);
+            propertySet?: (string|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.PropertyEdit.$Properties;
@@ -965,7 +965,7 @@ export namespace quorate {
         $unknowns?: Uint8Array[];
         resource: string;
         node?: (string|null);
-        endedBy?: (number|null);
+        expiredBy?: (number|null);
         static encode(message: quorate.ClearLocationsEdit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClearLocationsEdit & quorate.ClearLocationsEdit.$Shape;
     }
@@ -974,7 +974,7 @@ export namespace quorate {
         interface $Properties {
             resource?: (string|null);
             node?: (string|null);
-            endedBy?: (number|null);
+            expiredBy?: (number|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.ClearLocationsEdit.$Properties;
@@ -991,9 +991,9 @@ export namespace quorate {
         history?: (quorate.HistoryResponse.$Properties|null);
         refused?: (quorate.Refused.$Properties|null);
         journal?: (quorate.JournalResponse.$Properties|null);
-        ran?: (quorate.OperationResponse.$Properties|null);
+        operation?: (quorate.OperationResponse.$Properties|null);
         joinTokens?: (quorate.JoinTokens.$Properties|null);
-        kind?: ("done"|"state"|"history"|"refused"|"journal"|"ran"|"joinTokens");
+        kind?: ("done"|"state"|"history"|"refused"|"journal"|"operation"|"joinTokens");
         static encode(message: quorate.Response.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Response & quorate.Response.$Shape;
     }
@@ -1005,9 +1005,9 @@ export namespace quorate {
             history?: (quorate.HistoryResponse.$Properties|null);
             refused?: (quorate.Refused.$Properties|null);
             journal?: (quorate.JournalResponse.$Properties|null);
-            ran?: (quorate.OperationResponse.$Properties|null);
+            operation?: (quorate.OperationResponse.$Properties|null);
             joinTokens?: (quorate.JoinTokens.$Properties|null);
-            kind?: ("done"|"state"|"history"|"refused"|"journal"|"ran"|"joinTokens");
+            kind?: ("done"|"state"|"history"|"refused"|"journal"|"operation"|"joinTokens");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -1016,11 +1016,11 @@ export namespace quorate {
           history?: quorate.HistoryResponse.$Shape|null;
           refused?: quorate.Refused.$Shape|null;
           journal?: quorate.JournalResponse.$Shape|null;
-          ran?: quorate.OperationResponse.$Shape|null;
+          operation?: quorate.OperationResponse.$Shape|null;
           joinTokens?: quorate.JoinTokens.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; done?: null; state?: null; history?: null; refused?: null; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "done"; done: quorate.Done.$Shape; state?: null; history?: null; refused?: null; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "state"; done?: null; state: quorate.StateResponse.$Shape; history?: null; refused?: null; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "history"; done?: null; state?: null; history: quorate.HistoryResponse.$Shape; refused?: null; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "refused"; done?: null; state?: null; history?: null; refused: quorate.Refused.$Shape; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "journal"; done?: null; state?: null; history?: null; refused?: null; journal: quorate.JournalResponse.$Shape; ran?: null; joinTokens?: null }|{ kind?: "ran"; done?: null; state?: null; history?: null; refused?: null; journal?: null; ran: quorate.OperationResponse.$Shape; joinTokens?: null }|{ kind?: "joinTokens"; done?: null; state?: null; history?: null; refused?: null; journal?: null; ran?: null; joinTokens: quorate.JoinTokens.$Shape })
+          ({ kind?: undefined; done?: null; state?: null; history?: null; refused?: null; journal?: null; operation?: null; joinTokens?: null }|{ kind?: "done"; done: quorate.Done.$Shape; state?: null; history?: null; refused?: null; journal?: null; operation?: null; joinTokens?: null }|{ kind?: "state"; done?: null; state: quorate.StateResponse.$Shape; history?: null; refused?: null; journal?: null; operation?: null; joinTokens?: null }|{ kind?: "history"; done?: null; state?: null; history: quorate.HistoryResponse.$Shape; refused?: null; journal?: null; operation?: null; joinTokens?: null }|{ kind?: "refused"; done?: null; state?: null; history?: null; refused: quorate.Refused.$Shape; journal?: null; operation?: null; joinTokens?: null }|{ kind?: "journal"; done?: null; state?: null; history?: null; refused?: null; journal: quorate.JournalResponse.$Shape; operation?: null; joinTokens?: null }|{ kind?: "operation"; done?: null; state?: null; history?: null; refused?: null; journal?: null; operation: quorate.OperationResponse.$Shape; joinTokens?: null }|{ kind?: "joinTokens"; done?: null; state?: null; history?: null; refused?: null; journal?: null; operation?: null; joinTokens: quorate.JoinTokens.$Shape })
         );
     }
 
@@ -1578,7 +1578,7 @@ export namespace quorate {
         REFUSAL_CODE_NO_SUCH_OBJECT = 1,
         REFUSAL_CODE_NO_QUORUM = 2,
         REFUSAL_CODE_UNSAFE = 3,
-        REFUSAL_CODE_ALREADY_SO = 4,
+        REFUSAL_CODE_ALREADY_EXISTS = 4,
         REFUSAL_CODE_CONFLICT = 5,
         REFUSAL_CODE_INVALID = 6,
         REFUSAL_CODE_NOT_CONNECTED = 7,
@@ -3652,7 +3652,7 @@ export namespace quorate {
         $unknowns?: Uint8Array[];
         nodes: quorate.NodeStatusEntry.$Properties[];
         fencing: quorate.FencingRecord.$Properties[];
-        wishes: quorate.OneShotRequest.$Properties[];
+        oneShotRequests: quorate.OneShotRequest.$Properties[];
         requestIds?: (quorate.RequestIds.$Properties|null);
         quorum?: (quorate.QuorumStatus.$Properties|null);
         leases?: (quorate.LeaseStatus.$Properties|null);
@@ -3665,7 +3665,7 @@ export namespace quorate {
         interface $Properties {
             nodes?: (quorate.NodeStatusEntry.$Properties[]|null);
             fencing?: (quorate.FencingRecord.$Properties[]|null);
-            wishes?: (quorate.OneShotRequest.$Properties[]|null);
+            oneShotRequests?: (quorate.OneShotRequest.$Properties[]|null);
             requestIds?: (quorate.RequestIds.$Properties|null);
             quorum?: (quorate.QuorumStatus.$Properties|null);
             leases?: (quorate.LeaseStatus.$Properties|null);
@@ -3675,7 +3675,7 @@ export namespace quorate {
         type $Shape = {
           nodes?: quorate.NodeStatusEntry.$Shape[]|null;
           fencing?: quorate.FencingRecord.$Shape[]|null;
-          wishes?: quorate.OneShotRequest.$Shape[]|null;
+          oneShotRequests?: quorate.OneShotRequest.$Shape[]|null;
           requestIds?: quorate.RequestIds.$Shape|null;
           quorum?: quorate.QuorumStatus.$Shape|null;
           leases?: quorate.LeaseStatus.$Shape|null;
@@ -4689,7 +4689,7 @@ export namespace quorate {
         transition: number;
         how: quorate.TransitionEnd;
         why: string;
-        looks: number;
+        uneventfulMonitors: number;
         static encode(message: quorate.TransitionEndedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TransitionEndedEvent & quorate.TransitionEndedEvent.$Shape;
     }
@@ -4699,7 +4699,7 @@ export namespace quorate {
             transition?: (number|null);
             how?: (quorate.TransitionEnd|null);
             why?: (string|null);
-            looks?: (number|null);
+            uneventfulMonitors?: (number|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.TransitionEndedEvent.$Properties;
@@ -4989,19 +4989,19 @@ export namespace quorate {
         constructor(properties?: quorate.Heartbeat.$Properties);
         $unknowns?: Uint8Array[];
         incarnation: number;
-        heard: quorate.Member.$Properties[];
+        reachable: quorate.Member.$Properties[];
         view?: (quorate.ViewId.$Properties|null);
-        acting: boolean;
-        fit: boolean;
+        inView: boolean;
+        eligible: boolean;
         epoch: number;
         revision?: (quorate.RevisionVersion.$Properties|null);
         overdue: quorate.Overdue.$Properties[];
-        silent: quorate.Member.$Properties[];
+        unreachable: quorate.Member.$Properties[];
         number: number;
-        deafOn: quorate.DownLinks.$Properties[];
+        downLinks: quorate.DownLinks.$Properties[];
         stall?: (quorate.Stall.$Properties|null);
-        watch?: (quorate.HeartbeatAcks.$Properties|null);
-        machine?: (quorate.PeerInfo.$Properties|null);
+        acks?: (quorate.HeartbeatAcks.$Properties|null);
+        peerInfo?: (quorate.PeerInfo.$Properties|null);
         faults?: (quorate.NodeFaults.$Properties|null);
         static encode(message: quorate.Heartbeat.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Heartbeat & quorate.Heartbeat.$Shape;
@@ -5010,19 +5010,19 @@ export namespace quorate {
     namespace Heartbeat {
         interface $Properties {
             incarnation?: (number|null);
-            heard?: (quorate.Member.$Properties[]|null);
+            reachable?: (quorate.Member.$Properties[]|null);
             view?: (quorate.ViewId.$Properties|null);
-            acting?: (boolean|null);
-            fit?: (boolean|null);
+            inView?: (boolean|null);
+            eligible?: (boolean|null);
             epoch?: (number|null);
             revision?: (quorate.RevisionVersion.$Properties|null);
             overdue?: (quorate.Overdue.$Properties[]|null);
-            silent?: (quorate.Member.$Properties[]|null);
+            unreachable?: (quorate.Member.$Properties[]|null);
             number?: (number|null);
-            deafOn?: (quorate.DownLinks.$Properties[]|null);
+            downLinks?: (quorate.DownLinks.$Properties[]|null);
             stall?: (quorate.Stall.$Properties|null);
-            watch?: (quorate.HeartbeatAcks.$Properties|null);
-            machine?: (quorate.PeerInfo.$Properties|null);
+            acks?: (quorate.HeartbeatAcks.$Properties|null);
+            peerInfo?: (quorate.PeerInfo.$Properties|null);
             faults?: (quorate.NodeFaults.$Properties|null);
             $unknowns?: Uint8Array[];
         }
@@ -5060,7 +5060,7 @@ export namespace quorate {
     class HeartbeatAcks {
         constructor(properties?: quorate.HeartbeatAcks.$Properties);
         $unknowns?: Uint8Array[];
-        fed: boolean;
+        watchdogArmed: boolean;
         quorate: boolean;
         numbers: number[];
         quorateMs?: (number|null);
@@ -5070,7 +5070,7 @@ export namespace quorate {
 
     namespace HeartbeatAcks {
         interface $Properties {
-            fed?: (boolean|null);
+            watchdogArmed?: (boolean|null);
             quorate?: (boolean|null);
             numbers?: (number[]|null);
             quorateMs?: (number|null);
@@ -5201,8 +5201,8 @@ export namespace quorate {
         hello?: (quorate.ClientHello.$Properties|null);
         request?: (quorate.ClientRequest.$Properties|null);
         watch?: (quorate.ClientWatch.$Properties|null);
-        invite?: (quorate.ClientGenerateToken.$Properties|null);
-        kind?: ("hello"|"request"|"watch"|"invite");
+        generateToken?: (quorate.ClientGenerateToken.$Properties|null);
+        kind?: ("hello"|"request"|"watch"|"generateToken");
         static encode(message: quorate.ClientFrame.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClientFrame & quorate.ClientFrame.$Shape;
     }
@@ -5212,18 +5212,18 @@ export namespace quorate {
             hello?: (quorate.ClientHello.$Properties|null);
             request?: (quorate.ClientRequest.$Properties|null);
             watch?: (quorate.ClientWatch.$Properties|null);
-            invite?: (quorate.ClientGenerateToken.$Properties|null);
-            kind?: ("hello"|"request"|"watch"|"invite");
+            generateToken?: (quorate.ClientGenerateToken.$Properties|null);
+            kind?: ("hello"|"request"|"watch"|"generateToken");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
           hello?: quorate.ClientHello.$Shape|null;
           request?: quorate.ClientRequest.$Shape|null;
           watch?: quorate.ClientWatch.$Shape|null;
-          invite?: quorate.ClientGenerateToken.$Shape|null;
+          generateToken?: quorate.ClientGenerateToken.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; hello?: null; request?: null; watch?: null; invite?: null }|{ kind?: "hello"; hello: quorate.ClientHello.$Shape; request?: null; watch?: null; invite?: null }|{ kind?: "request"; hello?: null; request: quorate.ClientRequest.$Shape; watch?: null; invite?: null }|{ kind?: "watch"; hello?: null; request?: null; watch: quorate.ClientWatch.$Shape; invite?: null }|{ kind?: "invite"; hello?: null; request?: null; watch?: null; invite: quorate.ClientGenerateToken.$Shape })
+          ({ kind?: undefined; hello?: null; request?: null; watch?: null; generateToken?: null }|{ kind?: "hello"; hello: quorate.ClientHello.$Shape; request?: null; watch?: null; generateToken?: null }|{ kind?: "request"; hello?: null; request: quorate.ClientRequest.$Shape; watch?: null; generateToken?: null }|{ kind?: "watch"; hello?: null; request?: null; watch: quorate.ClientWatch.$Shape; generateToken?: null }|{ kind?: "generateToken"; hello?: null; request?: null; watch?: null; generateToken: quorate.ClientGenerateToken.$Shape })
         );
     }
 
@@ -5447,29 +5447,29 @@ export namespace quorate {
     class JoinFrame {
         constructor(properties?: quorate.JoinFrame.$Properties);
         $unknowns?: Uint8Array[];
-        question?: (quorate.JoinRequest.$Properties|null);
+        request?: (quorate.JoinRequest.$Properties|null);
         welcome?: (quorate.JoinWelcome.$Properties|null);
         refused?: (quorate.JoinRefused.$Properties|null);
-        kind?: ("question"|"welcome"|"refused");
+        kind?: ("request"|"welcome"|"refused");
         static encode(message: quorate.JoinFrame.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JoinFrame & quorate.JoinFrame.$Shape;
     }
 
     namespace JoinFrame {
         interface $Properties {
-            question?: (quorate.JoinRequest.$Properties|null);
+            request?: (quorate.JoinRequest.$Properties|null);
             welcome?: (quorate.JoinWelcome.$Properties|null);
             refused?: (quorate.JoinRefused.$Properties|null);
-            kind?: ("question"|"welcome"|"refused");
+            kind?: ("request"|"welcome"|"refused");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
-          question?: quorate.JoinRequest.$Shape|null;
+          request?: quorate.JoinRequest.$Shape|null;
           welcome?: quorate.JoinWelcome.$Shape|null;
           refused?: quorate.JoinRefused.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; question?: null; welcome?: null; refused?: null }|{ kind?: "question"; question: quorate.JoinRequest.$Shape; welcome?: null; refused?: null }|{ kind?: "welcome"; question?: null; welcome: quorate.JoinWelcome.$Shape; refused?: null }|{ kind?: "refused"; question?: null; welcome?: null; refused: quorate.JoinRefused.$Shape })
+          ({ kind?: undefined; request?: null; welcome?: null; refused?: null }|{ kind?: "request"; request: quorate.JoinRequest.$Shape; welcome?: null; refused?: null }|{ kind?: "welcome"; request?: null; welcome: quorate.JoinWelcome.$Shape; refused?: null }|{ kind?: "refused"; request?: null; welcome?: null; refused: quorate.JoinRefused.$Shape })
         );
     }
 
@@ -5802,8 +5802,8 @@ export namespace quorate {
         report?: (quorate.Report.$Properties|null);
         fetchRevision?: (quorate.FetchRevision.$Properties|null);
         revision?: (quorate.RevisionMessage.$Properties|null);
-        fetchTable?: (quorate.ViewOnly.$Properties|null);
-        table?: (quorate.StatusMessage.$Properties|null);
+        fetchStatus?: (quorate.ViewOnly.$Properties|null);
+        status?: (quorate.StatusMessage.$Properties|null);
         snapshot?: (quorate.Snapshot.$Properties|null);
         changeStatus?: (quorate.ChangeStatus.$Properties|null);
         writeRevision?: (quorate.WriteRevision.$Properties|null);
@@ -5818,16 +5818,16 @@ export namespace quorate {
         response?: (quorate.PeerResponse.$Properties|null);
         requestShutdown?: (quorate.ViewOnly.$Properties|null);
         grantShutdown?: (quorate.ViewOnly.$Properties|null);
-        tellRevision?: (quorate.NotifyRevision.$Properties|null);
+        notifyRevision?: (quorate.NotifyRevision.$Properties|null);
         journal?: (quorate.JournalEntries.$Properties|null);
         journalSpans?: (quorate.JournalSpans.$Properties|null);
         fetchJournal?: (quorate.JournalSpans.$Properties|null);
         fetchedJournal?: (quorate.JournalEntries.$Properties|null);
         journalNotes?: (quorate.JournalNotes.$Properties|null);
-        tellFenced?: (quorate.NotifyFenced.$Properties|null);
-        guarded?: (quorate.WatchdogArmed.$Properties|null);
-        bequest?: (quorate.HandoverData.$Properties|null);
-        kind?: ("propose"|"promise"|"refuse"|"install"|"leave"|"report"|"fetchRevision"|"revision"|"fetchTable"|"table"|"snapshot"|"changeStatus"|"writeRevision"|"acknowledge"|"recovered"|"execute"|"cancel"|"executed"|"executeFence"|"executedFence"|"request"|"response"|"requestShutdown"|"grantShutdown"|"tellRevision"|"journal"|"journalSpans"|"fetchJournal"|"fetchedJournal"|"journalNotes"|"tellFenced"|"guarded"|"bequest");
+        notifyFenced?: (quorate.NotifyFenced.$Properties|null);
+        watchdogArmed?: (quorate.WatchdogArmed.$Properties|null);
+        handoverData?: (quorate.HandoverData.$Properties|null);
+        kind?: ("propose"|"promise"|"refuse"|"install"|"leave"|"report"|"fetchRevision"|"revision"|"fetchStatus"|"status"|"snapshot"|"changeStatus"|"writeRevision"|"acknowledge"|"recovered"|"execute"|"cancel"|"executed"|"executeFence"|"executedFence"|"request"|"response"|"requestShutdown"|"grantShutdown"|"notifyRevision"|"journal"|"journalSpans"|"fetchJournal"|"fetchedJournal"|"journalNotes"|"notifyFenced"|"watchdogArmed"|"handoverData");
         static encode(message: quorate.PeerMessage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.PeerMessage & quorate.PeerMessage.$Shape;
     }
@@ -5842,8 +5842,8 @@ export namespace quorate {
             report?: (quorate.Report.$Properties|null);
             fetchRevision?: (quorate.FetchRevision.$Properties|null);
             revision?: (quorate.RevisionMessage.$Properties|null);
-            fetchTable?: (quorate.ViewOnly.$Properties|null);
-            table?: (quorate.StatusMessage.$Properties|null);
+            fetchStatus?: (quorate.ViewOnly.$Properties|null);
+            status?: (quorate.StatusMessage.$Properties|null);
             snapshot?: (quorate.Snapshot.$Properties|null);
             changeStatus?: (quorate.ChangeStatus.$Properties|null);
             writeRevision?: (quorate.WriteRevision.$Properties|null);
@@ -5858,16 +5858,16 @@ export namespace quorate {
             response?: (quorate.PeerResponse.$Properties|null);
             requestShutdown?: (quorate.ViewOnly.$Properties|null);
             grantShutdown?: (quorate.ViewOnly.$Properties|null);
-            tellRevision?: (quorate.NotifyRevision.$Properties|null);
+            notifyRevision?: (quorate.NotifyRevision.$Properties|null);
             journal?: (quorate.JournalEntries.$Properties|null);
             journalSpans?: (quorate.JournalSpans.$Properties|null);
             fetchJournal?: (quorate.JournalSpans.$Properties|null);
             fetchedJournal?: (quorate.JournalEntries.$Properties|null);
             journalNotes?: (quorate.JournalNotes.$Properties|null);
-            tellFenced?: (quorate.NotifyFenced.$Properties|null);
-            guarded?: (quorate.WatchdogArmed.$Properties|null);
-            bequest?: (quorate.HandoverData.$Properties|null);
-            kind?: ("propose"|"promise"|"refuse"|"install"|"leave"|"report"|"fetchRevision"|"revision"|"fetchTable"|"table"|"snapshot"|"changeStatus"|"writeRevision"|"acknowledge"|"recovered"|"execute"|"cancel"|"executed"|"executeFence"|"executedFence"|"request"|"response"|"requestShutdown"|"grantShutdown"|"tellRevision"|"journal"|"journalSpans"|"fetchJournal"|"fetchedJournal"|"journalNotes"|"tellFenced"|"guarded"|"bequest");
+            notifyFenced?: (quorate.NotifyFenced.$Properties|null);
+            watchdogArmed?: (quorate.WatchdogArmed.$Properties|null);
+            handoverData?: (quorate.HandoverData.$Properties|null);
+            kind?: ("propose"|"promise"|"refuse"|"install"|"leave"|"report"|"fetchRevision"|"revision"|"fetchStatus"|"status"|"snapshot"|"changeStatus"|"writeRevision"|"acknowledge"|"recovered"|"execute"|"cancel"|"executed"|"executeFence"|"executedFence"|"request"|"response"|"requestShutdown"|"grantShutdown"|"notifyRevision"|"journal"|"journalSpans"|"fetchJournal"|"fetchedJournal"|"journalNotes"|"notifyFenced"|"watchdogArmed"|"handoverData");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -5879,8 +5879,8 @@ export namespace quorate {
           report?: quorate.Report.$Shape|null;
           fetchRevision?: quorate.FetchRevision.$Shape|null;
           revision?: quorate.RevisionMessage.$Shape|null;
-          fetchTable?: quorate.ViewOnly.$Shape|null;
-          table?: quorate.StatusMessage.$Shape|null;
+          fetchStatus?: quorate.ViewOnly.$Shape|null;
+          status?: quorate.StatusMessage.$Shape|null;
           snapshot?: quorate.Snapshot.$Shape|null;
           changeStatus?: quorate.ChangeStatus.$Shape|null;
           writeRevision?: quorate.WriteRevision.$Shape|null;
@@ -5895,18 +5895,18 @@ export namespace quorate {
           response?: quorate.PeerResponse.$Shape|null;
           requestShutdown?: quorate.ViewOnly.$Shape|null;
           grantShutdown?: quorate.ViewOnly.$Shape|null;
-          tellRevision?: quorate.NotifyRevision.$Shape|null;
+          notifyRevision?: quorate.NotifyRevision.$Shape|null;
           journal?: quorate.JournalEntries.$Shape|null;
           journalSpans?: quorate.JournalSpans.$Shape|null;
           fetchJournal?: quorate.JournalSpans.$Shape|null;
           fetchedJournal?: quorate.JournalEntries.$Shape|null;
           journalNotes?: quorate.JournalNotes.$Shape|null;
-          tellFenced?: quorate.NotifyFenced.$Shape|null;
-          guarded?: quorate.WatchdogArmed.$Shape|null;
-          bequest?: quorate.HandoverData.$Shape|null;
+          notifyFenced?: quorate.NotifyFenced.$Shape|null;
+          watchdogArmed?: quorate.WatchdogArmed.$Shape|null;
+          handoverData?: quorate.HandoverData.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "propose"; propose: quorate.Propose.$Shape; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "promise"; propose?: null; promise: quorate.Promise.$Shape; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "refuse"; propose?: null; promise?: null; refuse: quorate.Refuse.$Shape; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "install"; propose?: null; promise?: null; refuse?: null; install: quorate.Install.$Shape; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "leave"; propose?: null; promise?: null; refuse?: null; install?: null; leave: quorate.Leave.$Shape; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "report"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report: quorate.Report.$Shape; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "fetchRevision"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision: quorate.FetchRevision.$Shape; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "revision"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision: quorate.RevisionMessage.$Shape; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "fetchTable"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable: quorate.ViewOnly.$Shape; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "table"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table: quorate.StatusMessage.$Shape; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "snapshot"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot: quorate.Snapshot.$Shape; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "changeStatus"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus: quorate.ChangeStatus.$Shape; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "writeRevision"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision: quorate.WriteRevision.$Shape; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "acknowledge"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge: quorate.Acknowledge.$Shape; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "recovered"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered: quorate.Recovered.$Shape; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "execute"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute: quorate.Execute.$Shape; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "cancel"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel: quorate.Cancel.$Shape; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "executed"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed: quorate.Executed.$Shape; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "executeFence"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence: quorate.ExecuteFence.$Shape; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "executedFence"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence: quorate.ExecutedFence.$Shape; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "request"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request: quorate.PeerRequest.$Shape; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "response"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response: quorate.PeerResponse.$Shape; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "requestShutdown"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown: quorate.ViewOnly.$Shape; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "grantShutdown"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown: quorate.ViewOnly.$Shape; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "tellRevision"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision: quorate.NotifyRevision.$Shape; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "journal"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal: quorate.JournalEntries.$Shape; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "journalSpans"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans: quorate.JournalSpans.$Shape; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "fetchJournal"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal: quorate.JournalSpans.$Shape; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "fetchedJournal"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal: quorate.JournalEntries.$Shape; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "journalNotes"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes: quorate.JournalNotes.$Shape; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "tellFenced"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced: quorate.NotifyFenced.$Shape; guarded?: null; bequest?: null }|{ kind?: "guarded"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded: quorate.WatchdogArmed.$Shape; bequest?: null }|{ kind?: "bequest"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest: quorate.HandoverData.$Shape })
+          ({ kind?: undefined; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "propose"; propose: quorate.Propose.$Shape; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "promise"; propose?: null; promise: quorate.Promise.$Shape; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "refuse"; propose?: null; promise?: null; refuse: quorate.Refuse.$Shape; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "install"; propose?: null; promise?: null; refuse?: null; install: quorate.Install.$Shape; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "leave"; propose?: null; promise?: null; refuse?: null; install?: null; leave: quorate.Leave.$Shape; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "report"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report: quorate.Report.$Shape; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "fetchRevision"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision: quorate.FetchRevision.$Shape; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "revision"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision: quorate.RevisionMessage.$Shape; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "fetchStatus"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus: quorate.ViewOnly.$Shape; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "status"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status: quorate.StatusMessage.$Shape; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "snapshot"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot: quorate.Snapshot.$Shape; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "changeStatus"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus: quorate.ChangeStatus.$Shape; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "writeRevision"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision: quorate.WriteRevision.$Shape; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "acknowledge"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge: quorate.Acknowledge.$Shape; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "recovered"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered: quorate.Recovered.$Shape; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "execute"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute: quorate.Execute.$Shape; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "cancel"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel: quorate.Cancel.$Shape; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "executed"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed: quorate.Executed.$Shape; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "executeFence"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence: quorate.ExecuteFence.$Shape; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "executedFence"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence: quorate.ExecutedFence.$Shape; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "request"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request: quorate.PeerRequest.$Shape; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "response"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response: quorate.PeerResponse.$Shape; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "requestShutdown"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown: quorate.ViewOnly.$Shape; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "grantShutdown"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown: quorate.ViewOnly.$Shape; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "notifyRevision"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision: quorate.NotifyRevision.$Shape; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "journal"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal: quorate.JournalEntries.$Shape; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "journalSpans"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans: quorate.JournalSpans.$Shape; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "fetchJournal"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal: quorate.JournalSpans.$Shape; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "fetchedJournal"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal: quorate.JournalEntries.$Shape; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "journalNotes"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes: quorate.JournalNotes.$Shape; notifyFenced?: null; watchdogArmed?: null; handoverData?: null }|{ kind?: "notifyFenced"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced: quorate.NotifyFenced.$Shape; watchdogArmed?: null; handoverData?: null }|{ kind?: "watchdogArmed"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed: quorate.WatchdogArmed.$Shape; handoverData?: null }|{ kind?: "handoverData"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchStatus?: null; status?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; notifyRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; notifyFenced?: null; watchdogArmed?: null; handoverData: quorate.HandoverData.$Shape })
         );
     }
 
@@ -6119,8 +6119,8 @@ export namespace quorate {
 
     enum StorageHealth {
         STORAGE_HEALTH_UNSPECIFIED = 0,
-        STORAGE_HEALTH_WHOLE = 1,
-        STORAGE_HEALTH_BLANK = 2,
+        STORAGE_HEALTH_INTACT = 1,
+        STORAGE_HEALTH_EMPTY = 2,
         STORAGE_HEALTH_DAMAGED = 3
     }
 
@@ -6153,15 +6153,15 @@ export namespace quorate {
         $unknowns?: Uint8Array[];
         revision?: (quorate.RevisionVersion.$Properties|null);
         versions: quorate.RevisionVersion.$Properties[];
-        memory: quorate.StorageHealth;
+        storageHealth: quorate.StorageHealth;
         damage: string[];
-        own?: (quorate.NodeStatus.$Properties|null);
-        tableView?: (quorate.ViewId.$Properties|null);
-        tableNumber: number;
-        endings: quorate.PeerExit.$Properties[];
+        nodeStatus?: (quorate.NodeStatus.$Properties|null);
+        statusView?: (quorate.ViewId.$Properties|null);
+        statusNumber: number;
+        peerExits: quorate.PeerExit.$Properties[];
         highestCallId: number;
-        lastHeard: quorate.LastSeen.$Properties[];
-        sentHere: quorate.UnconfirmedMigration.$Properties[];
+        lastSeen: quorate.LastSeen.$Properties[];
+        incomingMigrations: quorate.IncomingMigration.$Properties[];
         static encode(message: quorate.MemberReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MemberReport & quorate.MemberReport.$Shape;
     }
@@ -6170,41 +6170,41 @@ export namespace quorate {
         interface $Properties {
             revision?: (quorate.RevisionVersion.$Properties|null);
             versions?: (quorate.RevisionVersion.$Properties[]|null);
-            memory?: (quorate.StorageHealth|null);
+            storageHealth?: (quorate.StorageHealth|null);
             damage?: (string[]|null);
-            own?: (quorate.NodeStatus.$Properties|null);
-            tableView?: (quorate.ViewId.$Properties|null);
-            tableNumber?: (number|null);
-            endings?: (quorate.PeerExit.$Properties[]|null);
+            nodeStatus?: (quorate.NodeStatus.$Properties|null);
+            statusView?: (quorate.ViewId.$Properties|null);
+            statusNumber?: (number|null);
+            peerExits?: (quorate.PeerExit.$Properties[]|null);
             highestCallId?: (number|null);
-            lastHeard?: (quorate.LastSeen.$Properties[]|null);
-            sentHere?: (quorate.UnconfirmedMigration.$Properties[]|null);
+            lastSeen?: (quorate.LastSeen.$Properties[]|null);
+            incomingMigrations?: (quorate.IncomingMigration.$Properties[]|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.MemberReport.$Properties;
     }
 
-    interface IUnconfirmedMigration extends quorate.UnconfirmedMigration.$Properties {
+    interface IIncomingMigration extends quorate.IncomingMigration.$Properties {
     }
 
-    class UnconfirmedMigration {
-        constructor(properties?: quorate.UnconfirmedMigration.$Properties);
+    class IncomingMigration {
+        constructor(properties?: quorate.IncomingMigration.$Properties);
         $unknowns?: Uint8Array[];
         node: string;
         incarnation: number;
         operations: string[];
-        static encode(message: quorate.UnconfirmedMigration.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.UnconfirmedMigration & quorate.UnconfirmedMigration.$Shape;
+        static encode(message: quorate.IncomingMigration.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.IncomingMigration & quorate.IncomingMigration.$Shape;
     }
 
-    namespace UnconfirmedMigration {
+    namespace IncomingMigration {
         interface $Properties {
             node?: (string|null);
             incarnation?: (number|null);
             operations?: (string[]|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.UnconfirmedMigration.$Properties;
+        type $Shape = quorate.IncomingMigration.$Properties;
     }
 
     interface ILastSeen extends quorate.LastSeen.$Properties {
@@ -6304,7 +6304,7 @@ export namespace quorate {
         constructor(properties?: quorate.StatusMessage.$Properties);
         $unknowns?: Uint8Array[];
         view?: (quorate.ViewId.$Properties|null);
-        table?: (quorate.ClusterStatus.$Properties|null);
+        status?: (quorate.ClusterStatus.$Properties|null);
         static encode(message: quorate.StatusMessage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StatusMessage & quorate.StatusMessage.$Shape;
     }
@@ -6312,12 +6312,12 @@ export namespace quorate {
     namespace StatusMessage {
         interface $Properties {
             view?: (quorate.ViewId.$Properties|null);
-            table?: (quorate.ClusterStatus.$Properties|null);
+            status?: (quorate.ClusterStatus.$Properties|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
           view?: quorate.ViewId.$Shape|null;
-          table?: quorate.ClusterStatus.$Shape|null;
+          status?: quorate.ClusterStatus.$Shape|null;
           $unknowns?: Uint8Array[];
         };
     }
@@ -6330,7 +6330,7 @@ export namespace quorate {
         $unknowns?: Uint8Array[];
         view?: (quorate.ViewId.$Properties|null);
         number: number;
-        table?: (quorate.ClusterStatus.$Properties|null);
+        status?: (quorate.ClusterStatus.$Properties|null);
         static encode(message: quorate.Snapshot.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Snapshot & quorate.Snapshot.$Shape;
     }
@@ -6339,13 +6339,13 @@ export namespace quorate {
         interface $Properties {
             view?: (quorate.ViewId.$Properties|null);
             number?: (number|null);
-            table?: (quorate.ClusterStatus.$Properties|null);
+            status?: (quorate.ClusterStatus.$Properties|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
           view?: quorate.ViewId.$Shape|null;
           number?: number|null;
-          table?: quorate.ClusterStatus.$Shape|null;
+          status?: quorate.ClusterStatus.$Shape|null;
           $unknowns?: Uint8Array[];
         };
     }
@@ -6385,17 +6385,17 @@ export namespace quorate {
         constructor(properties?: quorate.StatusChange.$Properties);
         $unknowns?: Uint8Array[];
         operation?: (quorate.OperationChange.$Properties|null);
-        forgetOperations?: (quorate.ClearOperationsChange.$Properties|null);
+        clearOperations?: (quorate.ClearOperationsChange.$Properties|null);
         attributes?: (quorate.AttributesRequest.$Properties|null);
         node?: (quorate.NodeChange.$Properties|null);
         fencing?: (quorate.FencingChange.$Properties|null);
-        wishes?: (quorate.OneShotRequestsChange.$Properties|null);
+        oneShotRequests?: (quorate.OneShotRequestsChange.$Properties|null);
         requestApplied?: (quorate.RequestAppliedChange.$Properties|null);
         quorum?: (quorate.QuorumChange.$Properties|null);
         watchdog?: (quorate.WatchdogChange.$Properties|null);
         leases?: (quorate.LeasesChange.$Properties|null);
         scheduler?: (quorate.SchedulerHealth.$Properties|null);
-        kind?: ("operation"|"forgetOperations"|"attributes"|"node"|"fencing"|"wishes"|"requestApplied"|"quorum"|"watchdog"|"leases"|"scheduler");
+        kind?: ("operation"|"clearOperations"|"attributes"|"node"|"fencing"|"oneShotRequests"|"requestApplied"|"quorum"|"watchdog"|"leases"|"scheduler");
         static encode(message: quorate.StatusChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StatusChange & quorate.StatusChange.$Shape;
     }
@@ -6403,26 +6403,26 @@ export namespace quorate {
     namespace StatusChange {
         interface $Properties {
             operation?: (quorate.OperationChange.$Properties|null);
-            forgetOperations?: (quorate.ClearOperationsChange.$Properties|null);
+            clearOperations?: (quorate.ClearOperationsChange.$Properties|null);
             attributes?: (quorate.AttributesRequest.$Properties|null);
             node?: (quorate.NodeChange.$Properties|null);
             fencing?: (quorate.FencingChange.$Properties|null);
-            wishes?: (quorate.OneShotRequestsChange.$Properties|null);
+            oneShotRequests?: (quorate.OneShotRequestsChange.$Properties|null);
             requestApplied?: (quorate.RequestAppliedChange.$Properties|null);
             quorum?: (quorate.QuorumChange.$Properties|null);
             watchdog?: (quorate.WatchdogChange.$Properties|null);
             leases?: (quorate.LeasesChange.$Properties|null);
             scheduler?: (quorate.SchedulerHealth.$Properties|null);
-            kind?: ("operation"|"forgetOperations"|"attributes"|"node"|"fencing"|"wishes"|"requestApplied"|"quorum"|"watchdog"|"leases"|"scheduler");
+            kind?: ("operation"|"clearOperations"|"attributes"|"node"|"fencing"|"oneShotRequests"|"requestApplied"|"quorum"|"watchdog"|"leases"|"scheduler");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
           operation?: quorate.OperationChange.$Shape|null;
-          forgetOperations?: quorate.ClearOperationsChange.$Shape|null;
+          clearOperations?: quorate.ClearOperationsChange.$Shape|null;
           attributes?: quorate.AttributesRequest.$Shape|null;
           node?: quorate.NodeChange.$Shape|null;
           fencing?: quorate.FencingChange.$Shape|null;
-          wishes?: quorate.OneShotRequestsChange.$Shape|null;
+          oneShotRequests?: quorate.OneShotRequestsChange.$Shape|null;
           requestApplied?: quorate.RequestAppliedChange.$Shape|null;
           quorum?: quorate.QuorumChange.$Shape|null;
           watchdog?: quorate.WatchdogChange.$Shape|null;
@@ -6430,7 +6430,7 @@ export namespace quorate {
           scheduler?: quorate.SchedulerHealth.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "operation"; operation: quorate.OperationChange.$Shape; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "forgetOperations"; operation?: null; forgetOperations: quorate.ClearOperationsChange.$Shape; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "attributes"; operation?: null; forgetOperations?: null; attributes: quorate.AttributesRequest.$Shape; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "node"; operation?: null; forgetOperations?: null; attributes?: null; node: quorate.NodeChange.$Shape; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "fencing"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing: quorate.FencingChange.$Shape; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "wishes"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes: quorate.OneShotRequestsChange.$Shape; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "requestApplied"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied: quorate.RequestAppliedChange.$Shape; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "quorum"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum: quorate.QuorumChange.$Shape; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "watchdog"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog: quorate.WatchdogChange.$Shape; leases?: null; scheduler?: null }|{ kind?: "leases"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases: quorate.LeasesChange.$Shape; scheduler?: null }|{ kind?: "scheduler"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler: quorate.SchedulerHealth.$Shape })
+          ({ kind?: undefined; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "operation"; operation: quorate.OperationChange.$Shape; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "clearOperations"; operation?: null; clearOperations: quorate.ClearOperationsChange.$Shape; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "attributes"; operation?: null; clearOperations?: null; attributes: quorate.AttributesRequest.$Shape; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "node"; operation?: null; clearOperations?: null; attributes?: null; node: quorate.NodeChange.$Shape; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "fencing"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing: quorate.FencingChange.$Shape; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "oneShotRequests"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests: quorate.OneShotRequestsChange.$Shape; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "requestApplied"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied: quorate.RequestAppliedChange.$Shape; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "quorum"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum: quorate.QuorumChange.$Shape; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "watchdog"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog: quorate.WatchdogChange.$Shape; leases?: null; scheduler?: null }|{ kind?: "leases"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases: quorate.LeasesChange.$Shape; scheduler?: null }|{ kind?: "scheduler"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler: quorate.SchedulerHealth.$Shape })
         );
     }
 
@@ -6440,14 +6440,14 @@ export namespace quorate {
     class LeasesChange {
         constructor(properties?: quorate.LeasesChange.$Properties);
         $unknowns?: Uint8Array[];
-        word?: (quorate.LeaseStatus.$Properties|null);
+        status?: (quorate.LeaseStatus.$Properties|null);
         static encode(message: quorate.LeasesChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LeasesChange & quorate.LeasesChange.$Shape;
     }
 
     namespace LeasesChange {
         interface $Properties {
-            word?: (quorate.LeaseStatus.$Properties|null);
+            status?: (quorate.LeaseStatus.$Properties|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.LeasesChange.$Properties;
@@ -6480,14 +6480,14 @@ export namespace quorate {
     class QuorumChange {
         constructor(properties?: quorate.QuorumChange.$Properties);
         $unknowns?: Uint8Array[];
-        word?: (quorate.QuorumStatus.$Properties|null);
+        status?: (quorate.QuorumStatus.$Properties|null);
         static encode(message: quorate.QuorumChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QuorumChange & quorate.QuorumChange.$Shape;
     }
 
     namespace QuorumChange {
         interface $Properties {
-            word?: (quorate.QuorumStatus.$Properties|null);
+            status?: (quorate.QuorumStatus.$Properties|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.QuorumChange.$Properties;
@@ -6604,18 +6604,18 @@ export namespace quorate {
     class OneShotRequestsChange {
         constructor(properties?: quorate.OneShotRequestsChange.$Properties);
         $unknowns?: Uint8Array[];
-        wishes: quorate.OneShotRequest.$Properties[];
+        oneShotRequests: quorate.OneShotRequest.$Properties[];
         static encode(message: quorate.OneShotRequestsChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OneShotRequestsChange & quorate.OneShotRequestsChange.$Shape;
     }
 
     namespace OneShotRequestsChange {
         interface $Properties {
-            wishes?: (quorate.OneShotRequest.$Properties[]|null);
+            oneShotRequests?: (quorate.OneShotRequest.$Properties[]|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
-          wishes?: quorate.OneShotRequest.$Shape[]|null;
+          oneShotRequests?: quorate.OneShotRequest.$Shape[]|null;
           $unknowns?: Uint8Array[];
         };
     }
@@ -6751,7 +6751,7 @@ export namespace quorate {
         constructor(properties?: quorate.ExecuteFence.$Properties);
         $unknowns?: Uint8Array[];
         view?: (quorate.ViewId.$Properties|null);
-        ticket: number;
+        correlationId: number;
         run?: (quorate.FenceAgentSpec.$Properties|null);
         static encode(message: quorate.ExecuteFence.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ExecuteFence & quorate.ExecuteFence.$Shape;
@@ -6760,7 +6760,7 @@ export namespace quorate {
     namespace ExecuteFence {
         interface $Properties {
             view?: (quorate.ViewId.$Properties|null);
-            ticket?: (number|null);
+            correlationId?: (number|null);
             run?: (quorate.FenceAgentSpec.$Properties|null);
             $unknowns?: Uint8Array[];
         }
@@ -6774,7 +6774,7 @@ export namespace quorate {
         constructor(properties?: quorate.ExecutedFence.$Properties);
         $unknowns?: Uint8Array[];
         view?: (quorate.ViewId.$Properties|null);
-        ticket: number;
+        correlationId: number;
         result?: (quorate.FenceAgentResult.$Properties|null);
         static encode(message: quorate.ExecutedFence.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ExecutedFence & quorate.ExecutedFence.$Shape;
@@ -6783,7 +6783,7 @@ export namespace quorate {
     namespace ExecutedFence {
         interface $Properties {
             view?: (quorate.ViewId.$Properties|null);
-            ticket?: (number|null);
+            correlationId?: (number|null);
             result?: (quorate.FenceAgentResult.$Properties|null);
             $unknowns?: Uint8Array[];
         }
@@ -6946,13 +6946,13 @@ export namespace quorate {
         constructor(properties?: quorate.WitnessFrame.$Properties);
         $unknowns?: Uint8Array[];
         hello?: (quorate.WitnessHello.$Properties|null);
-        question?: (quorate.WitnessRequest.$Properties|null);
-        answer?: (quorate.WitnessResponse.$Properties|null);
+        request?: (quorate.WitnessRequest.$Properties|null);
+        response?: (quorate.WitnessResponse.$Properties|null);
         goodbye?: (quorate.WitnessGoodbye.$Properties|null);
         stageKey?: (quorate.WitnessKey.$Properties|null);
         commitKey?: (quorate.WitnessKey.$Properties|null);
         keyStored?: (quorate.WitnessKeyStored.$Properties|null);
-        kind?: ("hello"|"question"|"answer"|"goodbye"|"stageKey"|"commitKey"|"keyStored");
+        kind?: ("hello"|"request"|"response"|"goodbye"|"stageKey"|"commitKey"|"keyStored");
         static encode(message: quorate.WitnessFrame.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessFrame & quorate.WitnessFrame.$Shape;
     }
@@ -6960,26 +6960,26 @@ export namespace quorate {
     namespace WitnessFrame {
         interface $Properties {
             hello?: (quorate.WitnessHello.$Properties|null);
-            question?: (quorate.WitnessRequest.$Properties|null);
-            answer?: (quorate.WitnessResponse.$Properties|null);
+            request?: (quorate.WitnessRequest.$Properties|null);
+            response?: (quorate.WitnessResponse.$Properties|null);
             goodbye?: (quorate.WitnessGoodbye.$Properties|null);
             stageKey?: (quorate.WitnessKey.$Properties|null);
             commitKey?: (quorate.WitnessKey.$Properties|null);
             keyStored?: (quorate.WitnessKeyStored.$Properties|null);
-            kind?: ("hello"|"question"|"answer"|"goodbye"|"stageKey"|"commitKey"|"keyStored");
+            kind?: ("hello"|"request"|"response"|"goodbye"|"stageKey"|"commitKey"|"keyStored");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
           hello?: quorate.WitnessHello.$Shape|null;
-          question?: quorate.WitnessRequest.$Shape|null;
-          answer?: quorate.WitnessResponse.$Shape|null;
+          request?: quorate.WitnessRequest.$Shape|null;
+          response?: quorate.WitnessResponse.$Shape|null;
           goodbye?: quorate.WitnessGoodbye.$Shape|null;
           stageKey?: quorate.WitnessKey.$Shape|null;
           commitKey?: quorate.WitnessKey.$Shape|null;
           keyStored?: quorate.WitnessKeyStored.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; hello?: null; question?: null; answer?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "hello"; hello: quorate.WitnessHello.$Shape; question?: null; answer?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "question"; hello?: null; question: quorate.WitnessRequest.$Shape; answer?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "answer"; hello?: null; question?: null; answer: quorate.WitnessResponse.$Shape; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "goodbye"; hello?: null; question?: null; answer?: null; goodbye: quorate.WitnessGoodbye.$Shape; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "stageKey"; hello?: null; question?: null; answer?: null; goodbye?: null; stageKey: quorate.WitnessKey.$Shape; commitKey?: null; keyStored?: null }|{ kind?: "commitKey"; hello?: null; question?: null; answer?: null; goodbye?: null; stageKey?: null; commitKey: quorate.WitnessKey.$Shape; keyStored?: null }|{ kind?: "keyStored"; hello?: null; question?: null; answer?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored: quorate.WitnessKeyStored.$Shape })
+          ({ kind?: undefined; hello?: null; request?: null; response?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "hello"; hello: quorate.WitnessHello.$Shape; request?: null; response?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "request"; hello?: null; request: quorate.WitnessRequest.$Shape; response?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "response"; hello?: null; request?: null; response: quorate.WitnessResponse.$Shape; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "goodbye"; hello?: null; request?: null; response?: null; goodbye: quorate.WitnessGoodbye.$Shape; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "stageKey"; hello?: null; request?: null; response?: null; goodbye?: null; stageKey: quorate.WitnessKey.$Shape; commitKey?: null; keyStored?: null }|{ kind?: "commitKey"; hello?: null; request?: null; response?: null; goodbye?: null; stageKey?: null; commitKey: quorate.WitnessKey.$Shape; keyStored?: null }|{ kind?: "keyStored"; hello?: null; request?: null; response?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored: quorate.WitnessKeyStored.$Shape })
         );
     }
 
@@ -7018,9 +7018,9 @@ export namespace quorate {
         tieBreaker?: (quorate.TieBreaker.$Properties|null);
         nodeIds: quorate.WitnessNodeId.$Properties[];
         view?: (quorate.View.$Properties|null);
-        holds: boolean;
+        holdsLease: boolean;
         revision?: (quorate.RevisionVersion.$Properties|null);
-        changing: boolean;
+        reconfiguring: boolean;
         static encode(message: quorate.WitnessRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessRequest & quorate.WitnessRequest.$Shape;
     }
@@ -7035,9 +7035,9 @@ export namespace quorate {
             tieBreaker?: (quorate.TieBreaker.$Properties|null);
             nodeIds?: (quorate.WitnessNodeId.$Properties[]|null);
             view?: (quorate.View.$Properties|null);
-            holds?: (boolean|null);
+            holdsLease?: (boolean|null);
             revision?: (quorate.RevisionVersion.$Properties|null);
-            changing?: (boolean|null);
+            reconfiguring?: (boolean|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -7049,9 +7049,9 @@ export namespace quorate {
           tieBreaker?: quorate.TieBreaker.$Shape|null;
           nodeIds?: quorate.WitnessNodeId.$Shape[]|null;
           view?: quorate.View.$Shape|null;
-          holds?: boolean|null;
+          holdsLease?: boolean|null;
           revision?: quorate.RevisionVersion.$Shape|null;
-          changing?: boolean|null;
+          reconfiguring?: boolean|null;
           $unknowns?: Uint8Array[];
         };
     }
@@ -7087,7 +7087,7 @@ export namespace quorate {
         verdict: quorate.WitnessVerdict;
         leaseMs: number;
         retryMs: number;
-        why: string;
+        reason: string;
         static encode(message: quorate.WitnessResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessResponse & quorate.WitnessResponse.$Shape;
     }
@@ -7098,7 +7098,7 @@ export namespace quorate {
             verdict?: (quorate.WitnessVerdict|null);
             leaseMs?: (number|null);
             retryMs?: (number|null);
-            why?: (string|null);
+            reason?: (string|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.WitnessResponse.$Properties;

@@ -28,17 +28,17 @@ export const quorate = $root.quorate = (() => {
         Request.prototype.cleanup = null;
         Request.prototype.refresh = null;
         Request.prototype.fence = null;
-        Request.prototype.confirmOff = null;
+        Request.prototype.confirmFenced = null;
         Request.prototype.setStatusAttributes = null;
-        Request.prototype.changeLayout = null;
+        Request.prototype.changeMembership = null;
         Request.prototype.cancelWaitForAll = null;
         Request.prototype.confirmConfiguration = null;
         Request.prototype.getJournal = null;
-        Request.prototype.askDevice = null;
+        Request.prototype.queryDevice = null;
         Request.prototype.changeSecret = null;
-        Request.prototype.runByHand = null;
+        Request.prototype.forceOperation = null;
         Request.prototype.fail = null;
-        Request.prototype.tidyFencing = null;
+        Request.prototype.clearFencingHistory = null;
         Request.prototype.changeCredentials = null;
         Request.prototype.getJoinTokens = null;
         Request.prototype.attempt = null;
@@ -46,7 +46,7 @@ export const quorate = $root.quorate = (() => {
         let $oneOfFields;
 
         $Object.defineProperty(Request.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["getState", "getHistory", "replaceConfiguration", "edit", "move", "restart", "cleanup", "refresh", "fence", "confirmOff", "setStatusAttributes", "changeLayout", "cancelWaitForAll", "confirmConfiguration", "getJournal", "askDevice", "changeSecret", "runByHand", "fail", "tidyFencing", "changeCredentials", "getJoinTokens"]),
+            get: $util.oneOfGetter($oneOfFields = ["getState", "getHistory", "replaceConfiguration", "edit", "move", "restart", "cleanup", "refresh", "fence", "confirmFenced", "setStatusAttributes", "changeMembership", "cancelWaitForAll", "confirmConfiguration", "getJournal", "queryDevice", "changeSecret", "forceOperation", "fail", "clearFencingHistory", "changeCredentials", "getJoinTokens"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -81,12 +81,12 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.CleanupRequest.encode(message.refresh, writer.uint32(66).fork(), _depth + 1).ldelim();
             if (message.fence != null && $Object.hasOwnProperty.call(message, "fence"))
                 $root.quorate.FenceRequest.encode(message.fence, writer.uint32(74).fork(), _depth + 1).ldelim();
-            if (message.confirmOff != null && $Object.hasOwnProperty.call(message, "confirmOff"))
-                $root.quorate.ConfirmFenced.encode(message.confirmOff, writer.uint32(82).fork(), _depth + 1).ldelim();
+            if (message.confirmFenced != null && $Object.hasOwnProperty.call(message, "confirmFenced"))
+                $root.quorate.ConfirmFenced.encode(message.confirmFenced, writer.uint32(82).fork(), _depth + 1).ldelim();
             if (message.setStatusAttributes != null && $Object.hasOwnProperty.call(message, "setStatusAttributes"))
                 $root.quorate.AttributesRequest.encode(message.setStatusAttributes, writer.uint32(90).fork(), _depth + 1).ldelim();
-            if (message.changeLayout != null && $Object.hasOwnProperty.call(message, "changeLayout"))
-                $root.quorate.ChangeMembership.encode(message.changeLayout, writer.uint32(98).fork(), _depth + 1).ldelim();
+            if (message.changeMembership != null && $Object.hasOwnProperty.call(message, "changeMembership"))
+                $root.quorate.ChangeMembership.encode(message.changeMembership, writer.uint32(98).fork(), _depth + 1).ldelim();
             if (message.cancelWaitForAll != null && $Object.hasOwnProperty.call(message, "cancelWaitForAll"))
                 $root.quorate.CancelWaitForAll.encode(message.cancelWaitForAll, writer.uint32(106).fork(), _depth + 1).ldelim();
             if (message.confirmConfiguration != null && $Object.hasOwnProperty.call(message, "confirmConfiguration"))
@@ -95,16 +95,16 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.RequestAttempt.encode(message.attempt, writer.uint32(122).fork(), _depth + 1).ldelim();
             if (message.getJournal != null && $Object.hasOwnProperty.call(message, "getJournal"))
                 $root.quorate.GetJournal.encode(message.getJournal, writer.uint32(162).fork(), _depth + 1).ldelim();
-            if (message.askDevice != null && $Object.hasOwnProperty.call(message, "askDevice"))
-                $root.quorate.QueryDevice.encode(message.askDevice, writer.uint32(170).fork(), _depth + 1).ldelim();
+            if (message.queryDevice != null && $Object.hasOwnProperty.call(message, "queryDevice"))
+                $root.quorate.QueryDevice.encode(message.queryDevice, writer.uint32(170).fork(), _depth + 1).ldelim();
             if (message.changeSecret != null && $Object.hasOwnProperty.call(message, "changeSecret"))
                 $root.quorate.ChangeSecret.encode(message.changeSecret, writer.uint32(178).fork(), _depth + 1).ldelim();
-            if (message.runByHand != null && $Object.hasOwnProperty.call(message, "runByHand"))
-                $root.quorate.ForceOperation.encode(message.runByHand, writer.uint32(186).fork(), _depth + 1).ldelim();
+            if (message.forceOperation != null && $Object.hasOwnProperty.call(message, "forceOperation"))
+                $root.quorate.ForceOperation.encode(message.forceOperation, writer.uint32(186).fork(), _depth + 1).ldelim();
             if (message.fail != null && $Object.hasOwnProperty.call(message, "fail"))
                 $root.quorate.FailRequest.encode(message.fail, writer.uint32(194).fork(), _depth + 1).ldelim();
-            if (message.tidyFencing != null && $Object.hasOwnProperty.call(message, "tidyFencing"))
-                $root.quorate.ClearFencingHistory.encode(message.tidyFencing, writer.uint32(202).fork(), _depth + 1).ldelim();
+            if (message.clearFencingHistory != null && $Object.hasOwnProperty.call(message, "clearFencingHistory"))
+                $root.quorate.ClearFencingHistory.encode(message.clearFencingHistory, writer.uint32(202).fork(), _depth + 1).ldelim();
             if (message.changeCredentials != null && $Object.hasOwnProperty.call(message, "changeCredentials"))
                 $root.quorate.ChangeCredentials.encode(message.changeCredentials, writer.uint32(322).fork(), _depth + 1).ldelim();
             if (message.getJoinTokens != null && $Object.hasOwnProperty.call(message, "getJoinTokens"))
@@ -208,8 +208,8 @@ export const quorate = $root.quorate = (() => {
                 case 10: {
                         if (wireType !== 2)
                             break;
-                        message.confirmOff = $root.quorate.ConfirmFenced.decode(reader, reader.size(), $undefined, _depth + 1, message.confirmOff);
-                        message.kind = "confirmOff";
+                        message.confirmFenced = $root.quorate.ConfirmFenced.decode(reader, reader.size(), $undefined, _depth + 1, message.confirmFenced);
+                        message.kind = "confirmFenced";
                         continue;
                     }
                 case 11: {
@@ -222,8 +222,8 @@ export const quorate = $root.quorate = (() => {
                 case 12: {
                         if (wireType !== 2)
                             break;
-                        message.changeLayout = $root.quorate.ChangeMembership.decode(reader, reader.size(), $undefined, _depth + 1, message.changeLayout);
-                        message.kind = "changeLayout";
+                        message.changeMembership = $root.quorate.ChangeMembership.decode(reader, reader.size(), $undefined, _depth + 1, message.changeMembership);
+                        message.kind = "changeMembership";
                         continue;
                     }
                 case 13: {
@@ -250,8 +250,8 @@ export const quorate = $root.quorate = (() => {
                 case 21: {
                         if (wireType !== 2)
                             break;
-                        message.askDevice = $root.quorate.QueryDevice.decode(reader, reader.size(), $undefined, _depth + 1, message.askDevice);
-                        message.kind = "askDevice";
+                        message.queryDevice = $root.quorate.QueryDevice.decode(reader, reader.size(), $undefined, _depth + 1, message.queryDevice);
+                        message.kind = "queryDevice";
                         continue;
                     }
                 case 22: {
@@ -264,8 +264,8 @@ export const quorate = $root.quorate = (() => {
                 case 23: {
                         if (wireType !== 2)
                             break;
-                        message.runByHand = $root.quorate.ForceOperation.decode(reader, reader.size(), $undefined, _depth + 1, message.runByHand);
-                        message.kind = "runByHand";
+                        message.forceOperation = $root.quorate.ForceOperation.decode(reader, reader.size(), $undefined, _depth + 1, message.forceOperation);
+                        message.kind = "forceOperation";
                         continue;
                     }
                 case 24: {
@@ -278,8 +278,8 @@ export const quorate = $root.quorate = (() => {
                 case 25: {
                         if (wireType !== 2)
                             break;
-                        message.tidyFencing = $root.quorate.ClearFencingHistory.decode(reader, reader.size(), $undefined, _depth + 1, message.tidyFencing);
-                        message.kind = "tidyFencing";
+                        message.clearFencingHistory = $root.quorate.ClearFencingHistory.decode(reader, reader.size(), $undefined, _depth + 1, message.clearFencingHistory);
+                        message.kind = "clearFencingHistory";
                         continue;
                     }
                 case 40: {
@@ -2753,7 +2753,7 @@ export const quorate = $root.quorate = (() => {
         };
 
         QueryDevice.prototype.device = "";
-        QueryDevice.prototype.question = 0;
+        QueryDevice.prototype.query = 0;
         QueryDevice.prototype.node = null;
 
         let $oneOfFields;
@@ -2773,8 +2773,8 @@ export const quorate = $root.quorate = (() => {
                 throw $Error("max depth exceeded");
             if (message.device != null && $Object.hasOwnProperty.call(message, "device") && message.device !== "")
                 writer.uint32(10).string(message.device);
-            if (message.question != null && $Object.hasOwnProperty.call(message, "question") && message.question !== 0)
-                writer.uint32(16).int32(message.question);
+            if (message.query != null && $Object.hasOwnProperty.call(message, "query") && message.query !== 0)
+                writer.uint32(16).int32(message.query);
             if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
                 writer.uint32(26).string(message.node);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -2823,9 +2823,9 @@ export const quorate = $root.quorate = (() => {
                         if (wireType !== 0)
                             break;
                         if (value = reader.int32())
-                            message.question = value;
+                            message.query = value;
                         else
-                            delete message.question;
+                            delete message.query;
                         continue;
                     }
                 case 3: {
@@ -3003,15 +3003,15 @@ export const quorate = $root.quorate = (() => {
         Edit.prototype.nodeAttribute = null;
         Edit.prototype.resourceMeta = null;
         Edit.prototype.resourceParams = null;
-        Edit.prototype.pin = null;
-        Edit.prototype.clearPins = null;
+        Edit.prototype.addLocation = null;
+        Edit.prototype.clearLocations = null;
         Edit.prototype.resourceUtilization = null;
         Edit.prototype.nodeUtilization = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(Edit.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["property", "nodeAttribute", "resourceMeta", "resourceParams", "pin", "clearPins", "resourceUtilization", "nodeUtilization"]),
+            get: $util.oneOfGetter($oneOfFields = ["property", "nodeAttribute", "resourceMeta", "resourceParams", "addLocation", "clearLocations", "resourceUtilization", "nodeUtilization"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -3030,10 +3030,10 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.ResourceEdit.encode(message.resourceMeta, writer.uint32(26).fork(), _depth + 1).ldelim();
             if (message.resourceParams != null && $Object.hasOwnProperty.call(message, "resourceParams"))
                 $root.quorate.ResourceEdit.encode(message.resourceParams, writer.uint32(34).fork(), _depth + 1).ldelim();
-            if (message.pin != null && $Object.hasOwnProperty.call(message, "pin"))
-                $root.quorate.AddLocationEdit.encode(message.pin, writer.uint32(42).fork(), _depth + 1).ldelim();
-            if (message.clearPins != null && $Object.hasOwnProperty.call(message, "clearPins"))
-                $root.quorate.ClearLocationsEdit.encode(message.clearPins, writer.uint32(50).fork(), _depth + 1).ldelim();
+            if (message.addLocation != null && $Object.hasOwnProperty.call(message, "addLocation"))
+                $root.quorate.AddLocationEdit.encode(message.addLocation, writer.uint32(42).fork(), _depth + 1).ldelim();
+            if (message.clearLocations != null && $Object.hasOwnProperty.call(message, "clearLocations"))
+                $root.quorate.ClearLocationsEdit.encode(message.clearLocations, writer.uint32(50).fork(), _depth + 1).ldelim();
             if (message.resourceUtilization != null && $Object.hasOwnProperty.call(message, "resourceUtilization"))
                 $root.quorate.ResourceEdit.encode(message.resourceUtilization, writer.uint32(58).fork(), _depth + 1).ldelim();
             if (message.nodeUtilization != null && $Object.hasOwnProperty.call(message, "nodeUtilization"))
@@ -3102,15 +3102,15 @@ export const quorate = $root.quorate = (() => {
                 case 5: {
                         if (wireType !== 2)
                             break;
-                        message.pin = $root.quorate.AddLocationEdit.decode(reader, reader.size(), $undefined, _depth + 1, message.pin);
-                        message.kind = "pin";
+                        message.addLocation = $root.quorate.AddLocationEdit.decode(reader, reader.size(), $undefined, _depth + 1, message.addLocation);
+                        message.kind = "addLocation";
                         continue;
                     }
                 case 6: {
                         if (wireType !== 2)
                             break;
-                        message.clearPins = $root.quorate.ClearLocationsEdit.decode(reader, reader.size(), $undefined, _depth + 1, message.clearPins);
-                        message.kind = "clearPins";
+                        message.clearLocations = $root.quorate.ClearLocationsEdit.decode(reader, reader.size(), $undefined, _depth + 1, message.clearLocations);
+                        message.kind = "clearLocations";
                         continue;
                     }
                 case 7: {
@@ -3687,13 +3687,13 @@ export const quorate = $root.quorate = (() => {
 
         PropertyEdit.prototype.set = $util.emptyArray;
         PropertyEdit.prototype.remove = $util.emptyArray;
-        PropertyEdit.prototype.agentsSet = null;
+        PropertyEdit.prototype.propertySet = null;
 
         let $oneOfFields;
 
         // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(PropertyEdit.prototype, "_agentsSet", {
-            get: $util.oneOfGetter($oneOfFields = ["agentsSet"]),
+        $Object.defineProperty(PropertyEdit.prototype, "_propertySet", {
+            get: $util.oneOfGetter($oneOfFields = ["propertySet"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -3710,8 +3710,8 @@ export const quorate = $root.quorate = (() => {
             if (message.remove != null && message.remove.length)
                 for (let i = 0; i < message.remove.length; ++i)
                     writer.uint32(18).string(message.remove[i]);
-            if (message.agentsSet != null && $Object.hasOwnProperty.call(message, "agentsSet"))
-                writer.uint32(26).string(message.agentsSet);
+            if (message.propertySet != null && $Object.hasOwnProperty.call(message, "propertySet"))
+                writer.uint32(26).string(message.propertySet);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -3764,8 +3764,8 @@ export const quorate = $root.quorate = (() => {
                 case 3: {
                         if (wireType !== 2)
                             break;
-                        message.agentsSet = reader.stringVerify();
-                        message._agentsSet = "agentsSet";
+                        message.propertySet = reader.stringVerify();
+                        message._propertySet = "propertySet";
                         continue;
                     }
                 }
@@ -4047,7 +4047,7 @@ export const quorate = $root.quorate = (() => {
 
         ClearLocationsEdit.prototype.resource = "";
         ClearLocationsEdit.prototype.node = null;
-        ClearLocationsEdit.prototype.endedBy = null;
+        ClearLocationsEdit.prototype.expiredBy = null;
 
         let $oneOfFields;
 
@@ -4058,8 +4058,8 @@ export const quorate = $root.quorate = (() => {
         });
 
         // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(ClearLocationsEdit.prototype, "_endedBy", {
-            get: $util.oneOfGetter($oneOfFields = ["endedBy"]),
+        $Object.defineProperty(ClearLocationsEdit.prototype, "_expiredBy", {
+            get: $util.oneOfGetter($oneOfFields = ["expiredBy"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -4074,8 +4074,8 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(10).string(message.resource);
             if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
                 writer.uint32(18).string(message.node);
-            if (message.endedBy != null && $Object.hasOwnProperty.call(message, "endedBy"))
-                writer.uint32(25).double(message.endedBy);
+            if (message.expiredBy != null && $Object.hasOwnProperty.call(message, "expiredBy"))
+                writer.uint32(25).double(message.expiredBy);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -4128,8 +4128,8 @@ export const quorate = $root.quorate = (() => {
                 case 3: {
                         if (wireType !== 1)
                             break;
-                        message.endedBy = reader.double();
-                        message._endedBy = "endedBy";
+                        message.expiredBy = reader.double();
+                        message._expiredBy = "expiredBy";
                         continue;
                     }
                 }
@@ -4166,13 +4166,13 @@ export const quorate = $root.quorate = (() => {
         Response.prototype.history = null;
         Response.prototype.refused = null;
         Response.prototype.journal = null;
-        Response.prototype.ran = null;
+        Response.prototype.operation = null;
         Response.prototype.joinTokens = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(Response.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["done", "state", "history", "refused", "journal", "ran", "joinTokens"]),
+            get: $util.oneOfGetter($oneOfFields = ["done", "state", "history", "refused", "journal", "operation", "joinTokens"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -4193,8 +4193,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.Refused.encode(message.refused, writer.uint32(34).fork(), _depth + 1).ldelim();
             if (message.journal != null && $Object.hasOwnProperty.call(message, "journal"))
                 $root.quorate.JournalResponse.encode(message.journal, writer.uint32(42).fork(), _depth + 1).ldelim();
-            if (message.ran != null && $Object.hasOwnProperty.call(message, "ran"))
-                $root.quorate.OperationResponse.encode(message.ran, writer.uint32(50).fork(), _depth + 1).ldelim();
+            if (message.operation != null && $Object.hasOwnProperty.call(message, "operation"))
+                $root.quorate.OperationResponse.encode(message.operation, writer.uint32(50).fork(), _depth + 1).ldelim();
             if (message.joinTokens != null && $Object.hasOwnProperty.call(message, "joinTokens"))
                 $root.quorate.JoinTokens.encode(message.joinTokens, writer.uint32(162).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -4268,8 +4268,8 @@ export const quorate = $root.quorate = (() => {
                 case 6: {
                         if (wireType !== 2)
                             break;
-                        message.ran = $root.quorate.OperationResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.ran);
-                        message.kind = "ran";
+                        message.operation = $root.quorate.OperationResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.operation);
+                        message.kind = "operation";
                         continue;
                     }
                 case 20: {
@@ -6683,7 +6683,7 @@ export const quorate = $root.quorate = (() => {
         values[valuesById[1] = "REFUSAL_CODE_NO_SUCH_OBJECT"] = 1;
         values[valuesById[2] = "REFUSAL_CODE_NO_QUORUM"] = 2;
         values[valuesById[3] = "REFUSAL_CODE_UNSAFE"] = 3;
-        values[valuesById[4] = "REFUSAL_CODE_ALREADY_SO"] = 4;
+        values[valuesById[4] = "REFUSAL_CODE_ALREADY_EXISTS"] = 4;
         values[valuesById[5] = "REFUSAL_CODE_CONFLICT"] = 5;
         values[valuesById[6] = "REFUSAL_CODE_INVALID"] = 6;
         values[valuesById[7] = "REFUSAL_CODE_NOT_CONNECTED"] = 7;
@@ -15555,7 +15555,7 @@ export const quorate = $root.quorate = (() => {
         const ClusterStatus = function (properties) {
             this.nodes = [];
             this.fencing = [];
-            this.wishes = [];
+            this.oneShotRequests = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -15564,7 +15564,7 @@ export const quorate = $root.quorate = (() => {
 
         ClusterStatus.prototype.nodes = $util.emptyArray;
         ClusterStatus.prototype.fencing = $util.emptyArray;
-        ClusterStatus.prototype.wishes = $util.emptyArray;
+        ClusterStatus.prototype.oneShotRequests = $util.emptyArray;
         ClusterStatus.prototype.requestIds = null;
         ClusterStatus.prototype.quorum = null;
         ClusterStatus.prototype.leases = null;
@@ -15609,9 +15609,9 @@ export const quorate = $root.quorate = (() => {
             if (message.fencing != null && message.fencing.length)
                 for (let i = 0; i < message.fencing.length; ++i)
                     $root.quorate.FencingRecord.encode(message.fencing[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.wishes != null && message.wishes.length)
-                for (let i = 0; i < message.wishes.length; ++i)
-                    $root.quorate.OneShotRequest.encode(message.wishes[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.oneShotRequests != null && message.oneShotRequests.length)
+                for (let i = 0; i < message.oneShotRequests.length; ++i)
+                    $root.quorate.OneShotRequest.encode(message.oneShotRequests[i], writer.uint32(26).fork(), _depth + 1).ldelim();
             if (message.quorum != null && $Object.hasOwnProperty.call(message, "quorum"))
                 $root.quorate.QuorumStatus.encode(message.quorum, writer.uint32(34).fork(), _depth + 1).ldelim();
             if (message.leases != null && $Object.hasOwnProperty.call(message, "leases"))
@@ -15672,9 +15672,9 @@ export const quorate = $root.quorate = (() => {
                 case 3: {
                         if (wireType !== 2)
                             break;
-                        if (!(message.wishes && message.wishes.length))
-                            message.wishes = [];
-                        message.wishes.push($root.quorate.OneShotRequest.decode(reader, reader.size(), $undefined, _depth + 1));
+                        if (!(message.oneShotRequests && message.oneShotRequests.length))
+                            message.oneShotRequests = [];
+                        message.oneShotRequests.push($root.quorate.OneShotRequest.decode(reader, reader.size(), $undefined, _depth + 1));
                         continue;
                     }
                 case 30: {
@@ -19910,7 +19910,7 @@ export const quorate = $root.quorate = (() => {
         TransitionEndedEvent.prototype.transition = 0;
         TransitionEndedEvent.prototype.how = 0;
         TransitionEndedEvent.prototype.why = "";
-        TransitionEndedEvent.prototype.looks = 0;
+        TransitionEndedEvent.prototype.uneventfulMonitors = 0;
 
         TransitionEndedEvent.encode = function (message, writer, _depth) {
             if (!writer)
@@ -19925,8 +19925,8 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(16).int32(message.how);
             if (message.why != null && $Object.hasOwnProperty.call(message, "why") && message.why !== "")
                 writer.uint32(26).string(message.why);
-            if (message.looks != null && $Object.hasOwnProperty.call(message, "looks") && !$Object.is(message.looks, 0))
-                writer.uint32(33).double(message.looks);
+            if (message.uneventfulMonitors != null && $Object.hasOwnProperty.call(message, "uneventfulMonitors") && !$Object.is(message.uneventfulMonitors, 0))
+                writer.uint32(33).double(message.uneventfulMonitors);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -19991,9 +19991,9 @@ export const quorate = $root.quorate = (() => {
                         if (wireType !== 1)
                             break;
                         if (!$Object.is(value = reader.double(), 0))
-                            message.looks = value;
+                            message.uneventfulMonitors = value;
                         else
-                            delete message.looks;
+                            delete message.uneventfulMonitors;
                         continue;
                     }
                 }
@@ -21237,10 +21237,10 @@ export const quorate = $root.quorate = (() => {
     quorate.Heartbeat = (function() {
 
         const Heartbeat = function (properties) {
-            this.heard = [];
+            this.reachable = [];
             this.overdue = [];
-            this.silent = [];
-            this.deafOn = [];
+            this.unreachable = [];
+            this.downLinks = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -21248,19 +21248,19 @@ export const quorate = $root.quorate = (() => {
         };
 
         Heartbeat.prototype.incarnation = 0;
-        Heartbeat.prototype.heard = $util.emptyArray;
+        Heartbeat.prototype.reachable = $util.emptyArray;
         Heartbeat.prototype.view = null;
-        Heartbeat.prototype.acting = false;
-        Heartbeat.prototype.fit = false;
+        Heartbeat.prototype.inView = false;
+        Heartbeat.prototype.eligible = false;
         Heartbeat.prototype.epoch = 0;
         Heartbeat.prototype.revision = null;
         Heartbeat.prototype.overdue = $util.emptyArray;
-        Heartbeat.prototype.silent = $util.emptyArray;
+        Heartbeat.prototype.unreachable = $util.emptyArray;
         Heartbeat.prototype.number = 0;
-        Heartbeat.prototype.deafOn = $util.emptyArray;
+        Heartbeat.prototype.downLinks = $util.emptyArray;
         Heartbeat.prototype.stall = null;
-        Heartbeat.prototype.watch = null;
-        Heartbeat.prototype.machine = null;
+        Heartbeat.prototype.acks = null;
+        Heartbeat.prototype.peerInfo = null;
         Heartbeat.prototype.faults = null;
 
         let $oneOfFields;
@@ -21278,14 +21278,14 @@ export const quorate = $root.quorate = (() => {
         });
 
         // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Heartbeat.prototype, "_watch", {
-            get: $util.oneOfGetter($oneOfFields = ["watch"]),
+        $Object.defineProperty(Heartbeat.prototype, "_acks", {
+            get: $util.oneOfGetter($oneOfFields = ["acks"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
         // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Heartbeat.prototype, "_machine", {
-            get: $util.oneOfGetter($oneOfFields = ["machine"]),
+        $Object.defineProperty(Heartbeat.prototype, "_peerInfo", {
+            get: $util.oneOfGetter($oneOfFields = ["peerInfo"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -21304,36 +21304,36 @@ export const quorate = $root.quorate = (() => {
                 throw $Error("max depth exceeded");
             if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && !$Object.is(message.incarnation, 0))
                 writer.uint32(9).double(message.incarnation);
-            if (message.heard != null && message.heard.length)
-                for (let i = 0; i < message.heard.length; ++i)
-                    $root.quorate.Member.encode(message.heard[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.reachable != null && message.reachable.length)
+                for (let i = 0; i < message.reachable.length; ++i)
+                    $root.quorate.Member.encode(message.reachable[i], writer.uint32(18).fork(), _depth + 1).ldelim();
             if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
                 $root.quorate.ViewId.encode(message.view, writer.uint32(26).fork(), _depth + 1).ldelim();
-            if (message.acting != null && $Object.hasOwnProperty.call(message, "acting") && message.acting !== false)
-                writer.uint32(32).bool(message.acting);
+            if (message.inView != null && $Object.hasOwnProperty.call(message, "inView") && message.inView !== false)
+                writer.uint32(32).bool(message.inView);
             if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch") && !$Object.is(message.epoch, 0))
                 writer.uint32(41).double(message.epoch);
             if (message.revision != null && $Object.hasOwnProperty.call(message, "revision"))
                 $root.quorate.RevisionVersion.encode(message.revision, writer.uint32(50).fork(), _depth + 1).ldelim();
-            if (message.fit != null && $Object.hasOwnProperty.call(message, "fit") && message.fit !== false)
-                writer.uint32(56).bool(message.fit);
+            if (message.eligible != null && $Object.hasOwnProperty.call(message, "eligible") && message.eligible !== false)
+                writer.uint32(56).bool(message.eligible);
             if (message.overdue != null && message.overdue.length)
                 for (let i = 0; i < message.overdue.length; ++i)
                     $root.quorate.Overdue.encode(message.overdue[i], writer.uint32(66).fork(), _depth + 1).ldelim();
-            if (message.silent != null && message.silent.length)
-                for (let i = 0; i < message.silent.length; ++i)
-                    $root.quorate.Member.encode(message.silent[i], writer.uint32(74).fork(), _depth + 1).ldelim();
+            if (message.unreachable != null && message.unreachable.length)
+                for (let i = 0; i < message.unreachable.length; ++i)
+                    $root.quorate.Member.encode(message.unreachable[i], writer.uint32(74).fork(), _depth + 1).ldelim();
             if (message.number != null && $Object.hasOwnProperty.call(message, "number") && !$Object.is(message.number, 0))
                 writer.uint32(81).double(message.number);
-            if (message.deafOn != null && message.deafOn.length)
-                for (let i = 0; i < message.deafOn.length; ++i)
-                    $root.quorate.DownLinks.encode(message.deafOn[i], writer.uint32(90).fork(), _depth + 1).ldelim();
+            if (message.downLinks != null && message.downLinks.length)
+                for (let i = 0; i < message.downLinks.length; ++i)
+                    $root.quorate.DownLinks.encode(message.downLinks[i], writer.uint32(90).fork(), _depth + 1).ldelim();
             if (message.stall != null && $Object.hasOwnProperty.call(message, "stall"))
                 $root.quorate.Stall.encode(message.stall, writer.uint32(98).fork(), _depth + 1).ldelim();
-            if (message.watch != null && $Object.hasOwnProperty.call(message, "watch"))
-                $root.quorate.HeartbeatAcks.encode(message.watch, writer.uint32(106).fork(), _depth + 1).ldelim();
-            if (message.machine != null && $Object.hasOwnProperty.call(message, "machine"))
-                $root.quorate.PeerInfo.encode(message.machine, writer.uint32(114).fork(), _depth + 1).ldelim();
+            if (message.acks != null && $Object.hasOwnProperty.call(message, "acks"))
+                $root.quorate.HeartbeatAcks.encode(message.acks, writer.uint32(106).fork(), _depth + 1).ldelim();
+            if (message.peerInfo != null && $Object.hasOwnProperty.call(message, "peerInfo"))
+                $root.quorate.PeerInfo.encode(message.peerInfo, writer.uint32(114).fork(), _depth + 1).ldelim();
             if (message.faults != null && $Object.hasOwnProperty.call(message, "faults"))
                 $root.quorate.NodeFaults.encode(message.faults, writer.uint32(162).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -21381,9 +21381,9 @@ export const quorate = $root.quorate = (() => {
                 case 2: {
                         if (wireType !== 2)
                             break;
-                        if (!(message.heard && message.heard.length))
-                            message.heard = [];
-                        message.heard.push($root.quorate.Member.decode(reader, reader.size(), $undefined, _depth + 1));
+                        if (!(message.reachable && message.reachable.length))
+                            message.reachable = [];
+                        message.reachable.push($root.quorate.Member.decode(reader, reader.size(), $undefined, _depth + 1));
                         continue;
                     }
                 case 3: {
@@ -21397,18 +21397,18 @@ export const quorate = $root.quorate = (() => {
                         if (wireType !== 0)
                             break;
                         if (value = reader.bool())
-                            message.acting = value;
+                            message.inView = value;
                         else
-                            delete message.acting;
+                            delete message.inView;
                         continue;
                     }
                 case 7: {
                         if (wireType !== 0)
                             break;
                         if (value = reader.bool())
-                            message.fit = value;
+                            message.eligible = value;
                         else
-                            delete message.fit;
+                            delete message.eligible;
                         continue;
                     }
                 case 5: {
@@ -21437,9 +21437,9 @@ export const quorate = $root.quorate = (() => {
                 case 9: {
                         if (wireType !== 2)
                             break;
-                        if (!(message.silent && message.silent.length))
-                            message.silent = [];
-                        message.silent.push($root.quorate.Member.decode(reader, reader.size(), $undefined, _depth + 1));
+                        if (!(message.unreachable && message.unreachable.length))
+                            message.unreachable = [];
+                        message.unreachable.push($root.quorate.Member.decode(reader, reader.size(), $undefined, _depth + 1));
                         continue;
                     }
                 case 10: {
@@ -21454,9 +21454,9 @@ export const quorate = $root.quorate = (() => {
                 case 11: {
                         if (wireType !== 2)
                             break;
-                        if (!(message.deafOn && message.deafOn.length))
-                            message.deafOn = [];
-                        message.deafOn.push($root.quorate.DownLinks.decode(reader, reader.size(), $undefined, _depth + 1));
+                        if (!(message.downLinks && message.downLinks.length))
+                            message.downLinks = [];
+                        message.downLinks.push($root.quorate.DownLinks.decode(reader, reader.size(), $undefined, _depth + 1));
                         continue;
                     }
                 case 12: {
@@ -21469,15 +21469,15 @@ export const quorate = $root.quorate = (() => {
                 case 13: {
                         if (wireType !== 2)
                             break;
-                        message.watch = $root.quorate.HeartbeatAcks.decode(reader, reader.size(), $undefined, _depth + 1, message.watch);
-                        message._watch = "watch";
+                        message.acks = $root.quorate.HeartbeatAcks.decode(reader, reader.size(), $undefined, _depth + 1, message.acks);
+                        message._acks = "acks";
                         continue;
                     }
                 case 14: {
                         if (wireType !== 2)
                             break;
-                        message.machine = $root.quorate.PeerInfo.decode(reader, reader.size(), $undefined, _depth + 1, message.machine);
-                        message._machine = "machine";
+                        message.peerInfo = $root.quorate.PeerInfo.decode(reader, reader.size(), $undefined, _depth + 1, message.peerInfo);
+                        message._peerInfo = "peerInfo";
                         continue;
                     }
                 case 20: {
@@ -21645,7 +21645,7 @@ export const quorate = $root.quorate = (() => {
                         this[keys[i]] = properties[keys[i]];
         };
 
-        HeartbeatAcks.prototype.fed = false;
+        HeartbeatAcks.prototype.watchdogArmed = false;
         HeartbeatAcks.prototype.quorate = false;
         HeartbeatAcks.prototype.numbers = $util.emptyArray;
         HeartbeatAcks.prototype.quorateMs = null;
@@ -21665,8 +21665,8 @@ export const quorate = $root.quorate = (() => {
                 _depth = 0;
             if (_depth > $util.recursionLimit)
                 throw $Error("max depth exceeded");
-            if (message.fed != null && $Object.hasOwnProperty.call(message, "fed") && message.fed !== false)
-                writer.uint32(8).bool(message.fed);
+            if (message.watchdogArmed != null && $Object.hasOwnProperty.call(message, "watchdogArmed") && message.watchdogArmed !== false)
+                writer.uint32(8).bool(message.watchdogArmed);
             if (message.quorate != null && $Object.hasOwnProperty.call(message, "quorate") && message.quorate !== false)
                 writer.uint32(16).bool(message.quorate);
             if (message.numbers != null && message.numbers.length)
@@ -21710,9 +21710,9 @@ export const quorate = $root.quorate = (() => {
                         if (wireType !== 0)
                             break;
                         if (value = reader.bool())
-                            message.fed = value;
+                            message.watchdogArmed = value;
                         else
-                            delete message.fed;
+                            delete message.watchdogArmed;
                         continue;
                     }
                 case 2: {
@@ -22254,12 +22254,12 @@ export const quorate = $root.quorate = (() => {
         ClientFrame.prototype.hello = null;
         ClientFrame.prototype.request = null;
         ClientFrame.prototype.watch = null;
-        ClientFrame.prototype.invite = null;
+        ClientFrame.prototype.generateToken = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(ClientFrame.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["hello", "request", "watch", "invite"]),
+            get: $util.oneOfGetter($oneOfFields = ["hello", "request", "watch", "generateToken"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -22276,8 +22276,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.ClientRequest.encode(message.request, writer.uint32(18).fork(), _depth + 1).ldelim();
             if (message.watch != null && $Object.hasOwnProperty.call(message, "watch"))
                 $root.quorate.ClientWatch.encode(message.watch, writer.uint32(26).fork(), _depth + 1).ldelim();
-            if (message.invite != null && $Object.hasOwnProperty.call(message, "invite"))
-                $root.quorate.ClientGenerateToken.encode(message.invite, writer.uint32(34).fork(), _depth + 1).ldelim();
+            if (message.generateToken != null && $Object.hasOwnProperty.call(message, "generateToken"))
+                $root.quorate.ClientGenerateToken.encode(message.generateToken, writer.uint32(34).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -22335,8 +22335,8 @@ export const quorate = $root.quorate = (() => {
                 case 4: {
                         if (wireType !== 2)
                             break;
-                        message.invite = $root.quorate.ClientGenerateToken.decode(reader, reader.size(), $undefined, _depth + 1, message.invite);
-                        message.kind = "invite";
+                        message.generateToken = $root.quorate.ClientGenerateToken.decode(reader, reader.size(), $undefined, _depth + 1, message.generateToken);
+                        message.kind = "generateToken";
                         continue;
                     }
                 }
@@ -23231,14 +23231,14 @@ export const quorate = $root.quorate = (() => {
                         this[keys[i]] = properties[keys[i]];
         };
 
-        JoinFrame.prototype.question = null;
+        JoinFrame.prototype.request = null;
         JoinFrame.prototype.welcome = null;
         JoinFrame.prototype.refused = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(JoinFrame.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["question", "welcome", "refused"]),
+            get: $util.oneOfGetter($oneOfFields = ["request", "welcome", "refused"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -23249,8 +23249,8 @@ export const quorate = $root.quorate = (() => {
                 _depth = 0;
             if (_depth > $util.recursionLimit)
                 throw $Error("max depth exceeded");
-            if (message.question != null && $Object.hasOwnProperty.call(message, "question"))
-                $root.quorate.JoinRequest.encode(message.question, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.request != null && $Object.hasOwnProperty.call(message, "request"))
+                $root.quorate.JoinRequest.encode(message.request, writer.uint32(10).fork(), _depth + 1).ldelim();
             if (message.welcome != null && $Object.hasOwnProperty.call(message, "welcome"))
                 $root.quorate.JoinWelcome.encode(message.welcome, writer.uint32(18).fork(), _depth + 1).ldelim();
             if (message.refused != null && $Object.hasOwnProperty.call(message, "refused"))
@@ -23291,8 +23291,8 @@ export const quorate = $root.quorate = (() => {
                 case 1: {
                         if (wireType !== 2)
                             break;
-                        message.question = $root.quorate.JoinRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.question);
-                        message.kind = "question";
+                        message.request = $root.quorate.JoinRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.request);
+                        message.kind = "request";
                         continue;
                     }
                 case 2: {
@@ -24718,8 +24718,8 @@ export const quorate = $root.quorate = (() => {
         PeerMessage.prototype.report = null;
         PeerMessage.prototype.fetchRevision = null;
         PeerMessage.prototype.revision = null;
-        PeerMessage.prototype.fetchTable = null;
-        PeerMessage.prototype.table = null;
+        PeerMessage.prototype.fetchStatus = null;
+        PeerMessage.prototype.status = null;
         PeerMessage.prototype.snapshot = null;
         PeerMessage.prototype.changeStatus = null;
         PeerMessage.prototype.writeRevision = null;
@@ -24734,20 +24734,20 @@ export const quorate = $root.quorate = (() => {
         PeerMessage.prototype.response = null;
         PeerMessage.prototype.requestShutdown = null;
         PeerMessage.prototype.grantShutdown = null;
-        PeerMessage.prototype.tellRevision = null;
+        PeerMessage.prototype.notifyRevision = null;
         PeerMessage.prototype.journal = null;
         PeerMessage.prototype.journalSpans = null;
         PeerMessage.prototype.fetchJournal = null;
         PeerMessage.prototype.fetchedJournal = null;
         PeerMessage.prototype.journalNotes = null;
-        PeerMessage.prototype.tellFenced = null;
-        PeerMessage.prototype.guarded = null;
-        PeerMessage.prototype.bequest = null;
+        PeerMessage.prototype.notifyFenced = null;
+        PeerMessage.prototype.watchdogArmed = null;
+        PeerMessage.prototype.handoverData = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(PeerMessage.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["propose", "promise", "refuse", "install", "leave", "report", "fetchRevision", "revision", "fetchTable", "table", "snapshot", "changeStatus", "writeRevision", "acknowledge", "recovered", "execute", "cancel", "executed", "executeFence", "executedFence", "request", "response", "requestShutdown", "grantShutdown", "tellRevision", "journal", "journalSpans", "fetchJournal", "fetchedJournal", "journalNotes", "tellFenced", "guarded", "bequest"]),
+            get: $util.oneOfGetter($oneOfFields = ["propose", "promise", "refuse", "install", "leave", "report", "fetchRevision", "revision", "fetchStatus", "status", "snapshot", "changeStatus", "writeRevision", "acknowledge", "recovered", "execute", "cancel", "executed", "executeFence", "executedFence", "request", "response", "requestShutdown", "grantShutdown", "notifyRevision", "journal", "journalSpans", "fetchJournal", "fetchedJournal", "journalNotes", "notifyFenced", "watchdogArmed", "handoverData"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -24774,10 +24774,10 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.FetchRevision.encode(message.fetchRevision, writer.uint32(58).fork(), _depth + 1).ldelim();
             if (message.revision != null && $Object.hasOwnProperty.call(message, "revision"))
                 $root.quorate.RevisionMessage.encode(message.revision, writer.uint32(66).fork(), _depth + 1).ldelim();
-            if (message.fetchTable != null && $Object.hasOwnProperty.call(message, "fetchTable"))
-                $root.quorate.ViewOnly.encode(message.fetchTable, writer.uint32(74).fork(), _depth + 1).ldelim();
-            if (message.table != null && $Object.hasOwnProperty.call(message, "table"))
-                $root.quorate.StatusMessage.encode(message.table, writer.uint32(82).fork(), _depth + 1).ldelim();
+            if (message.fetchStatus != null && $Object.hasOwnProperty.call(message, "fetchStatus"))
+                $root.quorate.ViewOnly.encode(message.fetchStatus, writer.uint32(74).fork(), _depth + 1).ldelim();
+            if (message.status != null && $Object.hasOwnProperty.call(message, "status"))
+                $root.quorate.StatusMessage.encode(message.status, writer.uint32(82).fork(), _depth + 1).ldelim();
             if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
                 $root.quorate.Snapshot.encode(message.snapshot, writer.uint32(90).fork(), _depth + 1).ldelim();
             if (message.changeStatus != null && $Object.hasOwnProperty.call(message, "changeStatus"))
@@ -24804,8 +24804,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.ViewOnly.encode(message.requestShutdown, writer.uint32(178).fork(), _depth + 1).ldelim();
             if (message.grantShutdown != null && $Object.hasOwnProperty.call(message, "grantShutdown"))
                 $root.quorate.ViewOnly.encode(message.grantShutdown, writer.uint32(186).fork(), _depth + 1).ldelim();
-            if (message.tellRevision != null && $Object.hasOwnProperty.call(message, "tellRevision"))
-                $root.quorate.NotifyRevision.encode(message.tellRevision, writer.uint32(194).fork(), _depth + 1).ldelim();
+            if (message.notifyRevision != null && $Object.hasOwnProperty.call(message, "notifyRevision"))
+                $root.quorate.NotifyRevision.encode(message.notifyRevision, writer.uint32(194).fork(), _depth + 1).ldelim();
             if (message.journal != null && $Object.hasOwnProperty.call(message, "journal"))
                 $root.quorate.JournalEntries.encode(message.journal, writer.uint32(202).fork(), _depth + 1).ldelim();
             if (message.journalSpans != null && $Object.hasOwnProperty.call(message, "journalSpans"))
@@ -24816,12 +24816,12 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.JournalEntries.encode(message.fetchedJournal, writer.uint32(226).fork(), _depth + 1).ldelim();
             if (message.journalNotes != null && $Object.hasOwnProperty.call(message, "journalNotes"))
                 $root.quorate.JournalNotes.encode(message.journalNotes, writer.uint32(234).fork(), _depth + 1).ldelim();
-            if (message.tellFenced != null && $Object.hasOwnProperty.call(message, "tellFenced"))
-                $root.quorate.NotifyFenced.encode(message.tellFenced, writer.uint32(242).fork(), _depth + 1).ldelim();
-            if (message.guarded != null && $Object.hasOwnProperty.call(message, "guarded"))
-                $root.quorate.WatchdogArmed.encode(message.guarded, writer.uint32(250).fork(), _depth + 1).ldelim();
-            if (message.bequest != null && $Object.hasOwnProperty.call(message, "bequest"))
-                $root.quorate.HandoverData.encode(message.bequest, writer.uint32(258).fork(), _depth + 1).ldelim();
+            if (message.notifyFenced != null && $Object.hasOwnProperty.call(message, "notifyFenced"))
+                $root.quorate.NotifyFenced.encode(message.notifyFenced, writer.uint32(242).fork(), _depth + 1).ldelim();
+            if (message.watchdogArmed != null && $Object.hasOwnProperty.call(message, "watchdogArmed"))
+                $root.quorate.WatchdogArmed.encode(message.watchdogArmed, writer.uint32(250).fork(), _depth + 1).ldelim();
+            if (message.handoverData != null && $Object.hasOwnProperty.call(message, "handoverData"))
+                $root.quorate.HandoverData.encode(message.handoverData, writer.uint32(258).fork(), _depth + 1).ldelim();
             if (message.recovered != null && $Object.hasOwnProperty.call(message, "recovered"))
                 $root.quorate.Recovered.encode(message.recovered, writer.uint32(322).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -24916,15 +24916,15 @@ export const quorate = $root.quorate = (() => {
                 case 9: {
                         if (wireType !== 2)
                             break;
-                        message.fetchTable = $root.quorate.ViewOnly.decode(reader, reader.size(), $undefined, _depth + 1, message.fetchTable);
-                        message.kind = "fetchTable";
+                        message.fetchStatus = $root.quorate.ViewOnly.decode(reader, reader.size(), $undefined, _depth + 1, message.fetchStatus);
+                        message.kind = "fetchStatus";
                         continue;
                     }
                 case 10: {
                         if (wireType !== 2)
                             break;
-                        message.table = $root.quorate.StatusMessage.decode(reader, reader.size(), $undefined, _depth + 1, message.table);
-                        message.kind = "table";
+                        message.status = $root.quorate.StatusMessage.decode(reader, reader.size(), $undefined, _depth + 1, message.status);
+                        message.kind = "status";
                         continue;
                     }
                 case 11: {
@@ -25028,8 +25028,8 @@ export const quorate = $root.quorate = (() => {
                 case 24: {
                         if (wireType !== 2)
                             break;
-                        message.tellRevision = $root.quorate.NotifyRevision.decode(reader, reader.size(), $undefined, _depth + 1, message.tellRevision);
-                        message.kind = "tellRevision";
+                        message.notifyRevision = $root.quorate.NotifyRevision.decode(reader, reader.size(), $undefined, _depth + 1, message.notifyRevision);
+                        message.kind = "notifyRevision";
                         continue;
                     }
                 case 25: {
@@ -25070,22 +25070,22 @@ export const quorate = $root.quorate = (() => {
                 case 30: {
                         if (wireType !== 2)
                             break;
-                        message.tellFenced = $root.quorate.NotifyFenced.decode(reader, reader.size(), $undefined, _depth + 1, message.tellFenced);
-                        message.kind = "tellFenced";
+                        message.notifyFenced = $root.quorate.NotifyFenced.decode(reader, reader.size(), $undefined, _depth + 1, message.notifyFenced);
+                        message.kind = "notifyFenced";
                         continue;
                     }
                 case 31: {
                         if (wireType !== 2)
                             break;
-                        message.guarded = $root.quorate.WatchdogArmed.decode(reader, reader.size(), $undefined, _depth + 1, message.guarded);
-                        message.kind = "guarded";
+                        message.watchdogArmed = $root.quorate.WatchdogArmed.decode(reader, reader.size(), $undefined, _depth + 1, message.watchdogArmed);
+                        message.kind = "watchdogArmed";
                         continue;
                     }
                 case 32: {
                         if (wireType !== 2)
                             break;
-                        message.bequest = $root.quorate.HandoverData.decode(reader, reader.size(), $undefined, _depth + 1, message.bequest);
-                        message.kind = "bequest";
+                        message.handoverData = $root.quorate.HandoverData.decode(reader, reader.size(), $undefined, _depth + 1, message.handoverData);
+                        message.kind = "handoverData";
                         continue;
                     }
                 }
@@ -25989,8 +25989,8 @@ export const quorate = $root.quorate = (() => {
     quorate.StorageHealth = (function() {
         const valuesById = $Object.create(null), values = $Object.create(valuesById);
         values[valuesById[0] = "STORAGE_HEALTH_UNSPECIFIED"] = 0;
-        values[valuesById[1] = "STORAGE_HEALTH_WHOLE"] = 1;
-        values[valuesById[2] = "STORAGE_HEALTH_BLANK"] = 2;
+        values[valuesById[1] = "STORAGE_HEALTH_INTACT"] = 1;
+        values[valuesById[2] = "STORAGE_HEALTH_EMPTY"] = 2;
         values[valuesById[3] = "STORAGE_HEALTH_DAMAGED"] = 3;
         return values;
     })();
@@ -26091,9 +26091,9 @@ export const quorate = $root.quorate = (() => {
         const MemberReport = function (properties) {
             this.versions = [];
             this.damage = [];
-            this.endings = [];
-            this.lastHeard = [];
-            this.sentHere = [];
+            this.peerExits = [];
+            this.lastSeen = [];
+            this.incomingMigrations = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -26102,21 +26102,21 @@ export const quorate = $root.quorate = (() => {
 
         MemberReport.prototype.revision = null;
         MemberReport.prototype.versions = $util.emptyArray;
-        MemberReport.prototype.memory = 0;
+        MemberReport.prototype.storageHealth = 0;
         MemberReport.prototype.damage = $util.emptyArray;
-        MemberReport.prototype.own = null;
-        MemberReport.prototype.tableView = null;
-        MemberReport.prototype.tableNumber = 0;
-        MemberReport.prototype.endings = $util.emptyArray;
+        MemberReport.prototype.nodeStatus = null;
+        MemberReport.prototype.statusView = null;
+        MemberReport.prototype.statusNumber = 0;
+        MemberReport.prototype.peerExits = $util.emptyArray;
         MemberReport.prototype.highestCallId = 0;
-        MemberReport.prototype.lastHeard = $util.emptyArray;
-        MemberReport.prototype.sentHere = $util.emptyArray;
+        MemberReport.prototype.lastSeen = $util.emptyArray;
+        MemberReport.prototype.incomingMigrations = $util.emptyArray;
 
         let $oneOfFields;
 
         // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(MemberReport.prototype, "_tableView", {
-            get: $util.oneOfGetter($oneOfFields = ["tableView"]),
+        $Object.defineProperty(MemberReport.prototype, "_statusView", {
+            get: $util.oneOfGetter($oneOfFields = ["statusView"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -26129,31 +26129,31 @@ export const quorate = $root.quorate = (() => {
                 throw $Error("max depth exceeded");
             if (message.revision != null && $Object.hasOwnProperty.call(message, "revision"))
                 $root.quorate.RevisionVersion.encode(message.revision, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.own != null && $Object.hasOwnProperty.call(message, "own"))
-                $root.quorate.NodeStatus.encode(message.own, writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.tableView != null && $Object.hasOwnProperty.call(message, "tableView"))
-                $root.quorate.ViewId.encode(message.tableView, writer.uint32(26).fork(), _depth + 1).ldelim();
-            if (message.tableNumber != null && $Object.hasOwnProperty.call(message, "tableNumber") && !$Object.is(message.tableNumber, 0))
-                writer.uint32(33).double(message.tableNumber);
+            if (message.nodeStatus != null && $Object.hasOwnProperty.call(message, "nodeStatus"))
+                $root.quorate.NodeStatus.encode(message.nodeStatus, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.statusView != null && $Object.hasOwnProperty.call(message, "statusView"))
+                $root.quorate.ViewId.encode(message.statusView, writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.statusNumber != null && $Object.hasOwnProperty.call(message, "statusNumber") && !$Object.is(message.statusNumber, 0))
+                writer.uint32(33).double(message.statusNumber);
             if (message.versions != null && message.versions.length)
                 for (let i = 0; i < message.versions.length; ++i)
                     $root.quorate.RevisionVersion.encode(message.versions[i], writer.uint32(42).fork(), _depth + 1).ldelim();
-            if (message.memory != null && $Object.hasOwnProperty.call(message, "memory") && message.memory !== 0)
-                writer.uint32(48).int32(message.memory);
+            if (message.storageHealth != null && $Object.hasOwnProperty.call(message, "storageHealth") && message.storageHealth !== 0)
+                writer.uint32(48).int32(message.storageHealth);
             if (message.damage != null && message.damage.length)
                 for (let i = 0; i < message.damage.length; ++i)
                     writer.uint32(58).string(message.damage[i]);
-            if (message.endings != null && message.endings.length)
-                for (let i = 0; i < message.endings.length; ++i)
-                    $root.quorate.PeerExit.encode(message.endings[i], writer.uint32(66).fork(), _depth + 1).ldelim();
+            if (message.peerExits != null && message.peerExits.length)
+                for (let i = 0; i < message.peerExits.length; ++i)
+                    $root.quorate.PeerExit.encode(message.peerExits[i], writer.uint32(66).fork(), _depth + 1).ldelim();
             if (message.highestCallId != null && $Object.hasOwnProperty.call(message, "highestCallId") && !$Object.is(message.highestCallId, 0))
                 writer.uint32(73).double(message.highestCallId);
-            if (message.lastHeard != null && message.lastHeard.length)
-                for (let i = 0; i < message.lastHeard.length; ++i)
-                    $root.quorate.LastSeen.encode(message.lastHeard[i], writer.uint32(82).fork(), _depth + 1).ldelim();
-            if (message.sentHere != null && message.sentHere.length)
-                for (let i = 0; i < message.sentHere.length; ++i)
-                    $root.quorate.UnconfirmedMigration.encode(message.sentHere[i], writer.uint32(90).fork(), _depth + 1).ldelim();
+            if (message.lastSeen != null && message.lastSeen.length)
+                for (let i = 0; i < message.lastSeen.length; ++i)
+                    $root.quorate.LastSeen.encode(message.lastSeen[i], writer.uint32(82).fork(), _depth + 1).ldelim();
+            if (message.incomingMigrations != null && message.incomingMigrations.length)
+                for (let i = 0; i < message.incomingMigrations.length; ++i)
+                    $root.quorate.IncomingMigration.encode(message.incomingMigrations[i], writer.uint32(90).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -26205,9 +26205,9 @@ export const quorate = $root.quorate = (() => {
                         if (wireType !== 0)
                             break;
                         if (value = reader.int32())
-                            message.memory = value;
+                            message.storageHealth = value;
                         else
-                            delete message.memory;
+                            delete message.storageHealth;
                         continue;
                     }
                 case 7: {
@@ -26221,31 +26221,31 @@ export const quorate = $root.quorate = (() => {
                 case 2: {
                         if (wireType !== 2)
                             break;
-                        message.own = $root.quorate.NodeStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.own);
+                        message.nodeStatus = $root.quorate.NodeStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.nodeStatus);
                         continue;
                     }
                 case 3: {
                         if (wireType !== 2)
                             break;
-                        message.tableView = $root.quorate.ViewId.decode(reader, reader.size(), $undefined, _depth + 1, message.tableView);
-                        message._tableView = "tableView";
+                        message.statusView = $root.quorate.ViewId.decode(reader, reader.size(), $undefined, _depth + 1, message.statusView);
+                        message._statusView = "statusView";
                         continue;
                     }
                 case 4: {
                         if (wireType !== 1)
                             break;
                         if (!$Object.is(value = reader.double(), 0))
-                            message.tableNumber = value;
+                            message.statusNumber = value;
                         else
-                            delete message.tableNumber;
+                            delete message.statusNumber;
                         continue;
                     }
                 case 8: {
                         if (wireType !== 2)
                             break;
-                        if (!(message.endings && message.endings.length))
-                            message.endings = [];
-                        message.endings.push($root.quorate.PeerExit.decode(reader, reader.size(), $undefined, _depth + 1));
+                        if (!(message.peerExits && message.peerExits.length))
+                            message.peerExits = [];
+                        message.peerExits.push($root.quorate.PeerExit.decode(reader, reader.size(), $undefined, _depth + 1));
                         continue;
                     }
                 case 9: {
@@ -26260,17 +26260,17 @@ export const quorate = $root.quorate = (() => {
                 case 10: {
                         if (wireType !== 2)
                             break;
-                        if (!(message.lastHeard && message.lastHeard.length))
-                            message.lastHeard = [];
-                        message.lastHeard.push($root.quorate.LastSeen.decode(reader, reader.size(), $undefined, _depth + 1));
+                        if (!(message.lastSeen && message.lastSeen.length))
+                            message.lastSeen = [];
+                        message.lastSeen.push($root.quorate.LastSeen.decode(reader, reader.size(), $undefined, _depth + 1));
                         continue;
                     }
                 case 11: {
                         if (wireType !== 2)
                             break;
-                        if (!(message.sentHere && message.sentHere.length))
-                            message.sentHere = [];
-                        message.sentHere.push($root.quorate.UnconfirmedMigration.decode(reader, reader.size(), $undefined, _depth + 1));
+                        if (!(message.incomingMigrations && message.incomingMigrations.length))
+                            message.incomingMigrations = [];
+                        message.incomingMigrations.push($root.quorate.IncomingMigration.decode(reader, reader.size(), $undefined, _depth + 1));
                         continue;
                     }
                 }
@@ -26293,9 +26293,9 @@ export const quorate = $root.quorate = (() => {
         return MemberReport;
     })();
 
-    quorate.UnconfirmedMigration = (function() {
+    quorate.IncomingMigration = (function() {
 
-        const UnconfirmedMigration = function (properties) {
+        const IncomingMigration = function (properties) {
             this.operations = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
@@ -26303,11 +26303,11 @@ export const quorate = $root.quorate = (() => {
                         this[keys[i]] = properties[keys[i]];
         };
 
-        UnconfirmedMigration.prototype.node = "";
-        UnconfirmedMigration.prototype.incarnation = 0;
-        UnconfirmedMigration.prototype.operations = $util.emptyArray;
+        IncomingMigration.prototype.node = "";
+        IncomingMigration.prototype.incarnation = 0;
+        IncomingMigration.prototype.operations = $util.emptyArray;
 
-        UnconfirmedMigration.encode = function (message, writer, _depth) {
+        IncomingMigration.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
             if (_depth === $undefined)
@@ -26327,7 +26327,7 @@ export const quorate = $root.quorate = (() => {
             return writer;
         };
 
-        UnconfirmedMigration.decode = function (reader, length, _end, _depth, _target) {
+        IncomingMigration.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
             if (_depth === $undefined)
@@ -26344,7 +26344,7 @@ export const quorate = $root.quorate = (() => {
                 length = reader.len;
                 reader.len = end;
             }
-            message = _target || new $root.quorate.UnconfirmedMigration();
+            message = _target || new $root.quorate.IncomingMigration();
             while (reader.pos < end) {
                 let start = reader.pos;
                 let tag = reader.tag();
@@ -26397,7 +26397,7 @@ export const quorate = $root.quorate = (() => {
             return message;
         };
 
-        return UnconfirmedMigration;
+        return IncomingMigration;
     })();
 
     quorate.LastSeen = (function() {
@@ -26786,7 +26786,7 @@ export const quorate = $root.quorate = (() => {
         };
 
         StatusMessage.prototype.view = null;
-        StatusMessage.prototype.table = null;
+        StatusMessage.prototype.status = null;
 
         StatusMessage.encode = function (message, writer, _depth) {
             if (!writer)
@@ -26797,8 +26797,8 @@ export const quorate = $root.quorate = (() => {
                 throw $Error("max depth exceeded");
             if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
                 $root.quorate.ViewId.encode(message.view, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.table != null && $Object.hasOwnProperty.call(message, "table"))
-                $root.quorate.ClusterStatus.encode(message.table, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.status != null && $Object.hasOwnProperty.call(message, "status"))
+                $root.quorate.ClusterStatus.encode(message.status, writer.uint32(18).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -26841,7 +26841,7 @@ export const quorate = $root.quorate = (() => {
                 case 2: {
                         if (wireType !== 2)
                             break;
-                        message.table = $root.quorate.ClusterStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.table);
+                        message.status = $root.quorate.ClusterStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.status);
                         continue;
                     }
                 }
@@ -26875,7 +26875,7 @@ export const quorate = $root.quorate = (() => {
 
         Snapshot.prototype.view = null;
         Snapshot.prototype.number = 0;
-        Snapshot.prototype.table = null;
+        Snapshot.prototype.status = null;
 
         Snapshot.encode = function (message, writer, _depth) {
             if (!writer)
@@ -26888,8 +26888,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.ViewId.encode(message.view, writer.uint32(10).fork(), _depth + 1).ldelim();
             if (message.number != null && $Object.hasOwnProperty.call(message, "number") && !$Object.is(message.number, 0))
                 writer.uint32(17).double(message.number);
-            if (message.table != null && $Object.hasOwnProperty.call(message, "table"))
-                $root.quorate.ClusterStatus.encode(message.table, writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.status != null && $Object.hasOwnProperty.call(message, "status"))
+                $root.quorate.ClusterStatus.encode(message.status, writer.uint32(26).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -26941,7 +26941,7 @@ export const quorate = $root.quorate = (() => {
                 case 3: {
                         if (wireType !== 2)
                             break;
-                        message.table = $root.quorate.ClusterStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.table);
+                        message.status = $root.quorate.ClusterStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.status);
                         continue;
                     }
                 }
@@ -27078,11 +27078,11 @@ export const quorate = $root.quorate = (() => {
         };
 
         StatusChange.prototype.operation = null;
-        StatusChange.prototype.forgetOperations = null;
+        StatusChange.prototype.clearOperations = null;
         StatusChange.prototype.attributes = null;
         StatusChange.prototype.node = null;
         StatusChange.prototype.fencing = null;
-        StatusChange.prototype.wishes = null;
+        StatusChange.prototype.oneShotRequests = null;
         StatusChange.prototype.requestApplied = null;
         StatusChange.prototype.quorum = null;
         StatusChange.prototype.watchdog = null;
@@ -27092,7 +27092,7 @@ export const quorate = $root.quorate = (() => {
         let $oneOfFields;
 
         $Object.defineProperty(StatusChange.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["operation", "forgetOperations", "attributes", "node", "fencing", "wishes", "requestApplied", "quorum", "watchdog", "leases", "scheduler"]),
+            get: $util.oneOfGetter($oneOfFields = ["operation", "clearOperations", "attributes", "node", "fencing", "oneShotRequests", "requestApplied", "quorum", "watchdog", "leases", "scheduler"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -27105,16 +27105,16 @@ export const quorate = $root.quorate = (() => {
                 throw $Error("max depth exceeded");
             if (message.operation != null && $Object.hasOwnProperty.call(message, "operation"))
                 $root.quorate.OperationChange.encode(message.operation, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.forgetOperations != null && $Object.hasOwnProperty.call(message, "forgetOperations"))
-                $root.quorate.ClearOperationsChange.encode(message.forgetOperations, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.clearOperations != null && $Object.hasOwnProperty.call(message, "clearOperations"))
+                $root.quorate.ClearOperationsChange.encode(message.clearOperations, writer.uint32(18).fork(), _depth + 1).ldelim();
             if (message.attributes != null && $Object.hasOwnProperty.call(message, "attributes"))
                 $root.quorate.AttributesRequest.encode(message.attributes, writer.uint32(26).fork(), _depth + 1).ldelim();
             if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
                 $root.quorate.NodeChange.encode(message.node, writer.uint32(34).fork(), _depth + 1).ldelim();
             if (message.fencing != null && $Object.hasOwnProperty.call(message, "fencing"))
                 $root.quorate.FencingChange.encode(message.fencing, writer.uint32(42).fork(), _depth + 1).ldelim();
-            if (message.wishes != null && $Object.hasOwnProperty.call(message, "wishes"))
-                $root.quorate.OneShotRequestsChange.encode(message.wishes, writer.uint32(50).fork(), _depth + 1).ldelim();
+            if (message.oneShotRequests != null && $Object.hasOwnProperty.call(message, "oneShotRequests"))
+                $root.quorate.OneShotRequestsChange.encode(message.oneShotRequests, writer.uint32(50).fork(), _depth + 1).ldelim();
             if (message.quorum != null && $Object.hasOwnProperty.call(message, "quorum"))
                 $root.quorate.QuorumChange.encode(message.quorum, writer.uint32(58).fork(), _depth + 1).ldelim();
             if (message.watchdog != null && $Object.hasOwnProperty.call(message, "watchdog"))
@@ -27168,8 +27168,8 @@ export const quorate = $root.quorate = (() => {
                 case 2: {
                         if (wireType !== 2)
                             break;
-                        message.forgetOperations = $root.quorate.ClearOperationsChange.decode(reader, reader.size(), $undefined, _depth + 1, message.forgetOperations);
-                        message.kind = "forgetOperations";
+                        message.clearOperations = $root.quorate.ClearOperationsChange.decode(reader, reader.size(), $undefined, _depth + 1, message.clearOperations);
+                        message.kind = "clearOperations";
                         continue;
                     }
                 case 3: {
@@ -27196,8 +27196,8 @@ export const quorate = $root.quorate = (() => {
                 case 6: {
                         if (wireType !== 2)
                             break;
-                        message.wishes = $root.quorate.OneShotRequestsChange.decode(reader, reader.size(), $undefined, _depth + 1, message.wishes);
-                        message.kind = "wishes";
+                        message.oneShotRequests = $root.quorate.OneShotRequestsChange.decode(reader, reader.size(), $undefined, _depth + 1, message.oneShotRequests);
+                        message.kind = "oneShotRequests";
                         continue;
                     }
                 case 30: {
@@ -27264,13 +27264,13 @@ export const quorate = $root.quorate = (() => {
                         this[keys[i]] = properties[keys[i]];
         };
 
-        LeasesChange.prototype.word = null;
+        LeasesChange.prototype.status = null;
 
         let $oneOfFields;
 
         // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(LeasesChange.prototype, "_word", {
-            get: $util.oneOfGetter($oneOfFields = ["word"]),
+        $Object.defineProperty(LeasesChange.prototype, "_status", {
+            get: $util.oneOfGetter($oneOfFields = ["status"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -27281,8 +27281,8 @@ export const quorate = $root.quorate = (() => {
                 _depth = 0;
             if (_depth > $util.recursionLimit)
                 throw $Error("max depth exceeded");
-            if (message.word != null && $Object.hasOwnProperty.call(message, "word"))
-                $root.quorate.LeaseStatus.encode(message.word, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.status != null && $Object.hasOwnProperty.call(message, "status"))
+                $root.quorate.LeaseStatus.encode(message.status, writer.uint32(10).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -27319,8 +27319,8 @@ export const quorate = $root.quorate = (() => {
                 case 1: {
                         if (wireType !== 2)
                             break;
-                        message.word = $root.quorate.LeaseStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.word);
-                        message._word = "word";
+                        message.status = $root.quorate.LeaseStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.status);
+                        message._status = "status";
                         continue;
                     }
                 }
@@ -27446,7 +27446,7 @@ export const quorate = $root.quorate = (() => {
                         this[keys[i]] = properties[keys[i]];
         };
 
-        QuorumChange.prototype.word = null;
+        QuorumChange.prototype.status = null;
 
         QuorumChange.encode = function (message, writer, _depth) {
             if (!writer)
@@ -27455,8 +27455,8 @@ export const quorate = $root.quorate = (() => {
                 _depth = 0;
             if (_depth > $util.recursionLimit)
                 throw $Error("max depth exceeded");
-            if (message.word != null && $Object.hasOwnProperty.call(message, "word"))
-                $root.quorate.QuorumStatus.encode(message.word, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.status != null && $Object.hasOwnProperty.call(message, "status"))
+                $root.quorate.QuorumStatus.encode(message.status, writer.uint32(10).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -27493,7 +27493,7 @@ export const quorate = $root.quorate = (() => {
                 case 1: {
                         if (wireType !== 2)
                             break;
-                        message.word = $root.quorate.QuorumStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.word);
+                        message.status = $root.quorate.QuorumStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.status);
                         continue;
                     }
                 }
@@ -27987,14 +27987,14 @@ export const quorate = $root.quorate = (() => {
     quorate.OneShotRequestsChange = (function() {
 
         const OneShotRequestsChange = function (properties) {
-            this.wishes = [];
+            this.oneShotRequests = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
         };
 
-        OneShotRequestsChange.prototype.wishes = $util.emptyArray;
+        OneShotRequestsChange.prototype.oneShotRequests = $util.emptyArray;
 
         OneShotRequestsChange.encode = function (message, writer, _depth) {
             if (!writer)
@@ -28003,9 +28003,9 @@ export const quorate = $root.quorate = (() => {
                 _depth = 0;
             if (_depth > $util.recursionLimit)
                 throw $Error("max depth exceeded");
-            if (message.wishes != null && message.wishes.length)
-                for (let i = 0; i < message.wishes.length; ++i)
-                    $root.quorate.OneShotRequest.encode(message.wishes[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.oneShotRequests != null && message.oneShotRequests.length)
+                for (let i = 0; i < message.oneShotRequests.length; ++i)
+                    $root.quorate.OneShotRequest.encode(message.oneShotRequests[i], writer.uint32(10).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -28042,9 +28042,9 @@ export const quorate = $root.quorate = (() => {
                 case 1: {
                         if (wireType !== 2)
                             break;
-                        if (!(message.wishes && message.wishes.length))
-                            message.wishes = [];
-                        message.wishes.push($root.quorate.OneShotRequest.decode(reader, reader.size(), $undefined, _depth + 1));
+                        if (!(message.oneShotRequests && message.oneShotRequests.length))
+                            message.oneShotRequests = [];
+                        message.oneShotRequests.push($root.quorate.OneShotRequest.decode(reader, reader.size(), $undefined, _depth + 1));
                         continue;
                     }
                 }
@@ -28607,7 +28607,7 @@ export const quorate = $root.quorate = (() => {
         };
 
         ExecuteFence.prototype.view = null;
-        ExecuteFence.prototype.ticket = 0;
+        ExecuteFence.prototype.correlationId = 0;
         ExecuteFence.prototype.run = null;
 
         ExecuteFence.encode = function (message, writer, _depth) {
@@ -28619,8 +28619,8 @@ export const quorate = $root.quorate = (() => {
                 throw $Error("max depth exceeded");
             if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
                 $root.quorate.ViewId.encode(message.view, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket") && !$Object.is(message.ticket, 0))
-                writer.uint32(17).double(message.ticket);
+            if (message.correlationId != null && $Object.hasOwnProperty.call(message, "correlationId") && !$Object.is(message.correlationId, 0))
+                writer.uint32(17).double(message.correlationId);
             if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
                 $root.quorate.FenceAgentSpec.encode(message.run, writer.uint32(26).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -28666,9 +28666,9 @@ export const quorate = $root.quorate = (() => {
                         if (wireType !== 1)
                             break;
                         if (!$Object.is(value = reader.double(), 0))
-                            message.ticket = value;
+                            message.correlationId = value;
                         else
-                            delete message.ticket;
+                            delete message.correlationId;
                         continue;
                     }
                 case 3: {
@@ -28707,7 +28707,7 @@ export const quorate = $root.quorate = (() => {
         };
 
         ExecutedFence.prototype.view = null;
-        ExecutedFence.prototype.ticket = 0;
+        ExecutedFence.prototype.correlationId = 0;
         ExecutedFence.prototype.result = null;
 
         ExecutedFence.encode = function (message, writer, _depth) {
@@ -28719,8 +28719,8 @@ export const quorate = $root.quorate = (() => {
                 throw $Error("max depth exceeded");
             if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
                 $root.quorate.ViewId.encode(message.view, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket") && !$Object.is(message.ticket, 0))
-                writer.uint32(17).double(message.ticket);
+            if (message.correlationId != null && $Object.hasOwnProperty.call(message, "correlationId") && !$Object.is(message.correlationId, 0))
+                writer.uint32(17).double(message.correlationId);
             if (message.result != null && $Object.hasOwnProperty.call(message, "result"))
                 $root.quorate.FenceAgentResult.encode(message.result, writer.uint32(26).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -28766,9 +28766,9 @@ export const quorate = $root.quorate = (() => {
                         if (wireType !== 1)
                             break;
                         if (!$Object.is(value = reader.double(), 0))
-                            message.ticket = value;
+                            message.correlationId = value;
                         else
-                            delete message.ticket;
+                            delete message.correlationId;
                         continue;
                     }
                 case 3: {
@@ -29374,8 +29374,8 @@ export const quorate = $root.quorate = (() => {
         };
 
         WitnessFrame.prototype.hello = null;
-        WitnessFrame.prototype.question = null;
-        WitnessFrame.prototype.answer = null;
+        WitnessFrame.prototype.request = null;
+        WitnessFrame.prototype.response = null;
         WitnessFrame.prototype.goodbye = null;
         WitnessFrame.prototype.stageKey = null;
         WitnessFrame.prototype.commitKey = null;
@@ -29384,7 +29384,7 @@ export const quorate = $root.quorate = (() => {
         let $oneOfFields;
 
         $Object.defineProperty(WitnessFrame.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["hello", "question", "answer", "goodbye", "stageKey", "commitKey", "keyStored"]),
+            get: $util.oneOfGetter($oneOfFields = ["hello", "request", "response", "goodbye", "stageKey", "commitKey", "keyStored"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -29397,10 +29397,10 @@ export const quorate = $root.quorate = (() => {
                 throw $Error("max depth exceeded");
             if (message.hello != null && $Object.hasOwnProperty.call(message, "hello"))
                 $root.quorate.WitnessHello.encode(message.hello, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.question != null && $Object.hasOwnProperty.call(message, "question"))
-                $root.quorate.WitnessRequest.encode(message.question, writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.answer != null && $Object.hasOwnProperty.call(message, "answer"))
-                $root.quorate.WitnessResponse.encode(message.answer, writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.request != null && $Object.hasOwnProperty.call(message, "request"))
+                $root.quorate.WitnessRequest.encode(message.request, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.response != null && $Object.hasOwnProperty.call(message, "response"))
+                $root.quorate.WitnessResponse.encode(message.response, writer.uint32(26).fork(), _depth + 1).ldelim();
             if (message.goodbye != null && $Object.hasOwnProperty.call(message, "goodbye"))
                 $root.quorate.WitnessGoodbye.encode(message.goodbye, writer.uint32(34).fork(), _depth + 1).ldelim();
             if (message.stageKey != null && $Object.hasOwnProperty.call(message, "stageKey"))
@@ -29452,15 +29452,15 @@ export const quorate = $root.quorate = (() => {
                 case 2: {
                         if (wireType !== 2)
                             break;
-                        message.question = $root.quorate.WitnessRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.question);
-                        message.kind = "question";
+                        message.request = $root.quorate.WitnessRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.request);
+                        message.kind = "request";
                         continue;
                     }
                 case 3: {
                         if (wireType !== 2)
                             break;
-                        message.answer = $root.quorate.WitnessResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.answer);
-                        message.kind = "answer";
+                        message.response = $root.quorate.WitnessResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.response);
+                        message.kind = "response";
                         continue;
                     }
                 case 4: {
@@ -29623,9 +29623,9 @@ export const quorate = $root.quorate = (() => {
         WitnessRequest.prototype.tieBreaker = null;
         WitnessRequest.prototype.nodeIds = $util.emptyArray;
         WitnessRequest.prototype.view = null;
-        WitnessRequest.prototype.holds = false;
+        WitnessRequest.prototype.holdsLease = false;
         WitnessRequest.prototype.revision = null;
-        WitnessRequest.prototype.changing = false;
+        WitnessRequest.prototype.reconfiguring = false;
 
         let $oneOfFields;
 
@@ -29659,12 +29659,12 @@ export const quorate = $root.quorate = (() => {
                     $root.quorate.WitnessNodeId.encode(message.nodeIds[i], writer.uint32(58).fork(), _depth + 1).ldelim();
             if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
                 $root.quorate.View.encode(message.view, writer.uint32(66).fork(), _depth + 1).ldelim();
-            if (message.holds != null && $Object.hasOwnProperty.call(message, "holds") && message.holds !== false)
-                writer.uint32(72).bool(message.holds);
+            if (message.holdsLease != null && $Object.hasOwnProperty.call(message, "holdsLease") && message.holdsLease !== false)
+                writer.uint32(72).bool(message.holdsLease);
             if (message.revision != null && $Object.hasOwnProperty.call(message, "revision"))
                 $root.quorate.RevisionVersion.encode(message.revision, writer.uint32(82).fork(), _depth + 1).ldelim();
-            if (message.changing != null && $Object.hasOwnProperty.call(message, "changing") && message.changing !== false)
-                writer.uint32(88).bool(message.changing);
+            if (message.reconfiguring != null && $Object.hasOwnProperty.call(message, "reconfiguring") && message.reconfiguring !== false)
+                writer.uint32(88).bool(message.reconfiguring);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -29768,9 +29768,9 @@ export const quorate = $root.quorate = (() => {
                         if (wireType !== 0)
                             break;
                         if (value = reader.bool())
-                            message.holds = value;
+                            message.holdsLease = value;
                         else
-                            delete message.holds;
+                            delete message.holdsLease;
                         continue;
                     }
                 case 10: {
@@ -29783,9 +29783,9 @@ export const quorate = $root.quorate = (() => {
                         if (wireType !== 0)
                             break;
                         if (value = reader.bool())
-                            message.changing = value;
+                            message.reconfiguring = value;
                         else
-                            delete message.changing;
+                            delete message.reconfiguring;
                         continue;
                     }
                 }
@@ -29915,7 +29915,7 @@ export const quorate = $root.quorate = (() => {
         WitnessResponse.prototype.verdict = 0;
         WitnessResponse.prototype.leaseMs = 0;
         WitnessResponse.prototype.retryMs = 0;
-        WitnessResponse.prototype.why = "";
+        WitnessResponse.prototype.reason = "";
 
         WitnessResponse.encode = function (message, writer, _depth) {
             if (!writer)
@@ -29932,8 +29932,8 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(25).double(message.leaseMs);
             if (message.retryMs != null && $Object.hasOwnProperty.call(message, "retryMs") && !$Object.is(message.retryMs, 0))
                 writer.uint32(33).double(message.retryMs);
-            if (message.why != null && $Object.hasOwnProperty.call(message, "why") && message.why !== "")
-                writer.uint32(42).string(message.why);
+            if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                writer.uint32(42).string(message.reason);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -30007,9 +30007,9 @@ export const quorate = $root.quorate = (() => {
                         if (wireType !== 2)
                             break;
                         if ((value = reader.stringVerify()).length)
-                            message.why = value;
+                            message.reason = value;
                         else
-                            delete message.why;
+                            delete message.reason;
                         continue;
                     }
                 }

@@ -95,7 +95,7 @@ export class ClusterClient {
 
   /** Answered `done` with a token for `crm cluster join`. */
   invite(): Promise<Response> {
-    return this.ask((id) => ({ kind: "invite", id }));
+    return this.ask((id) => ({ kind: "generate-token", id }));
   }
 
   private ask(frameOf: (id: number) => ClientFrame): Promise<Response> {

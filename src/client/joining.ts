@@ -25,7 +25,7 @@ const CONNECT_MS = 3000;
 /** The node is written on every disk first. */
 const ANSWER = { sizeBytes: 1024 * 1024, withinMs: 30_000 };
 
-export type JoinAnswer = Exclude<JoinFrame, { kind: "question" }>;
+export type JoinAnswer = Exclude<JoinFrame, { kind: "request" }>;
 
 export class NoMember extends Error {}
 
@@ -81,10 +81,10 @@ function call(token: JoinToken, host: string, localAddress: string): Promise<TLS
 
 async function ask(socket: TLSSocket, guest: JoiningNode): Promise<JoinAnswer> {
   try {
-    socket.write(frame(joinFrameCodec.encode({ kind: "question", ...PROTOCOL, ...guest })));
+    socket.write(frame(joinFrameCodec.encode({ kind: "request", ...PROTOCOL, ...guest })));
     const answer = joinFrameCodec.decode(await firstFrame(socket, ANSWER));
     if (!answer.ok) throw new Error(answer.reason);
-    if (answer.value.kind === "question") throw new Error("it asks instead of answering");
+    if (answer.value.kind === "request") throw new Error("it asks instead of answering");
     return answer.value;
   } catch (error) {
     const message = `the member at ${socket.remoteAddress} gave no answer: ${(error as Error).message}`;

@@ -11,7 +11,7 @@ import { view } from "../wire/codecs/common.js";
 import { configuration } from "../wire/codecs/configuration.js";
 import { journalEntry } from "../wire/codecs/journal.js";
 import { clusterStatus } from "../wire/codecs/status.js";
-import { upgradeSavedEntry } from "../wire/legacy-names.js";
+import { upgradeSavedEntry, upgradeSavedStatus } from "../wire/legacy-names.js";
 
 /** The part of the cluster state that `crm cib new NAME withstatus` saves. */
 export type SavedStatus = Pick<ClusterState, "status" | "quorate" | "quorumNote" | "view" | "dc">;
@@ -33,7 +33,7 @@ function codecSchema<T>(codec: Codec<T>, upgrade = (value: object): object => va
   );
 }
 
-const statusSchema = codecSchema(clusterStatus);
+const statusSchema = codecSchema(clusterStatus, upgradeSavedStatus);
 
 const schedulerInputSchema = z.object({
   configuration: codecSchema(configuration),

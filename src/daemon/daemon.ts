@@ -137,9 +137,9 @@ export class Daemon {
   /** Agents run in a worker process. Lease renewals are as urgent as heartbeats and stay in this one. */
   private startExecutor(loop: Loop, lifetimes: AddressLifetimes): ExecutorProxy {
     const events: ExecutorEvents = {
-      processGone: (resource) => loop.input({ kind: "process-gone", resource }),
-      addressGone: (resource, description) => loop.input({ kind: "address-gone", resource, what: description }),
-      handoverData: (resource, text) => loop.input({ kind: "bequest", resource, text }),
+      processGone: (resource) => loop.input({ kind: "process-exited", resource }),
+      addressGone: (resource, description) => loop.input({ kind: "address-removed", resource, description }),
+      handoverData: (resource, text) => loop.input({ kind: "handover-data", resource, text }),
       addressesChanged: async (resource, addresses) => lifetimes.track(resource, addresses),
     };
     const { runDir, stateDir } = this.settings.config;

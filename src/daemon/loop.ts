@@ -24,7 +24,6 @@ import { clusterState, createNode, type NodeState, newestRevision, nextDeadline,
 import type { SchedulerJob, SchedulerResult } from "../core/planner/scheduler-job.js";
 import type { ClusterState, Response } from "../core/protocol/client-api.js";
 import type {
-  AskOutcome,
   DiskRecord,
   DiskState,
   NodeEffect,
@@ -32,8 +31,9 @@ import type {
   NodeSettings,
   OperationResult,
   OperationRun,
-  WatchdogAct,
+  WatchdogAction,
   WitnessKeyUpdate,
+  WitnessQueryOutcome,
 } from "../core/protocol/host-io.js";
 import type { PeerMessage } from "../core/protocol/peer-messages.js";
 import type { WitnessQuestion } from "../core/witness/question.js";
@@ -55,7 +55,7 @@ export interface EffectHost {
   readonly runFenceAgent: (run: FenceAgentSpec) => Promise<FenceAgentResult>;
   readonly runScheduler: (job: SchedulerJob) => Promise<SchedulerResult>;
   readonly reply: (id: number, response: Response) => void;
-  readonly askWitness: (witness: WitnessOptions, question: WitnessQuestion) => Promise<AskOutcome>;
+  readonly askWitness: (witness: WitnessOptions, question: WitnessQuestion) => Promise<WitnessQueryOutcome>;
   /** Resolves with whether the witness has stored the update. */
   readonly updateWitnessKey: (update: WitnessKeyUpdate) => Promise<boolean>;
   readonly setKeyring: (keyring: Keyring) => void;
@@ -66,7 +66,7 @@ export interface EffectHost {
   readonly storeHandoverData: (resource: ResourceId, text: string) => void;
   readonly runAlert: (run: AlertRun) => void;
   /** Returns an error message, or undefined on success. */
-  readonly controlWatchdog: (act: WatchdogAct, empty: boolean) => string | undefined;
+  readonly controlWatchdog: (act: WatchdogAction, empty: boolean) => string | undefined;
   readonly reboot: () => void;
   readonly notifyChanged: () => void;
   readonly trace: (event: TraceEvent) => void;
@@ -192,32 +192,32 @@ export class Loop {
         break;
       case "persist":
         this.inputWhenDone(host.persist(effect.record), (error) => {
-          return { kind: "persisted", ticket: effect.ticket, ...(error === undefined ? {} : { error }) };
+          return { kind: "persisted", correlationId: effect.correlationId, ...(error === undefined ? {} : { error }) };
         });
         break;
       case "run-operation":
         this.inputWhenDone(host.runOperation(effect.operation), (result) => {
-          return { kind: "operation-finished", ticket: effect.ticket, result };
+          return { kind: "operation-finished", correlationId: effect.correlationId, result };
         });
         break;
       case "run-fence-agent":
         this.inputWhenDone(host.runFenceAgent(effect.run), (result) => {
-          return { kind: "fence-agent-finished", ticket: effect.ticket, result };
+          return { kind: "fence-agent-finished", correlationId: effect.correlationId, result };
         });
         break;
-      case "think":
-        this.inputWhenDone(host.runScheduler(effect.question), (answer) => {
-          return { kind: "thought", ticket: effect.ticket, answer };
+      case "run-scheduler":
+        this.inputWhenDone(host.runScheduler(effect.job), (answer) => {
+          return { kind: "scheduler-finished", correlationId: effect.correlationId, result: answer };
         });
         break;
-      case "ask-witness":
+      case "query-witness":
         this.inputWhenDone(host.askWitness(effect.witness, effect.question), (outcome) => {
-          return { kind: "witness", number: effect.question.number, outcome };
+          return { kind: "witness-query-finished", number: effect.question.number, outcome };
         });
         break;
       case "update-witness-key":
         this.inputWhenDone(host.updateWitnessKey(effect.update), (stored) => {
-          return { kind: "witness-key-updated", ticket: effect.ticket, stored };
+          return { kind: "witness-key-updated", correlationId: effect.correlationId, stored };
         });
         break;
       case "generate-key":
@@ -229,7 +229,7 @@ export class Loop {
       case "reply":
         host.reply(effect.id, effect.response);
         break;
-      case "layout":
+      case "membership-config":
         host.setMembership(effect.layout);
         break;
       case "route":
@@ -241,14 +241,14 @@ export class Loop {
       case "lease":
         host.setAddressLifetime(effect.resource, effect.seconds);
         break;
-      case "bequest":
+      case "handover-data":
         host.storeHandoverData(effect.resource, effect.text);
         break;
       case "alert":
         host.runAlert(effect.run);
         break;
       case "watchdog":
-        this.watchdog(effect.act, effect.empty ?? false, host);
+        this.watchdog(effect.action, effect.empty ?? false, host);
         break;
       case "reboot":
         host.reboot();
@@ -261,14 +261,14 @@ export class Loop {
         break;
       case "exit":
         this.stop();
-        host.exit(effect.why, effect.final ?? false);
+        host.exit(effect.reason, effect.final ?? false);
         break;
       default:
         assertNever(effect);
     }
   }
 
-  private watchdog(act: WatchdogAct, empty: boolean, host: EffectHost): void {
+  private watchdog(act: WatchdogAction, empty: boolean, host: EffectHost): void {
     const error = host.controlWatchdog(act, empty);
     if (act === "open") this.waiting.push({ kind: "watchdog-opened", ...(error === undefined ? {} : { error }) });
   }

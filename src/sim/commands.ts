@@ -20,8 +20,8 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
   "node standby": (node) => nodeAttribute(node, { standby: "on" }),
   "node online": (node) => nodeAttribute(node, { standby: "off" }),
   "node fence": (node) => ({ kind: "fence", node }),
-  "node clearstate": (node) => ({ kind: "confirm-off", node }),
-  "fence tidy": (node) => ({ kind: "tidy-fencing", ...(node && { node }) }),
+  "node clearstate": (node) => ({ kind: "confirm-fenced", node }),
+  "fence tidy": (node) => ({ kind: "clear-fencing-history", ...(node && { node }) }),
   "resource start": (resource) => targetRole(resource, "Started"),
   "resource stop": (resource) => targetRole(resource, "Stopped"),
   "resource promote": (resource) => targetRole(resource, "Promoted"),
@@ -32,7 +32,7 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
   "resource cleanup": (resource, node) => ({ kind: "cleanup", ...narrowed(resource, node) }),
   "resource refresh": (resource, node) => ({ kind: "refresh", ...narrowed(resource, node) }),
   "resource fail": (resource, node = "") => ({ kind: "fail", resource, node }),
-  "resource check": (resource) => ({ kind: "run-by-hand", resource, operation: "monitor" }),
+  "resource check": (resource) => ({ kind: "force-operation", resource, operation: "monitor" }),
   "node votes": (node, votes) => changeLayout([{ kind: "node-votes", node, votes: Number(votes) }], `votes of ${node}`),
   "node delete": (node, force) => changeLayout([{ kind: "remove-node", node }], `delete ${node}`, force === "-F"),
   "cluster add": (node, addresses = "") =>
@@ -56,7 +56,7 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
 };
 
 function changeLayout(edits: readonly MembershipEdit[], comment: string, force = false): Request {
-  return { kind: "change-layout", edits, force, comment };
+  return { kind: "change-membership", edits, force, comment };
 }
 
 function nodeAttribute(node: string, set: Readonly<Record<string, string>>): Request {

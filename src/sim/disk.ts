@@ -36,7 +36,7 @@ interface Snapshot {
 export type DamagedFile = "epoch" | "history";
 
 const SYNC_MS = 2;
-const EMPTY: DiskState = { epoch: 0, memory: "blank", revisions: [] };
+const EMPTY: DiskState = { epoch: 0, storageHealth: "empty", revisions: [] };
 
 export class Disk {
   #state: DiskState = EMPTY;
@@ -126,8 +126,8 @@ export class Disk {
   /** A damaged epoch falls back to the newest epoch in the history. Revisions after a damaged one are lost. */
   damage(file: DamagedFile): void {
     const { epoch, revisions } = this.#state;
-    const memory = this.#state.memory === "blank" ? ("blank" as const) : ("damaged" as const);
-    const damaged = { memory, damage: [`${file} is damaged`] };
+    const memory = this.#state.storageHealth === "empty" ? ("empty" as const) : ("damaged" as const);
+    const damaged = { storageHealth: memory, damage: [`${file} is damaged`] };
     switch (file) {
       case "epoch":
         this.#become({ ...damaged, epoch: Math.max(0, ...revisions.map(({ version }) => version.epoch)), revisions });
@@ -180,7 +180,7 @@ export class Disk {
         this.#become({ ...this.#state, revisions: [...revisions, record.revision] });
         return;
       case "recovered":
-        this.#become({ ...sound, memory: "whole" });
+        this.#become({ ...sound, storageHealth: "intact" });
         return;
       default:
         assertNever(record);

@@ -321,7 +321,7 @@ export class Faults<State> {
   }
 
   #changeLayout(edits: readonly MembershipEdit[]): void {
-    this.#ask({ kind: "change-layout", edits, force: false, comment: edits.map((edit) => edit.kind).join(" ") });
+    this.#ask({ kind: "change-membership", edits, force: false, comment: edits.map((edit) => edit.kind).join(" ") });
   }
 
   #ask(request: Parameters<World<State>["request"]>[2]): void {

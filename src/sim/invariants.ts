@@ -181,9 +181,9 @@ export class Invariants {
         return;
       case "refuse":
       case "unreadable-revision":
-      case "tell-revision":
-      case "tell-fenced":
-      case "bequest":
+      case "notify-revision":
+      case "notify-fenced":
+      case "handover-data":
         return;
       case "leave": {
         const mayStay = (resource: ResourceId) => this.#manyAtOnce.has(resource) || this.#unmanaged.has(resource);

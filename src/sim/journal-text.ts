@@ -1,7 +1,7 @@
 /** The journal as scenarios print it: entry ids, kinds and fields. */
 import { formatVersion } from "../core/cib/revision.js";
 import { formatEntryId, type JournalEntry } from "../core/journal/entry.js";
-import type { JournalEvent, OrderedAction } from "../core/journal/event.js";
+import type { DispatchedAction, JournalEvent } from "../core/journal/event.js";
 import { assertNever } from "../core/model/invariant.js";
 import { storedText, type TraceFields } from "../core/model/trace.js";
 import { changeCode } from "../core/scheduler/graph.js";
@@ -31,7 +31,12 @@ function eventFields(event: JournalEvent): TraceFields {
     case "operation":
       return { action: actionCode(event), outcome: event.outcome, rc: event.rc };
     case "transition-ended":
-      return { id: event.transition, result: event.how, cause: storedText(event.why), monitors: event.looks };
+      return {
+        id: event.transition,
+        result: event.how,
+        cause: storedText(event.why),
+        monitors: event.uneventfulMonitors,
+      };
     case "revision": {
       const { version, author, orphaned, comment } = event;
       return { version: formatVersion(version), author, orphaned: orphaned || undefined, comment: storedText(comment) };
@@ -65,7 +70,7 @@ function eventFields(event: JournalEvent): TraceFields {
   }
 }
 
-function actionCode({ operation, resource, node, interval }: OrderedAction): string {
+function actionCode({ operation, resource, node, interval }: DispatchedAction): string {
   if (resource === "") return `${operation}:${node}`;
   return `${operation}${interval > 0 ? `(${interval})` : ""}:${resource}@${node}`;
 }

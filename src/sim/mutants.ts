@@ -108,13 +108,17 @@ function shotCountsAsDone({ state, effects }: Step, now: Now): Step {
   const shot = effects.find((effect) => effect.kind === "run-fence-agent" && effect.run.action !== "list");
   if (shot?.kind !== "run-fence-agent") return { state, effects };
   const result = { kind: "exited", rc: 0, output: "", exitReason: "", execMs: 0 } as const;
-  const after = productionCore.step(state, { kind: "fence-agent-finished", ticket: shot.ticket, result }, now);
+  const after = productionCore.step(
+    state,
+    { kind: "fence-agent-finished", correlationId: shot.correlationId, result },
+    now,
+  );
   return { state: after.state, effects: [...effects.filter((effect) => effect !== shot), ...after.effects] };
 }
 
 function feedsAlways({ state, effects }: Step): Step {
   if (state.watchdog.device !== "fed") return { state, effects };
-  return { state, effects: [...effects, { kind: "watchdog", act: "feed" }] };
+  return { state, effects: [...effects, { kind: "watchdog", action: "feed" }] };
 }
 
 function hasWaited(state: NodeState, { mono }: Now): NodeState {
@@ -128,7 +132,11 @@ function probesFindNothing({ state, effects }: Step, now: Now): Step {
   for (const effect of effects) {
     if (effect.kind !== "run-operation" || !isProbe(effect)) continue;
     const result = { kind: "exited", rc: OcfRc.notRunning, exitReason: "", execMs: 0, queueMs: 0 } as const;
-    const after = productionCore.step(step.state, { kind: "operation-finished", ticket: effect.ticket, result }, now);
+    const after = productionCore.step(
+      step.state,
+      { kind: "operation-finished", correlationId: effect.correlationId, result },
+      now,
+    );
     step = { state: after.state, effects: [...step.effects, ...after.effects] };
   }
   return step;
@@ -144,7 +152,7 @@ function writtenAtOnce({ state, effects }: Step, now: Now): Step {
   let step: Step = { state, effects };
   for (const effect of effects) {
     if (effect.kind !== "persist" || effect.record.kind !== "revision") continue;
-    const after = productionCore.step(step.state, { kind: "persisted", ticket: effect.ticket }, now);
+    const after = productionCore.step(step.state, { kind: "persisted", correlationId: effect.correlationId }, now);
     step = { state: after.state, effects: [...step.effects, ...after.effects] };
   }
   return step;

@@ -267,7 +267,7 @@ function join<State>(story: Story<State>, node: NodeName, address: string): read
   const admission = admitNode(dc.layout, { node, addresses: [address] });
   if (admission.kind === "known") return ["already a member"];
   if (admission.kind === "refused") return ["refused"];
-  const request = { kind: "change-layout", edits: admission.edits, force: false, comment: `join ${node}` } as const;
+  const request = { kind: "change-membership", edits: admission.edits, force: false, comment: `join ${node}` } as const;
   story.world.request(dc.self, `join ${node}`, request);
   return [];
 }
@@ -277,7 +277,7 @@ function joined<State>(story: Story<State>): readonly string[] {
   const set = dc && quorumForSize(dc.layout);
   if (!set) return ["quorum options unchanged"];
   const edits = [{ kind: "quorum", set, remove: [] }] as const;
-  story.world.request(dc.self, "joined", { kind: "change-layout", edits, force: false, comment: "joined" });
+  story.world.request(dc.self, "joined", { kind: "change-membership", edits, force: false, comment: "joined" });
   return [];
 }
 

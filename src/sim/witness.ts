@@ -13,7 +13,7 @@ import type { Millis } from "../core/model/duration.js";
 import type { NodeName } from "../core/model/names.js";
 import { type TraceEvent } from "../core/model/trace.js";
 import { formatViewId } from "../core/model/view-id.js";
-import type { AskOutcome } from "../core/protocol/host-io.js";
+import type { WitnessQueryOutcome } from "../core/protocol/host-io.js";
 import {
   type ArbiterState,
   createArbiter,
@@ -40,7 +40,7 @@ interface Connection {
   readonly node: NodeName;
   /** The number of the witness process that the connection was opened to. */
   readonly process: number;
-  readonly open: Map<number, (outcome: AskOutcome) => void>;
+  readonly open: Map<number, (outcome: WitnessQueryOutcome) => void>;
   ended: boolean;
 }
 
@@ -138,7 +138,7 @@ export class Witness {
     daemon: Endpoint,
     { address, port }: WitnessOptions,
     question: WitnessQuestion,
-    settle: (outcome: AskOutcome) => void,
+    settle: (outcome: WitnessQueryOutcome) => void,
   ): void {
     const connection = this.#connectionOf(daemon);
     connection.open.set(question.number, settle);
@@ -214,7 +214,7 @@ export class Witness {
     connection.ended = true;
     const open = [...connection.open.values()];
     connection.open.clear();
-    for (const settle of open) settle({ kind: "failed", why });
+    for (const settle of open) settle({ kind: "failed", reason: why });
   }
 
   /** The witness sees that the connection was closed. */

@@ -22,7 +22,7 @@ import { type Cause, cause, type TraceFields } from "../core/model/trace.js";
 import { sameViewId } from "../core/model/view-id.js";
 import { runSchedulerJob } from "../core/planner/scheduler-job.js";
 import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
-import type { DiskRecord, NodeEffect, NodeInput, NodeSettings, WatchdogAct } from "../core/protocol/host-io.js";
+import type { DiskRecord, NodeEffect, NodeInput, NodeSettings, WatchdogAction } from "../core/protocol/host-io.js";
 import type { PeerMessage } from "../core/protocol/peer-messages.js";
 import { heartbeatCodec, peerMessageCodec } from "../wire/message-codecs.js";
 import { runClient } from "./client.js";
@@ -326,11 +326,11 @@ export class World<State> {
     this.#stir();
     const input: NodeInput =
       how === "process"
-        ? { kind: "process-gone", resource }
+        ? { kind: "process-exited", resource }
         : {
-            kind: "address-gone",
+            kind: "address-removed",
             resource,
-            what: this.noteCause(node, cause("address-removed", [], "its address was taken away")),
+            description: this.noteCause(node, cause("address-removed", [], "its address was taken away")),
           };
     this.queue.after(LIVENESS_MS, () => this.#hand(daemon, input));
   }
@@ -386,9 +386,9 @@ export class World<State> {
     this.invariants.leaseEnded(node, resource);
     const { daemon } = this.machine(node);
     const input: NodeInput = {
-      kind: "address-gone",
+      kind: "address-removed",
       resource,
-      what: this.noteCause(node, cause("address-expired", [], "its lease has run out")),
+      description: this.noteCause(node, cause("address-expired", [], "its lease has run out")),
     };
     if (daemon && wasHere) this.#hand(daemon, input);
   }
@@ -585,25 +585,25 @@ export class World<State> {
         return;
       }
       case "persist":
-        daemon.gates.disk.pass(() => this.#persist(machine, daemon, effect.ticket, effect.record));
+        daemon.gates.disk.pass(() => this.#persist(machine, daemon, effect.correlationId, effect.record));
         return;
       case "run-operation":
-        this.#runOperation(machine, daemon, effect.ticket, effect.operation);
+        this.#runOperation(machine, daemon, effect.correlationId, effect.operation);
         return;
       case "run-fence-agent":
-        this.#runFenceAgent(machine, daemon, effect.ticket, effect.run);
+        this.#runFenceAgent(machine, daemon, effect.correlationId, effect.run);
         return;
-      case "think":
+      case "run-scheduler":
         this.queue.after(this.options.thinkingMs ?? 0, () => {
-          const answer = runSchedulerJob(effect.question);
+          const answer = runSchedulerJob(effect.job);
           const error = answer.kind === "decided" ? answer.decision.error : undefined;
           if (error) throw new Violation("every transition passes verification", { node: daemon.node, error });
-          this.#hand(daemon, { kind: "thought", ticket: effect.ticket, answer });
+          this.#hand(daemon, { kind: "scheduler-finished", correlationId: effect.correlationId, result: answer });
         });
         return;
-      case "ask-witness":
+      case "query-witness":
         this.witness.ask(daemon, effect.witness, effect.question, (outcome) => {
-          this.#hand(daemon, { kind: "witness", number: effect.question.number, outcome });
+          this.#hand(daemon, { kind: "witness-query-finished", number: effect.question.number, outcome });
         });
         return;
       // Simulated links are not encrypted, so the keys only have to differ.
@@ -614,7 +614,7 @@ export class World<State> {
       }
       case "update-witness-key":
         this.queue.after(1, () =>
-          this.#hand(daemon, { kind: "witness-key-updated", ticket: effect.ticket, stored: true }),
+          this.#hand(daemon, { kind: "witness-key-updated", correlationId: effect.correlationId, stored: true }),
         );
         return;
       case "reply":
@@ -625,7 +625,7 @@ export class World<State> {
         this.network.resume();
         return;
       case "watchdog":
-        this.#watchdog(machine, daemon, effect.act, effect.empty ?? false);
+        this.#watchdog(machine, daemon, effect.action, effect.empty ?? false);
         return;
       case "lease":
         machine.resources.lease(effect.resource, effect.seconds);
@@ -637,7 +637,7 @@ export class World<State> {
       case "keyring":
       case "changed":
       case "network-healed":
-      case "bequest":
+      case "handover-data":
         return;
       case "trace":
         this.#record(daemon.node, effect.event);
@@ -674,7 +674,7 @@ export class World<State> {
   #persist(machine: Machine<State>, daemon: Daemon<State>, ticket: number, record: DiskRecord): void {
     if (record.kind === "revision") this.invariants.persists(daemon.node, record.revision);
     machine.disk.persist(record, (error) => {
-      this.#hand(daemon, { kind: "persisted", ticket, ...(error === undefined ? {} : { error }) });
+      this.#hand(daemon, { kind: "persisted", correlationId: ticket, ...(error === undefined ? {} : { error }) });
     });
   }
 
@@ -688,7 +688,9 @@ export class World<State> {
     }
     machine.resources.run(operation, (result) => {
       if (operation.interval === 0) this.#stir();
-      daemon.gates.executor.pass(() => this.#hand(daemon, { kind: "operation-finished", ticket, result }));
+      daemon.gates.executor.pass(() =>
+        this.#hand(daemon, { kind: "operation-finished", correlationId: ticket, result }),
+      );
     });
   }
 
@@ -710,7 +712,9 @@ export class World<State> {
     this.devices.run(run, alive, (result) => {
       this.#pending--;
       if (result)
-        daemon.gates.executor.pass(() => this.#hand(daemon, { kind: "fence-agent-finished", ticket, result }));
+        daemon.gates.executor.pass(() =>
+          this.#hand(daemon, { kind: "fence-agent-finished", correlationId: ticket, result }),
+        );
     });
   }
 
@@ -730,7 +734,7 @@ export class World<State> {
   #exit(
     machine: Machine<State>,
     daemon: Daemon<State>,
-    { code, why, final }: Extract<NodeEffect, { kind: "exit" }>,
+    { code, reason: why, final }: Extract<NodeEffect, { kind: "exit" }>,
   ): void {
     this.#note(daemon.node, "world.daemon-exited", { cause: code }, `daemon ended: ${why}`);
     this.#endDaemon(machine, "exited");
@@ -758,7 +762,7 @@ export class World<State> {
     resources.cutShort(() => this.#random.chance(0.5));
   }
 
-  #watchdog(machine: Machine<State>, daemon: Daemon<State>, act: WatchdogAct, empty: boolean): void {
+  #watchdog(machine: Machine<State>, daemon: Daemon<State>, act: WatchdogAction, empty: boolean): void {
     if (act === "disarm") {
       machine.watchdog?.disarm();
       machine.emptied = empty;
@@ -862,7 +866,7 @@ function threw(node: NodeName, error: unknown): Violation {
 
 function resultFields(response: Response): TraceFields {
   if (response.kind === "refused") return { code: response.code };
-  if (response.kind === "ran") return response.timedOut ? { timedOut: true } : { rc: response.rc };
+  if (response.kind === "operation") return response.timedOut ? { timedOut: true } : { rc: response.rc };
   return {};
 }
 
@@ -872,7 +876,7 @@ function inWords(response: Response): string {
       return `done${response.message === "" ? "" : `, ${response.message}`}`;
     case "refused":
       return `refused (${response.code}): ${response.message}`;
-    case "ran":
+    case "operation":
       return `ran: ${response.timedOut ? "timed out" : `exit code ${response.rc}`}`;
     case "join-tokens":
       return `${response.tokens.length} join tokens`;
@@ -885,7 +889,7 @@ function inWords(response: Response): string {
 
 /** By an administrator who knows better, and may be wrong. */
 function saidToBeOff(request: Request): readonly NodeName[] {
-  if (request.kind === "confirm-off") return [request.node];
-  if (request.kind !== "change-layout" || !request.force) return [];
+  if (request.kind === "confirm-fenced") return [request.node];
+  if (request.kind !== "change-membership" || !request.force) return [];
   return request.edits.flatMap((edit) => (edit.kind === "remove-node" ? [edit.node] : []));
 }

@@ -38,7 +38,7 @@ export function statusJson(picture: StatusModel) {
     stalls: state.stalls.map((stall) => ({ ...stall, time: iso(stall.time) })),
     links: state.links.map((link) => ({ ...link, since: iso(link.since) })),
     resources: view.resources.map(resourceJson),
-    requests: state.status.wishes,
+    requests: state.status.oneShotRequests,
     pins: pinsInForce(picture),
     bans: state.revision.configuration.constraints.filter(({ kind, score }: { kind: string; score?: number }) => {
       return kind === "location" && (score ?? 0) < 0;

@@ -52,7 +52,7 @@ export type ClientFrame =
   | { readonly kind: "request"; readonly id: number; readonly request: Request }
   | { readonly kind: "watch"; readonly id: number }
   /** Answered with a random join token, which is valid only after a `create-token` request has recorded it. */
-  | { readonly kind: "invite"; readonly id: number };
+  | { readonly kind: "generate-token"; readonly id: number };
 
 export type ServerFrame =
   | { readonly kind: "response"; readonly id: number; readonly response: Response }
@@ -81,7 +81,7 @@ export const clientFrame = union<ClientFrame>({
   hello: { major: count, minor: count, user: text, proof: text },
   request: { id: count, request },
   watch: { id: count },
-  invite: { id: count },
+  "generate-token": { id: count },
 });
 
 export const serverFrame = union<ServerFrame>({

@@ -6,11 +6,39 @@ import { formatLegacyReason } from "./codecs/reason.js";
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
+/** Upgrades a `ClusterStatus` in its TypeScript form, as saved with scheduler inputs and shadow CIBs. */
+export function upgradeSavedStatus(status: object): object {
+  return renameField(status, "wishes", "oneShotRequests");
+}
+
+/** Upgrades a journal entry in its wire form, as stored in the state directory. */
+export function upgradeStoredEntry(entry: unknown): unknown {
+  const { event } = entry as { event: { transitionEnded?: object } };
+  if (!event.transitionEnded) return entry;
+  return { ...(entry as object), event: { transitionEnded: upgradeTransitionEnded(event.transitionEnded) } };
+}
+
 /** Upgrades a journal entry in its TypeScript form, as saved by `crm report`. */
 export function upgradeSavedEntry(entry: object): object {
   const { event } = entry as { event: JsonObject };
+  if (event.kind === "transition-ended") return { ...entry, event: upgradeTransitionEnded(event) };
+  if (event.kind === "command") return { ...entry, event: upgradeCommandEvent(event) };
   if (event.kind !== "decided") return entry;
   return { ...entry, event: { ...event, summary: (event.summary as JsonObject[]).map(upgradeSummaryLine) } };
+}
+
+function renameField(object: object, oldName: string, newName: string): object {
+  const { [oldName]: value, ...rest } = object as JsonObject;
+  return value === undefined ? object : { ...rest, [newName]: value };
+}
+
+function upgradeTransitionEnded(event: object): object {
+  return renameField(event, "looks", "uneventfulMonitors");
+}
+
+function upgradeCommandEvent(event: JsonObject): JsonObject {
+  const refused = event.refused as JsonObject | undefined;
+  return refused?.code === "already-so" ? { ...event, refused: { ...refused, code: "already-exists" } } : event;
 }
 
 /** Scheduling reasons used to be objects. */

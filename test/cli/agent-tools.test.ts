@@ -45,9 +45,9 @@ test("an agent stores values in its own property set", async () => {
   const common = "crm_attribute --type crm_config --name db_REPL -s redis_replication";
   assert.equal(
     await seen(`${common} -v lb1 -q`),
-    edit('"set":{"db_REPL":"lb1"},"remove":[],"agentsSet":"redis_replication"'),
+    edit('"set":{"db_REPL":"lb1"},"remove":[],"propertySet":"redis_replication"'),
   );
-  assert.equal(await seen(`${common} -D`), edit('"set":{},"remove":["db_REPL"],"agentsSet":"redis_replication"'));
+  assert.equal(await seen(`${common} -D`), edit('"set":{},"remove":["db_REPL"],"propertySet":"redis_replication"'));
   assert.equal(await seen(`${common} --query -q`), "crm_attribute: there is no attribute db_REPL\nexit 105");
 });
 
@@ -94,7 +94,7 @@ test("crm_node removes a stopped node", async () => {
   const edit = '{"kind":"remove-node","node":"lb3"}';
   assert.equal(
     await seen("crm_node -R lb3 -f"),
-    `INFO: removed lb3 from the cluster\nINFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid\n> {"kind":"change-layout","edits":[${edit}],"force":true,"comment":"crm_node --remove lb3"}\nexit 0`,
+    `INFO: removed lb3 from the cluster\nINFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid\n> {"kind":"change-membership","edits":[${edit}],"force":true,"comment":"crm_node --remove lb3"}\nexit 0`,
   );
 });
 

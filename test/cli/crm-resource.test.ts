@@ -134,11 +134,11 @@ test("moves, bans, cleanups", async () => {
 $ crm_resource -M -r vip -N lb2
 ! INFO: pin done
 ! INFO: Use \`crm resource clear vip\` to remove this constraint
-> {"kind":"edit","edit":{"kind":"pin","resource":"vip","node":"lb2","score":1000000},"comment":"crm_resource -M -r vip -N lb2"}
+> {"kind":"edit","edit":{"kind":"add-location","resource":"vip","node":"lb2","score":1000000},"comment":"crm_resource -M -r vip -N lb2"}
 $ crm_resource -M -r vip
 ! INFO: pin done
 ! INFO: Use \`crm resource clear vip\` to remove this constraint
-> {"kind":"edit","edit":{"kind":"pin","resource":"vip","node":"lb1","score":-1000000},"comment":"crm_resource -M -r vip"}
+> {"kind":"edit","edit":{"kind":"add-location","resource":"vip","node":"lb1","score":-1000000},"comment":"crm_resource -M -r vip"}
 $ crm_resource -M -r vip -N lb9
 ! crm_resource: Node "lb9" is not a cluster node, nearest: lb1
 exit 105
@@ -148,10 +148,10 @@ exit 64
 $ crm_resource -B -r cl-api -N lb2 --promoted
 ! INFO: pin done
 ! INFO: Use \`crm resource clear cl-api\` to remove this constraint
-> {"kind":"edit","edit":{"kind":"pin","resource":"cl-api","node":"lb2","score":-1000000,"role":"Promoted"},"comment":"crm_resource -B -r cl-api -N lb2 --promoted"}
+> {"kind":"edit","edit":{"kind":"add-location","resource":"cl-api","node":"lb2","score":-1000000,"role":"Promoted"},"comment":"crm_resource -B -r cl-api -N lb2 --promoted"}
 $ crm_resource -U -r vip -N lb2
-! INFO: clear-pins done
-> {"kind":"edit","edit":{"kind":"clear-pins","resource":"vip","node":"lb2"},"comment":"crm_resource -U -r vip -N lb2"}
+! INFO: clear-locations done
+> {"kind":"edit","edit":{"kind":"clear-locations","resource":"vip","node":"lb2"},"comment":"crm_resource -U -r vip -N lb2"}
 $ crm_resource -C -r haproxy -N lb1 -n monitor -I 10s
 ! INFO: Cleaned up haproxy on lb1
 > {"kind":"cleanup","resource":"haproxy","node":"lb1","operation":"monitor_10000"}
@@ -255,7 +255,7 @@ test("forced operations run on the local node", async () => {
     `
 $ crm_resource --force-check -r vip
 Operation monitor for vip (ocf:heartbeat:IPaddr2) returned 7 (not running)
-> {"kind":"run-by-hand","resource":"vip","operation":"monitor"}
+> {"kind":"force-operation","resource":"vip","operation":"monitor"}
 exit 7
 $ crm_resource --force-check=10 -r vip --output-as=xml
 <pacemaker-result api-version="2.25" request="crm_resource --force-check=10 -r vip --output-as=xml">
@@ -264,17 +264,17 @@ $ crm_resource --force-check=10 -r vip --output-as=xml
   </resource-agent-action>
   <status code="7" message="Not running"/>
 </pacemaker-result>
-> {"kind":"run-by-hand","resource":"vip","operation":"monitor","level":"10"}
+> {"kind":"force-operation","resource":"vip","operation":"monitor","level":"10"}
 exit 7
 $ crm_resource --force-start -r vip
 ! crm_resource: vip is active on lb1 already, and would be active twice; add --force if that is not so
 exit 107
 $ crm_resource --force-start -r vip -T 5s -f
 Operation start for vip (ocf:heartbeat:IPaddr2) returned 0 (ok)
-> {"kind":"run-by-hand","resource":"vip","operation":"start","timeoutMs":5000}
+> {"kind":"force-operation","resource":"vip","operation":"start","timeoutMs":5000}
 $ crm maintenance action vip monitor
 Operation monitor for vip (ocf:heartbeat:IPaddr2) returned 7 (not running)
-> {"kind":"run-by-hand","resource":"vip","operation":"monitor"}
+> {"kind":"force-operation","resource":"vip","operation":"monitor"}
 exit 7
 $ crm maintenance action vip moniter
 ! ERROR: maintenance.action: unknown action 'moniter', nearest: monitor

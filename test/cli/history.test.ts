@@ -119,7 +119,7 @@ const JOURNAL: readonly JournalEntry[] = [
   entry(
     id("7@lb2", 9),
     1510,
-    { kind: "transition-ended", transition: 1, how: "complete", why: "", looks: 2 },
+    { kind: "transition-ended", transition: 1, how: "complete", why: "", uneventfulMonitors: 2 },
     { cause: id("7@lb2", 2) },
   ),
   entry(id("7@lb2", 10), 60_000, {
@@ -193,7 +193,7 @@ test("latest includes the aborted transitions that precede the last one", async 
   const decided = (number: number, ms: number, why: string, summary: ReturnType<typeof moves>) =>
     entry(id("7@lb2", number), ms, { kind: "decided", transition: number, why, summary, more: 0 });
   const ended = (number: number, ms: number, how: "complete" | "stopped", of: number) => {
-    const event = { kind: "transition-ended", transition: of, how, why: "", looks: 0 } as const;
+    const event = { kind: "transition-ended", transition: of, how, why: "", uneventfulMonitors: 0 } as const;
     return entry(id("7@lb2", number), ms, event, { cause: id("7@lb2", of) });
   };
   const entries = [

@@ -25,20 +25,20 @@ after(() => daemon.close());
 function answer(request: Request): Response {
   switch (request.kind) {
     case "move":
-      if (request.to === "lb1") return refused("already-so", `${request.resource} is already on lb1`);
+      if (request.to === "lb1") return refused("already-exists", `${request.resource} is already on lb1`);
       return done(`${request.resource} moves to ${request.to}`);
     case "fence":
       return done(`${request.node} will be fenced`);
     case "replace-configuration":
       return refused("conflict", "the configuration has changed since: it was 1.4 and is 1.5; load it again");
     case "edit":
-      return done(request.edit.kind === "pin" ? "Move constraint created for g-web to lb2" : "");
-    case "change-layout":
+      return done(request.edit.kind === "add-location" ? "Move constraint created for g-web to lb2" : "");
+    case "change-membership":
       if (request.edits[0]?.kind === "remove-node" && !request.force)
         return refused("unsafe", "lb3 is a member of the cluster: stop its daemon first");
       return done("");
     case "cancel-wait-for-all":
-      return refused("already-so", "wait_for_all is off");
+      return refused("already-exists", "wait_for_all is off");
     default:
       return done("Cleaned up all resources on all nodes");
   }
@@ -146,7 +146,7 @@ exit 64
 $ crm resource move g-web lb2 --pin
 ! INFO: Move constraint created for g-web to lb2
 ! INFO: Use \`crm resource clear g-web\` to remove this constraint
-> {"kind":"edit","edit":{"kind":"pin","resource":"g-web","node":"lb2","score":1000000},"comment":"crm resource move g-web lb2 --pin"}
+> {"kind":"edit","edit":{"kind":"add-location","resource":"g-web","node":"lb2","score":1000000},"comment":"crm resource move g-web lb2 --pin"}
 $ crm resource cleanup
 ! INFO: Cleaned up all resources on all nodes
 > {"kind":"cleanup"}
@@ -475,7 +475,7 @@ votes:
   lb2                       1
   lb3                       1
 $ crm cluster quorum set two_node 0 auto_tie_breaker=1
-> {"kind":"change-layout","edits":[{"kind":"quorum","set":{"two_node":"0","auto_tie_breaker":"1"},"remove":[]}],"force":false,"comment":"crm cluster quorum set two_node 0 auto_tie_breaker=1"}
+> {"kind":"change-membership","edits":[{"kind":"quorum","set":{"two_node":"0","auto_tie_breaker":"1"},"remove":[]}],"force":false,"comment":"crm cluster quorum set two_node 0 auto_tie_breaker=1"}
 $ crm cluster quorum set two_nodes 0
 ! ERROR: cluster.quorum: unknown quorum option 'two_nodes', nearest: two_node
 exit 64
@@ -486,7 +486,7 @@ $ crm cluster quorum set allow_downscale 1
 ! ERROR: cluster.quorum: allow_downscale is not supported yet: remove nodes that shall no longer count (use \`crm node delete NODE\`)
 exit 3
 $ crm cluster quorum unset expected_votes
-> {"kind":"change-layout","edits":[{"kind":"quorum","set":{},"remove":["expected_votes"]}],"force":false,"comment":"crm cluster quorum unset expected_votes"}
+> {"kind":"change-membership","edits":[{"kind":"quorum","set":{},"remove":["expected_votes"]}],"force":false,"comment":"crm cluster quorum unset expected_votes"}
 $ crm cluster quorum lower
 ! ERROR: cluster.quorum: unknown action 'lower': use show, set, unset or cancel-wait
 exit 64
@@ -496,12 +496,12 @@ $ crm cluster quorum cancel-wait -F
 exit 108
 $ crm cluster add lb4 198.18.0.4,198.18.1.4 7 2
 ! INFO: added lb4 to the cluster; give it the current key file and a quorate.yaml that lists all nodes, then run \`crm cluster start\` there
-> {"kind":"change-layout","edits":[{"kind":"add-node","node":"lb4","id":7,"addresses":["198.18.0.4","198.18.1.4"],"votes":2}],"force":false,"comment":"crm cluster add lb4 198.18.0.4,198.18.1.4 7 2"}
+> {"kind":"change-membership","edits":[{"kind":"add-node","node":"lb4","id":7,"addresses":["198.18.0.4","198.18.1.4"],"votes":2}],"force":false,"comment":"crm cluster add lb4 198.18.0.4,198.18.1.4 7 2"}
 $ crm cluster add lb4 198.18.0.4 seven
 ! ERROR: cluster.add: the node ID must be a whole number, not 'seven'
 exit 64
 $ crm node votes lb2 3
-> {"kind":"change-layout","edits":[{"kind":"node-votes","node":"lb2","votes":3}],"force":false,"comment":"crm node votes lb2 3"}
+> {"kind":"change-membership","edits":[{"kind":"node-votes","node":"lb2","votes":3}],"force":false,"comment":"crm node votes lb2 3"}
 $ crm node votes lb2 many
 ! ERROR: node.votes: the number of votes must be a whole number, not 'many'
 exit 64
@@ -510,12 +510,12 @@ $ crm node delete lb3
 exit 107
 $ crm node delete lb3 --yes
 ! ERROR: node.delete: lb3 is a member of the cluster: stop its daemon first
-> {"kind":"change-layout","edits":[{"kind":"remove-node","node":"lb3"}],"force":false,"comment":"crm node delete lb3 --yes"}
+> {"kind":"change-membership","edits":[{"kind":"remove-node","node":"lb3"}],"force":false,"comment":"crm node delete lb3 --yes"}
 exit 107
 $ crm node delete lb3 -F
 ! INFO: removed lb3 from the cluster
 ! INFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid
-> {"kind":"change-layout","edits":[{"kind":"remove-node","node":"lb3"}],"force":true,"comment":"crm node delete lb3 -F"}
+> {"kind":"change-membership","edits":[{"kind":"remove-node","node":"lb3"}],"force":true,"comment":"crm node delete lb3 -F"}
 $ crm cluster remove lb9 -F
 ! ERROR: cluster.remove: Node "lb9" is not a cluster node, nearest: lb1
 exit 105
@@ -557,11 +557,11 @@ $ crm corosync get quorum.two_nod
 ! ERROR: corosync.get: unknown path quorum.two_nod, nearest: quorum.two_node
 exit 105
 $ crm corosync set quorum.two_node 1
-> {"kind":"change-layout","edits":[{"kind":"quorum","set":{"two_node":"1"},"remove":[]}],"force":false,"comment":"crm corosync set quorum.two_node 1"}
+> {"kind":"change-membership","edits":[{"kind":"quorum","set":{"two_node":"1"},"remove":[]}],"force":false,"comment":"crm corosync set quorum.two_node 1"}
 $ crm corosync set nodelist.node.1.quorum_votes 2
-> {"kind":"change-layout","edits":[{"kind":"node-votes","node":"lb2","votes":2}],"force":false,"comment":"crm corosync set nodelist.node.1.quorum_votes 2"}
+> {"kind":"change-membership","edits":[{"kind":"node-votes","node":"lb2","votes":2}],"force":false,"comment":"crm corosync set nodelist.node.1.quorum_votes 2"}
 $ crm corosync set nodelist.node.1.ring0_addr 198.18.0.22
-> {"kind":"change-layout","edits":[{"kind":"node-addresses","node":"lb2","addresses":["198.18.0.22"]}],"force":false,"comment":"crm corosync set nodelist.node.1.ring0_addr 198.18.0.22"}
+> {"kind":"change-membership","edits":[{"kind":"node-addresses","node":"lb2","addresses":["198.18.0.22"]}],"force":false,"comment":"crm corosync set nodelist.node.1.ring0_addr 198.18.0.22"}
 $ crm corosync set nodelist.node.9.quorum_votes 2
 ! ERROR: corosync.set: nodelist.node.9.quorum_votes: there is no such node
 exit 64

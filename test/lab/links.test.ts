@@ -151,7 +151,7 @@ await inLab(import.meta.url, () => {
     const client = await dc.connect();
     const addresses = [first, moved];
     const edits = [{ kind: "node-addresses", node: mover.name, addresses }] as const;
-    const answer = await client.request({ kind: "change-layout", edits, force: false, comment: "link 1 moves" });
+    const answer = await client.request({ kind: "change-membership", edits, force: false, comment: "link 1 moves" });
     assert.equal(answer.kind, "done", JSON.stringify(answer));
     client.close();
     await waitForFailedLinks(dc, [`1 to ${mover.name}`]);

@@ -87,7 +87,7 @@ const OF_REFUSAL: Readonly<Record<RefusalCode, number>> = {
   "no-such-object": ExitCode.noSuchObject,
   "no-quorum": ExitCode.noQuorum,
   unsafe: ExitCode.unsafe,
-  "already-so": ExitCode.alreadySo,
+  "already-exists": ExitCode.alreadySo,
   conflict: ExitCode.older,
   invalid: ExitCode.invalidConfiguration,
   "not-connected": ExitCode.disconnected,

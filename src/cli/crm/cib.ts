@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
 import { formatVersion } from "../../core/cib/revision.js";
-import { confirmation } from "../../core/protocol/client-api.js";
+import { confirmationRequest } from "../../core/protocol/client-api.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { readText } from "../operations/configuration-text.js";
@@ -102,7 +102,7 @@ async function commit(call: Invocation): Promise<number> {
   const { configuration, version } = (await shadow.inPlaceOf(live)).revision;
   const liveVersion = live.revision.version;
   if (isDeepStrictEqual(configuration, live.revision.configuration)) {
-    await session.requestLive(confirmation(live));
+    await session.requestLive(confirmationRequest(live));
     session.info(`the live configuration already matches ${shadow.name}; nothing was changed`);
     return ExitCode.ok;
   }

@@ -95,7 +95,7 @@ async function monitorDevices(session: Session, node: NodeName, state: ClusterSt
   let all = true;
   for (const device of devices) {
     const problem = await session
-      .request({ kind: "ask-device", device, question: "monitor" })
+      .request({ kind: "query-device", device, query: "monitor" })
       .then(() => "", deviceErrorMessage);
     if (problem !== "") all = false;
     session.print([`${device}: ${problem === "" ? "responding" : `not responding: ${problem}`}`]);

@@ -33,7 +33,7 @@ export async function runByHand(session: Session, wanted: RunWanted): Promise<An
   if (ACTIVATING.includes(operation) && !session.options.force) refuseSecond(state, id);
   const timeoutMs = timeoutOf(wanted.timeout);
   const { timedOut, rc, reason } = await session.runByHand({
-    kind: "run-by-hand",
+    kind: "force-operation",
     resource: id,
     operation,
     ...(timeoutMs === undefined ? {} : { timeoutMs }),

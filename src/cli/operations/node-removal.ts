@@ -11,7 +11,7 @@ export async function removeNode({ session, line }: CommandContext, name: string
   const node = knownNode(await session.state(), name);
   if (!(await session.confirm(`Do you want to remove ${node} from the cluster`))) return reportDeclined(session);
   const message = await session.request({
-    kind: "change-layout",
+    kind: "change-membership",
     edits: [{ kind: "remove-node", node }],
     force: session.options.force,
     comment: line,

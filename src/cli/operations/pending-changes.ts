@@ -10,7 +10,7 @@ import type { Configuration } from "../../core/cib/configuration.js";
 import { threeWayMerge } from "../../core/cib/editing/three-way-merge.js";
 import { formatPath } from "../../core/cib/path.js";
 import { compareVersions, formatVersion } from "../../core/cib/revision.js";
-import { type ClusterState, confirmation, type Request } from "../../core/protocol/client-api.js";
+import { type ClusterState, confirmationRequest, type Request } from "../../core/protocol/client-api.js";
 import { CommandError, RequestError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 
@@ -108,7 +108,7 @@ export class Draft {
       }
     }
     const read = this.base ?? this.unchanged;
-    if (read) await this.cluster.request(confirmation(read));
+    if (read) await this.cluster.request(confirmationRequest(read));
   }
 
   /** Rebases the changes onto the newest revision, or throws if that could overwrite another change. */

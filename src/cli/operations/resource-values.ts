@@ -3,7 +3,7 @@
 import { type AttributeSet, allResources, type Values } from "../../core/cib/configuration.js";
 import { isSecretName, OBSCURED } from "../../core/cib/passwords.js";
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
-import { confirmation } from "../../core/protocol/client-api.js";
+import { confirmationRequest } from "../../core/protocol/client-api.js";
 import { makeXmlId } from "../../formats/cib-xml/ids.js";
 import { element, textElement } from "../../formats/xml/element.js";
 import { takePicture } from "../../status/model.js";
@@ -57,7 +57,7 @@ export async function changeValue(session: Session, change: ValueChange, comment
   const id = kind === "meta" ? (cloneOf(state, typed) ?? typed) : typed;
   if (id !== typed) session.info(`${name} is kept on ${id}, the clone of ${typed}`);
   if (value === undefined && !isWritten(state, { kind, id, name })) {
-    await session.request(confirmation(state));
+    await session.request(confirmationRequest(state));
     return [];
   }
   await session.request(valueRequest({ ...change, id }, withoutSecret(comment, change)));

@@ -166,9 +166,11 @@ export class Session {
   }
 
   /** Runs an agent operation on the local node, bypassing the scheduler, and returns its result. */
-  async runByHand(request: Extract<Request, { kind: "run-by-hand" }>): Promise<Extract<Response, { kind: "ran" }>> {
+  async runByHand(
+    request: Extract<Request, { kind: "force-operation" }>,
+  ): Promise<Extract<Response, { kind: "operation" }>> {
     const response = await this.exchange(request);
-    if (response.kind === "ran") return response;
+    if (response.kind === "operation") return response;
     throw new CommandError(ExitCode.error, "the daemon answered with something else than how the operation ended");
   }
 

@@ -20,7 +20,7 @@ const LIMIT_MS = 300_000;
 export function underWay(state: ClusterState): string | undefined {
   if (state.dc === undefined) return "the cluster has no DC";
   if (state.status.schedulerError !== undefined) return describeSchedulerError(state.status.schedulerError);
-  const [wish] = state.status.wishes;
+  const [wish] = state.status.oneShotRequests;
   if (wish) return wishText(wish);
   const fencing = state.status.fencing.find((record) => record.state === "pending");
   if (fencing) return `${fencing.action} of ${fencing.target}`;

@@ -43,7 +43,7 @@ export async function doTask(session: Session, { task, timeoutMs, quiet }: Admin
     case "metadata":
       return metadata(session, task.agent);
     case "query":
-      await session.request({ kind: "ask-device", device: task.device, question: "monitor" });
+      await session.request({ kind: "query-device", device: task.device, query: "monitor" });
       return ExitCode.ok;
     case "history":
       return history(session, task.node, task.all, quiet);
@@ -55,7 +55,7 @@ export async function doTask(session: Session, { task, timeoutMs, quiet }: Admin
       return fence(session, task, timeoutMs);
     case "tidy": {
       const node = task.node === "*" ? undefined : knownNode(await session.state(), task.node);
-      session.info(await session.request({ kind: "tidy-fencing", ...(node === undefined ? {} : { node }) }));
+      session.info(await session.request({ kind: "clear-fencing-history", ...(node === undefined ? {} : { node }) }));
       return ExitCode.ok;
     }
     case "register":
@@ -66,7 +66,7 @@ export async function doTask(session: Session, { task, timeoutMs, quiet }: Admin
       return changeLevel(session, task);
     case "confirm": {
       const node = knownNode(await session.state(), task.node);
-      session.info(await session.request({ kind: "confirm-off", node }));
+      session.info(await session.request({ kind: "confirm-fenced", node }));
       return ExitCode.ok;
     }
     default:
@@ -114,7 +114,7 @@ async function reaches(session: Session, state: ClusterState, id: string, node: 
   const device = knownDevice(state, id);
   const known = reachOf(device, node);
   if (known.kind !== "ask") return known.kind === "yes";
-  const question = { kind: "ask-device", device: id, question: known.action, node } as const;
+  const question = { kind: "query-device", device: id, query: known.action, node } as const;
   const output = await session.request(question).catch((error: unknown) => {
     if (error instanceof CommandError && error.exitCode === ExitCode.error) return undefined;
     throw error;

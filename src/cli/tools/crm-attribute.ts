@@ -205,8 +205,8 @@ async function change(
   const comment = `crm_attribute ${name}`;
   switch (subject.kind) {
     case "option": {
-      const { set: agentsSet } = subject;
-      const edit = { kind: "property", ...edited, ...(agentsSet && { agentsSet }) } as const;
+      const { set: propertySet } = subject;
+      const edit = { kind: "property", ...edited, ...(propertySet && { propertySet }) } as const;
       await session.request({ kind: "edit", edit, comment });
       return;
     }

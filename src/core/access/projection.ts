@@ -47,7 +47,7 @@ export function project(response: Response, projection: Projection): Response {
     case "join-tokens":
       return { kind: "join-tokens", tokens: [] };
     case "done":
-    case "ran":
+    case "operation":
     case "refused":
       return response;
   }
@@ -88,7 +88,7 @@ function projectRevision(revision: Revision, projection: Projection): Revision {
 
 function projectStatus({ status, revision }: ClusterState, projection: Projection): ClusterStatus {
   return {
-    ...pick(status, "wishes", "quorum", "leases"),
+    ...pick(status, "oneShotRequests", "quorum", "leases"),
     ...(status.schedulerError !== undefined && { schedulerError: projection.output(status.schedulerError) }),
     nodes: mapValues(status.nodes, (node) => projectNode(node, revision.configuration, projection)),
     fencing: status.fencing.map((record) => projectFencing(record, projection)),
@@ -137,7 +137,7 @@ function projectEvent(event: JournalEvent, projection: Projection): JournalEvent
     case "operation":
       return { ...pick(event, "kind", "node", ...RESULT), exitReason: output(event.exitReason) };
     case "transition-ended":
-      return { ...pick(event, "kind", "transition", "how", "looks"), why: output(event.why) };
+      return { ...pick(event, "kind", "transition", "how", "uneventfulMonitors"), why: output(event.why) };
     case "revision":
       return { ...pick(event, "kind", "version", "author", "time", "orphaned"), comment: comment(event.comment) };
     case "fencing":

@@ -27,7 +27,7 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
       return "read";
     case "move": {
       const { resource, to, from = "" } = request;
-      return { kind: "pin", resource, node: to ?? from, score: to === undefined ? -INFINITY : INFINITY };
+      return { kind: "add-location", resource, node: to ?? from, score: to === undefined ? -INFINITY : INFINITY };
     }
     case "restart":
       return {
@@ -46,14 +46,14 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
     case "cleanup":
     case "refresh":
     case "fail":
-    case "tidy-fencing":
+    case "clear-fencing-history":
     case "set-status-attributes":
       return "status";
     case "fence":
-    case "ask-device":
-    case "run-by-hand":
-    case "confirm-off":
-    case "change-layout":
+    case "query-device":
+    case "force-operation":
+    case "confirm-fenced":
+    case "change-membership":
     case "change-credentials":
     case "get-join-tokens":
     case "cancel-wait-for-all":
@@ -74,7 +74,7 @@ export function additionalAccess(request: NonEditRequest): RequiredAccess {
       return PRIVILEGED_ATTRIBUTES.some((name) => name in request.set || request.remove.includes(name))
         ? "cib"
         : "read";
-    case "run-by-hand":
+    case "force-operation":
       return requiredAccess({ kind: "restart", resource: request.resource });
     default:
       return "read";

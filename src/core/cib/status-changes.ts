@@ -36,7 +36,7 @@ function applyChange(status: ClusterStatus, change: StatusChange, self: NodeName
   switch (change.kind) {
     case "operation":
       return changeNode(status, change.node, (node) => withOperation(node, change, change.node === self));
-    case "forget-operations":
+    case "clear-operations":
       return changeNode(status, change.node, (node) => ({
         ...node,
         operations: Object.fromEntries(Object.entries(node.operations).filter(([key]) => !change.keys.includes(key))),
@@ -50,20 +50,20 @@ function applyChange(status: ClusterStatus, change: StatusChange, self: NodeName
       return changeNode(status, change.node, () => change.status);
     case "fencing":
       return { ...status, fencing: withFencing(status.fencing, change.record) };
-    case "wishes":
-      return { ...status, wishes: change.wishes };
+    case "one-shot-requests":
+      return { ...status, oneShotRequests: change.oneShotRequests };
     case "request-applied":
       if (change.node === undefined) return withRequestId(status, change.id);
       return changeNode(status, change.node, (node) => withRequestId(node, change.id));
     case "quorum":
-      return { ...status, quorum: change.word };
+      return { ...status, quorum: change.status };
     case "scheduler": {
       const { schedulerError: _before, ...rest } = status;
       return change.error === undefined ? rest : { ...rest, schedulerError: change.error };
     }
     case "leases": {
       const { leases: _before, ...rest } = status;
-      return change.word ? { ...rest, leases: change.word } : rest;
+      return change.status ? { ...rest, leases: change.status } : rest;
     }
     case "watchdog":
       return changeNode(status, change.node, (node) => ({ ...node, watchdogMs: change.watchdogMs }));
@@ -114,21 +114,21 @@ function withFencing(before: readonly FencingRecord[], record: FencingRecord): r
 /** One change to the status. Changes carry absolute values, so applying one twice is harmless. */
 export type StatusChange =
   | { readonly kind: "operation"; readonly node: NodeName; readonly key: string; readonly record: OperationRecord }
-  | { readonly kind: "forget-operations"; readonly node: NodeName; readonly keys: readonly string[] }
+  | { readonly kind: "clear-operations"; readonly node: NodeName; readonly keys: readonly string[] }
   | { readonly kind: "attributes"; readonly node: NodeName; readonly set: Values; readonly remove: readonly string[] }
   | { readonly kind: "node"; readonly node: NodeName; readonly status: NodeStatus }
   | { readonly kind: "fencing"; readonly record: FencingRecord }
   | { readonly kind: "request-applied"; readonly id: string; readonly node?: NodeName }
-  | { readonly kind: "wishes"; readonly wishes: readonly OneShotRequest[] }
-  | { readonly kind: "quorum"; readonly word: QuorumStatus }
+  | { readonly kind: "one-shot-requests"; readonly oneShotRequests: readonly OneShotRequest[] }
+  | { readonly kind: "quorum"; readonly status: QuorumStatus }
   | { readonly kind: "scheduler"; readonly error?: string }
-  | { readonly kind: "leases"; readonly word?: LeaseStatus }
+  | { readonly kind: "leases"; readonly status?: LeaseStatus }
   | { readonly kind: "watchdog"; readonly node: NodeName; readonly watchdogMs: Millis };
 
 export function clearingChanges(node: NodeName, { attributes, operations }: RecordsToClear): readonly StatusChange[] {
   return [
     ...(attributes.length > 0 ? [{ kind: "attributes" as const, node, set: {}, remove: attributes }] : []),
-    ...(operations.length > 0 ? [{ kind: "forget-operations" as const, node, keys: operations }] : []),
+    ...(operations.length > 0 ? [{ kind: "clear-operations" as const, node, keys: operations }] : []),
   ];
 }
 

@@ -18,7 +18,7 @@ export interface ClusterStatus {
   /** Newest last, bounded. */
   readonly fencing: readonly FencingRecord[];
   /** Unfinished move, restart and fence requests. */
-  readonly wishes: readonly OneShotRequest[];
+  readonly oneShotRequests: readonly OneShotRequest[];
   /** The ids of the latest move requests, oldest first. */
   readonly requestIds?: readonly string[];
   /** Absent until a DC has evaluated quorum. */

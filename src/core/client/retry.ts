@@ -46,7 +46,7 @@ export function nextAttempt({ request, id, since, doubt }: Submission): Request 
 
 /** How long to wait for the answer to one attempt. Undefined for requests that run an agent, which has its own timeout. */
 export function answerTimeout({ kind }: Request): Millis | undefined {
-  return kind === "run-by-hand" || kind === "ask-device" ? undefined : ANSWER_TIMEOUT_MS;
+  return kind === "force-operation" || kind === "query-device" ? undefined : ANSWER_TIMEOUT_MS;
 }
 
 type Failure = Extract<AttemptResult, { kind: "refused" | "not-sent" | "no-answer" }>;

@@ -25,7 +25,7 @@ export function admitNode(membership: MembershipConfig, { node, addresses }: Joi
   if (!known) return { kind: "new", edits: [...disableTwoNode(membership), { kind: "add-node", node, addresses }] };
   if (known.addresses.join() === addresses.join()) return { kind: "known" };
   const message = `${node} is a node of this cluster already, at ${known.addresses.join(", ")}: give this machine another host name, or take that node out with: crm cluster remove ${node}`;
-  return { kind: "refused", code: "already-so", message };
+  return { kind: "refused", code: "already-exists", message };
 }
 
 /** A third node ends `two_node`, and with it `wait_for_all`: after a power failure, two of three nodes suffice. */

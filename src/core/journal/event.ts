@@ -36,7 +36,7 @@ export type JournalEvent =
     }
   /** A scheduler run failed. Without `error`: the scheduler works again. */
   | { readonly kind: "scheduler"; readonly error?: string }
-  | { readonly kind: "ordered"; readonly actions: readonly OrderedAction[] }
+  | { readonly kind: "ordered"; readonly actions: readonly DispatchedAction[] }
   | {
       readonly kind: "operation";
       readonly resource: ResourceId;
@@ -56,7 +56,7 @@ export type JournalEvent =
       readonly transition: number;
       readonly how: "complete" | "failed" | "stopped";
       readonly why: string;
-      readonly looks: number;
+      readonly uneventfulMonitors: number;
     }
   | {
       readonly kind: "revision";
@@ -72,7 +72,7 @@ export type JournalEvent =
   | {
       readonly kind: "command";
       readonly author: string;
-      readonly command: AskedCommand;
+      readonly command: CommandSummary;
       readonly refused?: CommandRefusal;
     }
   /** The node of the entry was not run for that long. */
@@ -80,7 +80,7 @@ export type JournalEvent =
   /** Of the node of the entry. `damaged`: found so at its start; `refuses`: takes no more writes; `works`: takes them again. */
   | {
       readonly kind: "disk";
-      readonly what: DiskPart;
+      readonly what: DiskComponent;
       readonly condition: "damaged" | "refuses" | "works";
       readonly detail: string;
     }
@@ -110,10 +110,10 @@ export interface CommandRefusal {
   readonly message: string;
 }
 
-export type DiskPart = "epoch" | "configuration" | "journal" | "state";
+export type DiskComponent = "epoch" | "configuration" | "journal" | "state";
 
 /** An operation of an agent, or the shot at a node: then `resource` is empty. */
-export interface OrderedAction {
+export interface DispatchedAction {
   readonly resource: ResourceId;
   readonly operation: string;
   readonly interval: Millis;
@@ -121,7 +121,7 @@ export interface OrderedAction {
 }
 
 /** What was asked, without values: some are secrets, and what a configuration became is in its revisions. */
-export interface AskedCommand {
+export interface CommandSummary {
   /** The kind of the request (core/protocol/client-api.ts). */
   readonly request: string;
   readonly resource?: ResourceId;

@@ -1,6 +1,6 @@
 /** Bounds the text that a client can put into the journal. */
 import { mapValues } from "../model/records.js";
-import type { AskedCommand } from "./event.js";
+import type { CommandSummary } from "./event.js";
 
 export interface TextLimits {
   /** Characters in a comment or message. */
@@ -18,7 +18,7 @@ export function truncate(text: string, length: number): string {
   return text.length > length ? `${text.slice(0, length - 1).replace(/[\ud800-\udbff]$/, "")}…` : text;
 }
 
-export function truncateCommand(command: AskedCommand, limits: TextLimits): AskedCommand {
+export function truncateCommand(command: CommandSummary, limits: TextLimits): CommandSummary {
   const { request, names, comment, ...subject } = command;
   const name = (text: string) => truncate(text, limits.name);
   return {

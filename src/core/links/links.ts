@@ -225,7 +225,7 @@ function judgeOnly(state: LinksState, heard: readonly Member[], wall: number): L
   return { state: changed(state.peers.reduce(step, state), { judgedBy: heard }), effects: NONE };
 }
 
-function deafTo(self: NodeName, { deafOn }: Heartbeat): readonly number[] {
+function deafTo(self: NodeName, { downLinks: deafOn }: Heartbeat): readonly number[] {
   for (const entry of deafOn) if (entry.node === self) return entry.links;
   return NONE;
 }

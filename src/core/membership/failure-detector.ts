@@ -84,29 +84,29 @@ function newsOf(self: NodeName, peer: Peer, known: Peer | undefined, late: boole
 function saysTheSame(state: MembershipState, known: Peer, heartbeat: Heartbeat): boolean {
   return (
     known.incarnation === heartbeat.incarnation &&
-    known.acting === heartbeat.acting &&
-    known.fit === heartbeat.fit &&
+    known.acting === heartbeat.inView &&
+    known.fit === heartbeat.eligible &&
     known.epoch === heartbeat.epoch &&
     heartbeat.epoch <= state.highestEpoch &&
     (known.astraySince === Number.POSITIVE_INFINITY) === actsWithUs(state, heartbeat) &&
     sameViewId(known.view, heartbeat.view) &&
-    sameMembers(known.heard, heartbeat.heard) &&
-    sameMembers(known.silent, heartbeat.silent) &&
+    sameMembers(known.heard, heartbeat.reachable) &&
+    sameMembers(known.silent, heartbeat.unreachable) &&
     known.overdue.length === 0 &&
     heartbeat.overdue.length === 0
   );
 }
 
 function peerFrom(state: MembershipState, known: Peer | undefined, heartbeat: Heartbeat, now: number): Peer {
-  const { incarnation, view, acting, fit, overdue } = heartbeat;
+  const { incarnation, view, inView: acting, eligible: fit, overdue } = heartbeat;
   const same = known?.incarnation === incarnation ? known : undefined;
-  const heard = same && sameMembers(same.heard, heartbeat.heard) ? same.heard : heartbeat.heard;
+  const heard = same && sameMembers(same.heard, heartbeat.reachable) ? same.heard : heartbeat.reachable;
   return {
     incarnation,
     heard,
     hears: same?.heard === heard ? same.hears : recognised(state, heard),
     overdue,
-    silent: same && sameMembers(same.silent, heartbeat.silent) ? same.silent : heartbeat.silent,
+    silent: same && sameMembers(same.silent, heartbeat.unreachable) ? same.silent : heartbeat.unreachable,
     ...(view ? { view } : {}),
     acting,
     fit,
@@ -116,7 +116,7 @@ function peerFrom(state: MembershipState, known: Peer | undefined, heartbeat: He
   };
 }
 
-function actsWithUs(state: MembershipState, { acting, view }: Pick<Heartbeat, "acting" | "view">): boolean {
+function actsWithUs(state: MembershipState, { inView: acting, view }: Pick<Heartbeat, "inView" | "view">): boolean {
   return acting && sameViewId(view, state.view?.id);
 }
 

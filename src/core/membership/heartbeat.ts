@@ -12,28 +12,28 @@ export interface Heartbeat {
   /** Counts the heartbeats of that incarnation: the same on every link. One that comes after a higher one is old news. */
   readonly number: number;
   /** Whom the sender has heard within a token, in which incarnation. */
-  readonly heard: readonly Member[];
+  readonly reachable: readonly Member[];
   /** Of those, from whom nothing came for longer than it should, at the moment of sending. Empty in good weather. */
   readonly overdue: readonly Overdue[];
   /** Whom the sender knew once and does not hear now. A daemon that finds itself here as it never was has an old disk. */
-  readonly silent: readonly Member[];
+  readonly unreachable: readonly Member[];
   /** The last view that the sender installed. */
   readonly view?: ViewId;
   /** Still in that view; false from the moment in which it proposes or promises another one, or counts itself out. */
-  readonly acting: boolean;
+  readonly inView: boolean;
   /** False if the sender cannot write epochs or has withdrawn (peers/progress.ts): the others form views without it. */
-  readonly fit: boolean;
+  readonly eligible: boolean;
   /** The highest epoch that the sender has promised. */
   readonly epoch: number;
   /** The newest revision in force at the sender. */
   readonly revision: RevisionVersion;
   /** The links on which the sender does not hear a peer that it hears on others. Empty while all links work. */
-  readonly deafOn: readonly DownLinks[];
+  readonly downLinks: readonly DownLinks[];
   /** The worst one of the last minutes. */
   readonly stall?: Stall;
   /** Where nodes are guarded by watchdogs, or hold leases. */
-  readonly watch?: HeartbeatAcks;
-  readonly machine?: PeerInfo;
+  readonly acks?: HeartbeatAcks;
+  readonly peerInfo?: PeerInfo;
   /** Absent while the sender has none. */
   readonly faults?: readonly NodeFault[];
 }
@@ -53,7 +53,7 @@ export interface PeerInfo {
 /** What proves to a node that it is wanted (quorum/membership-lease.ts). */
 export interface HeartbeatAcks {
   /** The sender is guarded: its machine is reset unless its peers go on saying this. */
-  readonly fed: boolean;
+  readonly watchdogArmed: boolean;
   /** Its view is quorate, as far as it knows; the DC's word is what counts. */
   readonly quorate: boolean;
   /** In the order of `heard`: the highest number of a heartbeat that came from each, 0 for none. */

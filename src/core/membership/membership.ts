@@ -170,23 +170,23 @@ export function membershipDeadline(state: MembershipState): number {
 /** After a review. `more`: what a heartbeat says beside membership. All heartbeats are of one shape: they are read often. */
 export function heartbeatOf(
   state: MembershipState,
-  more: Pick<Heartbeat, "number" | "revision" | "deafOn" | "stall" | "watch" | "machine" | "faults">,
+  more: Pick<Heartbeat, "number" | "revision" | "downLinks" | "stall" | "acks" | "peerInfo" | "faults">,
 ): Heartbeat {
   return {
     incarnation: state.settings.incarnation,
     number: more.number,
-    heard: state.heard,
+    reachable: state.heard,
     overdue: overdueNow(state, state.reviewedAt),
-    silent: state.silent,
+    unreachable: state.silent,
     view: state.view?.id,
-    acting: state.acting,
-    fit: state.fit && state.exclusions.withdrawal === "none",
+    inView: state.acting,
+    eligible: state.fit && state.exclusions.withdrawal === "none",
     epoch: state.promised,
     revision: more.revision,
-    deafOn: more.deafOn,
+    downLinks: more.downLinks,
     stall: more.stall,
-    watch: more.watch,
-    machine: more.machine,
+    acks: more.acks,
+    peerInfo: more.peerInfo,
     faults: more.faults,
   };
 }

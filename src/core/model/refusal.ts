@@ -8,7 +8,7 @@ export type RefusalCode =
   | "no-such-object" // 105
   | "no-quorum" // 106
   | "unsafe" // 107
-  | "already-so" // 108
+  | "already-exists" // 108
   | "conflict" // 103
   | "invalid" // 78
   | "not-connected" // 102

@@ -15,16 +15,16 @@ import { watchWord } from "./quorum/membership-lease.js";
 export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): void {
   if (to.length === 0) return;
   const { state } = context;
-  const { number, deafOn } = countHeartbeat(context);
+  const { number, downLinks: deafOn } = countHeartbeat(context);
   const faults = state.progress.faults[context.self];
   const heartbeat = heartbeatOf(state.membership, {
     number,
-    deafOn,
+    downLinks: deafOn,
     revision: newestRevision(state).version,
     stall: worstStall(state, context.now.mono),
-    watch: needsHeartbeatAcks(state) ? watchWord(context, number, isWatchdogArmed(state)) : undefined,
+    acks: needsHeartbeatAcks(state) ? watchWord(context, number, isWatchdogArmed(state)) : undefined,
     faults: faults?.length ? faults : undefined,
-    machine: machineWord(context),
+    peerInfo: machineWord(context),
   });
   context.emit({ kind: "heartbeat", to, heartbeat });
 }

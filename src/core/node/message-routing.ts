@@ -39,16 +39,16 @@ import { driveMembership } from "./view-changes.js";
 export function handleMessage(context: StepContext, from: NodeName, incarnation: number, message: PeerMessage): void {
   if (!isPermittedSender(context.state, { node: from, incarnation }, message)) return;
   switch (message.kind) {
-    case "tell-revision":
+    case "notify-revision":
       takeTold(context, message.revision);
       return;
     case "unreadable-revision":
       exitIfOutdated(context, rejectRevision(context, message));
       return;
-    case "tell-fenced":
+    case "notify-fenced":
       if (isFencedHere(context, message.incarnation)) endFenced(context, from);
       return;
-    case "bequest":
+    case "handover-data":
       inherit(context, message.resource, message.text);
       return;
     case "propose":
@@ -72,10 +72,10 @@ type ViewMessage = Exclude<
       | "refuse"
       | "install"
       | "leave"
-      | "tell-revision"
+      | "notify-revision"
       | "unreadable-revision"
-      | "tell-fenced"
-      | "bequest";
+      | "notify-fenced"
+      | "handover-data";
   }
 >;
 
@@ -83,7 +83,7 @@ type ViewMessage = Exclude<
 function handleViewMessage(context: StepContext, from: NodeName, message: ViewMessage): void {
   switch (message.kind) {
     case "fetch-revision":
-    case "fetch-table":
+    case "fetch-status":
     case "snapshot":
     case "change-status":
     case "write-revision":
@@ -118,7 +118,7 @@ type MessageFromDc = Extract<
   {
     kind:
       | "fetch-revision"
-      | "fetch-table"
+      | "fetch-status"
       | "snapshot"
       | "change-status"
       | "write-revision"
@@ -137,8 +137,8 @@ function handleMessageFromDc(context: StepContext, order: MessageFromDc): void {
       if (revision) context.send([dc], { kind: "revision", view: order.view, revision });
       return;
     }
-    case "fetch-table":
-      context.send([dc], { kind: "table", view: order.view, table: context.state.status });
+    case "fetch-status":
+      context.send([dc], { kind: "status", view: order.view, status: context.state.status });
       return;
     case "snapshot":
       handleSnapshot(context, order);
@@ -177,7 +177,7 @@ function handleStatusChanges(context: StepContext, order: Extract<MessageFromDc,
 /** The DC's table; but of its own operations a node knows more than anyone. */
 function handleSnapshot(context: StepContext, order: Extract<MessageFromDc, { kind: "snapshot" }>): void {
   const before = context.state.status;
-  installSnapshot(context, order.table);
+  installSnapshot(context, order.status);
   followVerdict(context, order, before);
   acknowledge(context, order, "");
 }
@@ -188,14 +188,14 @@ type MessageToDc = Extract<
     kind:
       | "report"
       | "revision"
-      | "table"
+      | "status"
       | "acknowledge"
       | "executed"
       | "executed-fence"
       | "request"
       | "unreadable-request"
       | "request-shutdown"
-      | "guarded";
+      | "watchdog-armed";
   }
 >;
 
@@ -207,8 +207,8 @@ function handleMessageToDc(context: StepContext, from: NodeName, message: Messag
     case "revision":
       takeRevision(context, message.revision);
       return;
-    case "table":
-      takeTable(context, from, message.table);
+    case "status":
+      takeTable(context, from, message.status);
       return;
     case "acknowledge":
       handleAcknowledgement(context, from, message.number, message.error);
@@ -219,7 +219,7 @@ function handleMessageToDc(context: StepContext, from: NodeName, message: Messag
     case "executed-fence":
       // one that comes too early is told again: the fencer repeats its orders as soon as the view is ready
       if (context.dc.phase !== "ready") return;
-      driveFencer(context, { kind: "agent-finished", ticket: message.ticket, result: message.result });
+      driveFencer(context, { kind: "agent-finished", ticket: message.correlationId, result: message.result });
       return;
     case "request":
       takeRequest(context, { from, id: message.id, author: message.author, request: message.request });
@@ -230,7 +230,7 @@ function handleMessageToDc(context: StepContext, from: NodeName, message: Messag
     case "request-shutdown":
       prepareShutdown(context, from);
       return;
-    case "guarded":
+    case "watchdog-armed":
       takeGuarded(context, from, message.watchdogMs);
       return;
     default:

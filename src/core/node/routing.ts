@@ -66,30 +66,31 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       noteCarrier(context, input.lostOn);
       return;
     case "persisted":
-      handlePersisted(context, input.ticket, input.error);
+      handlePersisted(context, input.correlationId, input.error);
       return;
     case "operation-finished": {
       const result = maskExitReason(input.result, newestRevision(context.state));
-      if (!ranByHand(context, input.ticket, result) && !repairFinished(context, input.ticket, result))
-        operationFinished(context, input.ticket, result);
+      if (!ranByHand(context, input.correlationId, result) && !repairFinished(context, input.correlationId, result))
+        operationFinished(context, input.correlationId, result);
       endIfEmptied(context);
       return;
     }
     case "fence-agent-finished": {
       const result = maskExitReason(input.result, newestRevision(context.state));
-      if (!deviceAnswered(context, input.ticket, result)) fenceAgentFinished(context, input.ticket, result);
+      if (!deviceAnswered(context, input.correlationId, result))
+        fenceAgentFinished(context, input.correlationId, result);
       return;
     }
-    case "thought":
-      if (context.state.dc) handleSchedulerResult(context, input.ticket, input.answer);
+    case "scheduler-finished":
+      if (context.state.dc) handleSchedulerResult(context, input.correlationId, input.result);
       return;
     case "watchdog-opened":
       watchdogOpened(context, input.error);
       return;
-    case "witness":
+    case "witness-query-finished":
       takeOutcome(context, input.number, input.outcome);
       return;
-    case "process-gone":
+    case "process-exited":
       context.trace(
         "warn",
         "operation.process-exited",
@@ -98,10 +99,10 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       );
       triggerMonitor(context, input.resource);
       return;
-    case "address-gone":
-      addressGone(context, input.resource, input.what);
+    case "address-removed":
+      addressGone(context, input.resource, input.description);
       return;
-    case "bequest":
+    case "handover-data":
       publishHandoverData(context, input.resource, input.text);
       return;
     case "request": {
@@ -116,7 +117,7 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       keyGenerated(context, input.key);
       return;
     case "witness-key-updated":
-      witnessKeyUpdated(context, input.ticket, input.stored);
+      witnessKeyUpdated(context, input.correlationId, input.stored);
       return;
     case "shutdown":
       beginShutdown(context);
@@ -142,7 +143,7 @@ function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind:
   if (exitIfOutdated(context, checkRequiredLevel(context, input.heartbeat))) return;
   hearStall(context, input.from, input.heartbeat);
   hearMachine(context, input.from, input.heartbeat);
-  if (input.heartbeat.watch || needsHeartbeatAcks(context.state)) hearWatch(context, input.from, input.heartbeat);
+  if (input.heartbeat.acks || needsHeartbeatAcks(context.state)) hearWatch(context, input.from, input.heartbeat);
   hearAfterEnding(context, input.from, input.heartbeat.incarnation);
   if (observePeer(context, input)) updateExclusions(context);
   driveMembership(context, input);
@@ -222,11 +223,11 @@ function handleClientRequest(context: StepContext, input: Extract<NodeInput, { k
     context.reply(id, { kind: "join-tokens", tokens: listJoinTokens(context) });
     return;
   }
-  if (request.kind === "ask-device") {
+  if (request.kind === "query-device") {
     askDevice(context, id, request);
     return;
   }
-  if (request.kind === "run-by-hand") {
+  if (request.kind === "force-operation") {
     runByHand(context, id, author, request);
     return;
   }

@@ -43,7 +43,7 @@ export function exitIfOutdated(context: StepContext, why: string | undefined): b
   const isFollower = actingView(context.state.membership) !== undefined && !context.state.dc;
   setShutdownState(context, { outdated: why });
   if (isFollower) beginShutdown(context);
-  else context.emit({ kind: "exit", code: "outdated", why, final: true });
+  else context.emit({ kind: "exit", code: "outdated", reason: why, final: true });
   return !isFollower;
 }
 
@@ -75,8 +75,8 @@ export function completeShutdown(context: StepContext): void {
   const { outdated } = context.state;
   context.emit(
     outdated
-      ? { kind: "exit", code: "outdated", why: outdated, final: true }
-      : { kind: "exit", code: "shutdown", why: "stopped as asked" },
+      ? { kind: "exit", code: "outdated", reason: outdated, final: true }
+      : { kind: "exit", code: "shutdown", reason: "stopped as asked" },
   );
 }
 

@@ -42,7 +42,7 @@ function applyMembershipEffect(context: StepContext, effect: MembershipEffect): 
       context.persist({ kind: "incarnation", incarnation: effect.incarnation }, { kind: "incarnation" });
       return;
     case "start-anew":
-      context.emit({ kind: "exit", code: "new-incarnation", why: effect.why });
+      context.emit({ kind: "exit", code: "new-incarnation", reason: effect.why });
       return;
     case "installed":
       enterView(context, effect.view);

@@ -21,10 +21,10 @@ import type { ExitCode } from "../model/ocf.js";
 import type { RefusalCode } from "../model/refusal.js";
 import type { MembershipEdit } from "../quorum/membership-edits.js";
 
-export type Request = RequestBody & { readonly attempt?: Attempt };
+export type Request = RequestBody & { readonly attempt?: RequestAttempt };
 
 /** Identifies a write across retries, so that the DC applies it at most once (requests/deduplication.ts). */
-export interface Attempt {
+export interface RequestAttempt {
   /** Random, and the same in every attempt of one write. */
   readonly id: string;
   /** Present if an earlier attempt may have been applied: a version that the client saw before its first attempt. */
@@ -46,28 +46,28 @@ export const REQUEST_CLASSES: Readonly<
   "get-history": "read",
   "get-journal": "read",
   "get-join-tokens": "read",
-  "ask-device": "read",
+  "query-device": "read",
   "confirm-configuration": "read",
   "replace-configuration": "revision",
   edit: "revision",
   "change-secret": "revision",
-  "change-layout": "revision",
+  "change-membership": "revision",
   "change-credentials": "revision",
   move: "status",
   "set-status-attributes": "status",
   cleanup: "idempotent",
   refresh: "idempotent",
-  "tidy-fencing": "idempotent",
+  "clear-fencing-history": "idempotent",
   "cancel-wait-for-all": "idempotent",
   restart: "once",
   fence: "once",
   fail: "once",
-  "confirm-off": "once",
-  "run-by-hand": "once",
+  "confirm-fenced": "once",
+  "force-operation": "once",
 };
 
 /** The request to send instead of a write when `state` shows that there is nothing to change. */
-export function confirmation({ revision, view, quorate }: ClusterState): Request {
+export function confirmationRequest({ revision, view, quorate }: ClusterState): Request {
   return { kind: "confirm-configuration", version: revision.version, epoch: quorate && view ? view.id.epoch : 0 };
 }
 
@@ -116,14 +116,14 @@ export type RequestBody =
     }
   /** What a fence device answers to the node that is asked; `status` is about a node, the others about none. */
   | {
-      readonly kind: "ask-device";
+      readonly kind: "query-device";
       readonly device: ResourceId;
-      readonly question: "monitor" | "list" | "status";
+      readonly query: "monitor" | "list" | "status";
       readonly node?: NodeName;
     }
   /** An operation of the asked node's agent, past the cluster (core/node/executor/forced-operations.ts). `level`: OCF_CHECK_LEVEL. */
   | {
-      readonly kind: "run-by-hand";
+      readonly kind: "force-operation";
       readonly resource: ResourceId;
       readonly operation: string;
       readonly timeoutMs?: Millis;
@@ -132,9 +132,9 @@ export type RequestBody =
   /** The resource counts as failed where it is active: it is recovered as if its monitor had said so. */
   | { readonly kind: "fail"; readonly resource: ResourceId; readonly node: NodeName }
   /** What has ended of the fencing of a node, or of all, is shown no longer. */
-  | { readonly kind: "tidy-fencing"; readonly node?: NodeName }
+  | { readonly kind: "clear-fencing-history"; readonly node?: NodeName }
   /** An administrator says that the node is off. */
-  | { readonly kind: "confirm-off"; readonly node: NodeName }
+  | { readonly kind: "confirm-fenced"; readonly node: NodeName }
   /** Attributes that last until the node restarts. */
   | {
       readonly kind: "set-status-attributes";
@@ -146,7 +146,7 @@ export type RequestBody =
     }
   /** All of them at once. `force`: also what is refused as unsafe, where an administrator knows better. */
   | {
-      readonly kind: "change-layout";
+      readonly kind: "change-membership";
       readonly edits: readonly MembershipEdit[];
       readonly force: boolean;
       readonly comment: string;
@@ -182,7 +182,7 @@ export type Response =
   | { readonly kind: "history"; readonly revisions: readonly Revision[] }
   | { readonly kind: "journal"; readonly entries: readonly JournalEntry[] }
   | { readonly kind: "join-tokens"; readonly tokens: readonly JoinTokenInfo[] }
-  | { readonly kind: "ran"; readonly timedOut: boolean; readonly rc: ExitCode; readonly reason: string }
+  | { readonly kind: "operation"; readonly timedOut: boolean; readonly rc: ExitCode; readonly reason: string }
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string }; // 1
 
 /** One node's picture of its cluster. */
@@ -212,10 +212,10 @@ export interface ClusterState {
   /** Partial failures that this node knows of. Absent if there are none. */
   readonly faults?: readonly FaultReport[];
   /** Of the peers that this node has heard, by name. */
-  readonly machines: readonly MachineReport[];
+  readonly machines: readonly PeerReport[];
 }
 
-export interface MachineReport {
+export interface PeerReport {
   readonly node: NodeName;
   /** Of the program. */
   readonly version: string;

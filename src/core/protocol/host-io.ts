@@ -46,27 +46,27 @@ export type NodeInput =
    * they are others than before; none at the start.
    */
   | { readonly kind: "carrier"; readonly lostOn: readonly number[] }
-  | { readonly kind: "persisted"; readonly ticket: number; readonly error?: string }
-  | { readonly kind: "operation-finished"; readonly ticket: number; readonly result: OperationResult }
-  | { readonly kind: "fence-agent-finished"; readonly ticket: number; readonly result: FenceAgentResult }
-  | { readonly kind: "thought"; readonly ticket: number; readonly answer: SchedulerResult }
+  | { readonly kind: "persisted"; readonly correlationId: number; readonly error?: string }
+  | { readonly kind: "operation-finished"; readonly correlationId: number; readonly result: OperationResult }
+  | { readonly kind: "fence-agent-finished"; readonly correlationId: number; readonly result: FenceAgentResult }
+  | { readonly kind: "scheduler-finished"; readonly correlationId: number; readonly result: SchedulerResult }
   /** What came of `watchdog` `open`; `error` says why it could not be opened. */
   | { readonly kind: "watchdog-opened"; readonly error?: string }
   /** What became of that question to the witness. */
-  | { readonly kind: "witness"; readonly number: number; readonly outcome: AskOutcome }
+  | { readonly kind: "witness-query-finished"; readonly number: number; readonly outcome: WitnessQueryOutcome }
   /** The main process of a running resource is gone: look at once. */
-  | { readonly kind: "process-gone"; readonly resource: ResourceId }
+  | { readonly kind: "process-exited"; readonly resource: ResourceId }
   /** Somebody took away an address that a running resource holds; `what` says it to a person. */
-  | { readonly kind: "address-gone"; readonly resource: ResourceId; readonly what: string }
+  | { readonly kind: "address-removed"; readonly resource: ResourceId; readonly description: string }
   /** The agent of a running resource leaves something else than before to whoever runs it next. Told before the end of the operation. */
-  | { readonly kind: "bequest"; readonly resource: ResourceId; readonly text: string }
+  | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
   /** From a command on this node; answered by exactly one `reply` with the same id, if the client stays. */
   | { readonly kind: "request"; readonly id: number; readonly author: string; readonly request: Request }
   /** A client asked for what it may not do, and was told so. */
   | { readonly kind: "refused"; readonly author: string; readonly request: Request; readonly message: string }
   /** The answer to `generate-key`. */
   | { readonly kind: "key-generated"; readonly key: ClusterKey }
-  | { readonly kind: "witness-key-updated"; readonly ticket: number; readonly stored: boolean }
+  | { readonly kind: "witness-key-updated"; readonly correlationId: number; readonly stored: boolean }
   /** Stop cleanly: move everything away, take leave, then `exit`. */
   | { readonly kind: "shutdown" };
 
@@ -74,22 +74,22 @@ export type NodeEffect =
   /** One copy over every link. */
   | { readonly kind: "heartbeat"; readonly to: readonly NodeName[]; readonly heartbeat: Heartbeat }
   | { readonly kind: "send"; readonly to: readonly NodeName[]; readonly message: PeerMessage }
-  | { readonly kind: "persist"; readonly ticket: number; readonly record: DiskRecord }
-  | { readonly kind: "run-operation"; readonly ticket: number; readonly operation: OperationRun }
-  | { readonly kind: "run-fence-agent"; readonly ticket: number; readonly run: FenceAgentSpec }
+  | { readonly kind: "persist"; readonly correlationId: number; readonly record: DiskRecord }
+  | { readonly kind: "run-operation"; readonly correlationId: number; readonly operation: OperationRun }
+  | { readonly kind: "run-fence-agent"; readonly correlationId: number; readonly run: FenceAgentSpec }
   /** Answered with what `think` makes of it: at once, or later and elsewhere. */
-  | { readonly kind: "think"; readonly ticket: number; readonly question: SchedulerJob }
+  | { readonly kind: "run-scheduler"; readonly correlationId: number; readonly job: SchedulerJob }
   | { readonly kind: "reply"; readonly id: number; readonly response: Response }
   /** Answered once, by an input `witness` with the question's number; questions may overtake each other. */
-  | { readonly kind: "ask-witness"; readonly witness: WitnessOptions; readonly question: WitnessQuestion }
+  | { readonly kind: "query-witness"; readonly witness: WitnessOptions; readonly question: WitnessQuestion }
   /** The links use these keys from now on, and the key file holds the current one. */
   | { readonly kind: "keyring"; readonly keyring: Keyring }
   /** Requests a random cluster key. Answered once, by `key-generated`. */
   | { readonly kind: "generate-key" }
   /** Answered once, by `witness-key-updated`. */
-  | { readonly kind: "update-witness-key"; readonly ticket: number; readonly update: WitnessKeyUpdate }
+  | { readonly kind: "update-witness-key"; readonly correlationId: number; readonly update: WitnessKeyUpdate }
   /** From now on these are the nodes and their addresses: the links follow. */
-  | { readonly kind: "layout"; readonly layout: MembershipConfig }
+  | { readonly kind: "membership-config"; readonly layout: MembershipConfig }
   /** The links over which messages to that peer may go, best first: until told otherwise, and while none works, all. */
   | { readonly kind: "route"; readonly peer: NodeName; readonly links: readonly number[] }
   /** The network carries again what it did not: announce all addresses that are here. */
@@ -98,14 +98,14 @@ export type NodeEffect =
    * The machine's watchdog: `open` starts it, and is answered by one `watchdog-opened`; `feed` gives it its whole time again;
    * `disarm` stops it if it runs, before the daemon ends; `empty`: nothing that a daemon has begun here is left running.
    */
-  | { readonly kind: "watchdog"; readonly act: WatchdogAct; readonly empty?: true }
+  | { readonly kind: "watchdog"; readonly action: WatchdogAction; readonly empty?: true }
   /**
    * The addresses of that resource are to be gone from this machine after so many seconds, by the kernel's own hand; 0: now; Infinity:
    * they are leased no more, and stay.
    */
   | { readonly kind: "lease"; readonly resource: ResourceId; readonly seconds: number }
   /** Left by an agent elsewhere, for the agent here: in place of what it had. */
-  | { readonly kind: "bequest"; readonly resource: ResourceId; readonly text: string }
+  | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
   /** Reset this machine at once, whatever runs on it. Nobody answers: what comes after it in the step is for the case that it fails. */
   | { readonly kind: "reboot" }
   /** Not answered: nobody waits for it, and nothing rests on it. Those to one recipient keep their order. */
@@ -117,7 +117,7 @@ export type NodeEffect =
   | {
       readonly kind: "exit";
       readonly code: "shutdown" | "fenced" | "outdated" | "new-incarnation" | "membership-lease-lost";
-      readonly why: string;
+      readonly reason: string;
       /** It is not to be started again before somebody has looked. */
       readonly final?: true;
     };
@@ -138,10 +138,10 @@ export interface WitnessKeyUpdate {
   readonly key: ClusterKey;
 }
 
-export type AskOutcome =
+export type WitnessQueryOutcome =
   | { readonly kind: "answered"; readonly answer: WitnessAnswer }
   /** No answer, within a third of the lease that was asked for; `why` is for a person. */
-  | { readonly kind: "failed"; readonly why: string };
+  | { readonly kind: "failed"; readonly reason: string };
 
 /** What must be on disk (written and synced) before `persisted` is handed in. */
 export type DiskRecord =
@@ -160,7 +160,7 @@ export type DiskRecord =
 export interface DiskState {
   readonly epoch: number;
   /** Default: `whole`. */
-  readonly memory?: StorageHealth;
+  readonly storageHealth?: StorageHealth;
   /** What was found to be damaged or gone at this start, for people: a few texts. Default: nothing. */
   readonly damage?: readonly string[];
   /** In any order; the newest one is in force. */
@@ -214,7 +214,7 @@ export interface NodeSettings {
   readonly canReboot?: true;
 }
 
-export type WatchdogAct = "open" | "feed" | "disarm";
+export type WatchdogAction = "open" | "feed" | "disarm";
 
 export interface WatchdogSettings {
   /** From one feeding to the reset of the machine. */

@@ -25,22 +25,22 @@ export type PeerMessage =
   | MembershipMessage
 
   /** To a node outside of the sender's view that follows an older layout: it may know too few nodes to come in. */
-  | { readonly kind: "tell-revision"; readonly revision: Revision }
+  | { readonly kind: "notify-revision"; readonly revision: Revision }
   /** To a daemon that counts as fenced, and is heard all the same. */
-  | { readonly kind: "tell-fenced"; readonly incarnation: number }
+  | { readonly kind: "notify-fenced"; readonly incarnation: number }
   /** What the agent of a resource that runs at the sender leaves to whoever runs it next (executor/handover-data.ts). */
-  | { readonly kind: "bequest"; readonly resource: ResourceId; readonly text: string }
+  | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
   /** To the DC: from now on the sender is guarded by a watchdog with that timeout, until its daemon has taken leave. */
-  | { readonly kind: "guarded"; readonly view: ViewId; readonly watchdogMs: Millis }
+  | { readonly kind: "watchdog-armed"; readonly view: ViewId; readonly watchdogMs: Millis }
 
   // state: a new view brings everybody to the same configuration and status
   /** Unasked, to the coordinator, from each member that installed its view. */
   | { readonly kind: "report"; readonly view: ViewId; readonly report: MemberReport }
   | { readonly kind: "fetch-revision"; readonly view: ViewId; readonly version: RevisionVersion }
   | { readonly kind: "revision"; readonly view: ViewId; readonly revision: Revision }
-  | { readonly kind: "fetch-table"; readonly view: ViewId }
-  | { readonly kind: "table"; readonly view: ViewId; readonly table: ClusterStatus }
-  | { readonly kind: "snapshot"; readonly view: ViewId; readonly number: number; readonly table: ClusterStatus }
+  | { readonly kind: "fetch-status"; readonly view: ViewId }
+  | { readonly kind: "status"; readonly view: ViewId; readonly status: ClusterStatus }
+  | { readonly kind: "snapshot"; readonly view: ViewId; readonly number: number; readonly status: ClusterStatus }
 
   // state: changes within a view, numbered by the DC; each is acknowledged
   | {
@@ -73,11 +73,16 @@ export type PeerMessage =
     }
   /** A finished operation of the sender, also of one that it repeats by itself. */
   | { readonly kind: "executed"; readonly view: ViewId; readonly record: OperationRecord }
-  | { readonly kind: "execute-fence"; readonly view: ViewId; readonly ticket: number; readonly run: FenceAgentSpec }
+  | {
+      readonly kind: "execute-fence";
+      readonly view: ViewId;
+      readonly correlationId: number;
+      readonly run: FenceAgentSpec;
+    }
   | {
       readonly kind: "executed-fence";
       readonly view: ViewId;
-      readonly ticket: number;
+      readonly correlationId: number;
       readonly result: FenceAgentResult;
     }
 
@@ -121,30 +126,30 @@ export interface MemberReport {
   readonly revision: RevisionVersion;
   /** What its disk has, oldest first; at most a whole history (core/cib/history.ts). */
   readonly versions: readonly RevisionVersion[];
-  readonly memory: StorageHealth;
+  readonly storageHealth: StorageHealth;
   /** What it found damaged at its start: a few texts for people. */
   readonly damage: readonly string[];
   /** Its own operations and attributes, at first hand. */
-  readonly own: NodeStatus;
+  readonly nodeStatus: NodeStatus;
   /** The highest number of what is under way there and may not be in `own`; 0 if nothing is. */
   readonly highestCallId: number;
   /** Daemons of other nodes that it knows to have ended. */
-  readonly endings: readonly EndingReport[];
+  readonly peerExits: readonly PeerExitReport[];
   /** When it last heard each other node. Empty where there are no leases. */
-  readonly lastHeard: readonly LastHeard[];
-  readonly sentHere: readonly IncomingMigration[];
+  readonly lastSeen: readonly LastSeen[];
+  readonly incomingMigrations: readonly IncomingMigration[];
   /** The last quorate view whose table it followed, and up to which change. Absent if it never followed one. */
-  readonly tableView?: ViewId;
-  readonly tableNumber: number;
+  readonly statusView?: ViewId;
+  readonly statusNumber: number;
 }
 
-export interface LastHeard {
+export interface LastSeen {
   readonly node: NodeName;
   /** Whole milliseconds, when this was said. */
   readonly agoMs: Millis;
 }
 
-export interface EndingReport extends Member {
+export interface PeerExitReport extends Member {
   /** Whole milliseconds, when this was said. */
   readonly agoMs: Millis;
 }
@@ -156,4 +161,4 @@ export interface EndingReport extends Member {
  * - `damaged`: something that was there is gone
  * Anything but `whole` stays until a `recovered` is on disk.
  */
-export type StorageHealth = "whole" | "blank" | "damaged";
+export type StorageHealth = "intact" | "empty" | "damaged";

@@ -59,7 +59,7 @@ function applyEdit(layout: MembershipConfig, edit: MembershipEdit): MembershipEd
 
 function addNode(layout: MembershipConfig, edit: Extract<MembershipEdit, { kind: "add-node" }>): MembershipEditResult {
   const { node, addresses, votes = 1, id = nextId(layout) } = edit;
-  if (Object.hasOwn(layout.nodes, node)) return refused("already-so", `${node} is a node of this cluster already`);
+  if (Object.hasOwn(layout.nodes, node)) return refused("already-exists", `${node} is a node of this cluster already`);
   const nodes = { ...layout.nodes, [node]: { id, addresses, votes } };
   const ends = layout.quorum.twoNode && Object.keys(nodes).length > 2;
   const waits = layout.quorum.waitForAll ? " (wait_for_all stays on)" : "";

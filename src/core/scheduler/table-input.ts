@@ -50,7 +50,7 @@ export function tableInput({ configuration, status, nodeIds, quorate, leases, dc
       return row && row.state !== "unseen" ? [stateOf(name, String(nodeIds[name] ?? name), row)] : [];
     }),
     tickets: {},
-    wishes: status.wishes,
+    wishes: status.oneShotRequests,
     quorate,
     ...(dc === undefined ? {} : { dc }),
     haveWatchdog: hasWatchdog(configuration),

@@ -128,7 +128,7 @@ function take(state: ArbiterState, docket: Docket, asked: Asked, now: Millis): S
   const improper = whyImproper(state, docket, asked);
   const present = improper === undefined ? enter(docket, node, question, now) : docket;
   const { docket: after, verdict, denial } = judge(state, present, question, improper, now);
-  const answer = { leaseMs: 0, retryMs: 0, why: "", ...verdict, number: question.number };
+  const answer = { leaseMs: 0, retryMs: 0, reason: "", ...verdict, number: question.number };
   const news = describeNews(docket, after, cluster);
   const oldest = answer.verdict === "granted" ? remembered(state, asked) : state.oldest;
   return {
@@ -145,7 +145,7 @@ function take(state: ArbiterState, docket: Docket, asked: Asked, now: Millis): S
 /** Something was written with the votes: from now on they are for those who have it. */
 function remembered({ oldest }: ArbiterState, { cluster, question }: Asked): OldestRevisions {
   const known = oldest[cluster];
-  const newer = question.changing && (!known || compareVersions(question.revision, known) > 0);
+  const newer = question.reconfiguring && (!known || compareVersions(question.revision, known) > 0);
   return newer ? { ...oldest, [cluster]: question.revision } : oldest;
 }
 
@@ -203,10 +203,14 @@ function judge(
   improper: Cause | undefined,
   now: Millis,
 ): Judgement {
-  const refuse = (denial: Cause): Judgement => ({ docket, denial, verdict: { verdict: "refused", why: denial.text } });
+  const refuse = (denial: Cause): Judgement => ({
+    docket,
+    denial,
+    verdict: { verdict: "refused", reason: denial.text },
+  });
   const later = (denial: Cause, retryMs: Millis): Judgement => {
     const verdict = retryMs <= COURTESY * question.tokenMs ? "wait" : "refused";
-    return { docket, denial, verdict: { verdict, why: denial.text, retryMs } };
+    return { docket, denial, verdict: { verdict, reason: denial.text, retryMs } };
   };
   if (improper !== undefined) return refuse(improper);
   const { view } = question;
@@ -239,7 +243,7 @@ function judge(
   const obstacle = docket.leases.filter((known) => !yields(known.view, view));
   if (obstacle[0]) return later(describeObstacle(obstacle[0]), Math.max(...obstacle.map((l) => l.until)) - now);
   const unknownUntil = state.startedAt + held(state.longestLeaseMs);
-  if (now < unknownUntil && !question.holds) {
+  if (now < unknownUntil && !question.holdsLease) {
     return later(
       cause("just-started", [], "the witness has just started: somebody may have a lease from before"),
       unknownUntil - now,

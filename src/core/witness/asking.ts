@@ -196,7 +196,7 @@ function takeAnswer(state: AskingState, answer: WitnessAnswer, { tokenMs }: Aski
   if (!open?.view || !sameTopic(open, state.wanted) || answer.verdict === "noted") {
     return { state: next, effects };
   }
-  const { verdict, why } = answer;
+  const { verdict, reason: why } = answer;
   const lease = verdict === "granted" ? leaseFrom(open, open.view, answer) : {};
   const same = state.heard?.verdict === verdict && state.heard.why === why;
   const heard = same ? state.heard : { verdict, why };
@@ -212,7 +212,7 @@ function leaseFrom(open: OpenQuestion, view: ViewId, answer: WitnessAnswer): Pic
   return { lease: { view, until: at + Math.min(leaseMs, answer.leaseMs), ...(change ? { change } : {}) } };
 }
 
-function traceVerdict(state: AskingState, { verdict, why }: WitnessAnswer): readonly AskingEffect[] {
+function traceVerdict(state: AskingState, { verdict, reason: why }: WitnessAnswer): readonly AskingEffect[] {
   const known = state.heard?.verdict === verdict && state.heard.why === why;
   if (known || verdict === "granted" || verdict === "noted") return [];
   return [
@@ -252,9 +252,9 @@ function ask(state: AskingState, witness: WitnessOptions, facts: AskingFacts, no
     tieBreaker: witness.tieBreaker,
     nodeIds,
     revision,
-    changing: change !== undefined,
+    reconfiguring: change !== undefined,
     ...(view ? { view } : {}),
-    holds: holdsVotes(state, view, undefined, now),
+    holdsLease: holdsVotes(state, view, undefined, now),
   };
   const open = { number, at: now, leaseMs: question.leaseMs, ...(view ? topic(view, change) : {}) };
   return { state: { ...state, number, open }, effects: [{ kind: "ask", witness, question }] };

@@ -28,9 +28,9 @@ export interface WitnessQuestion {
    * them any more, for all time.
    */
   readonly revision: RevisionVersion;
-  readonly changing: boolean;
+  readonly reconfiguring: boolean;
   /** When this was sent, the sender's lease for that view was still running. */
-  readonly holds: boolean;
+  readonly holdsLease: boolean;
 }
 
 export interface WitnessAnswer {
@@ -46,7 +46,7 @@ export interface WitnessAnswer {
   /** When it is worth while to ask again; 0: in your own time. */
   readonly retryMs: Millis;
   /** For a person: why not. */
-  readonly why: string;
+  readonly reason: string;
 }
 
 /**

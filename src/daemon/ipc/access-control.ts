@@ -34,7 +34,7 @@ import { PERMITTED_LIMITS, truncate } from "../../core/journal/truncation.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { memoize } from "../../core/model/records.js";
 import type { RefusalCode } from "../../core/model/refusal.js";
-import { type ClusterState, confirmation, type Request, type Response } from "../../core/protocol/client-api.js";
+import { type ClusterState, confirmationRequest, type Request, type Response } from "../../core/protocol/client-api.js";
 import { configurationElement } from "../../formats/cib-xml/printer.js";
 import { readConfigurationElement } from "../../formats/cib-xml/reader.js";
 import { childOf, element, type XmlElement } from "../../formats/xml/element.js";
@@ -154,7 +154,7 @@ export class AccessControl {
 
   /** `write status` and `write cib` do not extend to a resource that the user may not see. */
   private checkTargetVisible(name: string, permissions: readonly Permission[], request: Request): Refused | undefined {
-    const id = request.kind === "ask-device" ? request.device : "resource" in request ? request.resource : undefined;
+    const id = request.kind === "query-device" ? request.device : "resource" in request ? request.resource : undefined;
     if (id === undefined || !this.hiddenResourceIds(name, permissions).has(id.replace(/:\d+$/, ""))) return undefined;
     return denied(name, `act on ${id}`, `read ref:${id}`);
   }
@@ -192,7 +192,7 @@ export class AccessControl {
   /** Checks the elements that an edit addresses, whether or not it would change them. */
   private checkEditTargets(name: string, permissions: readonly Permission[], edit: Edit): Refused | undefined {
     const { configuration, nodes } = this.currentRevision();
-    const before = edit.kind === "pin" ? { ...configuration, constraints: [] } : configuration;
+    const before = edit.kind === "add-location" ? { ...configuration, constraints: [] } : configuration;
     const edited = applyEdit(before, edit, nodes);
     return edited.kind === "refused" ? edited : checkElements(name, permissions, before, edited.configuration);
   }
@@ -211,7 +211,7 @@ export class AccessControl {
       !readsAll(permissions) && this.checkEditTargets(name, permissions, withImpossibleValues(request.edit));
     if (probed) return probed;
     if (edited.configuration === configuration)
-      return { kind: "allowed", request: confirmation(this.state()), message };
+      return { kind: "allowed", request: confirmationRequest(this.state()), message };
     const denial = this.checkChange(name, permissions, edited.configuration);
     if (denial) return denial;
     const { comment } = request;

@@ -176,7 +176,7 @@ export class IpcClient {
     else if (decoded.value.kind === "hello") this.handleHello(decoded.value);
     else if (this.identity === undefined) this.disconnect("expected a hello as the first frame");
     else if (decoded.value.kind === "watch") this.watch(decoded.value.id);
-    else if (decoded.value.kind === "invite") this.invite(decoded.value.id, this.identity);
+    else if (decoded.value.kind === "generate-token") this.invite(decoded.value.id, this.identity);
     else this.handleRequest(decoded.value.id, this.identity, decoded.value.request);
   }
 

@@ -42,7 +42,7 @@ export interface JoinServerHost {
   readonly request: (author: string, request: Request) => Promise<Response>;
 }
 
-type JoinResponse = Exclude<JoinFrame, { kind: "question" }>;
+type JoinResponse = Exclude<JoinFrame, { kind: "request" }>;
 
 /** A random token that points to this node. It is valid only after the cluster has recorded it. */
 export function newToken(
@@ -79,7 +79,7 @@ export class JoinServer implements ListenerHost {
       if (quota.connections > MAX_CONNECTIONS_PER_TOKEN) throw new Error(`too many connections with join token ${id}`);
       const request = joinFrameCodec.decode(await firstFrame(socket, REQUEST_LIMITS));
       if (!request.ok) throw new Error(request.reason);
-      if (request.value.kind !== "question") throw new Error(`unexpected ${request.value.kind} frame`);
+      if (request.value.kind !== "request") throw new Error(`unexpected ${request.value.kind} frame`);
       const answer: JoinResponse = quota.refusals.isExhausted
         ? { kind: "refused", code: "failed", message: "too many failed attempts with this token: wait a minute" }
         : await this.redeem(id, request.value, from);

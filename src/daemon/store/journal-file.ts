@@ -15,6 +15,7 @@ import { dirname } from "node:path";
 import { KEPT_ENTRIES, newEntries, withEntries } from "../../core/journal/entries.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import { journalEntry } from "../../wire/codecs/journal.js";
+import { upgradeStoredEntry } from "../../wire/legacy-names.js";
 import type { WorkerLogger } from "../log.js";
 import { formatLine, parseLine } from "./checked-line.js";
 import { readOrSetAside, syncDirectory } from "./durable-file.js";
@@ -138,7 +139,7 @@ async function readEntries(
 /** Checked as on the wire: an entry that this version does not understand is left to those that do. */
 function fromJson(json: unknown): JournalEntry | undefined {
   try {
-    return json === undefined ? undefined : journalEntry.fromWire(json);
+    return json === undefined ? undefined : journalEntry.fromWire(upgradeStoredEntry(json));
   } catch {
     return undefined;
   }

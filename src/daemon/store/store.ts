@@ -35,9 +35,13 @@ import { lockStateDirectory, type StateLock } from "./state-lock.js";
 import { checkOwner, type Owner } from "./state-refused.js";
 import { type FoundRecord, TwoCopyFile } from "./two-copy-file.js";
 
+/** The file stores the storage health under the names that version 0.1 used. */
+const HEALTH_TO_STORED = { intact: "whole", empty: "blank", damaged: "damaged" } as const;
+const STORED_TO_HEALTH = { whole: "intact", blank: "empty", damaged: "damaged" } as const;
+
 const epochRecordSchema = z.object({
   epoch: countSchema,
-  memory: z.enum(["whole", "blank", "damaged"]),
+  memory: z.enum(HEALTH_TO_STORED),
   newest: z.optional(revisionVersionSchema),
 });
 
@@ -54,7 +58,7 @@ interface Write {
 /** What the epoch's file holds. */
 interface Promised {
   readonly epoch: number;
-  readonly memory: StorageHealth;
+  readonly storageHealth: StorageHealth;
   /** Of the history: if that ends before, it has lost something. */
   readonly newest?: RevisionVersion | undefined;
 }
@@ -117,12 +121,12 @@ export class Store {
     const known = judge(directory, epochFile, found, started);
     const incarnation = nextIncarnation(readIncarnation(started.record), wallMs);
     // first of all what this disk is worth, should the power go while it is repaired
-    await epochFile.file.write({ ...known.promised, ...owner });
+    await epochFile.file.write(formatEpochRecord(known.promised, owner));
     const history = await found.open();
     await started.file.write({ incarnation, ...owner });
     const journal = await JournalFile.open(join(directory, "journal"), logger);
-    const { epoch, memory } = known.promised;
-    const disk = { epoch, memory, damage: known.damage, revisions: found.revisions, journal: journal.entries };
+    const { epoch, storageHealth } = known.promised;
+    const disk = { epoch, storageHealth, damage: known.damage, revisions: found.revisions, journal: journal.entries };
     const files = { lock, promised: epochFile.file, history, incarnation: started.file, journal: journal.file };
     return new Store(owner, files, known.promised, logger, disk, incarnation);
   }
@@ -183,7 +187,7 @@ export class Store {
       case "epoch":
         return this.promise({ epoch: Math.max(...only(records, "epoch").map(({ epoch }) => epoch)) });
       case "recovered":
-        return this.promise({ memory: "whole" });
+        return this.promise({ storageHealth: "intact" });
       case "incarnation": {
         const incarnation = Math.max(...only(records, "incarnation").map((record) => record.incarnation));
         return this.files.incarnation.write({ incarnation, ...this.owner });
@@ -203,7 +207,7 @@ export class Store {
 
   private async promise(change: Partial<Promised>): Promise<void> {
     const promised = { ...this.promised, ...change };
-    await this.files.promised.write({ ...promised, ...this.owner });
+    await this.files.promised.write(formatEpochRecord(promised, this.owner));
     this.promised = promised;
   }
 
@@ -228,7 +232,7 @@ interface Judgement {
 function judge(directory: string, epoch: FoundRecord, history: FoundHistory, started: FoundRecord): Judgement {
   const recorded = readPromised(epoch.record);
   const never = epoch.missing && history.missing && started.missing;
-  const fresh = never || (recorded?.epoch === 0 && recorded.memory === "blank");
+  const fresh = never || (recorded?.epoch === 0 && recorded.storageHealth === "empty");
   const newest = newestOf(history.revisions.map(({ version }) => version));
   const gone = (name: string, { missing }: { readonly missing: boolean }) =>
     missing && !fresh ? [`${join(directory, name)} is gone`] : [];
@@ -245,7 +249,11 @@ function judge(directory: string, epoch: FoundRecord, history: FoundHistory, sta
   return {
     promised: {
       epoch: Math.max(recorded?.epoch ?? 0, ...history.revisions.map(({ version }) => version.epoch)),
-      memory: fresh ? "blank" : lost && recorded?.memory !== "blank" ? "damaged" : (recorded?.memory ?? "damaged"),
+      storageHealth: fresh
+        ? "empty"
+        : lost && recorded?.storageHealth !== "empty"
+          ? "damaged"
+          : (recorded?.storageHealth ?? "damaged"),
       newest,
     },
     damage: [...losses, ...gone("incarnation", started), ...(started.damage ? [started.damage] : [])],
@@ -253,7 +261,12 @@ function judge(directory: string, epoch: FoundRecord, history: FoundHistory, sta
 }
 
 function readPromised(record: object | undefined): Promised | undefined {
-  return epochRecordSchema.safeParse(record).data;
+  const stored = epochRecordSchema.safeParse(record).data;
+  return stored && { epoch: stored.epoch, storageHealth: STORED_TO_HEALTH[stored.memory], newest: stored.newest };
+}
+
+function formatEpochRecord({ epoch, storageHealth, newest }: Promised, owner: Owner): object {
+  return { epoch, memory: HEALTH_TO_STORED[storageHealth], newest, ...owner };
 }
 
 /**

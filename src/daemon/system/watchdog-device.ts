@@ -22,7 +22,7 @@ import {
 } from "node:fs";
 import { basename, join } from "node:path";
 import { formatDuration, type Millis } from "../../core/model/duration.js";
-import type { WatchdogAct, WatchdogSettings } from "../../core/protocol/host-io.js";
+import type { WatchdogAction, WatchdogSettings } from "../../core/protocol/host-io.js";
 import type { WatchdogConfig } from "../../formats/node-config/quorate-config.js";
 import type { Logger } from "../log.js";
 
@@ -63,7 +63,7 @@ export class WatchdogDevice {
   }
 
   /** Returns an error message, or undefined on success. `empty` means that no resources run on this node. */
-  act(act: WatchdogAct, empty: boolean): string | undefined {
+  act(act: WatchdogAction, empty: boolean): string | undefined {
     try {
       this.perform(act, empty);
       return undefined;
@@ -74,7 +74,7 @@ export class WatchdogDevice {
     }
   }
 
-  private perform(act: WatchdogAct, empty: boolean): void {
+  private perform(act: WatchdogAction, empty: boolean): void {
     switch (act) {
       case "open":
         this.fd = openSync(this.device, constants.O_WRONLY | constants.O_NONBLOCK);

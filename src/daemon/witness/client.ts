@@ -7,7 +7,7 @@
  */
 import { connect } from "node:tls";
 import type { WitnessOptions } from "../../core/cib/membership-config.js";
-import type { AskOutcome, WitnessKeyUpdate } from "../../core/protocol/host-io.js";
+import type { WitnessKeyUpdate, WitnessQueryOutcome } from "../../core/protocol/host-io.js";
 import type { WitnessQuestion } from "../../core/witness/question.js";
 import type { WitnessFrame } from "../../wire/codecs/witness.js";
 import { PROTOCOL, versionRefusal } from "../../wire/frames.js";
@@ -20,7 +20,7 @@ const MAX_BACKOFF_MS = 1000;
 const KEY_UPDATE_TIMEOUT_MS = 10_000;
 
 interface PendingRequest {
-  readonly settle: (outcome: AskOutcome) => void;
+  readonly settle: (outcome: WitnessQueryOutcome) => void;
   readonly timeout: NodeJS.Timeout;
 }
 
@@ -47,17 +47,17 @@ export class WitnessClient {
   ) {}
 
   /** Never rejects. */
-  ask(witness: WitnessOptions, question: WitnessQuestion): Promise<AskOutcome> {
+  ask(witness: WitnessOptions, question: WitnessQuestion): Promise<WitnessQueryOutcome> {
     return new Promise((settle) => {
       const stream = this.streamTo(witness);
       if (!stream) {
-        settle({ kind: "failed", why: this.lastError });
+        settle({ kind: "failed", reason: this.lastError });
         return;
       }
       const timeoutMs = question.leaseMs / 3;
       const timeout = setTimeout(() => stream.end(`no answer within ${Math.round(timeoutMs)} ms`), timeoutMs);
       this.waiting.set(question.number, { settle, timeout });
-      stream.send({ kind: "question", ...question });
+      stream.send({ kind: "request", ...question });
     });
   }
 
@@ -116,7 +116,7 @@ export class WitnessClient {
       this.keyUpdates.get(frame.number)?.(true);
       return;
     }
-    if (frame.kind === "answer") {
+    if (frame.kind === "response") {
       const waiting = this.waiting.get(frame.number);
       if (!waiting) return;
       clearTimeout(waiting.timeout);
@@ -140,7 +140,7 @@ export class WitnessClient {
     this.lastError = reason;
     for (const { settle, timeout } of this.waiting.values()) {
       clearTimeout(timeout);
-      settle({ kind: "failed", why: reason });
+      settle({ kind: "failed", reason: reason });
     }
     this.waiting.clear();
     for (const settle of this.keyUpdates.values()) settle(false);

@@ -119,7 +119,7 @@ export class WitnessServer {
   }
 
   private handleFrame(client: ClientIdentity, stream: WitnessStream, frame: WitnessFrame): void {
-    if (frame.kind === "question") {
+    if (frame.kind === "request") {
       this.step({ kind: "asked", ...client, question: frame });
       return;
     }
@@ -162,7 +162,7 @@ export class WitnessServer {
   }
 
   private answer({ answer, ...client }: Extract<ArbiterEffect, { kind: "answer" }>): void {
-    this.streams.get(formatClient(client))?.send({ ...answer, kind: "answer" });
+    this.streams.get(formatClient(client))?.send({ ...answer, kind: "response" });
   }
 
   private async answerWhenSaved(effect: Extract<ArbiterEffect, { kind: "answer" }>): Promise<void> {

@@ -4,7 +4,7 @@
 import { formatVersion } from "../../core/cib/revision.js";
 import { describeSchedulerError, type FencingRecord } from "../../core/cib/status.js";
 import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
-import type { AskedCommand, JournalEvent, OrderedAction } from "../../core/journal/event.js";
+import type { CommandSummary, DispatchedAction, JournalEvent } from "../../core/journal/event.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { formatViewId } from "../../core/model/view-id.js";
@@ -123,7 +123,7 @@ function why(line: SummaryLine): string[] {
   return line.because.length === 0 ? [] : [`${summaryText(line)}: because ${line.because.join("; ")}`];
 }
 
-function actionText({ operation, resource, interval, node }: OrderedAction): string {
+function actionText({ operation, resource, interval, node }: DispatchedAction): string {
   if (resource === "") return `${operation} ${node}`;
   return `${operation}${interval > 0 ? ` (every ${interval / 1000} s)` : ""} ${resource} on ${node}`;
 }
@@ -140,7 +140,11 @@ function operationText(event: EventOf<"operation">): string {
   return `${actionText(event)}: ${how}${reason} after ${spanText(execMs)}`;
 }
 
-function endText({ how, why: stopped, looks }: EventOf<"transition-ended">, name: string, took: string): string {
+function endText(
+  { how, why: stopped, uneventfulMonitors: looks }: EventOf<"transition-ended">,
+  name: string,
+  took: string,
+): string {
   const ended = { complete: "complete", failed: "ended with failures", stopped: `stopped: ${stopped}` }[how];
   const looked = looks > 0 ? `; ${looks} probes and monitors as expected` : "";
   return `transition ${name} ${ended}${took}${looked}`;
@@ -171,7 +175,7 @@ function commandText({ author, command, refused }: EventOf<"command">): string {
   return `${author}: ${command.comment || askedText(command)}${end}`;
 }
 
-function askedText({ request, resource, node, to, from, names }: AskedCommand): string {
+function askedText({ request, resource, node, to, from, names }: CommandSummary): string {
   const words = [
     request,
     resource,

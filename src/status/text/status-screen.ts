@@ -53,7 +53,7 @@ function nodesWithResources(picture: StatusModel, options: DisplayOptions): Line
 }
 
 function requestLines({ state }: StatusModel, options: DisplayOptions): Line[] {
-  const { wishes } = state.status;
+  const { oneShotRequests: wishes } = state.status;
   if (!options.sections.has("resources") || wishes.length === 0) return [];
   return [heading("Requests under way:"), ...wishes.map((wish) => item(1, styled(wishText(wish), "warning")))];
 }

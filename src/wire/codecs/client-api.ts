@@ -1,7 +1,7 @@
 /** Codecs for administrator requests and their responses (proto/client-api.proto). */
 import * as enums from "#enums";
 import type { Edit } from "../../core/cib/editing/edits.js";
-import type { Attempt, Request, RequestBody, Response } from "../../core/protocol/client-api.js";
+import type { Request, RequestAttempt, RequestBody, Response } from "../../core/protocol/client-api.js";
 import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
 import {
   count,
@@ -28,14 +28,14 @@ import { fencingAction } from "./status.js";
 const promoted = enumeration(enums.Role, ["Promoted"]);
 
 const edit = union<Edit>({
-  property: { set: stringMap, remove: list(text), agentsSet: optional(text) },
+  property: { set: stringMap, remove: list(text), propertySet: optional(text) },
   "node-attribute": { node: text, set: stringMap, remove: list(text) },
   "resource-meta": { resource: text, set: stringMap, remove: list(text) },
   "resource-params": { resource: text, set: stringMap, remove: list(text) },
   "resource-utilization": { resource: text, set: stringMap, remove: list(text) },
   "node-utilization": { node: text, set: stringMap, remove: list(text) },
-  pin: { resource: text, node: text, score: number, until: optional(text), role: optional(promoted) },
-  "clear-pins": { resource: text, node: optional(text), endedBy: optional(number) },
+  "add-location": { resource: text, node: text, score: number, until: optional(text), role: optional(promoted) },
+  "clear-locations": { resource: text, node: optional(text), expiredBy: optional(number) },
 });
 
 const membershipEdit = union<MembershipEdit>({
@@ -65,18 +65,18 @@ const requestBody = union<RequestBody>({
   cleanup: { resource: optional(text), node: optional(text), operation: optional(text) },
   refresh: { resource: optional(text), node: optional(text) },
   fence: { node: text, action: optional(fencingAction), tag: optional(text) },
-  "run-by-hand": { resource: text, operation: text, timeoutMs: optional(number), level: optional(text) },
+  "force-operation": { resource: text, operation: text, timeoutMs: optional(number), level: optional(text) },
   fail: { resource: text, node: text },
-  "tidy-fencing": { node: optional(text) },
-  "confirm-off": { node: text },
+  "clear-fencing-history": { node: optional(text) },
+  "confirm-fenced": { node: text },
   "set-status-attributes": { node: text, set: stringMap, remove: list(text), delayMs: optional(number) },
-  "change-layout": { edits: list(membershipEdit), force: flag, comment: text },
+  "change-membership": { edits: list(membershipEdit), force: flag, comment: text },
   "cancel-wait-for-all": {},
   "get-join-tokens": {},
   "change-credentials": { change: credentialChange, comment: text },
-  "ask-device": {
+  "query-device": {
     device: text,
-    question: enumeration(enums.DeviceQuery, ["monitor", "list", "status"]),
+    query: enumeration(enums.DeviceQuery, ["monitor", "list", "status"]),
     node: optional(text),
   },
 });
@@ -84,7 +84,7 @@ const requestBody = union<RequestBody>({
 /** Request ids are stored on every node, so their size is limited. */
 const MAX_REQUEST_ID_LENGTH = 64;
 
-const attempt = optional(record<Attempt>({ id: name, retrySince: optional(revisionVersion) }));
+const attempt = optional(record<RequestAttempt>({ id: name, retrySince: optional(revisionVersion) }));
 
 export const request = strict<Request>({
   toWire: (value) => ({ ...(requestBody.toWire(value) as object), attempt: attempt.toWire(value.attempt) }),
@@ -103,5 +103,5 @@ export const response = union<Response>({
   journal: { entries: list(journalEntry) },
   refused: { code: refusalCode, message: text },
   "join-tokens": { tokens: list(joinTokenInfo) },
-  ran: { timedOut: flag, rc: number, reason: text },
+  operation: { timedOut: flag, rc: number, reason: text },
 });

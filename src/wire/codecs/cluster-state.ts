@@ -2,7 +2,7 @@
 import * as enums from "#enums";
 import type { LinkStatus } from "../../core/links/links.js";
 import type { FaultReport } from "../../core/membership/faults.js";
-import type { ClusterState, MachineReport, StallReport, WitnessStatus } from "../../core/protocol/client-api.js";
+import type { ClusterState, PeerReport, StallReport, WitnessStatus } from "../../core/protocol/client-api.js";
 import { count, enumeration, flag, list, number, optional, optionalItems, record, text } from "../codec.js";
 import { view } from "./common.js";
 import { membershipConfig } from "./membership-config.js";
@@ -23,7 +23,7 @@ export const clusterState = record<ClusterState>({
   activity: text,
   keyRotation: optional(record({ waitingFor: list(text) })),
   links: list(record<LinkStatus>({ peer: text, link: count, address: text, up: flag, since: number })),
-  machines: list(record<MachineReport>({ node: text, version: text, clockAheadMs: number })),
+  machines: list(record<PeerReport>({ node: text, version: text, clockAheadMs: number })),
   faults: optionalItems(list(record<FaultReport>({ node: text, message: text }))),
   stalls: list(
     record<StallReport>({ node: text, lateMs: number, time: number, tokenMs: number, suggestedTokenMs: number }),

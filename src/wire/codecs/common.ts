@@ -28,7 +28,7 @@ export const refusalCode = enumeration(enums.RefusalCode, [
   "no-such-object",
   "no-quorum",
   "unsafe",
-  "already-so",
+  "already-exists",
   "conflict",
   "invalid",
   "not-connected",

@@ -15,21 +15,21 @@ const nodeFault = record<NodeFault>({
 export const heartbeat = record<Heartbeat>({
   incarnation: count,
   number: count,
-  heard: list(member),
+  reachable: list(member),
   overdue: list(record<Overdue>({ node: name, silentMs: count })),
-  silent: list(member),
+  unreachable: list(member),
   view: optional(viewId),
-  acting: flag,
-  fit: flag,
+  inView: flag,
+  eligible: flag,
   epoch: count,
   revision: revisionVersion,
   stall: optional(stall),
   faults: optionalItems(list(nodeFault)),
-  watch: optional(
-    record<HeartbeatAcks>({ fed: flag, quorate: flag, numbers: list(count), quorateMs: optional(number) }),
+  acks: optional(
+    record<HeartbeatAcks>({ watchdogArmed: flag, quorate: flag, numbers: list(count), quorateMs: optional(number) }),
   ),
-  deafOn: list(record<DownLinks>({ node: name, links: list(count) })),
-  machine: optional(
+  downLinks: list(record<DownLinks>({ node: name, links: list(count) })),
+  peerInfo: optional(
     record<PeerInfo>({ version: text, clock: count, featureLevel: optional(count), requiredLevel: optional(count) }),
   ),
 });

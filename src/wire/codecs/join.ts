@@ -18,7 +18,7 @@ export interface JoinToken {
 }
 
 export type JoinFrame =
-  | ({ readonly kind: "question" } & ProtocolVersion & JoiningNode)
+  | ({ readonly kind: "request" } & ProtocolVersion & JoiningNode)
   | ({ readonly kind: "welcome" } & Welcome)
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
@@ -43,7 +43,7 @@ export const joinToken = record<JoinToken>({
 });
 
 export const joinFrame = union<JoinFrame>({
-  question: { major: count, minor: count, node: name, addresses: list(name) },
+  request: { major: count, minor: count, node: name, addresses: list(name) },
   welcome: {
     cluster: name,
     key: bytes,

@@ -1,7 +1,7 @@
 /** Codecs for journal entries, on the wire and on disk (proto/journal.proto). */
 import * as enums from "#enums";
 import type { EntryId, JournalEntry, JournalNote } from "../../core/journal/entry.js";
-import type { AskedCommand, CommandRefusal, JournalEvent, OrderedAction } from "../../core/journal/event.js";
+import type { CommandRefusal, CommandSummary, DispatchedAction, JournalEvent } from "../../core/journal/event.js";
 import type { JournalSpan } from "../../core/journal/span.js";
 import type { SummaryLine } from "../../core/scheduler/graph.js";
 import { count, enumeration, flag, list, number, optional, record, text, union } from "../codec.js";
@@ -32,9 +32,9 @@ const summaryLine = record<SummaryLine>({
   because: list(reason),
 });
 
-const dispatchedAction = record<OrderedAction>({ resource: text, operation: text, interval: number, node: text });
+const dispatchedAction = record<DispatchedAction>({ resource: text, operation: text, interval: number, node: text });
 
-const commandSummary = record<AskedCommand>({
+const commandSummary = record<CommandSummary>({
   request: text,
   resource: optional(text),
   node: optional(text),
@@ -65,7 +65,7 @@ const event = union<JournalEvent>({
     transition: count,
     how: enumeration(enums.TransitionEnd, ["complete", "failed", "stopped"]),
     why: text,
-    looks: count,
+    uneventfulMonitors: count,
   },
   revision: { version: revisionVersion, author: text, comment: text, time: number, orphaned: flag },
   fencing: { record: fencingRecord },

@@ -4,7 +4,7 @@ import type { IncomingMigration } from "../../core/cib/migrations.js";
 import type { RevisionVersion } from "../../core/cib/revision.js";
 import type { StatusChange } from "../../core/cib/status-changes.js";
 import type { ViewId } from "../../core/model/view-id.js";
-import type { EndingReport, LastHeard, MemberReport, PeerMessage } from "../../core/protocol/peer-messages.js";
+import type { LastSeen, MemberReport, PeerExitReport, PeerMessage } from "../../core/protocol/peer-messages.js";
 import {
   type Codec,
   count,
@@ -37,29 +37,29 @@ import {
 const memberReport = record<MemberReport>({
   revision: revisionVersion,
   versions: list(revisionVersion),
-  memory: enumeration(enums.StorageHealth, ["whole", "blank", "damaged"]),
+  storageHealth: enumeration(enums.StorageHealth, ["intact", "empty", "damaged"]),
   damage: list(text),
-  own: nodeStatus,
+  nodeStatus,
   highestCallId: number,
-  endings: list(record<EndingReport>({ node: name, incarnation: count, agoMs: number })),
-  lastHeard: list(record<LastHeard>({ node: name, agoMs: number })),
-  sentHere: list(record<IncomingMigration>({ node: name, incarnation: count, operations: list(text) })),
-  tableView: optional(viewId),
-  tableNumber: count,
+  peerExits: list(record<PeerExitReport>({ node: name, incarnation: count, agoMs: number })),
+  lastSeen: list(record<LastSeen>({ node: name, agoMs: number })),
+  incomingMigrations: list(record<IncomingMigration>({ node: name, incarnation: count, operations: list(text) })),
+  statusView: optional(viewId),
+  statusNumber: count,
 });
 
 const statusChange = union<StatusChange>({
   operation: { node: text, key: text, record: operationRecord },
-  "forget-operations": { node: text, keys: list(text) },
+  "clear-operations": { node: text, keys: list(text) },
   attributes: { node: text, set: stringMap, remove: list(text) },
   node: { node: text, status: nodeStatus },
   fencing: { record: fencingRecord },
   "request-applied": { id: text, node: optional(text) },
-  wishes: { wishes: list(oneShotRequest) },
-  quorum: { word: quorumStatus },
+  "one-shot-requests": { oneShotRequests: list(oneShotRequest) },
+  quorum: { status: quorumStatus },
   watchdog: { node: text, watchdogMs: number },
   scheduler: { error: optional(text) },
-  leases: { word: optional(leaseStatus) },
+  leases: { status: optional(leaseStatus) },
 });
 
 /** The messages that peers really send; see `peerMessage` for the others. */
@@ -71,16 +71,16 @@ const sentMessage = union<SentMessage>({
   refuse: { view: viewId, promised: count },
   install: { view: viewId, members: list(member), allSeen: flag },
   leave: {},
-  "tell-revision": { revision },
-  "tell-fenced": { incarnation: count },
-  bequest: { resource: name, text },
-  guarded: { view: viewId, watchdogMs: number },
+  "notify-revision": { revision },
+  "notify-fenced": { incarnation: count },
+  "handover-data": { resource: name, text },
+  "watchdog-armed": { view: viewId, watchdogMs: number },
   report: { view: viewId, report: memberReport },
   "fetch-revision": { view: viewId, version: revisionVersion },
   revision: { view: viewId, revision },
-  "fetch-table": { view: viewId },
-  table: { view: viewId, table: clusterStatus },
-  snapshot: { view: viewId, number: count, table: clusterStatus },
+  "fetch-status": { view: viewId },
+  status: { view: viewId, status: clusterStatus },
+  snapshot: { view: viewId, number: count, status: clusterStatus },
   "change-status": { view: viewId, number: count, changes: list(statusChange) },
   "write-revision": { view: viewId, number: count, revision },
   recovered: { view: viewId, number: count },
@@ -88,8 +88,8 @@ const sentMessage = union<SentMessage>({
   execute: { view: viewId, callId: count, operation: operationSpec, expectedRc: number, digest: text },
   cancel: { view: viewId, resource: text, operation: text, interval: number },
   executed: { view: viewId, record: operationRecord },
-  "execute-fence": { view: viewId, ticket: count, run: fenceAgentSpec },
-  "executed-fence": { view: viewId, ticket: count, result: fenceAgentResult },
+  "execute-fence": { view: viewId, correlationId: count, run: fenceAgentSpec },
+  "executed-fence": { view: viewId, correlationId: count, result: fenceAgentResult },
   journal: { view: viewId, entries: list(journalEntry) },
   "journal-spans": { view: viewId, spans: list(journalSpan) },
   "fetch-journal": { view: viewId, spans: list(journalSpan) },
@@ -107,13 +107,13 @@ const revisionHeader = record<{ version: RevisionVersion }>({ version: revisionV
 type Envelope =
   | { kind: "write-revision"; view: ViewId; number: number; revision: { version: RevisionVersion } }
   | { kind: "revision"; view: ViewId; revision: { version: RevisionVersion } }
-  | { kind: "tell-revision"; revision: { version: RevisionVersion } }
+  | { kind: "notify-revision"; revision: { version: RevisionVersion } }
   | { kind: "request"; view: ViewId; id: number };
 
 const envelope = union<Envelope>({
   "write-revision": { view: viewId, number: count, revision: revisionHeader },
   revision: { view: viewId, revision: revisionHeader },
-  "tell-revision": { revision: revisionHeader },
+  "notify-revision": { revision: revisionHeader },
   request: { view: viewId, id: count },
 });
 

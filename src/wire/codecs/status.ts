@@ -98,7 +98,7 @@ export const leaseStatus = record<LeaseStatus>({ over: flag, until: number });
 export const clusterStatus = record<ClusterStatus>({
   nodes: dictionary(nodeStatus),
   fencing: list(fencingRecord),
-  wishes: list(oneShotRequest),
+  oneShotRequests: list(oneShotRequest),
   requestIds: optionalItems(list(text)),
   quorum: optional(quorumStatus),
   leases: optional(leaseStatus),

@@ -8,8 +8,8 @@ import { tieBreaker } from "./membership-config.js";
 
 export type WitnessFrame =
   | ({ readonly kind: "hello" } & ProtocolVersion)
-  | ({ readonly kind: "question" } & WitnessQuestion)
-  | ({ readonly kind: "answer" } & WitnessAnswer)
+  | ({ readonly kind: "request" } & WitnessQuestion)
+  | ({ readonly kind: "response" } & WitnessAnswer)
   | { readonly kind: "stage-key"; readonly number: number; readonly key: Uint8Array }
   | { readonly kind: "commit-key"; readonly number: number; readonly key: Uint8Array }
   | { readonly kind: "key-stored"; readonly number: number }
@@ -17,7 +17,7 @@ export type WitnessFrame =
 
 export const witnessFrame = union<WitnessFrame>({
   hello: { major: count, minor: count },
-  question: {
+  request: {
     number: count,
     incarnation: count,
     tokenMs: number,
@@ -27,15 +27,15 @@ export const witnessFrame = union<WitnessFrame>({
     nodeIds: dictionary(count),
     view: optional(view),
     revision: revisionVersion,
-    changing: flag,
-    holds: flag,
+    reconfiguring: flag,
+    holdsLease: flag,
   },
-  answer: {
+  response: {
     number: count,
     verdict: enumeration(enums.WitnessVerdict, ["granted", "wait", "refused", "noted"]),
     leaseMs: number,
     retryMs: number,
-    why: text,
+    reason: text,
   },
   "stage-key": { number: count, key: bytes },
   "commit-key": { number: count, key: bytes },

@@ -60,7 +60,7 @@ function respond(frame: ClientFrame, state: ClusterState, answer: Answer, reques
       return undefined;
     case "watch":
       return serverFrameCodec.encode({ kind: "state", id: frame.id, state });
-    case "invite":
+    case "generate-token":
       return serverFrameCodec.encode({ kind: "response", id: frame.id, response: done("a-token") });
     case "request": {
       const { attempt: _, ...request } = frame.request;

@@ -66,8 +66,8 @@ export function agreeable(request: Request): Response {
     case "cleanup":
     case "refresh":
       return done(`Cleaned up ${request.resource ?? "all resources"} on ${request.node ?? "all nodes"}`);
-    case "run-by-hand":
-      return { kind: "ran", timedOut: false, rc: request.operation === "monitor" ? 7 : 0, reason: "" };
+    case "force-operation":
+      return { kind: "operation", timedOut: false, rc: request.operation === "monitor" ? 7 : 0, reason: "" };
     case "edit":
       return done(`${request.edit.kind} done`);
     default:

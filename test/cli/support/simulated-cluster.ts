@@ -106,8 +106,8 @@ export class SimulatedCluster {
 
   private ask(request: Request, asker: Asker): void {
     // A forced start would violate the simulator's invariants, so report success without running it.
-    if (request.kind === "run-by-hand" && request.operation !== "monitor") {
-      asker.answer({ kind: "ran", timedOut: false, rc: 0, reason: "" });
+    if (request.kind === "force-operation" && request.operation !== "monitor") {
+      asker.answer({ kind: "operation", timedOut: false, rc: 0, reason: "" });
       return;
     }
     this.setClocks();
@@ -143,7 +143,7 @@ export class SimulatedCluster {
 
   private delivering(step: ReturnType<typeof productionCore.step>, asked: Map<number, Request>): typeof step {
     for (const effect of step.effects) {
-      if (effect.kind === "think") this.decisions.record(effect.question, runSchedulerJob(effect.question));
+      if (effect.kind === "run-scheduler") this.decisions.record(effect.job, runSchedulerJob(effect.job));
       const request = effect.kind === "reply" ? asked.get(effect.id) : undefined;
       if (effect.kind !== "reply" || !request) continue;
       const asker = this.askers.get(request);

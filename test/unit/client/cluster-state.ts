@@ -14,7 +14,7 @@ export function stateOf(activity: string): ClusterState {
   };
   const configuration = { ...EMPTY_CONFIGURATION, resources: [device] };
   const revision = { version: { epoch: 1, number: 1 }, author: "root", time: 0, comment: "", configuration };
-  const status = { nodes: {}, fencing: [], wishes: [] };
+  const status = { nodes: {}, fencing: [], oneShotRequests: [] };
   const common = {
     cluster: "web",
     self: "lb1",

@@ -54,7 +54,7 @@ export function puppets(manners: Manners): NodeCore<Puppet> {
           opDefaults: {},
         },
       },
-      status: { nodes: {}, fencing: [], wishes: [] },
+      status: { nodes: {}, fencing: [], oneShotRequests: [] },
       activity: "",
     }),
   };

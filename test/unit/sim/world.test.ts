@@ -72,7 +72,7 @@ describe("sessions", () => {
   it("deliver all that a daemon said before it ended by itself, and a beginning of what a killed one said", () => {
     const world = puppetWorld((puppet, input) => {
       const effects = sendsAll(puppet, input);
-      return effects.length > 0 ? [...effects, { kind: "exit", code: "shutdown", why: "told to" }] : [];
+      return effects.length > 0 ? [...effects, { kind: "exit", code: "shutdown", reason: "told to" }] : [];
     });
     told(world, "a");
     world.runFor(1000);
@@ -98,14 +98,14 @@ describe("datagrams", () => {
     const heartbeat = {
       incarnation,
       number: 1,
-      heard: [],
+      reachable: [],
       overdue: [],
-      silent: [],
-      acting: false,
-      fit: true,
+      unreachable: [],
+      inView: false,
+      eligible: true,
       epoch: 0,
       revision: { epoch: 0, number: 0 },
-      deafOn: [],
+      downLinks: [],
     };
     return Array.from({ length: 1000 }, (_, epoch) => ({
       kind: "heartbeat",
@@ -222,8 +222,8 @@ describe("disks", () => {
   const writes = (_: Puppet, input: NodeInput | undefined): readonly NodeEffect[] =>
     input?.kind === "shutdown"
       ? [
-          { kind: "persist", ticket: 1, record: { kind: "epoch", epoch: 7 } },
-          { kind: "persist", ticket: 2, record: { kind: "revision", revision: REVISION } },
+          { kind: "persist", correlationId: 1, record: { kind: "epoch", epoch: 7 } },
+          { kind: "persist", correlationId: 2, record: { kind: "revision", revision: REVISION } },
         ]
       : [];
 
@@ -316,7 +316,7 @@ function operating(...names: readonly string[]) {
     if (input?.kind !== "shutdown") return [];
     const at = next.get(puppet.settings.self) ?? 0;
     next.set(puppet.settings.self, at + 1);
-    return [{ kind: "run-operation", ticket: at, operation: operation(names[at] ?? "monitor") }];
+    return [{ kind: "run-operation", correlationId: at, operation: operation(names[at] ?? "monitor") }];
   };
 }
 
@@ -375,7 +375,7 @@ describe("agents", () => {
 
     const fenced = puppetWorld((puppet, input) => {
       if (input?.kind === "fence-agent-finished") {
-        return [{ kind: "run-operation", ticket: 2, operation: operation("start") }];
+        return [{ kind: "run-operation", correlationId: 2, operation: operation("start") }];
       }
       return puppet.settings.self === "a" ? operating("start")(puppet, input) : shootsA(puppet, input);
     });
@@ -395,7 +395,7 @@ describe("agents", () => {
     world.runFor(1000);
     world.killResource("a", "db", "process");
     world.runFor(1000);
-    assert.equal(heardBy(world, "a").at(-1), "process-gone");
+    assert.equal(heardBy(world, "a").at(-1), "process-exited");
     assert.throws(() => world.killResource("a", "db", "silent"), /not active/);
   });
 });
@@ -403,7 +403,7 @@ describe("agents", () => {
 function shootsA(_: Puppet, input: NodeInput | undefined): readonly NodeEffect[] {
   if (input?.kind !== "shutdown") return [];
   const run = { device: "shooter", agent: "fence_sim", action: "reboot", timeoutMs: 10_000, params: { plug: "a" } };
-  return [{ kind: "run-fence-agent", ticket: 1, run }];
+  return [{ kind: "run-fence-agent", correlationId: 1, run }];
 }
 
 describe("fence devices", () => {
@@ -482,7 +482,7 @@ describe("daemons", () => {
     const world = puppetWorld((puppet, input) => {
       const { self, incarnation } = puppet.settings;
       if (input === undefined && self === "a" && started.push(incarnation) === 1) puppet.deadline = 0;
-      return input?.kind === "time" ? [{ kind: "exit", code: "shutdown", why: "its disk is gone" }] : [];
+      return input?.kind === "time" ? [{ kind: "exit", code: "shutdown", reason: "its disk is gone" }] : [];
     });
     world.runFor(500);
     assert.equal(world.machine("a").daemon, undefined);
@@ -494,7 +494,7 @@ describe("daemons", () => {
 
   it("that were asked to stop stay down", () => {
     const world = puppetWorld((_, input) =>
-      input?.kind === "shutdown" ? [{ kind: "exit", code: "shutdown", why: "done" }] : [],
+      input?.kind === "shutdown" ? [{ kind: "exit", code: "shutdown", reason: "done" }] : [],
     );
     told(world, "a");
     world.runFor(10_000);

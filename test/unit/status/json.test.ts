@@ -51,7 +51,7 @@ const TROUBLE: ClusterState = clusterState({
       },
     ],
   },
-  status: { wishes: [{ kind: "move", resource: "vip", to: "lb2" }] },
+  status: { oneShotRequests: [{ kind: "move", resource: "vip", to: "lb2" }] },
   state: {
     links: [{ peer: "lb2", link: 0, address: "198.18.0.2", up: false, since: NOW }],
     stalls: [{ node: "lb2", lateMs: 700, tokenMs: 1000, suggestedTokenMs: 3500, time: NOW }],

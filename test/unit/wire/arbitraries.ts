@@ -341,7 +341,7 @@ const quorumWord: fc.Arbitrary<QuorumStatus> = fc.record({
 const leaseWord = fc.record({ over: fc.boolean(), until: number });
 
 const clusterStatus: fc.Arbitrary<ClusterStatus> = some(
-  { nodes: table(nodeStatus), fencing: fc.array(fencingRecord, few), wishes: fc.array(wish, few) },
+  { nodes: table(nodeStatus), fencing: fc.array(fencingRecord, few), oneShotRequests: fc.array(wish, few) },
   { requestIds: fc.array(text, few), quorum: quorumWord },
 );
 
@@ -354,8 +354,11 @@ const edit = oneOf<Edit>({
   "resource-params": fc.record({ resource: text, ...changes }),
   "resource-utilization": fc.record({ resource: text, ...changes }),
   "node-utilization": fc.record({ node: text, ...changes }),
-  pin: some({ resource: text, node: text, score: number }, { until: text, role: fc.constant("Promoted" as const) }),
-  "clear-pins": some({ resource: text }, { node: text, endedBy: number }),
+  "add-location": some(
+    { resource: text, node: text, score: number },
+    { until: text, role: fc.constant("Promoted" as const) },
+  ),
+  "clear-locations": some({ resource: text }, { node: text, expiredBy: number }),
 });
 
 const layoutEdit = oneOf<MembershipEdit>({
@@ -382,15 +385,15 @@ const requestBody = oneOf<Request>({
   cleanup: some({}, { resource: text, node: text, operation: text }),
   refresh: some({}, { resource: text, node: text }),
   fence: some({ node: text }, { action: fc.constantFrom("reboot", "off", "on"), tag: text }),
-  "tidy-fencing": some({}, { node: text }),
-  "confirm-off": fc.record({ node: text }),
+  "clear-fencing-history": some({}, { node: text }),
+  "confirm-fenced": fc.record({ node: text }),
   "set-status-attributes": some({ node: text, ...changes }, { delayMs: number }),
-  "change-layout": fc.record({ edits: fc.array(layoutEdit, few), force: fc.boolean(), comment: text }),
+  "change-membership": fc.record({ edits: fc.array(layoutEdit, few), force: fc.boolean(), comment: text }),
   "get-join-tokens": fc.record({}),
   "change-credentials": fc.record({ change: credentialChange, comment: text }),
   "cancel-wait-for-all": fc.record({}),
-  "ask-device": some({ device: text, question: fc.constantFrom("monitor", "list", "status") }, { node: text }),
-  "run-by-hand": some({ resource: text, operation: text }, { timeoutMs: number, level: text }),
+  "query-device": some({ device: text, query: fc.constantFrom("monitor", "list", "status") }, { node: text }),
+  "force-operation": some({ resource: text, operation: text }, { timeoutMs: number, level: text }),
   fail: fc.record({ resource: text, node: text }),
 });
 
@@ -437,7 +440,7 @@ const refusal = {
     "no-such-object" as const,
     "no-quorum" as const,
     "unsafe" as const,
-    "already-so" as const,
+    "already-exists" as const,
     "conflict" as const,
     "invalid" as const,
     "not-connected" as const,
@@ -490,7 +493,7 @@ const journalEvent = oneOf<JournalEvent>({
     transition: count,
     how: fc.constantFrom("complete", "failed", "stopped"),
     why: text,
-    looks: count,
+    uneventfulMonitors: count,
   }),
   revision: fc.record({ version, author: text, comment: text, time: number, orphaned: fc.boolean() }),
   fencing: fc.record({ record: fencingRecord }),
@@ -539,7 +542,7 @@ export const response = oneOf<Response>({
   journal: fc.record({ entries: fc.array(journalEntry, few) }),
   refused: fc.record(refusal),
   "join-tokens": fc.record({ tokens: fc.array(fc.record(tokenInfo), few) }),
-  ran: fc.record({ timedOut: fc.boolean(), rc: number, reason: text }),
+  operation: fc.record({ timedOut: fc.boolean(), rc: number, reason: text }),
 });
 
 const operationSpec: fc.Arbitrary<OperationSpec> = fc.record({
@@ -571,51 +574,54 @@ export const heartbeat: fc.Arbitrary<Heartbeat> = some(
   {
     incarnation: count,
     number: count,
-    heard: members,
+    reachable: members,
     overdue: fc.array(fc.record({ node: name, silentMs: count }), few),
-    silent: members,
-    acting: fc.boolean(),
-    fit: fc.boolean(),
+    unreachable: members,
+    inView: fc.boolean(),
+    eligible: fc.boolean(),
     epoch: count,
     revision: version,
-    deafOn: fc.array(fc.record({ node: name, links: fc.array(fc.nat(7), few) }), few),
+    downLinks: fc.array(fc.record({ node: name, links: fc.array(fc.nat(7), few) }), few),
   },
   {
     view: viewId,
     stall: fc.record({ lateMs: number, time: number }),
-    watch: some({ fed: fc.boolean(), quorate: fc.boolean(), numbers: fc.array(count, few) }, { quorateMs: number }),
-    machine: fc.record({ version: text, clock: count }),
+    acks: some(
+      { watchdogArmed: fc.boolean(), quorate: fc.boolean(), numbers: fc.array(count, few) },
+      { quorateMs: number },
+    ),
+    peerInfo: fc.record({ version: text, clock: count }),
   },
 );
 
 const statusChange = oneOf<StatusChange>({
   operation: fc.record({ node: text, key: text, record: operationRecord }),
-  "forget-operations": fc.record({ node: text, keys: fc.array(text, few) }),
+  "clear-operations": fc.record({ node: text, keys: fc.array(text, few) }),
   attributes: fc.record({ node: text, ...changes }),
   node: fc.record({ node: text, status: nodeStatus }),
   fencing: fc.record({ record: fencingRecord }),
   "request-applied": some({ id: text }, { node: text }),
-  wishes: fc.record({ wishes: fc.array(wish, few) }),
-  quorum: fc.record({ word: quorumWord }),
+  "one-shot-requests": fc.record({ oneShotRequests: fc.array(wish, few) }),
+  quorum: fc.record({ status: quorumWord }),
   watchdog: fc.record({ node: text, watchdogMs: number }),
   scheduler: some({}, { error: text }),
-  leases: some({}, { word: leaseWord }),
+  leases: some({}, { status: leaseWord }),
 });
 
 const report = some(
   {
     revision: version,
     versions: fc.array(version, few),
-    memory: fc.constantFrom("whole" as const, "blank" as const, "damaged" as const),
+    storageHealth: fc.constantFrom("intact" as const, "empty" as const, "damaged" as const),
     damage: fc.array(text, few),
-    own: nodeStatus,
+    nodeStatus,
     highestCallId: number,
-    endings: fc.array(fc.record({ node: name, incarnation: count, agoMs: number }), few),
-    lastHeard: fc.array(fc.record({ node: name, agoMs: number }), few),
-    sentHere: fc.array(fc.record({ node: name, incarnation: count, operations: fc.array(text, few) }), few),
-    tableNumber: count,
+    peerExits: fc.array(fc.record({ node: name, incarnation: count, agoMs: number }), few),
+    lastSeen: fc.array(fc.record({ node: name, agoMs: number }), few),
+    incomingMigrations: fc.array(fc.record({ node: name, incarnation: count, operations: fc.array(text, few) }), few),
+    statusNumber: count,
   },
-  { tableView: viewId },
+  { statusView: viewId },
 );
 
 export const peerMessage = oneOf<SentMessage>({
@@ -624,16 +630,16 @@ export const peerMessage = oneOf<SentMessage>({
   refuse: fc.record({ view: viewId, promised: count }),
   install: fc.record({ view: viewId, members, allSeen: fc.boolean() }),
   leave: fc.record({}),
-  "tell-revision": fc.record({ revision }),
-  "tell-fenced": fc.record({ incarnation: count }),
-  bequest: fc.record({ resource: name, text }),
-  guarded: fc.record({ view: viewId, watchdogMs: number }),
+  "notify-revision": fc.record({ revision }),
+  "notify-fenced": fc.record({ incarnation: count }),
+  "handover-data": fc.record({ resource: name, text }),
+  "watchdog-armed": fc.record({ view: viewId, watchdogMs: number }),
   report: fc.record({ view: viewId, report }),
   "fetch-revision": fc.record({ view: viewId, version }),
   revision: fc.record({ view: viewId, revision }),
-  "fetch-table": fc.record({ view: viewId }),
-  table: fc.record({ view: viewId, table: clusterStatus }),
-  snapshot: fc.record({ view: viewId, number: count, table: clusterStatus }),
+  "fetch-status": fc.record({ view: viewId }),
+  status: fc.record({ view: viewId, status: clusterStatus }),
+  snapshot: fc.record({ view: viewId, number: count, status: clusterStatus }),
   "change-status": fc.record({ view: viewId, number: count, changes: fc.array(statusChange, few) }),
   "write-revision": fc.record({ view: viewId, number: count, revision }),
   recovered: fc.record({ view: viewId, number: count }),
@@ -641,8 +647,8 @@ export const peerMessage = oneOf<SentMessage>({
   execute: fc.record({ view: viewId, callId: count, operation: operationSpec, expectedRc: number, digest: text }),
   cancel: fc.record({ view: viewId, resource: text, operation: text, interval: number }),
   executed: fc.record({ view: viewId, record: operationRecord }),
-  "execute-fence": fc.record({ view: viewId, ticket: count, run: fenceAgentSpec }),
-  "executed-fence": fc.record({ view: viewId, ticket: count, result: fenceAgentResult }),
+  "execute-fence": fc.record({ view: viewId, correlationId: count, run: fenceAgentSpec }),
+  "executed-fence": fc.record({ view: viewId, correlationId: count, result: fenceAgentResult }),
   journal: fc.record({ view: viewId, entries: fc.array(journalEntry, few) }),
   "journal-spans": fc.record({ view: viewId, spans: fc.array(journalSpan, few) }),
   "fetch-journal": fc.record({ view: viewId, spans: fc.array(journalSpan, few) }),
@@ -675,7 +681,7 @@ export const clientFrame = oneOf<ClientFrame>({
   hello: fc.record({ major: fc.nat(), minor: fc.nat(), user: text, proof: text }),
   request: fc.record({ id: count, request }),
   watch: fc.record({ id: count }),
-  invite: fc.record({ id: count }),
+  "generate-token": fc.record({ id: count }),
 });
 
 export const serverFrame = oneOf<ServerFrame>({
@@ -694,7 +700,7 @@ export const witnessFrame = oneOf<WitnessFrame>({
   "commit-key": witnessKey,
   "key-stored": fc.record({ number: count }),
   hello: fc.record({ major: fc.nat(), minor: fc.nat() }),
-  question: some(
+  request: some(
     {
       number: count,
       incarnation: count,
@@ -704,23 +710,23 @@ export const witnessFrame = oneOf<WitnessFrame>({
       tieBreaker,
       nodeIds: table(count),
       revision: version,
-      changing: fc.boolean(),
-      holds: fc.boolean(),
+      reconfiguring: fc.boolean(),
+      holdsLease: fc.boolean(),
     },
     { view: fc.record({ id: viewId, members }) },
   ),
-  answer: fc.record({
+  response: fc.record({
     number: count,
     verdict: fc.constantFrom("granted" as const, "wait" as const, "refused" as const, "noted" as const),
     leaseMs: number,
     retryMs: number,
-    why: text,
+    reason: text,
   }),
   goodbye: fc.record({ reason: text }),
 });
 
 export const joinFrame = oneOf<JoinFrame>({
-  question: fc.record({ major: fc.nat(), minor: fc.nat(), node: name, addresses: fc.array(name, few) }),
+  request: fc.record({ major: fc.nat(), minor: fc.nat(), node: name, addresses: fc.array(name, few) }),
   welcome: fc.record({
     knownKeyIds: texts,
     cluster: name,

@@ -107,7 +107,7 @@ test("what a reader refuses, and how it says so", () => {
     ],
     [
       "an unknown word",
-      written({ executedFence: { view: viewId, ticket: 1, result: { kind: 77 as quorate.AgentOutcome } } }),
+      written({ executedFence: { view: viewId, correlationId: 1, result: { kind: 77 as quorate.AgentOutcome } } }),
       "not-acceptable: executedFence.result.kind: expected one of exited, timed-out, not-run",
     ],
     [

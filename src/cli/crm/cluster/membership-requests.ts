@@ -9,7 +9,7 @@ import type { MembershipEdit } from "../../../core/quorum/membership-edits.js";
 import { notSupported, usageError } from "../../common/command-error.js";
 
 export function membershipChangeRequest(edit: MembershipEdit, comment: string, force = false): Request {
-  return { kind: "change-layout", edits: [edit], force, comment };
+  return { kind: "change-membership", edits: [edit], force, comment };
 }
 
 /** `NAME ADDRESS[,ADDRESS] [ID] [VOTES]` */

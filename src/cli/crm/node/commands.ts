@@ -176,7 +176,7 @@ async function clearState({ args, session }: Invocation): Promise<number> {
   const warning = `If ${node} is still running, its resources will run on two nodes and data may be lost.`;
   const notice = [...formatLastKnownState(node, state, Date.now()), warning];
   if (!(await session.confirm(`Do you confirm that ${node} is off`, notice))) return reportDeclined(session);
-  session.info(await session.request({ kind: "confirm-off", node }));
+  session.info(await session.request({ kind: "confirm-fenced", node }));
   return ExitCode.ok;
 }
 

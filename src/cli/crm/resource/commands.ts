@@ -259,7 +259,8 @@ async function restart({ args, session }: Invocation): Promise<number> {
 async function move({ args, options, session, line }: Invocation): Promise<number> {
   const request = parseMove(args, options, await session.state(), session.options.force, Date.now());
   try {
-    if (request.kind === "pin") reportConstraint(await session.request(editRequest(request, line)), request, session);
+    if (request.kind === "add-location")
+      reportConstraint(await session.request(editRequest(request, line)), request, session);
     else session.info(`${await session.request(request)}; no constraint was added`);
   } catch (error) {
     if (!(error instanceof CommandError) || error.exitCode !== ExitCode.alreadySo) throw error;
@@ -318,7 +319,7 @@ export function parseBan(
   );
 }
 
-type LocationEdit = Extract<Edit, { kind: "pin" }>;
+type LocationEdit = Extract<Edit, { kind: "add-location" }>;
 
 function locationEdit(
   resource: string,
@@ -328,7 +329,7 @@ function locationEdit(
   promoted: boolean,
 ): LocationEdit {
   const role = promoted ? { role: "Promoted" as const } : {};
-  return { kind: "pin", resource, node, score, ...(until === undefined ? {} : { until }), ...role };
+  return { kind: "add-location", resource, node, score, ...(until === undefined ? {} : { until }), ...role };
 }
 
 function reportConstraint(message: string, { resource, until }: LocationEdit, session: Session): void {
@@ -339,10 +340,10 @@ function reportConstraint(message: string, { resource, until }: LocationEdit, se
 async function clear({ args, options, session, line }: Invocation): Promise<number> {
   const state = await session.state();
   const edit: Edit = {
-    kind: "clear-pins",
+    kind: "clear-locations",
     resource: knownResource(state, args[0] ?? ""),
     ...(args[1] === undefined ? {} : { node: knownNode(state, args[1]) }),
-    ...(options.expired === true ? { endedBy: Date.now() } : {}),
+    ...(options.expired === true ? { expiredBy: Date.now() } : {}),
   };
   session.info(await session.request(editRequest(edit, line)));
   return ExitCode.ok;

@@ -26,7 +26,9 @@ export async function restartResource(id: string, before: ClusterState, session:
 }
 
 function pendingRestart(id: string, state: ClusterState): string | undefined {
-  const isRequested = state.status.wishes.some((request) => request.kind === "restart" && request.resource === id);
+  const isRequested = state.status.oneShotRequests.some(
+    (request) => request.kind === "restart" && request.resource === id,
+  );
   return isRequested ? `restart ${id}` : undefined;
 }
 

@@ -49,9 +49,9 @@ export function applyEdit(configuration: Configuration, edit: Edit, nodes: reado
       return editPrimitive(configuration, edit, "has parameters", withParams);
     case "resource-utilization":
       return editPrimitive(configuration, edit, "uses capacities", withUtilization);
-    case "pin":
+    case "add-location":
       return editPin(configuration, edit, nodes);
-    case "clear-pins":
+    case "clear-locations":
       return clearPins(configuration, edit);
     default:
       return assertNever(edit);
@@ -91,8 +91,8 @@ function editProperties(configuration: Configuration, edit: Extract<Edit, { kind
   const { properties, propertySets } = configuration;
   const names = [...Object.keys(edit.set), ...edit.remove];
   const isAgentEdit = areAgentProperties(names);
-  if (isAgentEdit && edit.agentsSet !== undefined)
-    return changed(withAgentValues(configuration, edit.agentsSet, edit), "");
+  if (isAgentEdit && edit.propertySet !== undefined)
+    return changed(withAgentValues(configuration, edit.propertySet, edit), "");
   const named = new Set(names.map(canonicalProperty));
   const all = [properties, ...(propertySets ?? []).map(({ values }) => values)].flatMap((values) =>
     Object.keys(values),
@@ -185,7 +185,7 @@ function withParams(primitive: Primitive, edit: ValueChanges): Primitive {
 
 function editPin(
   configuration: Configuration,
-  edit: Extract<Edit, { kind: "pin" }>,
+  edit: Extract<Edit, { kind: "add-location" }>,
   nodes: readonly NodeName[],
 ): EditResult {
   const { resource, node } = edit;
@@ -195,7 +195,7 @@ function editPin(
   const kind = edit.score > 0 ? "Move" : "Ban";
   if (configuration.constraints.some((each) => isCliConstraint(each) && samePin(each, added))) {
     const message = `${resource} is ${edit.score > 0 ? "kept on" : "banned from"} ${node} already, by ${added.id}`;
-    return { kind: "refused", code: "already-so", message };
+    return { kind: "refused", code: "already-exists", message };
   }
   const kept = configuration.constraints.filter(
     (each) => each.id !== added.id && !(isCliConstraint(each) && each.resource === resource && each.node === node),
@@ -210,16 +210,16 @@ function samePin(a: LocationConstraint, b: LocationConstraint): boolean {
   return a.id === b.id && a.node === b.node && a.score === b.score && a.until === b.until && a.role === b.role;
 }
 
-function clearPins(configuration: Configuration, edit: Extract<Edit, { kind: "clear-pins" }>): EditResult {
-  const { resource, node, endedBy } = edit;
+function clearPins(configuration: Configuration, edit: Extract<Edit, { kind: "clear-locations" }>): EditResult {
+  const { resource, node, expiredBy } = edit;
   if (!allResources(configuration).some(({ id }) => id === resource)) return refuseResource(resource, configuration);
   const pins: readonly Constraint[] = configuration.constraints
     .filter(isCliConstraint)
     .filter((each) => each.resource === resource)
     .filter((each) => node === undefined || each.node === node)
-    .filter((each) => endedBy === undefined || hasExpired(each, endedBy));
+    .filter((each) => expiredBy === undefined || hasExpired(each, expiredBy));
   if (pins.length === 0) {
-    const description = `${endedBy === undefined ? "" : "expired "}migration constraints${node === undefined ? "" : ` for ${node}`}`;
+    const description = `${expiredBy === undefined ? "" : "expired "}migration constraints${node === undefined ? "" : ` for ${node}`}`;
     return changed(configuration, `${resource} has no ${description}: nothing was removed`);
   }
   const constraints = configuration.constraints.filter((each) => !pins.includes(each));
@@ -234,7 +234,7 @@ export type Edit =
       readonly set: Values;
       readonly remove: readonly string[];
       /** The agent's own property set in which to store the values (options/agent-properties.ts). */
-      readonly agentsSet?: string;
+      readonly propertySet?: string;
     }
   | {
       readonly kind: "node-attribute";
@@ -268,7 +268,7 @@ export type Edit =
     }
   /** Adds `cli-prefer-RSC` if `score` is INFINITY, or `cli-ban-RSC-on-NODE` if it is -INFINITY. */
   | {
-      readonly kind: "pin";
+      readonly kind: "add-location";
       readonly resource: ResourceId;
       readonly node: NodeName;
       readonly score: number;
@@ -276,10 +276,10 @@ export type Edit =
       /** Limits the constraint to the promoted role. */
       readonly role?: "Promoted";
     }
-  /** Removes those constraints: all, or only the ones for `node` or expired by `endedBy` (wall clock). */
+  /** Removes those constraints: all, or only the ones for `node` or expired by `expiredBy` (wall clock). */
   | {
-      readonly kind: "clear-pins";
+      readonly kind: "clear-locations";
       readonly resource: ResourceId;
       readonly node?: NodeName;
-      readonly endedBy?: number;
+      readonly expiredBy?: number;
     };

@@ -39,7 +39,7 @@ export function changeCredentials(
       return changeLayout(
         context,
         queued,
-        { kind: "change-layout", edits: admission.edits, force: false, comment },
+        { kind: "change-membership", edits: admission.edits, force: false, comment },
         credentials,
       );
     }
@@ -80,7 +80,7 @@ function createToken(
   }
   if (maxUses < 1 || maxUses > MAX_TOKEN_USES) return invalid(`a join token must allow 1 to ${MAX_TOKEN_USES} uses`);
   if (tokens.some((token) => token.id === id))
-    return { code: "already-so", message: `join token ${id} already exists` };
+    return { code: "already-exists", message: `join token ${id} already exists` };
   if (tokens.length >= MAX_TOKENS) {
     return invalid(`there are already ${MAX_TOKENS} join tokens: remove some with: crm cluster token revoke ID`);
   }
@@ -108,7 +108,7 @@ function redeemToken(
   if (!token) return denied("has expired or was revoked");
   if (memberNames(context.dc.view).includes(node)) {
     const message = `${node} is already a running member of this cluster: if this is another machine, change its host name`;
-    return { code: "already-so", message };
+    return { code: "already-exists", message };
   }
   if (token.pending.includes(node)) return credentials;
   if (token.usedBy.includes(node) || token.usedBy.length >= token.maxUses) {

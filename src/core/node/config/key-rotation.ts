@@ -135,7 +135,7 @@ function updateWitness(
   if (last && deepEqual(last.update, update) && !isRetryDue) return last.stored;
   const ticket = context.takeTicket();
   setConfigState(context, { keys: { ...context.state.keys, witness: { update, ticket, stored: false } } });
-  context.emit({ kind: "update-witness-key", ticket, update });
+  context.emit({ kind: "update-witness-key", correlationId: ticket, update });
   return false;
 }
 

@@ -83,7 +83,7 @@ const PREPARES = "prepares: ";
 export function changeLayout(
   context: StepContext,
   queued: QueuedRequest,
-  request: Extract<Request, { kind: "change-layout" }>,
+  request: Extract<Request, { kind: "change-membership" }>,
   credentials?: Credentials,
 ): Refusal | undefined {
   const before = layoutInForce(context.state);
@@ -196,8 +196,8 @@ function doubtOf(context: StepContext): Refusal | undefined {
 /** An administrator knows that whoever was not seen yet is off. */
 export function cancelWaitForAll(context: StepContext, client: Client): Refusal | undefined {
   const { membershipConfig, membership } = context.state;
-  if (!membershipConfig.quorum.waitForAll) return { code: "already-so", message: "wait_for_all is off" };
-  if (membership.allSeen) return { code: "already-so", message: "all nodes were seen already" };
+  if (!membershipConfig.quorum.waitForAll) return { code: "already-exists", message: "wait_for_all is off" };
+  if (membership.allSeen) return { code: "already-exists", message: "all nodes were seen already" };
   markAllSeen(context);
   changeStatus(context, [], { kind: "answer", to: client, message: "waits for no more nodes" });
   abortTransition(context, cause("wait-for-all-cancelled", [], "an administrator has cancelled wait_for_all"));
@@ -403,7 +403,7 @@ export function sendRevisionToNonMember(context: StepContext, node: NodeName, he
   const again = (revisionSentAt[node] ?? Number.NEGATIVE_INFINITY) + TELL_AGAIN * settings.tokenMs;
   if (again > context.now.mono) return;
   setConfigState(context, { revisionSentAt: { ...revisionSentAt, [node]: context.now.mono } });
-  context.send([node], { kind: "tell-revision", revision: newestRevision(context.state) });
+  context.send([node], { kind: "notify-revision", revision: newestRevision(context.state) });
 }
 
 /** Whether this node is synchronised with its view. Quorum is not required: it may depend on the outsider's vote. */
@@ -462,7 +462,7 @@ export function applyMembershipConfig(context: StepContext): boolean {
     nodeIds: nodeIdsByName(layout),
     membershipConfigSince: revision.version,
   });
-  context.emit({ kind: "layout", layout });
+  context.emit({ kind: "membership-config", layout });
   followLinks(context);
   return true;
 }

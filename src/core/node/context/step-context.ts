@@ -98,7 +98,7 @@ export class StepContext {
   persist(record: DiskRecord, purpose: WritePurpose): void {
     const ticket = this.takeTicket();
     this.setWritePurpose(ticket, purpose);
-    this.emit({ kind: "persist", ticket, record });
+    this.emit({ kind: "persist", correlationId: ticket, record });
   }
 
   /** Sets or replaces what is done when a disk write in flight completes. */

@@ -189,6 +189,6 @@ function orderCancel(context: StepContext, action: ResourceAction): void {
   overtake(context, action);
   context.send([node], { kind: "cancel", view: context.dc.view.id, resource, operation, interval });
   const keys = [operationKey(resource, operation, interval)];
-  changeStatus(context, [{ kind: "forget-operations", node, keys }], { kind: "nothing" });
+  changeStatus(context, [{ kind: "clear-operations", node, keys }], { kind: "nothing" });
   completeAction(context, action.id, true);
 }

@@ -34,9 +34,9 @@ export function askAgain(context: StepContext): void {
   const ticket = context.takeTicket();
   setControllerState(context, { revalidation: { ...revalidation, ticket } });
   context.emit({
-    kind: "think",
-    ticket,
-    question: { kind: "decide", input: asKnownNow(lastSchedulerInput, context.state.status) },
+    kind: "run-scheduler",
+    correlationId: ticket,
+    job: { kind: "decide", input: asKnownNow(lastSchedulerInput, context.state.status) },
   });
 }
 

@@ -104,7 +104,7 @@ function decide(context: StepContext, why: string): void {
     lastSchedulerInput: input,
     clockOffset: clockOffset(context),
   });
-  context.emit({ kind: "think", ticket, question: { kind: "decide", input } });
+  context.emit({ kind: "run-scheduler", correlationId: ticket, job: { kind: "decide", input } });
 }
 
 /**
@@ -220,8 +220,8 @@ function describeLine(line: SummaryLine): string {
 
 /** Removes the one-shot requests after a run that found nothing to do. Returns false if there were none. */
 function clearOneShotRequests(context: StepContext): boolean {
-  if (context.state.status.wishes.length === 0) return false;
-  changeStatus(context, [{ kind: "wishes", wishes: [] }], { kind: "nothing" });
+  if (context.state.status.oneShotRequests.length === 0) return false;
+  changeStatus(context, [{ kind: "one-shot-requests", oneShotRequests: [] }], { kind: "nothing" });
   abortTransition(context, cause("requests-done", [], "what was asked for is done"));
   return true;
 }

@@ -16,7 +16,7 @@ import type { StepContext } from "../context/step-context.js";
 import { askedCommand, noteCommand } from "../journal/dc-events.js";
 import { setExecutorState } from "./writer.js";
 
-type Asked = Extract<Request, { kind: "run-by-hand" }>;
+type Asked = Extract<Request, { kind: "force-operation" }>;
 
 const LOOKING = ["monitor", "validate-all", "meta-data"];
 
@@ -34,7 +34,7 @@ export function runByHand(context: StepContext, id: number, author: string, aske
   const ticket = context.takeTicket();
   setExecutorState(context, { forcedOperations: { ...context.state.forcedOperations, [ticket]: id } });
   const { params } = plainOptions(primitive, configuration);
-  context.emit({ kind: "run-operation", ticket, operation: specOf(context, primitive, params, asked) });
+  context.emit({ kind: "run-operation", correlationId: ticket, operation: specOf(context, primitive, params, asked) });
 }
 
 function noResource({ resource }: Asked): string {
@@ -72,6 +72,6 @@ export function ranByHand(context: StepContext, ticket: number, { kind, rc, exit
   const { [ticket]: id, ...others } = context.state.forcedOperations;
   if (id === undefined) return false;
   setExecutorState(context, { forcedOperations: others });
-  context.reply(id, { kind: "ran", timedOut: kind === "timed-out", rc, reason: exitReason });
+  context.reply(id, { kind: "operation", timedOut: kind === "timed-out", rc, reason: exitReason });
   return true;
 }

@@ -24,10 +24,10 @@ export function leaveAnew(context: StepContext): void {
 export function inherit(context: StepContext, resource: ResourceId, text: string): void {
   const { [resource]: _mine, ...bequests } = context.state.handoverData;
   setExecutorState(context, { handoverData: bequests });
-  context.emit({ kind: "bequest", resource, text });
+  context.emit({ kind: "handover-data", resource, text });
 }
 
 function tellOthers(context: StepContext, resource: ResourceId, text: string): void {
   const others = memberNames(context.state.membership.view).filter((node) => node !== context.self);
-  context.send(others, { kind: "bequest", resource, text });
+  context.send(others, { kind: "handover-data", resource, text });
 }

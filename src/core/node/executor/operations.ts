@@ -113,7 +113,7 @@ export function stopRecurring(context: StepContext, key: string): void {
 export function start(context: StepContext, call: Call): void {
   const ticket = context.takeTicket();
   setCalls(context, { ...context.state.execution.calls, [ticket]: call });
-  context.emit({ kind: "run-operation", ticket, operation: withTrace(context, call.spec) });
+  context.emit({ kind: "run-operation", correlationId: ticket, operation: withTrace(context, call.spec) });
 }
 
 /** Asked for each run, so that it counts at once, and for what was ordered long ago, too. */
@@ -294,7 +294,7 @@ function keyOf(spec: OperationSpec): string {
 /** A monitor that is forgotten is asked for again; if the old one went on, its results would count as older than the new probe. */
 export function stopForgotten(context: StepContext, changes: readonly StatusChange[]): void {
   for (const change of changes) {
-    if (change.kind !== "forget-operations" || change.node !== context.self) continue;
+    if (change.kind !== "clear-operations" || change.node !== context.self) continue;
     for (const key of change.keys) stopRecurring(context, key);
   }
 }

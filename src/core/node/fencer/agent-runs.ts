@@ -15,16 +15,18 @@ export function runFenceAgent(context: StepContext, order: Extract<PeerMessage, 
   const dc = dcOf(context);
   if (!dc) return;
   const mine = Object.entries(context.state.fenceRuns).filter(
-    ([, run]) => !run.result || (sameMember(run.dc, dc) && run.ticket > order.ticket - KEPT_FENCE_RESULTS),
+    ([, run]) => !run.result || (sameMember(run.dc, dc) && run.ticket > order.correlationId - KEPT_FENCE_RESULTS),
   );
-  const known = mine.find(([, run]) => sameMember(run.dc, dc) && run.ticket === order.ticket)?.[1];
+  const known = mine.find(([, run]) => sameMember(run.dc, dc) && run.ticket === order.correlationId)?.[1];
   if (known) {
     deliverFenceResult(context, known);
     return;
   }
   const ticket = context.takeTicket();
-  setFencerState(context, { fenceRuns: { ...Object.fromEntries(mine), [ticket]: { dc, ticket: order.ticket } } });
-  context.emit({ kind: "run-fence-agent", ticket, run: order.run });
+  setFencerState(context, {
+    fenceRuns: { ...Object.fromEntries(mine), [ticket]: { dc, ticket: order.correlationId } },
+  });
+  context.emit({ kind: "run-fence-agent", correlationId: ticket, run: order.run });
 }
 
 export function fenceAgentFinished(context: StepContext, ticket: number, result: FenceAgentResult): void {
@@ -40,7 +42,7 @@ function deliverFenceResult(context: StepContext, { dc, ticket, result }: FenceR
   const view = actingView(context.state.membership);
   const present = dcOf(context);
   if (!view || !result || !present || !sameMember(present, dc)) return;
-  context.send([dc.node], { kind: "executed-fence", view: view.id, ticket, result });
+  context.send([dc.node], { kind: "executed-fence", view: view.id, correlationId: ticket, result });
 }
 
 function sameMember(a: Member, b: Member): boolean {

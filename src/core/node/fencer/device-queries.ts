@@ -11,9 +11,9 @@ import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { setFencerState } from "./writer.js";
 
-type Asked = Extract<Request, { kind: "ask-device" }>;
+type Asked = Extract<Request, { kind: "query-device" }>;
 
-export function askDevice(context: StepContext, id: number, { device: name, question, node }: Asked): void {
+export function askDevice(context: StepContext, id: number, { device: name, query: question, node }: Asked): void {
   const configuration = withSecretValues(newestRevision(context.state));
   const device = fenceDevices(configuration).find((each) => each.id === name);
   if (!device) {
@@ -27,7 +27,11 @@ export function askDevice(context: StepContext, id: number, { device: name, ques
   const ticket = context.takeTicket();
   setFencerState(context, { deviceQueries: { ...context.state.deviceQueries, [ticket]: { id, question } } });
   const about = node === undefined ? undefined : { node, port: portOf(device, node) };
-  context.emit({ kind: "run-fence-agent", ticket, run: deviceRun(device, question, configuration, about) });
+  context.emit({
+    kind: "run-fence-agent",
+    correlationId: ticket,
+    run: deviceRun(device, question, configuration, about),
+  });
 }
 
 /** False when nobody asked for it. */
@@ -39,7 +43,7 @@ export function deviceAnswered(context: StepContext, ticket: number, result: Fen
   return true;
 }
 
-function responseTo(question: Asked["question"], result: FenceAgentResult): Response {
+function responseTo(question: Asked["query"], result: FenceAgentResult): Response {
   if (!isAnswer(question === "status" ? "status" : "list", result)) {
     return { kind: "refused", code: "failed", message: result.exitReason || `exit code ${result.rc}` };
   }

@@ -48,7 +48,7 @@ export function fence(context: StepContext, action: FenceAction, schedulerInput:
 }
 
 function wishedAction(context: StepContext, node: NodeName): "reboot" | "off" | undefined {
-  const wish = context.state.status.wishes.find((each) => each.kind === "fence" && each.node === node);
+  const wish = context.state.status.oneShotRequests.find((each) => each.kind === "fence" && each.node === node);
   return wish?.kind === "fence" ? wish.action : undefined;
 }
 
@@ -90,7 +90,7 @@ function carryOut(context: StepContext, effect: FencerEffect): void {
       changeStatus(context, [{ kind: "fencing", record: effect.record }], { kind: "nothing" });
       return;
     case "tell":
-      context.send([effect.target], { kind: "tell-fenced", incarnation: effect.incarnation });
+      context.send([effect.target], { kind: "notify-fenced", incarnation: effect.incarnation });
       return;
     case "trace":
       context.emit(effect);
@@ -115,7 +115,7 @@ export function orderFence(context: StepContext, node: NodeName, ticket: number,
   const wanted = Object.values(context.state.fencer.attempts).some(
     ({ phase }) => phase.kind === "running" && phase.ticket === ticket,
   );
-  if (wanted) context.send([node], { kind: "execute-fence", view: context.dc.view.id, ticket, run });
+  if (wanted) context.send([node], { kind: "execute-fence", view: context.dc.view.id, correlationId: ticket, run });
 }
 
 /**
@@ -163,10 +163,10 @@ function isUnfencing(action: Action): action is FenceAction {
 /** A daemon that started on the node after the shot was ordered is another one: it answers for itself. */
 export function markFenced(context: StepContext, node: NodeName, incarnation: number): void {
   const known = context.state.status.nodes[node];
-  const wishes = context.state.status.wishes.filter(
+  const wishes = context.state.status.oneShotRequests.filter(
     (wish: OneShotRequest) => wish.kind !== "fence" || wish.node !== node,
   );
-  const changes: StatusChange[] = [{ kind: "wishes", wishes }];
+  const changes: StatusChange[] = [{ kind: "one-shot-requests", oneShotRequests: wishes }];
   if (!known || known.incarnation === incarnation) {
     context.evictions.push({ node, incarnation });
     const { awaited: _awaited, watchdogMs: _watchdog, ...row } = known ?? NEW_NODE_STATUS;

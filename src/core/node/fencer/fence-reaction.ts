@@ -50,7 +50,7 @@ export function tellFenced(context: StepContext, node: NodeName, { incarnation }
     { node },
     `${node} counts as fenced and is alive: it is told to stop everything`,
   );
-  context.send([node], { kind: "tell-fenced", incarnation });
+  context.send([node], { kind: "notify-fenced", incarnation });
   if (context.state.dc) noteLie(context, node);
 }
 
@@ -126,7 +126,7 @@ export function endIfEmptied(context: StepContext): void {
   context.emit({
     kind: "exit",
     code: "fenced",
-    why: "this node was fenced, and is not to run before somebody has seen why",
+    reason: "this node was fenced, and is not to run before somebody has seen why",
     final: true,
   });
 }

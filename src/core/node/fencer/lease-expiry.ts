@@ -10,7 +10,7 @@ import type { LeaseStatus } from "../../cib/status.js";
 import { runOutAfter } from "../../lease/lease.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
-import type { LastHeard } from "../../protocol/peer-messages.js";
+import type { LastSeen } from "../../protocol/peer-messages.js";
 import type { DcState, NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { holdsLeases } from "../executor/address-leases.js";
@@ -21,7 +21,7 @@ import { setFencerDcState } from "./writer.js";
 const DRIFT_MS = 100;
 
 /** For the DC of a new view. Of what it confirmed before its start a daemon knows nothing, so that is when it heard everybody last. */
-export function lastHeard({ state, now }: StepContext): readonly LastHeard[] {
+export function lastHeard({ state, now }: StepContext): readonly LastSeen[] {
   if (!holdsLeases(state)) return [];
   const { membership, startedAt } = state;
   return membership.roster.others.map((node) => {
@@ -30,7 +30,7 @@ export function lastHeard({ state, now }: StepContext): readonly LastHeard[] {
   });
 }
 
-export function takeLastHeard(context: StepContext, reports: readonly LastHeard[]): void {
+export function takeLastHeard(context: StepContext, reports: readonly LastSeen[]): void {
   if (reports.length === 0) return;
   const heardAt = { ...context.dc.lastHeartbeatAt };
   for (const { node, agoMs } of reports) {
@@ -44,7 +44,7 @@ export function tendLeaseEnd(context: StepContext): void {
   const before = context.state.status.leases;
   const word = judge(context);
   if (before?.over === word?.over && before?.until === word?.until) return;
-  changeStatus(context, [{ kind: "leases", ...(word ? { word } : {}) }], { kind: "nothing" });
+  changeStatus(context, [{ kind: "leases", ...(word ? { status: word } : {}) }], { kind: "nothing" });
   if (!word?.over) return;
   const nodes = outsiders(context.state, context.dc);
   context.abortTransition(cause("leases-expired", [nodes], `the leases of ${nodes.join(" and ")} have run out`));

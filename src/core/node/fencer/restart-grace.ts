@@ -25,7 +25,7 @@ import type { Member, View } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
-import type { EndingReport } from "../../protocol/peer-messages.js";
+import type { PeerExitReport } from "../../protocol/peer-messages.js";
 import type { DcState, NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { journal } from "../journal/replication.js";
@@ -73,14 +73,14 @@ export function forgetEndings(context: StepContext, view: View): void {
 }
 
 /** For the DC of a new view: it may have started a moment ago, and have seen nothing. */
-export function endingReports({ peerExits }: NodeState, now: number): readonly EndingReport[] {
+export function endingReports({ peerExits }: NodeState, now: number): readonly PeerExitReport[] {
   return sortedKeys(peerExits).flatMap((node) => {
     const ending = peerExits[node];
     return ending ? { node, incarnation: ending.incarnation, agoMs: Math.round(now - ending.since) } : [];
   });
 }
 
-export function takeEndingReports(context: StepContext, reports: readonly EndingReport[]): void {
+export function takeEndingReports(context: StepContext, reports: readonly PeerExitReport[]): void {
   for (const { node, incarnation, agoMs } of reports) {
     const known = context.state.peerExits[node];
     const stranger = node === context.self || !Object.hasOwn(context.state.nodeIds, node);

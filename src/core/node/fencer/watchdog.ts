@@ -95,7 +95,7 @@ function open(context: StepContext, deviceMs: Millis): void {
   const why = whyNotRelied({ deviceMs, tokenMs: settings.tokenMs, timeoutMs: watchdog.timeoutMs, twoNode });
   if (why === undefined) {
     set(context, { device: "opening" });
-    context.emit({ kind: "watchdog", act: "open" });
+    context.emit({ kind: "watchdog", action: "open" });
   } else if (why.text !== watchdog.complaint) {
     set(context, { complaint: why.text });
     context.trace(
@@ -133,7 +133,7 @@ function keepFed(context: StepContext, timeoutMs: Millis): void {
   set(context, { wantedAt: mono, complaint: "" });
   if (mono - watchdog.fedAt >= timeoutMs / FEEDINGS) {
     set(context, { fedAt: mono });
-    context.emit({ kind: "watchdog", act: "feed" });
+    context.emit({ kind: "watchdog", action: "feed" });
   }
   tellGuarded(context, timeoutMs);
 }
@@ -144,7 +144,7 @@ function giveUp(context: StepContext): void {
     context.emit({
       kind: "exit",
       code: "membership-lease-lost",
-      why: "nobody vouches for this node, and nothing runs on it: it starts anew, unguarded",
+      reason: "nobody vouches for this node, and nothing runs on it: it starts anew, unguarded",
     });
   } else if (context.state.watchdog.complaint === "") {
     const complaint = "nobody vouches for this node: it is not fed, and its watchdog is about to reset it";
@@ -160,7 +160,7 @@ function tellGuarded(context: StepContext, watchdogMs: Millis): void {
   const known = status.nodes[context.self]?.watchdogMs === watchdogMs;
   if (!view || known || watchdog.timeoutMs === 0 || context.now.mono - watchdog.toldAt < settings.tokenMs) return;
   set(context, { toldAt: context.now.mono });
-  context.send([view.id.node], { kind: "guarded", view: view.id, watchdogMs });
+  context.send([view.id.node], { kind: "watchdog-armed", view: view.id, watchdogMs });
 }
 
 /** Its last step is taken when every member has taken the first. */
@@ -170,7 +170,7 @@ function followRelease(context: StepContext): void {
   const word = status.nodes[context.self]?.watchdogMs;
   if (watchdog.releasing && word === undefined && watchdog.timeoutMs === 0) {
     set(context, { device: "closed", releasing: false });
-    context.emit({ kind: "watchdog", act: "disarm" });
+    context.emit({ kind: "watchdog", action: "disarm" });
     context.trace("info", "fencing.watchdog-disarmed", {}, "nobody counts on its watchdog any more: it is stopped");
   } else if (watchdog.releasing !== (word === RELEASED)) set(context, { releasing: word === RELEASED });
 }
@@ -188,7 +188,7 @@ export function ownWatchdog(state: NodeState): { readonly watchdogMs?: Millis } 
 export function disarm(context: StepContext): void {
   if (!context.state.settings.watchdog) return;
   set(context, { device: "closed" });
-  context.emit({ kind: "watchdog", act: "disarm", ...(isIdle(context) ? { empty: true as const } : {}) });
+  context.emit({ kind: "watchdog", action: "disarm", ...(isIdle(context) ? { empty: true as const } : {}) });
 }
 
 /** Nothing was left running here by an earlier daemon, and what this one began has been stopped, or was found not to run. */

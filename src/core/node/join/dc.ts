@@ -63,8 +63,8 @@ export function takeReport(context: StepContext, from: NodeName, report: MemberR
   setJoinDcState(context, { reports: { ...context.dc.reports, [from]: report } });
   initMemberStore(context, from, report);
   noteDamage(context, from, report);
-  takeEndingReports(context, report.endings);
-  takeLastHeard(context, report.lastHeard);
+  takeEndingReports(context, report.peerExits);
+  takeLastHeard(context, report.lastSeen);
 }
 
 /** A revision that was asked for, from a member that has it. */
@@ -110,7 +110,7 @@ function ask(
   if (compareVersions(revision, newestRevision(context.state).version) > 0) {
     context.send([newest.node], { kind: "fetch-revision", view: view.id, version: revision });
   }
-  if (others.length > 0) context.send(others, { kind: "fetch-table", view: view.id });
+  if (others.length > 0) context.send(others, { kind: "fetch-status", view: view.id });
 }
 
 function newestReport(reports: Readonly<Record<NodeName, MemberReport>>): { node: NodeName; report: MemberReport } {
@@ -131,7 +131,7 @@ function newestReport(reports: Readonly<Record<NodeName, MemberReport>>): { node
 function tableHolders(reports: Readonly<Record<NodeName, MemberReport>>): readonly NodeName[] {
   const holders = new Map<string, { node: NodeName; view: ViewId; number: number }>();
   for (const node of sortedKeys(reports)) {
-    const { tableView: view, tableNumber: number = 0 } = reports[node] ?? {};
+    const { statusView: view, statusNumber: number = 0 } = reports[node] ?? {};
     if (!view) continue;
     const known = holders.get(viewKey(view));
     if (!known || number > known.number) holders.set(viewKey(view), { node, view, number });
@@ -157,7 +157,7 @@ function synchronise(context: StepContext, table: ClusterStatus, doubts: readonl
   if (quorum.quorate) markQuorate(context);
   if (doubts.length > 0) changeStatus(context, doubts, { kind: "synced" });
   const snapshot = { ...applyChanges(table, doubts, context.self), quorum };
-  replicate(context, members, { kind: "snapshot", table: snapshot }, { kind: "synced" });
+  replicate(context, members, { kind: "snapshot", status: snapshot }, { kind: "synced" });
 }
 
 /**
@@ -167,7 +167,7 @@ function synchronise(context: StepContext, table: ClusterStatus, doubts: readonl
 function knownNodes(context: StepContext, tables: readonly ClusterStatus[]): ClusterStatus["nodes"] {
   const names = sortedKeys(layoutToFollow(context.state).nodes);
   return Object.fromEntries(
-    names.map((node) => [node, context.dc.reports[node]?.own ?? withoutReport(lastWord(tables, node))]),
+    names.map((node) => [node, context.dc.reports[node]?.nodeStatus ?? withoutReport(lastWord(tables, node))]),
   );
 }
 
@@ -179,7 +179,7 @@ function mergeTables(
   return {
     nodes: withGrace(context, withDoubts(context, nodes)),
     fencing: mergedFencing(tables, context.state.journal.entries, ownAttempts(context)),
-    wishes: (tables[0] ?? EMPTY_STATUS).wishes,
+    oneShotRequests: (tables[0] ?? EMPTY_STATUS).oneShotRequests,
     ...(tables[0]?.requestIds && { requestIds: tables[0].requestIds }),
   };
 }
@@ -201,7 +201,7 @@ function inDoubt(
     return before && before.incarnation !== nodes[node]?.incarnation ? unconfirmedFromSource(nodes, before) : [];
   });
   const untold = names.flatMap((node) =>
-    migrationsUnknownToSource(nodes, node, context.dc.reports[node]?.sentHere ?? []),
+    migrationsUnknownToSource(nodes, node, context.dc.reports[node]?.incomingMigrations ?? []),
   );
   return [...lost, ...unconfirmedAtViewChange(nodes), ...untold].flatMap(reprobeChanges);
 }

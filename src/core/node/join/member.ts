@@ -20,15 +20,15 @@ export function reportToDc(context: StepContext, view: View): void {
   const report: MemberReport = {
     revision: newestRevision(context.state).version,
     versions: versionsOnDisk(context.state),
-    memory: context.state.storageHealth,
+    storageHealth: context.state.storageHealth,
     damage: context.state.storageDamage,
-    own,
+    nodeStatus: own,
     highestCallId: highestCallId(context.state.execution),
-    endings: endingReports(context.state, context.now.mono),
-    lastHeard: lastHeard(context),
-    sentHere: incomingMigrations(context.self, context.state.status.nodes),
-    ...(context.state.statusView ? { tableView: context.state.statusView } : {}),
-    tableNumber: context.state.statusSequence,
+    peerExits: endingReports(context.state, context.now.mono),
+    lastSeen: lastHeard(context),
+    incomingMigrations: incomingMigrations(context.self, context.state.status.nodes),
+    ...(context.state.statusView ? { statusView: context.state.statusView } : {}),
+    statusNumber: context.state.statusSequence,
   };
   context.send([view.id.node], { kind: "report", view: view.id, report });
 }

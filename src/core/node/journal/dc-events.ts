@@ -7,7 +7,7 @@
 import type { Edit } from "../../cib/editing/edits.js";
 import type { FencingRecord, OperationRecord } from "../../cib/status.js";
 import type { EntryId, JournalEntry } from "../../journal/entry.js";
-import type { AskedCommand, JournalEvent, OrderedAction } from "../../journal/event.js";
+import type { CommandSummary, DispatchedAction, JournalEvent } from "../../journal/event.js";
 import { DENIED_LIMITS, PERMITTED_LIMITS, truncate, truncateCommand } from "../../journal/truncation.js";
 import type { NodeName } from "../../model/names.js";
 import type { RefusalCode } from "../../model/refusal.js";
@@ -59,7 +59,7 @@ export function journalOrders(context: StepContext, actions: readonly Action[]):
 
 const UNLISTED: ReadonlySet<string> = new Set(["monitor", "cancel", "notify"]);
 
-function orderedAction(action: Action): readonly OrderedAction[] {
+function orderedAction(action: Action): readonly DispatchedAction[] {
   switch (action.kind) {
     case "fence":
       return [{ resource: "", operation: "fence", interval: 0, node: action.node }];
@@ -96,7 +96,7 @@ export function journalEnd(context: StepContext, walk: Transition, stopped: stri
   const { transition, looks, ...desk } = context.dc.journal;
   const how = isComplete(walk) ? "complete" : stopped === undefined ? "failed" : "stopped";
   const why = how === "stopped" ? (stopped ?? "") : "";
-  journal(context, { kind: "transition-ended", transition: walk.id, how, why, looks }, transition);
+  journal(context, { kind: "transition-ended", transition: walk.id, how, why, uneventfulMonitors: looks }, transition);
   setJournalDcState(context, { journal: { ...desk, looks: 0 } });
 }
 
@@ -135,7 +135,7 @@ export function journalRefusal(
 }
 
 /** At any node: what changes something, and is not for the DC. */
-export function noteCommand(context: StepContext, author: string, command: AskedCommand): void {
+export function noteCommand(context: StepContext, author: string, command: CommandSummary): void {
   note(context, { kind: "command", author, command });
 }
 
@@ -146,11 +146,11 @@ export function noteRefusal(context: StepContext, input: Extract<NodeInput, { ki
   note(context, { kind: "command", author, command: askedCommand(request, DENIED_LIMITS), refused });
 }
 
-export function askedCommand(request: Request, limits = PERMITTED_LIMITS): AskedCommand {
+export function askedCommand(request: Request, limits = PERMITTED_LIMITS): CommandSummary {
   return truncateCommand(describeRequest(request), limits);
 }
 
-function describeRequest(request: Request): AskedCommand {
+function describeRequest(request: Request): CommandSummary {
   const { kind } = request;
   const nothing = { request: kind, names: [], comment: "" };
   switch (request.kind) {
@@ -164,7 +164,7 @@ function describeRequest(request: Request): AskedCommand {
       return { ...nothing, comment: request.comment };
     case "change-credentials":
       return { ...nothing, request: request.change.kind, comment: request.comment };
-    case "change-layout":
+    case "change-membership":
       return { ...nothing, names: request.edits.map((edit) => edit.kind), comment: request.comment };
     case "fence":
       return {
@@ -176,8 +176,8 @@ function describeRequest(request: Request): AskedCommand {
     case "restart":
     case "refresh":
     case "fail":
-    case "tidy-fencing":
-    case "confirm-off": {
+    case "clear-fencing-history":
+    case "confirm-fenced": {
       const { kind: _kind, attempt: _attempt, ...subject } = request;
       return { ...nothing, ...subject };
     }
@@ -185,7 +185,7 @@ function describeRequest(request: Request): AskedCommand {
       const { kind: _kind, attempt: _attempt, operation, ...subject } = request;
       return { ...nothing, ...subject, names: operation === undefined ? [] : [operation] };
     }
-    case "run-by-hand":
+    case "force-operation":
       return { ...nothing, resource: request.resource, names: [request.operation] };
     case "set-status-attributes":
       return { ...nothing, node: request.node, names: [...Object.keys(request.set), ...request.remove] };
@@ -194,7 +194,7 @@ function describeRequest(request: Request): AskedCommand {
   }
 }
 
-function edited(edit: Edit): Omit<AskedCommand, "request" | "comment"> {
+function edited(edit: Edit): Omit<CommandSummary, "request" | "comment"> {
   switch (edit.kind) {
     case "property":
       return { names: namesIn(edit) };
@@ -205,9 +205,9 @@ function edited(edit: Edit): Omit<AskedCommand, "request" | "comment"> {
     case "resource-params":
     case "resource-utilization":
       return { resource: edit.resource, names: namesIn(edit) };
-    case "pin":
+    case "add-location":
       return { resource: edit.resource, node: edit.node, names: [] };
-    case "clear-pins":
+    case "clear-locations":
       return { resource: edit.resource, names: [] };
   }
 }

@@ -27,7 +27,10 @@ export function featureObstacle(context: StepContext, draft: object): string | u
 }
 
 /** Why this node is too old for the configuration of a heartbeat's sender, or undefined if it is not. */
-export function checkRequiredLevel(context: StepContext, { machine, revision }: Heartbeat): string | undefined {
+export function checkRequiredLevel(
+  context: StepContext,
+  { peerInfo: machine, revision }: Heartbeat,
+): string | undefined {
   const own = supportedLevel(context.state.settings.features);
   const required = machine?.requiredLevel ?? BASE_FEATURE_LEVEL;
   if (required <= own || !isNewer(context, revision)) return undefined;

@@ -14,11 +14,11 @@ export function hearOnLink(context: StepContext, input: Extract<NodeInput, { kin
 }
 
 /** What the next heartbeat carries. */
-export function countHeartbeat(context: StepContext): Pick<Heartbeat, "number" | "deafOn"> {
+export function countHeartbeat(context: StepContext): Pick<Heartbeat, "number" | "downLinks"> {
   const { links, membership, settings } = context.state;
   takeStep(context, beat(links, membership.heard, settings.tokenMs, context.now));
   const { sent, deafOn } = context.state.links;
-  return { number: sent, deafOn };
+  return { number: sent, downLinks: deafOn };
 }
 
 export function followLinks(context: StepContext): void {

@@ -9,7 +9,7 @@ import { BASE_FEATURE_LEVEL, supportedLevel } from "../../cib/feature-level.js";
 import type { Heartbeat, PeerInfo } from "../../membership/heartbeat.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
-import type { MachineReport } from "../../protocol/client-api.js";
+import type { PeerReport } from "../../protocol/client-api.js";
 import { newestRevision } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
@@ -28,7 +28,7 @@ export function machineWord({ state, now }: StepContext): PeerInfo {
   };
 }
 
-export function hearMachine(context: StepContext, from: NodeName, { machine }: Heartbeat): void {
+export function hearMachine(context: StepContext, from: NodeName, { peerInfo: machine }: Heartbeat): void {
   const { peerInfo } = context.state;
   const known = peerInfo[from];
   if (!machine) return;
@@ -43,7 +43,7 @@ export function hearMachine(context: StepContext, from: NodeName, { machine }: H
 }
 
 /** Of the peers that were heard, by name. */
-export function machineReports(state: Pick<NodeState, "peerInfo" | "nodeIds" | "steppedAt">): MachineReport[] {
+export function machineReports(state: Pick<NodeState, "peerInfo" | "nodeIds" | "steppedAt">): PeerReport[] {
   const heard = sortedKeys(state.peerInfo).filter((node) => Object.hasOwn(state.nodeIds, node));
   return heard.map((node) => {
     const { version = "", apart } = state.peerInfo[node] ?? {};

@@ -85,7 +85,7 @@ function inheritConnectionFault(context: StepContext, peer: NodeName): void {
 }
 
 /** The peer may be fenced before its own journal entries reach anybody. */
-function logPeerFaults(context: StepContext, from: NodeName, { fit, faults = NONE }: Heartbeat): void {
+function logPeerFaults(context: StepContext, from: NodeName, { eligible: fit, faults = NONE }: Heartbeat): void {
   const { membership, progress } = context.state;
   const hasWithdrawn = !fit && membership.peers[from]?.fit !== false;
   const aboutUs = faultsExcept(faults, progress.faults[from] ?? NONE).filter(
@@ -116,7 +116,7 @@ function sampleConnection(
 }
 
 /** If not, the whole path is down in one direction, and TCP is not the cause. */
-function receivesHeartbeatsOf(self: NodeName, { heard, faults = NONE }: Heartbeat): boolean {
+function receivesHeartbeatsOf(self: NodeName, { reachable: heard, faults = NONE }: Heartbeat): boolean {
   return heard.some(({ node }) => node === self) || faults.some((each) => isPeerFault(each) && each.subject === self);
 }
 
@@ -141,15 +141,18 @@ export function trackAgentRuns(context: StepContext, input: NodeInput): void {
   const finished = input.kind === "operation-finished" || input.kind === "fence-agent-finished";
   if (!finished && !context.effects.some(({ kind }) => kind === "run-operation" || kind === "run-fence-agent")) return;
   const runs = { ...context.state.progress.runs };
-  if (finished) delete runs[input.ticket];
+  if (finished) delete runs[input.correlationId];
   const queueMs = AGENT_QUEUE_MS * (Object.keys(runs).length + context.effects.length);
   for (const effect of context.effects) {
     if (effect.kind === "run-fence-agent") {
-      runs[effect.ticket] = { queue: `fence ${effect.ticket}`, timeoutMs: effect.run.timeoutMs };
+      runs[effect.correlationId] = { queue: `fence ${effect.correlationId}`, timeoutMs: effect.run.timeoutMs };
     } else if (effect.kind === "run-operation") {
       const { operation } = effect;
       const deviceMs = operation.agent.class === "stonith" ? monitorRun(operation).run.timeoutMs : 0;
-      runs[effect.ticket] = { queue: operation.resource, timeoutMs: Math.max(operation.timeoutMs, deviceMs) + queueMs };
+      runs[effect.correlationId] = {
+        queue: operation.resource,
+        timeoutMs: Math.max(operation.timeoutMs, deviceMs) + queueMs,
+      };
     }
   }
   set(context, { runs });

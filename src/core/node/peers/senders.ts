@@ -20,13 +20,13 @@ export function isPermittedSender(state: NodeState, sender: Member, message: Pee
     case "leave":
       return true;
     // A quorate partition informs the nodes outside it, never the reverse.
-    case "tell-revision":
+    case "notify-revision":
     case "unreadable-revision":
       return isMember || !isQuorate(state);
-    case "tell-fenced":
+    case "notify-fenced":
       // With two_node, both sides of a partition are quorate.
       return isMember || !isQuorate(state) || state.membershipConfig.quorum.twoNode;
-    case "bequest": {
+    case "handover-data": {
       // The sender may have installed the next view a moment before this node.
       const { view, attempt } = state.membership;
       return includes(view, sender) || ("view" in attempt && includes(attempt.view, sender));

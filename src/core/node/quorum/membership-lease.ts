@@ -34,7 +34,7 @@ export function watchWord(context: StepContext, number: number, watchdogArmed: b
   });
   const quorateMs = votesLeft(context);
   return {
-    fed: watchdogArmed,
+    watchdogArmed: watchdogArmed,
     quorate: isQuorate(context.state),
     numbers,
     ...(quorateMs === undefined ? {} : { quorateMs }),
@@ -43,15 +43,15 @@ export function watchWord(context: StepContext, number: number, watchdogArmed: b
 
 export function hearWatch(context: StepContext, from: NodeName, heartbeat: Heartbeat): void {
   const { heartbeatAcks } = context.state;
-  const { watch, incarnation, number } = heartbeat;
+  const { acks: watch, incarnation, number } = heartbeat;
   const known = heartbeatAcks.peers[from];
   if (known && (incarnation < known.incarnation || (incarnation === known.incarnation && number <= known.number)))
     return;
   const peer: Voucher = {
     incarnation,
     number,
-    fed: watch?.fed ?? false,
-    view: heartbeat.acting ? heartbeat.view : undefined,
+    fed: watch?.watchdogArmed ?? false,
+    view: heartbeat.inView ? heartbeat.view : undefined,
     quorate: watch?.quorate ?? false,
     quorateMs: watch?.quorateMs,
     provesAt: provenBy(context.state, heartbeat),
@@ -71,7 +71,7 @@ function saysTheSame(before: Voucher, now: Voucher): boolean {
   );
 }
 
-function provenBy({ settings, heartbeatAcks }: NodeState, { heard, watch }: Heartbeat): number {
+function provenBy({ settings, heartbeatAcks }: NodeState, { reachable: heard, acks: watch }: Heartbeat): number {
   const place = heard.findIndex(({ node, incarnation }) => {
     return node === settings.self && incarnation === settings.incarnation;
   });

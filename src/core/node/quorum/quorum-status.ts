@@ -73,7 +73,7 @@ export function updateQuorum(context: StepContext): void {
   const word = judge(context);
   setQuorumDcState(context, { quorumInputs: grounds, quorateSince: quorateSince(context, word.quorate) });
   if (before && sameWord(before, word)) return;
-  changeStatus(context, [{ kind: "quorum", word }], { kind: "nothing" });
+  changeStatus(context, [{ kind: "quorum", status: word }], { kind: "nothing" });
   announce(context, before, word);
   if (before?.quorate !== word.quorate)
     context.abortTransition(

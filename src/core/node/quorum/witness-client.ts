@@ -11,7 +11,7 @@ import type { MembershipConfig, WitnessOptions } from "../../cib/membership-conf
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { WitnessStatus } from "../../protocol/client-api.js";
-import type { AskOutcome } from "../../protocol/host-io.js";
+import type { WitnessQueryOutcome } from "../../protocol/host-io.js";
 import { judgeQuorum, mostWitnessVotes, votesOf } from "../../quorum/quorum.js";
 import {
   type AskingFacts,
@@ -33,11 +33,11 @@ export function followWitness(context: StepContext, input: AskingInput = { kind:
   const facts = factsOf(context.state);
   const { state, effects } = stepAsking(before, input, facts, context.now.mono);
   if (state !== before) setQuorumState(context, { witness: state });
-  for (const effect of effects) context.emit(effect.kind === "ask" ? { ...effect, kind: "ask-witness" } : effect);
+  for (const effect of effects) context.emit(effect.kind === "ask" ? { ...effect, kind: "query-witness" } : effect);
 }
 
-export function takeOutcome(context: StepContext, number: number, outcome: AskOutcome): void {
-  followWitness(context, outcome.kind === "answered" ? outcome : { kind: "failed", number, why: outcome.why });
+export function takeOutcome(context: StepContext, number: number, outcome: WitnessQueryOutcome): void {
+  followWitness(context, outcome.kind === "answered" ? outcome : { kind: "failed", number, why: outcome.reason });
 }
 
 /** What the witness lends to the view of which this node is the DC: as many votes as a layout allows it, or none. */

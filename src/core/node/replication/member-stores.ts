@@ -8,7 +8,7 @@ import type { MemberStore } from "./state.js";
 import { setReplicationDcState } from "./writer.js";
 
 export function initMemberStore(context: StepContext, node: NodeName, report: MemberReport): void {
-  setStore(context, node, { versions: report.versions, health: report.memory });
+  setStore(context, node, { versions: report.versions, health: report.storageHealth });
 }
 
 export function addStoredVersion(context: StepContext, node: NodeName, version: RevisionVersion): void {
@@ -28,7 +28,7 @@ export function removeStoredVersion(context: StepContext, node: NodeName, versio
 
 export function markStoreIntact(context: StepContext, node: NodeName): void {
   const store = context.dc.memberStores[node];
-  if (store) setStore(context, node, { ...store, health: "whole" });
+  if (store) setStore(context, node, { ...store, health: "intact" });
 }
 
 function setStore(context: StepContext, node: NodeName, store: MemberStore): void {

@@ -42,10 +42,10 @@ import { setReplicationState } from "./writer.js";
 /** The members whose votes do not count by that layout, in a view whose members have all reported. */
 export function nonVotingMembers(context: StepContext, layout: MembershipConfig): readonly NodeName[] {
   const { memberStores, view } = context.dc;
-  const members = memberNames(view).filter((node) => memberStores[node]?.health !== "whole");
+  const members = memberNames(view).filter((node) => memberStores[node]?.health !== "intact");
   if (members.length === 0) return members;
   const allHere = sortedKeys(layout.nodes).every((node) => memberStores[node]);
-  const allBlank = memberNames(view).every((node) => memberStores[node]?.health === "blank");
+  const allBlank = memberNames(view).every((node) => memberStores[node]?.health === "empty");
   return allHere || allBlank ? [] : members;
 }
 
@@ -61,7 +61,7 @@ export function restoreVotes(context: StepContext): void {
   const { phase, revision, memberStores, pendingBroadcasts } = context.dc;
   if (phase !== "ready") return;
   const nodes = memberNames(context.dc.view).filter((node) => {
-    const forgot = memberStores[node]?.health !== "whole" && !isResting(context, node);
+    const forgot = memberStores[node]?.health !== "intact" && !isResting(context, node);
     return forgot && (isEmptyVersion(revision.version) || hasOnDisk(context, node, revision.version));
   });
   if (nodes.length === 0 || Object.values(pendingBroadcasts).some(({ then }) => then.kind === "recovered")) return;
@@ -87,7 +87,7 @@ export function takeRecovered(
 function recovered(context: StepContext): void {
   if (context.state.storageHealth === "damaged")
     context.trace("info", "node.storage-recovered", {}, "has got back all that its disk had lost");
-  setReplicationState(context, { storageHealth: "whole", storageDamage: [] });
+  setReplicationState(context, { storageHealth: "intact", storageDamage: [] });
 }
 
 export function recoveryPersisted(

@@ -58,7 +58,7 @@ export function initialReplicationState(disk: DiskState): ReplicationSlice {
     supersededResults: {},
     revisions: buildHistory(disk.revisions),
     unwrittenVersions: [],
-    storageHealth: disk.memory ?? "whole",
+    storageHealth: disk.storageHealth ?? "intact",
     storageDamage: disk.damage ?? [],
   };
 }
@@ -74,7 +74,7 @@ export function initialReplicationDcState(revision: Revision): ReplicationDcSlic
   };
 }
 
-export const EMPTY_STATUS: ClusterStatus = { nodes: {}, fencing: [], wishes: [] };
+export const EMPTY_STATUS: ClusterStatus = { nodes: {}, fencing: [], oneShotRequests: [] };
 
 export interface PendingBroadcast {
   readonly members: readonly NodeName[];

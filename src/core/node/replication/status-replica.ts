@@ -83,8 +83,8 @@ function rowsFor(table: ClusterStatus, before: MembershipConfig, now: Membership
   const added = sortedKeys(now.nodes).filter((node) => !before.nodes[node] && !table.nodes[node]);
   const rows = added.map((node) => [node, { ...NEW_NODE_STATUS, state: "left" }] as const);
   const known = Object.entries(table.nodes).filter(([node]) => now.nodes[node]);
-  const wishes = table.wishes.filter((wish) => !concerns(wish, (node) => !now.nodes[node]));
-  return { ...table, nodes: Object.fromEntries([...known, ...rows]), wishes };
+  const wishes = table.oneShotRequests.filter((wish) => !concerns(wish, (node) => !now.nodes[node]));
+  return { ...table, nodes: Object.fromEntries([...known, ...rows]), oneShotRequests: wishes };
 }
 
 function concerns(wish: OneShotRequest, removed: (node: NodeName) => boolean): boolean {

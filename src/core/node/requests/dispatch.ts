@@ -90,8 +90,8 @@ function carryOut(
     case "get-history":
     case "get-journal":
     case "get-join-tokens":
-    case "ask-device":
-    case "run-by-hand":
+    case "query-device":
+    case "force-operation":
       return { code: "invalid", message: `${request.kind} is answered by each node itself` };
     case "replace-configuration":
       return replaceConfiguration(context, queued, request);
@@ -108,13 +108,13 @@ function carryOut(
       return failResource(context, queued, request);
     case "fence":
       return fenceNode(context, queued, request);
-    case "tidy-fencing":
+    case "clear-fencing-history":
       return tidyFencing(context, client, request.node);
-    case "confirm-off":
+    case "confirm-fenced":
       return confirmOff(context, client, request.node, queued.author);
     case "set-status-attributes":
       return setAttributes(context, client, request);
-    case "change-layout":
+    case "change-membership":
       return changeLayout(context, queued, request);
     case "change-credentials":
       return changeCredentials(context, queued, request);

@@ -15,8 +15,8 @@ export function addOneShotRequest(
   message: string,
   also: readonly StatusChange[] = [],
 ): void {
-  const others = context.state.status.wishes.filter((other) => !concernsTheSame(other, wish));
-  changeStatus(context, [{ kind: "wishes", wishes: [...others, wish] }, ...also], {
+  const others = context.state.status.oneShotRequests.filter((other) => !concernsTheSame(other, wish));
+  changeStatus(context, [{ kind: "one-shot-requests", oneShotRequests: [...others, wish] }, ...also], {
     kind: "answer",
     to: client,
     message,

@@ -36,7 +36,11 @@ export function moveResource(context: StepContext, queued: QueuedRequest, reques
   }
   const ticket = context.takeTicket();
   setRequestsDcState(context, { pendingMoves: { ...context.dc.pendingMoves, [ticket]: { queued, wish } } });
-  context.emit({ kind: "think", ticket, question: { kind: "judge-move", input: scheduleInput(context), wish } });
+  context.emit({
+    kind: "run-scheduler",
+    correlationId: ticket,
+    job: { kind: "judge-move", input: scheduleInput(context), wish },
+  });
 }
 
 function moveWish(context: StepContext, request: MoveRequest): Move | ({ readonly kind: "refused" } & Refusal) {
@@ -47,7 +51,7 @@ function moveWish(context: StepContext, request: MoveRequest): Move | ({ readonl
   if (node === undefined || !isNode(context, node)) return { kind: "refused", ...noNode(node ?? "") };
   const places = placesOf(top);
   if (to !== undefined && places.length === 1 && places[0] === to) {
-    return { kind: "refused", code: "already-so", message: `${request.resource} is already on ${to}` };
+    return { kind: "refused", code: "already-exists", message: `${request.resource} is already on ${to}` };
   }
   return {
     kind: "move",

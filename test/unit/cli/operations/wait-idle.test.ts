@@ -8,7 +8,7 @@ test("work in flight is described", () => {
   assert.equal(underWay(clusterState({ state: { dc: undefined } })), "the cluster has no DC");
   assert.equal(underWay(clusterState({ state: { activity: "transition 7" } })), "transition 7");
   const wish = { kind: "move" as const, resource: "vip", from: "lb1" };
-  assert.equal(underWay(clusterState({ status: { wishes: [wish] } })), "move vip away from lb1");
+  assert.equal(underWay(clusterState({ status: { oneShotRequests: [wish] } })), "move vip away from lb1");
   const starting = member([record(VIP, "start", { outcome: "pending" })]);
   assert.equal(underWay(clusterState({ nodes: { lb2: starting } })), "start of vip on lb2");
   const fencing = {

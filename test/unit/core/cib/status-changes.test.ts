@@ -26,7 +26,7 @@ function record(changes: Partial<OperationRecord> = {}): OperationRecord {
 
 function clusterStatus(node: Partial<NodeStatus> = {}): ClusterStatus {
   const status: NodeStatus = { state: "member", incarnation: 1, epoch: 1, attributes: {}, operations: {}, ...node };
-  return { nodes: { a: status }, fencing: [], wishes: [] };
+  return { nodes: { a: status }, fencing: [], oneShotRequests: [] };
 }
 
 const KEY = "vip_monitor_1000";
@@ -52,8 +52,8 @@ test("status: changes are idempotent", () => {
   const changes = [
     { kind: "attributes" as const, node: "a", set: { x: "1" }, remove: ["y"] },
     { kind: "operation" as const, node: "a", key: KEY, record: record() },
-    { kind: "forget-operations" as const, node: "a", keys: ["other"] },
-    { kind: "wishes" as const, wishes: [] },
+    { kind: "clear-operations" as const, node: "a", keys: ["other"] },
+    { kind: "one-shot-requests" as const, oneShotRequests: [] },
   ];
   const once = applyChanges(clusterStatus({ attributes: { y: "2" } }), changes, "b");
   assert.deepEqual(applyChanges(once, changes, "b"), once);

@@ -38,7 +38,7 @@ const ROWS: readonly [what: string, request: Request, results: readonly Result[]
   ["a lost answer is an unknown outcome", EDIT, ["no-answer", "not-sent", "not-sent"], "outcome-unknown"],
   ["lost quorum resolves nothing", EDIT, ["outcome-unknown", "no-quorum", "no-quorum"], "outcome-unknown"],
   ["a conflict resolves nothing", EDIT, ["outcome-unknown", "conflict"], "outcome-unknown"],
-  ["success is not inferred from a refusal", EDIT, ["outcome-unknown", "already-so"], "outcome-unknown"],
+  ["success is not inferred from a refusal", EDIT, ["outcome-unknown", "already-exists"], "outcome-unknown"],
   ["a node is never fenced twice", FENCE, ["no-answer"], "outcome-unknown"],
   ["a read has no unknown outcome", READ, ["outcome-unknown", "no-answer"], "not-connected"],
 ];

@@ -36,7 +36,7 @@ export class Story {
 
   private get world(): FencerWorld {
     const configuration = { ...EMPTY_CONFIGURATION, ...this.configuration };
-    const status = { nodes: {}, fencing: [], wishes: [] };
+    const status = { nodes: {}, fencing: [], oneShotRequests: [] };
     return { configuration, status, members: this.members, tokenMs: 1000, twoNode: false, quorateSince: 0 };
   }
 

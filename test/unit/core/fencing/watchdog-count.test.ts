@@ -28,7 +28,7 @@ class Count {
   readonly lines: string[] = [];
   world: FencerWorld = {
     configuration: { ...EMPTY_CONFIGURATION, properties: { "stonith-watchdog-timeout": "20s" } },
-    status: { nodes: { c: { ...NEW_NODE_STATUS, state: "lost", watchdogMs: 5000 } }, fencing: [], wishes: [] },
+    status: { nodes: { c: { ...NEW_NODE_STATUS, state: "lost", watchdogMs: 5000 } }, fencing: [], oneShotRequests: [] },
     members: ["a", "b"],
     tokenMs: 1000,
     twoNode: false,
@@ -109,7 +109,7 @@ test("a member that was told and does not leave is not fenced", () => {
 });
 
 test("who did not tell that it is guarded, whose device is too slow, and who could be in a quorate half, is not counted on", () => {
-  const unguarded = { nodes: { c: { ...NEW_NODE_STATUS, state: "lost" as const } }, fencing: [], wishes: [] };
+  const unguarded = { nodes: { c: { ...NEW_NODE_STATUS, state: "lost" as const } }, fencing: [], oneShotRequests: [] };
   assert.match(new Count({ status: unguarded }).step(ASK, 3000).lines.join(), /c was not guarded by a watchdog/);
   assert.match(new Count({ twoNode: true }).step(ASK, 3000).lines.join(), /with two_node both halves/);
   assert.match(new Count({ tokenMs: 9000 }).step(ASK, 3000).lines.join(), /would reset a healthy node/);

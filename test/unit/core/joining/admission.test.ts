@@ -35,7 +35,7 @@ test("a third node disables two_node and wait_for_all", () => {
 test("a repeated join is accepted, and a duplicate name with other addresses is refused", () => {
   assert.deepEqual(admitNode(membershipOfSize(3), lb3), { kind: "known" });
   const other = admitNode(membershipOfSize(3), { node: "lb3", addresses: ["198.18.0.9"] });
-  assert.ok(other.kind === "refused" && other.code === "already-so");
+  assert.ok(other.kind === "refused" && other.code === "already-exists");
   assert.match(other.message, /lb3 is a node of this cluster already, at 198.18.0.3: .*crm cluster remove lb3$/);
 });
 

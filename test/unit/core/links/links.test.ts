@@ -26,14 +26,14 @@ function heartbeat(number: number, deafOn: readonly DownLinks[] = [], incarnatio
   return {
     incarnation,
     number,
-    heard: [],
+    reachable: [],
     overdue: [],
-    silent: [],
-    acting: true,
-    fit: true,
+    unreachable: [],
+    inView: true,
+    eligible: true,
     epoch: 1,
     revision: { epoch: 0, number: 0 },
-    deafOn,
+    downLinks: deafOn,
   };
 }
 

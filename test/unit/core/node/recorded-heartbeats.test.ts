@@ -31,15 +31,15 @@ function recorded(incarnation: number, number: number): Heartbeat {
   return {
     incarnation,
     number,
-    heard: heard.filter((member) => member.incarnation !== incarnation),
+    reachable: heard.filter((member) => member.incarnation !== incarnation),
     overdue: [],
-    silent: [],
+    unreachable: [],
     view: { epoch: 7, node: "lb1", incarnation: 1 },
-    acting: true,
-    fit: true,
+    inView: true,
+    eligible: true,
     epoch: 7,
     revision: { epoch: 0, number: 0 },
-    deafOn: [],
+    downLinks: [],
   };
 }
 
@@ -50,7 +50,7 @@ function live(played: (beat: number) => readonly NodeInput[]): readonly string[]
   const waiting: NodeInput[] = [];
   const note = (now: number, all: readonly NodeEffect[]) => {
     for (const effect of all) {
-      if (effect.kind === "persist") waiting.push({ kind: "persisted", ticket: effect.ticket });
+      if (effect.kind === "persist") waiting.push({ kind: "persisted", correlationId: effect.correlationId });
       const text = effect.kind === "trace" && effect.event.name.startsWith("membership.") ? effect.event.text : "";
       if (text.startsWith("view ")) installed.push(`${now}: ${text}`);
     }

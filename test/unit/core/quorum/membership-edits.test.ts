@@ -98,7 +98,7 @@ describe("options change", () => {
 
 describe("what cannot be is refused", () => {
   for (const [what, before, wanted, code, message] of [
-    ["a node twice", membershipConfig("a b"), add("a"), "already-so", "a is a node of this cluster already"],
+    ["a node twice", membershipConfig("a b"), add("a"), "already-exists", "a is a node of this cluster already"],
     ["an id twice", membershipConfig("a b"), add("z", { id: 2 }), "invalid", "z and b have one id: 2"],
     [
       "an address twice",

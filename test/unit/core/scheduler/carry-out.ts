@@ -25,7 +25,7 @@ export function carryOut(
   const { states, wishes } = applyGraph(tableInput(input(before)), decide(before).graph, { execute, pick }).input;
   return states.reduce(
     (after, state) => withNode(after, state.name, tableRow(state, before.status.nodes[state.name])),
-    { ...before, status: { ...before.status, wishes } },
+    { ...before, status: { ...before.status, oneShotRequests: wishes } },
   );
 }
 

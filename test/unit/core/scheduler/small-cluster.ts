@@ -108,7 +108,7 @@ export function cluster(nodes: readonly string[], configuration: Partial<Configu
   const member: NodeStatus = { ...NEW_NODE_STATUS, state: "member", incarnation: 1 };
   return {
     configuration: configure(configuration),
-    status: { nodes: Object.fromEntries(nodes.map((node) => [node, member])), fencing: [], wishes: [] },
+    status: { nodes: Object.fromEntries(nodes.map((node) => [node, member])), fencing: [], oneShotRequests: [] },
     quorate: true,
     now: NOW,
     dc: nodes[0] ?? "",
@@ -154,7 +154,7 @@ export function withStatusAttributes(before: Cluster, node: string, attributes: 
 }
 
 export function withWish(before: Cluster, wish: OneShotRequest): Cluster {
-  return { ...before, status: { ...before.status, wishes: [...before.status.wishes, wish] } };
+  return { ...before, status: { ...before.status, oneShotRequests: [...before.status.oneShotRequests, wish] } };
 }
 
 /** An operation that happened after everything else on its node. */

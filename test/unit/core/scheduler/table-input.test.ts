@@ -31,7 +31,7 @@ const STARTED: OperationRecord = {
 
 function asked(rows: Readonly<Record<string, Partial<NodeStatus>>>): ScheduleInput {
   const nodes = Object.fromEntries(Object.entries(rows).map(([name, row]) => [name, { ...NEW_NODE_STATUS, ...row }]));
-  const status: ClusterStatus = { nodes, fencing: [], wishes: [] };
+  const status: ClusterStatus = { nodes, fencing: [], oneShotRequests: [] };
   const nodeIds = Object.fromEntries(Object.keys(rows).map((name, index) => [name, index + 1]));
   return tableInput({ configuration: EMPTY_CONFIGURATION, status, nodeIds, quorate: true, now: NOW });
 }

@@ -54,8 +54,8 @@ class Bench {
       tieBreaker,
       nodeIds,
       revision: { epoch: 0, number: 0 },
-      changing: false,
-      holds: false,
+      reconfiguring: false,
+      holdsLease: false,
       ...more,
     };
     const { state, effects } = stepArbiter(this.state, { kind: "asked", cluster: "web", node, question }, this.now);
@@ -120,7 +120,7 @@ test("a torn cable: who would lose the tie waits for the other, who wins it", ()
   bench.now += 200;
   assert.equal(bench.asks(view(2, "a")).verdict, "granted");
   const second = bench.asks(view(2, "b"));
-  assert.deepEqual([second.verdict, second.why], ["refused", "view 2@a (a) is preferred"]);
+  assert.deepEqual([second.verdict, second.reason], ["refused", "view 2@a (a) is preferred"]);
   assert.equal(bench.holder(), "2@a");
 });
 
@@ -137,7 +137,7 @@ test("a torn cable, and the preferred node never asks: the other has the votes a
 test("who has the votes keeps them against an equal part that the tie-breaker prefers", () => {
   const bench = new Bench(["a", "b"]);
   assert.equal(bench.asks(view(5, "b")).verdict, "granted");
-  assert.equal(bench.asks(view(2, "a")).why, "view 5@b (b) is preferred");
+  assert.equal(bench.asks(view(2, "a")).reason, "view 5@b (b) is preferred");
   bench.now += 200;
   assert.equal(bench.asks(view(5, "b")).verdict, "granted");
 });
@@ -147,7 +147,7 @@ test("a disjoint part gets the votes when the lease has run out with all drift, 
   bench.asks(view(1, "a"));
   bench.now += LEASE;
   const early = bench.asks(view(9, "b"));
-  assert.deepEqual([early.verdict, early.why], ["wait", "view 1@a (a) has the votes"]);
+  assert.deepEqual([early.verdict, early.reason], ["wait", "view 1@a (a) has the votes"]);
   bench.now += early.retryMs;
   assert.equal(bench.asks(view(9, "b")).verdict, "granted");
 });
@@ -165,8 +165,8 @@ test("a lease that has yielded still counts against a third view that shares nob
   assert.equal(bench.asks(view(6, "b", "c")).verdict, "granted");
   bench.now += 1000;
   const third = bench.asks(view(7, "c", "d"));
-  assert.deepEqual([third.verdict, third.why], ["refused", "view 5@a (a b) has the votes"]);
-  assert.match(bench.asks(view(5, "a", "b")).why, /b has gone on to view 6@b/);
+  assert.deepEqual([third.verdict, third.reason], ["refused", "view 5@a (a b) has the votes"]);
+  assert.match(bench.asks(view(5, "a", "b")).reason, /b has gone on to view 6@b/);
 });
 
 test("an older view of which a member has gone on gets nothing, although it is larger", () => {
@@ -174,12 +174,12 @@ test("an older view of which a member has gone on gets nothing, although it is l
   bench.asks(view(1, "a", "b"));
   bench.asks(view(2, "b"));
   const old = bench.asks(view(1, "a", "b"));
-  assert.deepEqual([old.verdict, old.why], ["refused", "b has gone on to view 2@b"]);
+  assert.deepEqual([old.verdict, old.reason], ["refused", "b has gone on to view 2@b"]);
 });
 
 test("ffsplit: less than half of the nodes never get the vote", () => {
   const bench = new Bench(["a", "b", "c", "d"]);
-  assert.equal(bench.asks(view(1, "a")).why, "less than half of the nodes are here");
+  assert.equal(bench.asks(view(1, "a")).reason, "less than half of the nodes are here");
   assert.equal(bench.asks(view(1, "c", "d")).verdict, "granted");
 });
 
@@ -208,7 +208,7 @@ test("lms: a larger part wins against a smaller one that has the votes, when its
   const bench = new Bench(["a", "b", "c", "d"], "lms");
   bench.asks(view(1, "a"));
   assert.equal(bench.asks(view(4, "c", "d")).verdict, "refused");
-  assert.equal(bench.asks(view(1, "a")).why, "view 4@c (c d) is preferred");
+  assert.equal(bench.asks(view(1, "a")).reason, "view 4@c (c d) is preferred");
   bench.now += held(LEASE);
   assert.equal(bench.asks(view(4, "c", "d")).verdict, "granted");
 });
@@ -234,8 +234,8 @@ test("after its start the arbiter gives the votes only to who says that it has t
   const bench = new Bench(["a", "b"], "ffsplit", { kind: "lowest" }, 0);
   const stranger = bench.asks(view(9, "b"));
   assert.equal(stranger.verdict, "refused");
-  assert.equal(bench.asks(view(3, "a"), { holds: true }).verdict, "granted");
-  assert.equal(bench.asks(view(3, "a"), { holds: true }).verdict, "granted");
+  assert.equal(bench.asks(view(3, "a"), { holdsLease: true }).verdict, "granted");
+  assert.equal(bench.asks(view(3, "a"), { holdsLease: true }).verdict, "granted");
   bench.now += held(LONGEST);
   assert.equal(bench.asks(view(9, "b")).verdict, "granted");
 });
@@ -261,7 +261,7 @@ for (const [name, node, question, why] of improper) {
     const before = bench.state;
     const answer = bench.question(node, { view: view(2, node), ...question });
     assert.equal(answer.verdict, "refused");
-    assert.match(answer.why, why);
+    assert.match(answer.reason, why);
     assert.deepEqual(bench.state, before);
   });
 }
@@ -269,7 +269,7 @@ for (const [name, node, question, why] of improper) {
 test("one view id with two lists of members is refused", () => {
   const bench = new Bench(["a", "b", "c"]);
   bench.asks(view(1, "a", "b"));
-  assert.match(bench.asks(view(1, "a", "c")).why, /view 1@a has two lists of members/);
+  assert.match(bench.asks(view(1, "a", "c")).reason, /view 1@a has two lists of members/);
 });
 
 test("what strangers with the key leave behind is bounded", () => {
@@ -291,20 +291,20 @@ test("who lacks what was written with the votes gets none, also after a restart;
   const change = { epoch: 4, number: 7 };
   bench.asks(view(4, "a"));
   assert.deepEqual(bench.state.oldest, {});
-  assert.equal(bench.asks(view(4, "a"), { revision: change, changing: true }).verdict, "granted");
+  assert.equal(bench.asks(view(4, "a"), { revision: change, reconfiguring: true }).verdict, "granted");
   assert.deepEqual(bench.state.oldest, { web: change });
   assert.equal(bench.asks(view(4, "a"), { revision: { epoch: 4, number: 8 } }).verdict, "granted");
   assert.deepEqual(bench.state.oldest, { web: change }, "only a change moves the bound");
 
   bench.state = createArbiter(LONGEST, bench.state.oldest, bench.now - 60_000);
-  const stale = bench.asks(view(9, "b"), { revision: { epoch: 4, number: 6 }, holds: true });
-  assert.deepEqual([stale.verdict, stale.why], ["refused", "b lacks revision 4.7, which others have confirmed"]);
+  const stale = bench.asks(view(9, "b"), { revision: { epoch: 4, number: 6 }, holdsLease: true });
+  assert.deepEqual([stale.verdict, stale.reason], ["refused", "b lacks revision 4.7, which others have confirmed"]);
   assert.equal(bench.asks(view(9, "b"), { revision: change }).verdict, "granted");
 });
 
 test("a change that gets no votes is not remembered", () => {
   const bench = new Bench(["a", "b"]);
   bench.asks(view(3, "b"));
-  assert.equal(bench.asks(view(4, "a"), { revision: { epoch: 4, number: 1 }, changing: true }).verdict, "refused");
+  assert.equal(bench.asks(view(4, "a"), { revision: { epoch: 4, number: 1 }, reconfiguring: true }).verdict, "refused");
   assert.deepEqual(bench.state.oldest, {});
 });

@@ -23,14 +23,14 @@ function heartbeat(number: number): Heartbeat {
   return {
     incarnation: 7,
     number,
-    heard: [],
+    reachable: [],
     overdue: [],
-    silent: [],
-    acting: false,
-    fit: true,
+    unreachable: [],
+    inView: false,
+    eligible: true,
     epoch: 0,
     revision: { epoch: 0, number: 0 },
-    deafOn: [],
+    downLinks: [],
   };
 }
 

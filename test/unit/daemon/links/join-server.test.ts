@@ -110,7 +110,7 @@ test("malformed requests, bad names and foreign addresses do not reach the DC", 
     socket.write(frame(bytes));
     return socket.toArray().then(String, () => "");
   };
-  const ask = (node: string) => send(joinFrameCodec.encode({ kind: "question", ...PROTOCOL, ...lb2, node }));
+  const ask = (node: string) => send(joinFrameCodec.encode({ kind: "request", ...PROTOCOL, ...lb2, node }));
   assert.match(await ask("lb2"), /claims the address 127.0.0.2 but connects from 127.0.0.1/);
   assert.match(await ask("a\nb"), /not a valid node name/);
   assert.equal(await send(Buffer.from([1, 2, 3])), "");

@@ -17,7 +17,7 @@ const vip = { kind: "primitive", id: "vip", agent, params: {}, meta: {}, operati
 function job(now: number, resources: readonly (typeof vip)[] = [vip]): SchedulerJob {
   const row = { state: "member", incarnation: 1, epoch: 1, attributes: {}, operations: {} } as const;
   const configuration = { ...EMPTY_CONFIGURATION, resources };
-  const status = { nodes: { lb1: row }, fencing: [], wishes: [] };
+  const status = { nodes: { lb1: row }, fencing: [], oneShotRequests: [] };
   return { kind: "decide", input: { configuration, status, nodeIds: { lb1: 1 }, quorate: true, dc: "lb1", now } };
 }
 

@@ -19,7 +19,7 @@ function job(resources: number): SchedulerJob {
     kind: "decide",
     input: {
       configuration: { ...EMPTY_CONFIGURATION, resources: primitives },
-      status: { nodes: Object.fromEntries(NODES.map((node) => [node, row])), fencing: [], wishes: [] },
+      status: { nodes: Object.fromEntries(NODES.map((node) => [node, row])), fencing: [], oneShotRequests: [] },
       nodeIds: Object.fromEntries(NODES.map((node, index) => [node, index + 1])),
       quorate: true,
       dc: "lb1",

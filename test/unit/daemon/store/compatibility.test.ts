@@ -29,7 +29,7 @@ test("a node loads its epoch, incarnation, revisions and journal", async (contex
   const store = await Store.open(copyFixture(context, "node"), { cluster: "web", node: "lb1" }, logLines().logger, 0);
   await store.close();
   const { revisions, journal } = expected;
-  assert.deepEqual(store.disk, { epoch: 5, memory: "whole", damage: [], revisions, journal });
+  assert.deepEqual(store.disk, { epoch: 5, storageHealth: "intact", damage: [], revisions, journal });
   assert.ok(store.incarnation > WRITTEN_AT);
 });
 

@@ -89,7 +89,7 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "a directory in its place": "damaged 10 1.1 10.1: epoch was a directory",
     unreadable: "refused: cannot read epoch",
     // as after a power cut between a revision and the note of it; what is in the history was promised at least
-    "an older copy": "whole 10 1.1 10.1:",
+    "an older copy": "intact 10 1.1 10.1:",
     "of another node": "refused: epoch is of node lb2",
     "something else": "damaged 10 1.1 10.1: epoch is damaged",
   },
@@ -106,16 +106,16 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "something else": "damaged 12 : history does not begin as it was written",
   },
   incarnation: {
-    "torn at its end": "whole 12 1.1 10.1: incarnation is damaged",
-    "a bit flipped": "whole 12 1.1 10.1: incarnation is damaged",
-    "a bit flipped at its end": "whole 12 1.1 10.1: incarnation is damaged",
-    "truncated to nothing": "whole 12 1.1 10.1: incarnation is damaged",
-    missing: "whole 12 1.1 10.1: incarnation is gone",
-    "a directory in its place": "whole 12 1.1 10.1: incarnation was a directory",
+    "torn at its end": "intact 12 1.1 10.1: incarnation is damaged",
+    "a bit flipped": "intact 12 1.1 10.1: incarnation is damaged",
+    "a bit flipped at its end": "intact 12 1.1 10.1: incarnation is damaged",
+    "truncated to nothing": "intact 12 1.1 10.1: incarnation is damaged",
+    missing: "intact 12 1.1 10.1: incarnation is gone",
+    "a directory in its place": "intact 12 1.1 10.1: incarnation was a directory",
     unreadable: "refused: cannot read incarnation",
-    "an older copy": "whole 12 1.1 10.1:",
+    "an older copy": "intact 12 1.1 10.1:",
     "of another node": "refused: incarnation is of node lb2",
-    "something else": "whole 12 1.1 10.1: incarnation is damaged",
+    "something else": "intact 12 1.1 10.1: incarnation is damaged",
   },
 };
 
@@ -142,7 +142,7 @@ async function outcome(directory: string): Promise<string> {
   try {
     const store = await open(directory);
     await store.close();
-    const { memory, epoch, revisions, damage = [] } = store.disk;
+    const { storageHealth: memory, epoch, revisions, damage = [] } = store.disk;
     const versions = revisions.map(({ version }) => formatVersion(version)).join(" ");
     return `${memory} ${epoch} ${versions}: ${damage.map((text) => text.replaceAll(`${directory}/`, "")).join("; ")}`;
   } catch (error) {
@@ -154,7 +154,7 @@ async function outcome(directory: string): Promise<string> {
 /** Found once and repaired, it is not forgotten until the cluster has given everything back. */
 async function staysDamaged(directory: string, damage: string): Promise<void> {
   const again = await open(directory);
-  assert.deepEqual([again.disk.memory, again.disk.damage], ["damaged", []], damage);
+  assert.deepEqual([again.disk.storageHealth, again.disk.damage], ["damaged", []], damage);
   await again.persist({ kind: "recovered" });
   await again.close();
   assert.match(await outcome(directory), /^whole/);
@@ -164,7 +164,7 @@ async function staysDamaged(directory: string, damage: string): Promise<void> {
 }
 
 test("all of it gone: the node is blank, and says nothing, because it cannot know", async (context) => {
-  assert.equal(await outcome(join(temporaryDirectory(context), "never")), "blank 0 : ");
+  assert.equal(await outcome(join(temporaryDirectory(context), "never")), "empty 0 : ");
 });
 
 test("all but the incarnation gone: this node ran here before", async (context) => {

@@ -69,7 +69,7 @@ function check(disk: DiskState): void {
     );
   }
   assert.ok(disk.epoch <= EPOCH);
-  if (disk.memory === "whole") assert.deepEqual([disk.epoch, disk.revisions], [EPOCH, WRITTEN]);
+  if (disk.storageHealth === "intact") assert.deepEqual([disk.epoch, disk.revisions], [EPOCH, WRITTEN]);
 }
 
 test("valid files, damaged at random", async (context) => {
@@ -88,8 +88,8 @@ test("valid files, damaged at random", async (context) => {
       if (disk) check(disk);
       const again = await found(directory);
       assert.deepEqual(
-        again && [again.epoch, again.memory, again.revisions],
-        disk && [disk.epoch, disk.memory, disk.revisions],
+        again && [again.epoch, again.storageHealth, again.revisions],
+        disk && [disk.epoch, disk.storageHealth, disk.revisions],
       );
       rmSync(directory, { recursive: true });
     }),
@@ -107,7 +107,7 @@ test("nothing but noise", async (context) => {
         writeFileSync(join(directory, file), contents[index] ?? "");
       });
       const disk = await found(directory);
-      assert.deepEqual([disk?.epoch, disk?.memory, disk?.revisions], [0, "damaged", []]);
+      assert.deepEqual([disk?.epoch, disk?.storageHealth, disk?.revisions], [0, "damaged", []]);
       rmSync(directory, { recursive: true });
     }),
     { numRuns: 60 },

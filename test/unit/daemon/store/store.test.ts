@@ -37,7 +37,7 @@ function numbersOf(store: Store): number[] {
 test("a new directory is empty, and what was written is there after a restart", async (context) => {
   const directory = join(temporaryDirectory(context), "state");
   const { store } = await open(directory);
-  assert.deepEqual(store.disk, { epoch: 0, memory: "blank", damage: [], revisions: [], journal: [] });
+  assert.deepEqual(store.disk, { epoch: 0, storageHealth: "empty", damage: [], revisions: [], journal: [] });
   const answers = await Promise.all([
     store.persist({ kind: "epoch", epoch: 4 }),
     store.persist({ kind: "revision", revision: revision(1) }),
@@ -48,7 +48,13 @@ test("a new directory is empty, and what was written is there after a restart", 
   assert.deepEqual(answers, [undefined, undefined, undefined, undefined, undefined]);
   await store.close();
   const revisions = [revision(1), revision(2)];
-  assert.deepEqual((await reopened(directory)).disk, { epoch: 5, memory: "whole", damage: [], revisions, journal: [] });
+  assert.deepEqual((await reopened(directory)).disk, {
+    epoch: 5,
+    storageHealth: "intact",
+    damage: [],
+    revisions,
+    journal: [],
+  });
 });
 
 test("the newest revision is in force, in whatever order they were written", async (context) => {
@@ -65,11 +71,11 @@ test("until the cluster has given it everything, a disk is blank, however often 
   await store.persist({ kind: "epoch", epoch: 8 });
   await store.persist({ kind: "revision", revision: revision(1) });
   await store.close();
-  assert.equal((await reopened(directory)).disk.memory, "blank");
+  assert.equal((await reopened(directory)).disk.storageHealth, "empty");
   const { store: again } = await open(directory);
   await again.persist({ kind: "recovered" });
   await again.close();
-  assert.equal((await reopened(directory)).disk.memory, "whole");
+  assert.equal((await reopened(directory)).disk.storageHealth, "intact");
 });
 
 test("the file of the history is written anew when it is twice as long as a history may be", async (context) => {

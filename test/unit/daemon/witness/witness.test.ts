@@ -7,7 +7,7 @@ import { type TestContext, test } from "node:test";
 import { connect } from "node:tls";
 import fc from "fast-check";
 import type { WitnessOptions } from "../../../../src/core/cib/membership-config.js";
-import type { AskOutcome } from "../../../../src/core/protocol/host-io.js";
+import type { WitnessQueryOutcome } from "../../../../src/core/protocol/host-io.js";
 import type { WitnessQuestion } from "../../../../src/core/witness/question.js";
 import { WitnessClient } from "../../../../src/daemon/witness/client.js";
 import { WitnessServer } from "../../../../src/daemon/witness/server.js";
@@ -65,14 +65,14 @@ function question(node: string, epoch?: number): WitnessQuestion {
     nodeIds: { a: 1, b: 2 },
     ...(epoch === undefined ? {} : { view }),
     revision: { epoch: 0, number: 0 },
-    changing: false,
-    holds: false,
+    reconfiguring: false,
+    holdsLease: false,
   };
 }
 
-function formatOutcome(outcome: AskOutcome): string {
-  if (outcome.kind === "failed") return `failed: ${outcome.why}`;
-  const { verdict, why } = outcome.answer;
+function formatOutcome(outcome: WitnessQueryOutcome): string {
+  if (outcome.kind === "failed") return `failed: ${outcome.reason}`;
+  const { verdict, reason: why } = outcome.answer;
   return why ? `${verdict}: ${why}` : verdict;
 }
 
@@ -149,7 +149,9 @@ const garbage: readonly [string, Buffer, RegExp][] = [
   ["a frame that is too large", Buffer.from([0x7f, 0xff, 0xff, 0xff]), /over the limit/],
   [
     "an answer",
-    frame(witnessFrameCodec.encode({ kind: "answer", number: 1, verdict: "granted", leaseMs: 1, retryMs: 0, why: "" })),
+    frame(
+      witnessFrameCodec.encode({ kind: "response", number: 1, verdict: "granted", leaseMs: 1, retryMs: 0, reason: "" }),
+    ),
     /unexpected answer frame from a node/,
   ],
   [

@@ -378,7 +378,7 @@ test("what is under way", () => {
   const starting = record(VIP, "start", { outcome: "pending" });
   const state = clusterState({
     nodes: { lb1: member([...stopped(FENCE, VIP, HAPROXY, API), { ...starting, callId: 80 }]) },
-    status: { wishes: [{ kind: "move", resource: "g-web", to: "lb2" }] },
+    status: { oneShotRequests: [{ kind: "move", resource: "g-web", to: "lb2" }] },
   });
   assert.match(
     screen(state),

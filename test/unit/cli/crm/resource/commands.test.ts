@@ -39,7 +39,7 @@ test("a plain move is a one-shot request, not a configuration change", () => {
 });
 
 test("--pin or a lifetime turns a move into a location constraint", () => {
-  const pin = { kind: "pin", resource: "g-web", node: "lb2", score: 1_000_000 };
+  const pin = { kind: "add-location", resource: "g-web", node: "lb2", score: 1_000_000 };
   assert.deepEqual(move("g-web lb2", { pin: true }), pin);
   const until = "2026-11-21T09:38:33Z";
   assert.deepEqual(move("g-web lb2 PT10M"), { ...pin, until });
@@ -61,7 +61,7 @@ test("invalid moves are rejected", () => {
 });
 
 test("a ban applies to the given node, or else to the current one", () => {
-  const edit = { kind: "pin", resource: "g-web", node: "lb1", score: -1_000_000 };
+  const edit = { kind: "add-location", resource: "g-web", node: "lb1", score: -1_000_000 };
   assert.deepEqual(parseBan(["g-web"], {}, STATE, NOW), edit);
   assert.deepEqual(parseBan(["g-web", "lb3"], {}, STATE, NOW), { ...edit, node: "lb3" });
 });

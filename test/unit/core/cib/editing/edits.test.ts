@@ -32,7 +32,7 @@ function message(edit: Edit, base = BASE): string {
   return applyEdit(base, edit, NODES).message;
 }
 
-const pinned = (node: string, score = INF): Edit => ({ kind: "pin", resource: "web", node, score });
+const pinned = (node: string, score = INF): Edit => ({ kind: "add-location", resource: "web", node, score });
 
 describe("edits", () => {
   it("set and remove options", () => {
@@ -87,7 +87,7 @@ describe("edits", () => {
       { kind: "node-attribute", node: "lb2", set: {}, remove: ["standby"] },
       { kind: "resource-meta", resource: "vip", set: {}, remove: ["target-role"] },
       { kind: "resource-params", resource: "vip", set: { state: "/x" }, remove: [] },
-      { kind: "clear-pins", resource: "web" },
+      { kind: "clear-locations", resource: "web" },
     ];
     for (const edit of edits) assert.equal(after(edit), BASE);
   });
@@ -126,22 +126,28 @@ describe("edits", () => {
     const result = applyEdit(after(pinned("lb1")), pinned("lb1"), NODES);
     assert.deepEqual(result, {
       kind: "refused",
-      code: "already-so",
+      code: "already-exists",
       message: "web is kept on lb1 already, by cli-prefer-web",
     });
-    const ending: Edit = { kind: "pin", resource: "web", node: "lb1", score: INF, until: "2030-01-01T00:00:00Z" };
+    const ending: Edit = {
+      kind: "add-location",
+      resource: "web",
+      node: "lb1",
+      score: INF,
+      until: "2030-01-01T00:00:00Z",
+    };
     assert.equal(applyEdit(after(pinned("lb1")), ending, NODES).kind, "changed");
   });
 
   it("clear and count only the constraints made by move and ban", () => {
     const own = { kind: "location", id: "l-web", resource: "web", node: "lb1", score: 5 } as const;
     const base = after(pinned("lb2", -INF), after(pinned("lb1"), { ...BASE, constraints: [own] }));
-    assert.deepEqual(after({ kind: "clear-pins", resource: "web" }, base).constraints, [own]);
+    assert.deepEqual(after({ kind: "clear-locations", resource: "web" }, base).constraints, [own]);
     assert.equal(
-      message({ kind: "clear-pins", resource: "web" }, base),
+      message({ kind: "clear-locations", resource: "web" }, base),
       "Removed migration constraints for web (2: cli-ban-web-on-lb2, cli-prefer-web)",
     );
-    assert.match(message({ kind: "clear-pins", resource: "web" }), /no migration constraints/);
+    assert.match(message({ kind: "clear-locations", resource: "web" }), /no migration constraints/);
   });
 
   for (const [edit, expected] of [
@@ -151,9 +157,15 @@ describe("edits", () => {
     ],
     [{ kind: "resource-meta", resource: "vpi", set: {}, remove: [] }, `Resource 'vpi' not found (did you mean "vip"?)`],
     [{ kind: "resource-params", resource: "none", set: {}, remove: [] }, "Resource 'none' not found"],
-    [{ kind: "pin", resource: "wbe", node: "lb1", score: 1 }, `Resource 'wbe' not found (did you mean "web"?)`],
-    [{ kind: "pin", resource: "web", node: "constructor", score: 1 }, 'Node "constructor" is not a cluster node'],
-    [{ kind: "clear-pins", resource: "x" }, "Resource 'x' not found"],
+    [
+      { kind: "add-location", resource: "wbe", node: "lb1", score: 1 },
+      `Resource 'wbe' not found (did you mean "web"?)`,
+    ],
+    [
+      { kind: "add-location", resource: "web", node: "constructor", score: 1 },
+      'Node "constructor" is not a cluster node',
+    ],
+    [{ kind: "clear-locations", resource: "x" }, "Resource 'x' not found"],
   ] as const satisfies [Edit, string][]) {
     it(`refuse unknown names: ${expected}`, () => {
       assert.deepEqual(applyEdit(BASE, edit, NODES), { kind: "refused", code: "no-such-object", message: expected });

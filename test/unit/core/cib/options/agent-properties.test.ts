@@ -16,7 +16,7 @@ function after(configuration: Configuration, ...edits: readonly Omit<Extract<Edi
   }, configuration);
 }
 
-const promoted = (node: string) => ({ set: { db_REPL: node }, remove: [], agentsSet: "redis_replication" });
+const promoted = (node: string) => ({ set: { db_REPL: node }, remove: [], propertySet: "redis_replication" });
 
 function errors(configuration: Configuration): readonly string[] {
   const issues = validateConfiguration(configuration, { nodes: ["lb1"] });
@@ -39,12 +39,12 @@ test("an agent's value is stored in its own set, apart from the cluster properti
 test("setting the same value changes nothing, and removing the last value removes the set", () => {
   const kept = after(BASE, promoted("lb1"));
   assert.equal(after(kept, promoted("lb1")), kept);
-  assert.deepEqual(after(kept, { set: {}, remove: ["db_REPL"], agentsSet: "redis_replication" }), BASE);
+  assert.deepEqual(after(kept, { set: {}, remove: ["db_REPL"], propertySet: "redis_replication" }), BASE);
 });
 
 test("a cluster property is never stored in an agent's set", () => {
   const option = { set: { "batch-limit": "3" }, remove: [] };
-  for (const edit of [option, { ...option, agentsSet: "redis_replication" }]) {
+  for (const edit of [option, { ...option, propertySet: "redis_replication" }]) {
     const [first, second] = after(BASE, promoted("lb1"), edit).propertySets ?? [];
     assert.deepEqual(first?.values, { "stonith-enabled": "false", "batch-limit": "3" });
     assert.deepEqual(second?.values, { db_REPL: "lb1" });
@@ -55,5 +55,5 @@ test("unknown property names are refused outside an agent's set", () => {
   assert.match(errors(after(BASE, { set: { db_REPL: "lb1" }, remove: [] })).join(), /unknown property/);
   const mixed = { id: "mine", score: 0, values: { "batch-limit": "3", "stonith-enbled": "true" } };
   assert.match(errors({ ...BASE, properties: {}, propertySets: [mixed] }).join(), /unknown property/);
-  assert.match(errors(after(BASE, { ...promoted("lb1"), agentsSet: "no name" })).join(), /is no name/);
+  assert.match(errors(after(BASE, { ...promoted("lb1"), propertySet: "no name" })).join(), /is no name/);
 });

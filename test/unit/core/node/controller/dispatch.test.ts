@@ -26,9 +26,13 @@ test("a large transition is dispatched over several steps, without waiting for r
   let step = createNode(settings, { epoch: 1, revisions: [revision] }, { mono, wall: mono });
   while (mono < 5000) {
     for (const effect of step.effects) {
-      if (effect.kind === "persist") inputs.push({ kind: "persisted", ticket: effect.ticket });
-      if (effect.kind === "think")
-        inputs.push({ kind: "thought", ticket: effect.ticket, answer: runSchedulerJob(effect.question) });
+      if (effect.kind === "persist") inputs.push({ kind: "persisted", correlationId: effect.correlationId });
+      if (effect.kind === "run-scheduler")
+        inputs.push({
+          kind: "scheduler-finished",
+          correlationId: effect.correlationId,
+          result: runSchedulerJob(effect.job),
+        });
     }
     const size = step.effects.filter(({ kind }) => kind === "run-operation").length;
     if (size > 0) batches.push({ size, mono });

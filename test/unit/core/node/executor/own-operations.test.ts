@@ -69,7 +69,7 @@ test("or the one that had ended before, and not an older one", () => {
 
 test("what was forgotten before does not come back", () => {
   const context = turnWith(record(15, "complete"), [], { [START]: record(3, "complete") });
-  followChanges(context, [{ kind: "forget-operations", node: "lb1", keys: [START] }]);
+  followChanges(context, [{ kind: "clear-operations", node: "lb1", keys: [START] }]);
   followChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(17, "pending") }]);
   assert.deepEqual(ownOperations(context), {});
 });

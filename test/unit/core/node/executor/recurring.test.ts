@@ -44,7 +44,7 @@ class Node {
     for (const effect of context.effects) {
       if (effect.kind !== "run-operation") continue;
       this.began.push(ms);
-      this.ticket = effect.ticket;
+      this.ticket = effect.correlationId;
     }
   }
 

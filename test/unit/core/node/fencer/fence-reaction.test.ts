@@ -37,7 +37,7 @@ test("what could not be started is stopped: it may run all the same", () => {
     start(context, { callId: 1, spec, expectedRc: 0, digest: "", repeats: false });
     const begun = context.effects.find((effect) => effect.kind === "run-operation");
     const result = { kind: "exited", rc, exitReason: "", execMs: 1, queueMs: 0 } as const;
-    operationFinished(context, begun?.ticket ?? 0, result);
+    operationFinished(context, begun?.correlationId ?? 0, result);
     beginToEnd(context, "lb2");
     return context.effects.flatMap((effect) => (effect.kind === "run-operation" ? effect.operation.operation : []));
   };

@@ -15,7 +15,7 @@ function entry(number: number, event: FencingRecord): JournalEntry {
 }
 
 function table(...fencing: FencingRecord[]) {
-  return { nodes: {}, fencing, wishes: [] };
+  return { nodes: {}, fencing, oneShotRequests: [] };
 }
 
 const states = (records: readonly FencingRecord[]) => records.map(({ id, state }) => `${id} ${state}`);

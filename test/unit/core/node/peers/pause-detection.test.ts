@@ -69,7 +69,7 @@ function nowAfter(state: NodeState, ms: number): Now {
 
 const WELL: NodeInput = {
   kind: "operation-finished",
-  ticket: 1,
+  correlationId: 1,
   result: { kind: "exited", rc: 0, exitReason: "", execMs: 1, queueMs: 0 },
 };
 const INCARNATION = VIEW.members.find(({ node }) => node === "b")?.incarnation ?? 0;
@@ -89,7 +89,7 @@ const INPUTS: readonly NodeInput[] = [
     message: {
       kind: "executed-fence",
       view: VIEW.id,
-      ticket: 1,
+      correlationId: 1,
       result: { kind: "exited", rc: 0, output: "c", exitReason: "", execMs: 1 },
     },
   },
@@ -97,12 +97,12 @@ const INPUTS: readonly NodeInput[] = [
   WELL,
   {
     kind: "fence-agent-finished",
-    ticket: 1,
+    correlationId: 1,
     result: { kind: "exited", rc: 0, output: "c", exitReason: "", execMs: 1 },
   },
-  { kind: "persisted", ticket: 1 },
-  { kind: "process-gone", resource: "gun" },
-  { kind: "address-gone", resource: "gun", what: "its address is gone" },
+  { kind: "persisted", correlationId: 1 },
+  { kind: "process-exited", resource: "gun" },
+  { kind: "address-removed", resource: "gun", description: "its address is gone" },
   { kind: "request", id: 1, author: "root", request: { kind: "fence", node: "b" } },
   { kind: "shutdown" },
 ];

@@ -19,8 +19,8 @@ test("the DC acts on messages from members only, not from outsiders or earlier i
   const messages: PeerMessage[] = [
     { kind: "request", view, id: 1, author: "root", request: commandRequest(["node", "standby", "a"]) },
     { kind: "request-shutdown", view },
-    { kind: "bequest", resource: "proxy", text: "state" },
-    { kind: "tell-fenced", incarnation: dc.incarnation },
+    { kind: "handover-data", resource: "proxy", text: "state" },
+    { kind: "notify-fenced", incarnation: dc.incarnation },
   ];
   for (const message of messages) {
     const effects = (from: string, incarnation: number): readonly unknown[] =>

@@ -25,16 +25,16 @@ const WEB = BASE.resources[1] as Primitive;
 function cluster(stored = BASE) {
   const scheduler = { runs: 0, broken: false, violation: undefined as string | undefined };
   const intercept = (input: NodeInput): NodeInput => {
-    if (input.kind !== "thought") return input;
+    if (input.kind !== "scheduler-finished") return input;
     scheduler.runs++;
     assert.ok(scheduler.runs < 100, "the DC is spinning");
-    if (scheduler.violation && input.answer.kind === "decided") {
+    if (scheduler.violation && input.result.kind === "decided") {
       return {
         ...input,
-        answer: { ...input.answer, decision: { ...input.answer.decision, error: scheduler.violation } },
+        result: { ...input.result, decision: { ...input.result.decision, error: scheduler.violation } },
       };
     }
-    return scheduler.broken ? { ...input, answer: { kind: "failed", error: "boom" } } : input;
+    return scheduler.broken ? { ...input, result: { kind: "failed", error: "boom" } } : input;
   };
   const step: typeof productionCore.step = (state, input, now) => productionCore.step(state, intercept(input), now);
   const story = new Story({ ...productionCore, step }, false);

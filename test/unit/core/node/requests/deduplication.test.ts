@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { HISTORY_LIMIT } from "../../../../../src/core/cib/history.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
-import { confirmation, type Request } from "../../../../../src/core/protocol/client-api.js";
+import { confirmationRequest, type Request } from "../../../../../src/core/protocol/client-api.js";
 import { productionCore } from "../../../../../src/sim/host.js";
 import { World } from "../../../../../src/sim/world.js";
 
@@ -48,10 +48,10 @@ test("a retry that is older than the history is not applied", () => {
 test("a read is confirmed despite concurrent writes, but not if it missed a write of another view", () => {
   const { world, ask, state } = cluster();
   ask(edit(1));
-  const concurrent = confirmation(state());
+  const concurrent = confirmationRequest(state());
   ask(edit(2));
   assert.match(ask(concurrent), /done/);
-  const stale = confirmation(state());
+  const stale = confirmationRequest(state());
   world.crash("c");
   world.runFor(3000);
   ask(edit(3));
