@@ -118,18 +118,25 @@ export function nextDeadline(state: NodeState): number {
 }
 
 function deadline(state: NodeState, steppedAt: number): number {
-  const duty = state.dc ? dcDeadline(state.dc, state, steppedAt) : Number.POSITIVE_INFINITY;
-  const asking = witnessDeadline(state, steppedAt);
-  return Math.min(membershipDeadline(state.membership), executionDeadline(state.execution), duty, asking);
+  return Math.min(
+    membershipDeadline(state.membership),
+    witnessDeadline(state, steppedAt),
+    executionDeadline(state.execution),
+    state.dc ? dcDeadline(state.dc, state, steppedAt) : Number.POSITIVE_INFINITY,
+  );
 }
 
 function dcDeadline(dc: DcState, state: NodeState, steppedAt: number): number {
-  const { fencer, membershipConfig } = state;
-  const decision = decisionDeadline(dc, fencer, steppedAt);
-  const upkeep = Math.min(exchangeDeadline(dc, steppedAt), layoutDeadline(dc, membershipConfig, steppedAt));
-  const waiting = Math.min(replicationDeadline(dc.pendingBroadcasts), graceDeadline(dc), dampeningDeadline(dc));
-  const leases = leaseEndDeadline(state, dc);
-  return Math.min(decision, waiting, upkeep, leases, newcomersDeadline(state, dc, steppedAt));
+  return Math.min(
+    replicationDeadline(dc.pendingBroadcasts),
+    exchangeDeadline(dc, steppedAt),
+    graceDeadline(dc),
+    leaseEndDeadline(state, dc),
+    decisionDeadline(dc, state.fencer, steppedAt),
+    dampeningDeadline(dc),
+    layoutDeadline(dc, state.membershipConfig, steppedAt),
+    newcomersDeadline(state, dc, steppedAt),
+  );
 }
 
 /** Membership first, which may stop this node from acting. */

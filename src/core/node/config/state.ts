@@ -60,7 +60,7 @@ export function initialConfigDcState(now: Now): ConfigDcSlice {
   };
 }
 
-export interface KeyState {
+interface KeyState {
   readonly ring: Keyring;
   /** Present once the host has been asked for a random key; `key` is its answer. */
   readonly generated?: { readonly key?: ClusterKey };

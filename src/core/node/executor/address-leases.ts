@@ -11,7 +11,7 @@ import type { NodeStatus } from "../../cib/status.js";
 import { leaseMs, lifetimeUntil } from "../../lease/lease.js";
 import { actingView } from "../../membership/membership.js";
 import type { ResourceId } from "../../model/names.js";
-import { cause, traceCause } from "../../model/trace.js";
+import { cause, storedText, traceCause } from "../../model/trace.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { newestRevision } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
@@ -126,7 +126,7 @@ function forget(context: StepContext, resource: ResourceId): void {
 }
 
 /** Whether the kernel took it away rightly: nobody is to put it back before this node is wanted again. */
-export function noteRunOut(context: StepContext, resource: ResourceId): boolean {
+function noteRunOut(context: StepContext, resource: ResourceId): boolean {
   const { leased, lapsed } = context.state.leases;
   if (!leased.includes(resource) || lifetimeUntil(mayHoldUntil(context), context.now.mono) > 0) return false;
   if (!lapsed.includes(resource)) giveUp(context, resource);
@@ -149,4 +149,11 @@ export function withoutRunOut(context: StepContext, operations: NodeStatus["oper
 
 function set(context: StepContext, changes: Partial<LeaseState>): void {
   setExecutorState(context, { leases: { ...context.state.leases, ...changes } });
+}
+
+/** `what`: for a person, what was taken away from where. */
+export function addressGone(context: StepContext, resource: ResourceId, what: string): void {
+  if (noteRunOut(context, resource)) return;
+  context.trace("warn", "operation.address-lost", { resource, cause: storedText(what) }, `${resource}: ${what}`);
+  repair(context, resource, what);
 }

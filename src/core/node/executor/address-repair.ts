@@ -12,27 +12,19 @@ import { operationKey } from "../../cib/status.js";
 import { actingView } from "../../membership/membership.js";
 import type { ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
-import { type Cause, cause, storedText, traceCause } from "../../model/trace.js";
+import { type Cause, cause, traceCause } from "../../model/trace.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { instanceViews } from "../../scheduler/current.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { note } from "../journal/replication.js";
-import { noteRunOut } from "./address-leases.js";
 import { start, triggerMonitor } from "./operations.js";
 import type { Call } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
 const MOST = 5;
 const WINDOW_MS = 60_000;
-
-/** `what`: for a person, what was taken away from where. */
-export function addressGone(context: StepContext, resource: ResourceId, what: string): void {
-  if (noteRunOut(context, resource)) return;
-  context.trace("warn", "operation.address-lost", { resource, cause: storedText(what) }, `${resource}: ${what}`);
-  repair(context, resource, what);
-}
 
 export function repair(context: StepContext, resource: ResourceId, what: string): void {
   const spec = context.state.execution.active[resource];

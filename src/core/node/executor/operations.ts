@@ -106,7 +106,7 @@ export function isEmptied(context: StepContext): boolean {
   return Object.keys(context.state.execution.calls).length === 0;
 }
 
-export function stopRecurring(context: StepContext, key: string): void {
+function stopRecurring(context: StepContext, key: string): void {
   dropRecurring(context, (recurring) => keyOf(recurring.call.spec) === key);
 }
 

@@ -60,7 +60,7 @@ export interface LeaseState {
 }
 
 /** What agents of this node have left, and nobody elsewhere since. */
-export type HandoverData = Readonly<Record<ResourceId, string>>;
+type HandoverData = Readonly<Record<ResourceId, string>>;
 
 export const INITIAL_EXECUTOR_STATE: ExecutorSlice = {
   execution: { calls: {}, active: {}, recurring: {}, repairs: {} },

@@ -77,7 +77,7 @@ function hasDelays(configuration: Configuration, nodes: readonly NodeName[]): bo
 }
 
 /** None of its own links has a carrier: it is this node that is cut off. */
-export function hasNoCarrier({ membershipConfig, settings, linksWithoutCarrier }: NodeState): boolean {
+function hasNoCarrier({ membershipConfig, settings, linksWithoutCarrier }: NodeState): boolean {
   const links = membershipConfig.nodes[settings.self]?.addresses.length ?? 0;
   return links > 0 && linksWithoutCarrier.length >= links;
 }

@@ -54,7 +54,7 @@ export interface FenceRun {
   readonly result?: FenceAgentResult;
 }
 
-export interface DeviceQuestion {
+interface DeviceQuestion {
   /** The client's. */
   readonly id: number;
   readonly question: "monitor" | "list" | "status";
@@ -75,7 +75,7 @@ export interface WatchdogState {
   readonly releasing: boolean;
 }
 
-export const NO_WATCHDOG: WatchdogState = {
+const NO_WATCHDOG: WatchdogState = {
   timeoutMs: 0,
   of: undefined,
   device: "closed",
@@ -96,4 +96,4 @@ export interface PeerExit {
   readonly back?: number;
 }
 
-export type Endings = Readonly<Record<NodeName, PeerExit>>;
+type Endings = Readonly<Record<NodeName, PeerExit>>;

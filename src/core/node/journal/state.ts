@@ -24,7 +24,7 @@ export function initialJournalState(self: NodeName, disk: DiskState, now: Now): 
 export const INITIAL_JOURNAL_DC_STATE: JournalDcSlice = { journal: NEW_DESK };
 
 /** What a node found on its disk at its start. */
-export function damageNotes(node: NodeName, damage: readonly string[], wall: number): readonly JournalNote[] {
+function damageNotes(node: NodeName, damage: readonly string[], wall: number): readonly JournalNote[] {
   return damage.map((detail, index) => {
     const event: JournalEvent = { kind: "disk", what: "state", condition: "damaged", detail };
     return { time: wall + index, node, event };

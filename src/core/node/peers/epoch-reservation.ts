@@ -14,7 +14,7 @@ import type { StepContext } from "../context/step-context.js";
 import { setPeersState } from "./writer.js";
 
 /** Views that one write lasts for; a restart leaves as many numbers out, at most. */
-export const RESERVE = 16;
+const RESERVE = 16;
 
 type EpochWrite = Extract<WritePurpose, { kind: "epoch" }>;
 

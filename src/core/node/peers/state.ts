@@ -40,7 +40,7 @@ export function initialPeersState(settings: NodeSettings, disk: DiskState, now: 
   };
 }
 
-export interface StallState {
+interface StallState {
   /** Within the window, each longer than all that came after it: the first one is the worst. By this node's own clock. */
   readonly own: readonly OwnStall[];
   /** What peers say in their heartbeats. */
@@ -54,7 +54,7 @@ export interface OwnStall extends Stall {
   readonly at: number;
 }
 
-export const NO_STALLS: StallState = { own: [], peers: {} };
+const NO_STALLS: StallState = { own: [], peers: {} };
 
 export interface ProgressState {
   readonly connections: Readonly<Record<NodeName, Connection>>;
@@ -81,7 +81,7 @@ export interface Connection extends ConnectionSample {
   readonly broken: boolean;
 }
 
-export const INITIAL_PROGRESS: ProgressState = {
+const INITIAL_PROGRESS: ProgressState = {
   connections: {},
   runs: {},
   waitedMs: {},
@@ -93,7 +93,7 @@ export const INITIAL_PROGRESS: ProgressState = {
   recoveredAt: NEVER,
 };
 
-export interface Machine {
+interface Machine {
   readonly version: string;
   readonly featureLevel: number;
   readonly apart?: {
