@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
-import { agreeable, WEB_CLUSTER } from "./support/loaded-cluster.js";
+import { acceptAll, WEB_CLUSTER } from "./support/loaded-cluster.js";
 import { runTool } from "./support/run-tool.js";
 
 let daemon: CannedDaemon;
 
 before(async () => {
-  daemon = await cannedDaemon(WEB_CLUSTER, agreeable);
+  daemon = await cannedDaemon(WEB_CLUSTER, acceptAll);
 });
 
 after(() => daemon.close());

@@ -6,7 +6,7 @@ import { after, before, test } from "node:test";
 import { diffConfigurations } from "../../src/core/cib/editing/diff.js";
 import type { Request } from "../../src/core/protocol/client-api.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
-import { playOn } from "./support/transcript.js";
+import { checkTranscript } from "./support/transcript.js";
 import { BEFORE, STATE } from "./support/web-cluster.js";
 
 let daemon: CannedDaemon;
@@ -28,7 +28,7 @@ function formatRequest(request: Request): string {
 }
 
 function play(transcript: string): Promise<void> {
-  return playOn({ daemon, shown: formatRequest, environment: { CIB_shadow_dir: directory } }, transcript);
+  return checkTranscript({ daemon, formatRequest, environment: { CIB_shadow_dir: directory } }, transcript);
 }
 
 test("changes to a shadow CIB reach the cluster only on commit", async () => {
@@ -72,8 +72,8 @@ $ crm cib list
 
 test("simulated events last until the status is reloaded", async () => {
   const notice = "! INFO: recorded for this shell session; use `run` or `simulate` to see the effect";
-  await playOn(
-    { daemon, shown: formatRequest, environment: { CIB_shadow_dir: directory } },
+  await checkTranscript(
+    { daemon, formatRequest, environment: { CIB_shadow_dir: directory } },
     `
 $ crm -F -f -
 node-fail lb1

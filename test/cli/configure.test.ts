@@ -3,7 +3,7 @@ import { after, before, test } from "node:test";
 import { diffConfigurations } from "../../src/core/cib/editing/diff.js";
 import type { Request } from "../../src/core/protocol/client-api.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
-import { playOn } from "./support/transcript.js";
+import { checkTranscript } from "./support/transcript.js";
 import { BEFORE, STATE } from "./support/web-cluster.js";
 
 let daemon: CannedDaemon;
@@ -15,7 +15,7 @@ before(async () => {
 after(() => daemon.close());
 
 function play(transcript: string, input?: string, environment?: Readonly<Record<string, string>>): Promise<void> {
-  return playOn({ daemon, shown: formatRequest, ...(environment ? { environment } : {}) }, transcript, input);
+  return checkTranscript({ daemon, formatRequest, ...(environment ? { environment } : {}) }, transcript, input);
 }
 
 /** Formats a configuration change as its comment followed by the differences. */

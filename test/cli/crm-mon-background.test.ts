@@ -8,12 +8,9 @@ import { runTool } from "./support/run-tool.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-mon-"));
-const [page, told, pidFile, agent] = ["status.html", "told", "pid", "agent"].map((name) => join(folder, name)) as [
-  string,
-  string,
-  string,
-  string,
-];
+const [page, notifications, pidFile, agent] = ["status.html", "told", "pid", "agent"].map((name) =>
+  join(folder, name),
+) as [string, string, string, string];
 let cluster: SimulatedCluster;
 
 before(async () => {
@@ -27,7 +24,7 @@ after(async () => {
 test("a daemonized crm_mon writes an HTML page and notifies an external agent", async () => {
   writeFileSync(
     agent,
-    `#!/bin/sh\necho "$CRM_notify_recipient: $CRM_notify_task of $CRM_notify_rsc: $CRM_notify_desc" >>'${told}'\n`,
+    `#!/bin/sh\necho "$CRM_notify_recipient: $CRM_notify_task of $CRM_notify_rsc: $CRM_notify_desc" >>'${notifications}'\n`,
   );
   chmodSync(agent, 0o755);
   const options = ["-d", "-p", pidFile, "-h", page, "-E", agent, "-e", "bob"];
@@ -38,8 +35,8 @@ test("a daemonized crm_mon writes an HTML page and notifies an external agent", 
     await eventually("the page exists", () => existsSync(page));
     assert.match(readFileSync(page, "utf8"), /<html/);
     await runTool("crm", ["resource", "stop", "db"], cluster.socket);
-    await eventually("the agent is notified of the stop", () => existsSync(told));
-    assert.match(readFileSync(told, "utf8"), /^bob: stop of db: ok$/m);
+    await eventually("the agent is notified of the stop", () => existsSync(notifications));
+    assert.match(readFileSync(notifications, "utf8"), /^bob: stop of db: ok$/m);
   } finally {
     process.kill(pid);
   }

@@ -1,19 +1,19 @@
 /** `crm_resource` against a canned daemon. */
 import { after, before, test } from "node:test";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
-import { agreeable, WEB_CLUSTER } from "./support/loaded-cluster.js";
-import { playOn } from "./support/transcript.js";
+import { acceptAll, WEB_CLUSTER } from "./support/loaded-cluster.js";
+import { checkTranscript } from "./support/transcript.js";
 
 let daemon: CannedDaemon;
 
 before(async () => {
-  daemon = await cannedDaemon(WEB_CLUSTER, agreeable);
+  daemon = await cannedDaemon(WEB_CLUSTER, acceptAll);
 });
 
 after(() => daemon.close());
 
 test("queries show resources, locations and operations", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_resource -L
@@ -62,7 +62,7 @@ Resource XML:
 });
 
 test("XML output includes results and errors", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_resource -W -r vip --output-as=xml
@@ -102,7 +102,7 @@ exit 105
 });
 
 test("parameters and meta-attributes are read and changed", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_resource -g ip -r vip
@@ -128,7 +128,7 @@ $ crm_resource -Q -d prot -r vip
 });
 
 test("moves, bans, cleanups", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_resource -M -r vip -N lb2
@@ -166,7 +166,7 @@ $ crm_resource -R
 });
 
 test("an invalid command line sends no request", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_resource -W
@@ -201,7 +201,7 @@ exit 64
 });
 
 test("utilization attributes are read and changed", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_resource -Q -r vip -z -g cpu
@@ -216,7 +216,7 @@ Deleted 'vip' option: id=vip-utilization-cpu name=cpu
   );
 });
 test("--delete requires the correct resource type", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_resource -D -r haproxy
@@ -236,7 +236,7 @@ exit 107
 });
 
 test("--fail marks a resource as failed on a node", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_resource -F -r haproxy
@@ -250,7 +250,7 @@ $ crm_resource -F -r haproxy -N lb1
 });
 
 test("forced operations run on the local node", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_resource --force-check -r vip
@@ -290,7 +290,7 @@ exit 64
 });
 
 test("--validate runs the agent's validation", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_resource --validate --provider quorate --agent Dummy --option state=/tmp/x
@@ -305,7 +305,7 @@ exit 64
 });
 
 test("an option that does not apply to the command is refused", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_resource --wait -T 5s

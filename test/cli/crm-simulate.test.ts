@@ -11,11 +11,11 @@ import { runTool } from "./support/run-tool.js";
 
 const root = process.env.QUORATE_ROOT ?? process.cwd();
 const transcripts = join(root, "test", "cli", "transcripts", "crm_simulate.txt");
-const place = mkdtempSync(join(tmpdir(), "quorate-simulate-"));
-cpSync(join(root, "test", "fixtures", "cib"), place, { recursive: true });
+const directory = mkdtempSync(join(tmpdir(), "quorate-simulate-"));
+cpSync(join(root, "test", "fixtures", "cib"), directory, { recursive: true });
 
 after(() => {
-  rmSync(place, { recursive: true });
+  rmSync(directory, { recursive: true });
   if (process.env.REWRITE) writeFileSync(transcripts, blocks.map(({ text }) => text).join(""));
 });
 
@@ -35,19 +35,19 @@ const blocks: Block[] = readFileSync(transcripts, "utf8")
 
 for (const block of blocks) {
   test(`crm_simulate: ${block.name}`, async () => {
-    const answered = await answer(block);
-    if (process.env.REWRITE) block.text = answered;
-    assert.equal(answered, block.text);
+    const actual = await runBlock(block);
+    if (process.env.REWRITE) block.text = actual;
+    assert.equal(actual, block.text);
   });
 }
 
-async function answer({ name, command }: Block): Promise<string> {
+async function runBlock({ name, command }: Block): Promise<string> {
   const { tool, argv, from } = readCommand(command);
-  const input = from === undefined ? "" : readFileSync(join(place, from), "utf8");
-  const { stdout, stderr, exitCode } = await runTool(tool, argv, join(place, "no.sock"), input, place);
-  const complaints = stderr.replaceAll(place, "PLACE").replace(/^/gm, "! ").replace(/! $/, "");
+  const input = from === undefined ? "" : readFileSync(join(directory, from), "utf8");
+  const { stdout, stderr, exitCode } = await runTool(tool, argv, join(directory, "no.sock"), input, directory);
+  const errors = stderr.replaceAll(directory, "PLACE").replace(/^/gm, "! ").replace(/! $/, "");
   const code = exitCode === 0 ? "" : `[${exitCode}]\n`;
-  return `# ${name}\n${command}\n${timeless(stdout)}${complaints}${code}\n`;
+  return `# ${name}\n${command}\n${maskTimings(stdout)}${errors}${code}\n`;
 }
 
 /** Parses a line such as `$ crm_simulate -p -S < web.xml`. Quoting is not supported. */
@@ -58,6 +58,6 @@ function readCommand(command: string): { tool: "crm_simulate"; argv: readonly st
 }
 
 /** Masks the timings of `--profile`. */
-function timeless(text: string): string {
+function maskTimings(text: string): string {
   return text.replace(/ \.\.\. \d+\.\d\d secs/g, " ... T secs");
 }

@@ -5,7 +5,7 @@
 import { after, before, test } from "node:test";
 import { clusterState } from "../unit/tui/cluster-states.js";
 import { type CannedDaemon, cannedDaemon, done } from "./support/canned-daemon.js";
-import { playOn } from "./support/transcript.js";
+import { checkTranscript } from "./support/transcript.js";
 
 let daemon: CannedDaemon;
 before(async () => {
@@ -14,7 +14,7 @@ before(async () => {
 after(() => daemon.close());
 
 function play(transcript: string, input: string): Promise<void> {
-  return playOn({ daemon, shown: ({ kind }) => kind }, transcript, input);
+  return checkTranscript({ daemon, formatRequest: ({ kind }) => kind }, transcript, input);
 }
 
 test("keepalived.conf", async () => {

@@ -50,17 +50,17 @@ test("every object has a series, and quorate_up is 0 once the daemon is gone", a
   }
   assert.match(await read("/"), /metrics are at \/metrics/);
   await daemon.close();
-  const complaint = once(child.stderr, "data");
+  const errorOutput = once(child.stderr, "data");
   const without = (await read("/metrics")).split("\n").filter((line) => line !== "" && !line.startsWith("#"));
   assert.deepEqual(without, ["quorate_up 0"]);
-  assert.match(String((await complaint)[0]), /^quorate-metrics: no cluster daemon answers at /);
+  assert.match(String((await errorOutput)[0]), /^quorate-metrics: no cluster daemon answers at /);
   child.kill("SIGTERM");
   assert.deepEqual(await once(child, "close"), [0, null]);
 });
 
 test("an invalid listen address is a usage error", async (context) => {
   const child = start(context, "/nonexistent.sock", "--listen", "lb1:http");
-  const [said] = await once(child.stderr, "data");
-  assert.equal(String(said), "quorate-metrics: 'lb1:http' is no place to listen: use 127.0.0.1:9665\n");
+  const [message] = await once(child.stderr, "data");
+  assert.equal(String(message), "quorate-metrics: 'lb1:http' is no place to listen: use 127.0.0.1:9665\n");
   assert.deepEqual(await once(child, "close"), [64, null]);
 });

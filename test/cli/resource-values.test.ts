@@ -7,7 +7,7 @@ import { after, before, test } from "node:test";
 import { type CannedDaemon, cannedDaemon, done } from "./support/canned-daemon.js";
 import { WEB_CLUSTER } from "./support/loaded-cluster.js";
 import { runTool } from "./support/run-tool.js";
-import { playOn } from "./support/transcript.js";
+import { checkTranscript } from "./support/transcript.js";
 
 let daemon: CannedDaemon;
 
@@ -20,7 +20,7 @@ before(async () => {
 after(() => daemon.close());
 
 test("resource parameters, meta-attributes and utilization can be shown, set and deleted", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm resource param vip show ip
@@ -60,7 +60,7 @@ Set 'vip' option: id=vip-utilization-memory set=vip-utilization name=memory valu
 });
 
 test("fail counts can be shown, set and deleted", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm resource failcount haproxy show lb1
@@ -88,7 +88,7 @@ exit 105
 });
 
 test("constraints, operations and scores are listed", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm resource constraints vip
@@ -111,7 +111,7 @@ $ crm resource operations api lb3
 });
 
 test("node utilization and server show capacities and addresses", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm node utilization lb1 show cpu

@@ -1,7 +1,7 @@
 /** `crm resource secret`: the value appears in the request, but not in the comment or the configuration. */
 import { after, before, test } from "node:test";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
-import { playOn } from "./support/transcript.js";
+import { checkTranscript } from "./support/transcript.js";
 import { BEFORE, STATE } from "./support/web-cluster.js";
 
 let daemon: CannedDaemon;
@@ -17,8 +17,8 @@ before(async () => {
 after(() => daemon.close());
 
 test("a secret is revealed only by secret show", async () => {
-  await playOn(
-    { daemon, shown: JSON.stringify },
+  await checkTranscript(
+    { daemon, formatRequest: JSON.stringify },
     `
 $ crm resource secret d set key XYZ
 > {"kind":"change-secret","resource":"d","name":"key","change":"set","value":"XYZ","comment":"crm resource secret d set key ******"}

@@ -3,20 +3,20 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { readCib } from "../../src/formats/cib-xml/reader.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
-import { agreeable, WEB_CLUSTER } from "./support/loaded-cluster.js";
+import { acceptAll, WEB_CLUSTER } from "./support/loaded-cluster.js";
 import { runTool } from "./support/run-tool.js";
-import { playOn } from "./support/transcript.js";
+import { checkTranscript } from "./support/transcript.js";
 
 let daemon: CannedDaemon;
 
 before(async () => {
-  daemon = await cannedDaemon(WEB_CLUSTER, agreeable);
+  daemon = await cannedDaemon(WEB_CLUSTER, acceptAll);
 });
 
 after(() => daemon.close());
 
 test("crm_attribute", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_attribute -n rack -N lb1 -G --output-as=xml
@@ -45,7 +45,7 @@ exit 64
 });
 
 test("crm_failcount", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_failcount -G -r haproxy -N lb1
@@ -70,7 +70,7 @@ exit 64
 });
 
 test("crm_standby", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_standby -G -N lb1
@@ -89,7 +89,7 @@ $ crm_standby -D -N lb2
 });
 
 test("crm_error", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_error -X 105
@@ -114,7 +114,7 @@ exit 64
 });
 
 test("crmadmin", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crmadmin -D
@@ -138,7 +138,7 @@ exit 64
 });
 
 test("cibadmin", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ cibadmin -Q -o nodes
@@ -171,7 +171,7 @@ exit 3
 });
 
 test("crm_verify", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_verify -L -V
@@ -191,7 +191,7 @@ exit 64
 });
 
 test("crm_diff", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_diff -o test/fixtures/cib/web.xml -n test/fixtures/cib/web.xml
@@ -216,7 +216,7 @@ exit 64
 });
 
 test("corosync-quorumtool", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ corosync-quorumtool -l
@@ -233,7 +233,7 @@ exit 3
 });
 
 test("corosync-cfgtool", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ corosync-cfgtool -s
@@ -259,7 +259,7 @@ exit 3
 });
 
 test("unsupported tools name their alternative", async () => {
-  await playOn(
+  await checkTranscript(
     { daemon },
     `
 $ crm_ticket -t a -g
@@ -281,9 +281,9 @@ test("cibadmin prints a parsable CIB and erases the configuration", async () => 
     configuration.resources.map(({ id }) => id),
     ["fence-lb1", "g-web", "cl-api"],
   );
-  const asked = daemon.requests.length;
+  const requestCount = daemon.requests.length;
   const { exitCode } = await runTool("cibadmin", ["-E", "-f"], daemon.socket);
-  const [request] = daemon.requests.slice(asked);
+  const [request] = daemon.requests.slice(requestCount);
   assert.deepEqual([exitCode, request?.kind === "replace-configuration" && request.configuration.resources], [0, []]);
 });
 

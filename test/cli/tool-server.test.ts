@@ -15,12 +15,12 @@ import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";
 import { clusterState } from "../unit/tui/cluster-states.js";
 import { cannedDaemon } from "./support/canned-daemon.js";
 
-async function agent(context: TestContext) {
+async function setUp(context: TestContext) {
   const daemon = await cannedDaemon(clusterState());
-  const helper = new ToolProcess(join(temporaryDirectory(context), "tools"), daemon.socket, pino({ level: "silent" }));
-  context.after(() => Promise.all([helper.close(), daemon.close()]));
-  helper.ensureListening();
-  await eventually("the tool server listens", () => existsSync(helper.path));
+  const server = new ToolProcess(join(temporaryDirectory(context), "tools"), daemon.socket, pino({ level: "silent" }));
+  context.after(() => Promise.all([server.close(), daemon.close()]));
+  server.ensureListening();
+  await eventually("the tool server listens", () => existsSync(server.path));
   const call = async (environment: Readonly<Record<string, string>>, name: string, ...args: readonly string[]) => {
     const env = { ...process.env, QUORATE_SOCKET: daemon.socket, OCF_RESOURCE_INSTANCE: "db", ...environment };
     const before = daemon.requests.length;
@@ -28,7 +28,7 @@ async function agent(context: TestContext) {
     const [stdout, stderr, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
     return { stdout, stderr, code, asked: daemon.requests.slice(before) };
   };
-  return { helper, call };
+  return { helper: server, call };
 }
 
 const CALLS = [
@@ -42,44 +42,52 @@ const CALLS = [
 ] as const;
 
 test("the tool server gives the same results as a separate process", async (context) => {
-  const { helper, call } = await agent(context);
+  const { helper: server, call } = await setUp(context);
   for (const [name, ...args] of CALLS) {
     // The daemon's socket is unreachable, so only the tool server can answer.
-    const answered = await call({ QUORATE_TOOLS: helper.path, QUORATE_SOCKET: "/nowhere" }, name, ...args);
-    assert.deepEqual(answered, await call({}, name, ...args), [name, ...args].join(" "));
+    const result = await call({ QUORATE_TOOLS: server.path, QUORATE_SOCKET: "/nowhere" }, name, ...args);
+    assert.deepEqual(result, await call({}, name, ...args), [name, ...args].join(" "));
   }
 });
 
 test("without a tool server, the tool runs in its own process", async (context) => {
-  const { call } = await agent(context);
+  const { call } = await setUp(context);
   assert.equal((await call({ QUORATE_TOOLS: "/nowhere" }, "crm_node", "-n")).stdout, "lb1\n");
 });
 
 test("a tool server that cannot start is logged once and does not throw", () => {
-  const said: string[] = [];
-  const logger = pino({ level: "warn" }, { write: (line) => said.push(line) });
-  const helper = new ToolProcess("/dev/null/tools", "/nowhere", logger);
-  helper.ensureListening();
-  helper.ensureListening();
-  assert.equal(said.length, 1);
-  assert.match(said[0] ?? "", /unavailable.*ENOTDIR/);
+  const logLines: string[] = [];
+  const logger = pino({ level: "warn" }, { write: (line) => logLines.push(line) });
+  const server = new ToolProcess("/dev/null/tools", "/nowhere", logger);
+  server.ensureListening();
+  server.ensureListening();
+  assert.equal(logLines.length, 1);
+  assert.match(logLines[0] ?? "", /unavailable.*ENOTDIR/);
 });
 
 test("the tool server survives malformed requests and killed callers", async (context) => {
-  const { helper, call } = await agent(context);
-  const question = Buffer.alloc(2 ** 22, "x");
-  const odd = ["", "\0", "crm_node", "crm_node\0-3\0-n", "cibadmin\x001\0-Q", "crm_node\x001\0-n\0=\0\0", question];
-  for (const bytes of odd) {
-    const caller = connect(helper.path);
+  const { helper: server, call } = await setUp(context);
+  const oversized = Buffer.alloc(2 ** 22, "x");
+  const malformed = [
+    "",
+    "\0",
+    "crm_node",
+    "crm_node\0-3\0-n",
+    "cibadmin\x001\0-Q",
+    "crm_node\x001\0-n\0=\0\0",
+    oversized,
+  ];
+  for (const bytes of malformed) {
+    const caller = connect(server.path);
     const closed = new Promise((resolve) => caller.on("error", () => undefined).once("close", resolve));
     caller.end(bytes);
     caller.resume();
     await closed;
   }
-  const killed = connect(helper.path);
+  const killed = connect(server.path);
   killed.write("crm_node\x001\0-n");
   await once(killed, "connect");
   killed.destroy();
-  const answered = await call({ QUORATE_TOOLS: helper.path, QUORATE_SOCKET: "/nowhere" }, "crm_node", "-n");
-  assert.deepEqual([answered.stdout, answered.code], ["lb1\n", 0]);
+  const result = await call({ QUORATE_TOOLS: server.path, QUORATE_SOCKET: "/nowhere" }, "crm_node", "-n");
+  assert.deepEqual([result.stdout, result.code], ["lb1\n", 0]);
 });

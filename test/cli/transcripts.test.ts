@@ -12,7 +12,7 @@ import { readCib } from "../../src/formats/cib-xml/reader.js";
 import { clusterState } from "../unit/tui/cluster-states.js";
 import { type CannedDaemon, cannedDaemon, done } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
-import { playOn } from "./support/transcript.js";
+import { checkTranscript } from "./support/transcript.js";
 
 let daemon: CannedDaemon;
 
@@ -49,7 +49,7 @@ function refused(code: Extract<Response, { kind: "refused" }>["code"], message: 
 }
 
 function play(transcript: string, input?: string): Promise<void> {
-  return playOn({ daemon, shown }, transcript, input);
+  return checkTranscript({ daemon, formatRequest: shown }, transcript, input);
 }
 
 /** Abbreviates a whole configuration to its number of resources. */

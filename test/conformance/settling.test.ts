@@ -2,7 +2,7 @@
 import { test } from "node:test";
 import { readSimulateOptions } from "../../src/cli/operations/simulation/options.js";
 import { readSource } from "../../src/cli/operations/simulation/source.js";
-import { timeOf } from "../../src/cli/operations/simulation/time.js";
+import { chooseTime } from "../../src/cli/operations/simulation/time.js";
 import { assertSettles } from "../unit/core/scheduler/settle.js";
 import { inputOf, isSupported, SUITE, suiteCases } from "./suite.js";
 
@@ -13,7 +13,7 @@ for (const { name, args } of cases ?? []) {
   test(name, async () => {
     const options = readSimulateOptions(["-x", inputOf(name), ...args]);
     const { input, document } = await readSource(options.source, false);
-    const { now = input.now } = timeOf(options.time, document?.executionDate);
+    const { now = input.now } = chooseTime(options.time, document?.executionDate);
     assertSettles({ ...input, now });
   });
 }

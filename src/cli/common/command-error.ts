@@ -28,22 +28,23 @@ export function usageError(message: string): CommandError {
 }
 
 /** A feature of Pacemaker's, corosync's or crmsh's tools that Quorate lacks. `advice` names the alternative. */
-export function notSupported(what: string, advice?: string): CommandError {
-  return new CommandError(ExitCode.unimplemented, `${what} is not supported yet${advice ? `: ${advice}` : ""}`);
+export function notSupported(feature: string, advice?: string): CommandError {
+  return new CommandError(ExitCode.unimplemented, `${feature} is not supported yet${advice ? `: ${advice}` : ""}`);
 }
 
 export function noSuchObject(message: string): CommandError {
   return new CommandError(ExitCode.noSuchObject, message);
 }
 
-const LONGEST = 2000;
+const MAX_LINE_LENGTH = 2000;
 
 /** The lines of the message, safe to print: very long lines are shortened and control characters are escaped. */
 export function errorLines({ message }: CommandError): readonly string[] {
   return message.split("\n").map((line) => {
-    const left = line.length - LONGEST;
-    const short = left <= 0 ? line : `${line.slice(0, LONGEST / 2)}[${left} more]${line.slice(-LONGEST / 2)}`;
-    return short.replace(/[^\P{Cc}\t]/gu, (letter) => JSON.stringify(letter).slice(1, -1));
+    const excess = line.length - MAX_LINE_LENGTH;
+    const short =
+      excess <= 0 ? line : `${line.slice(0, MAX_LINE_LENGTH / 2)}[${excess} more]${line.slice(-MAX_LINE_LENGTH / 2)}`;
+    return short.replace(/[^\P{Cc}\t]/gu, (character) => JSON.stringify(character).slice(1, -1));
   });
 }
 
@@ -52,15 +53,15 @@ export function asCommandError(error: unknown): CommandError {
   if (error instanceof CommandError) return error;
   if (error instanceof UnsupportedConfigurationError)
     return new CommandError(ExitCode.invalidConfiguration, error.message);
-  if (isAboutFile(error)) return new CommandError(ExitCode.inputOutput, error.message);
-  const where = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return new CommandError(ExitCode.internal, `this is a fault of the program, please report it: ${where}`);
+  if (isFileError(error)) return new CommandError(ExitCode.inputOutput, error.message);
+  const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  return new CommandError(ExitCode.internal, `this is a fault of the program, please report it: ${stack}`);
 }
 
-function isAboutFile(error: unknown): error is NodeJS.ErrnoException {
+function isFileError(error: unknown): error is NodeJS.ErrnoException {
   return error instanceof Error && "syscall" in error && "path" in error;
 }
 
 /** The advice given for multi-site features, such as tickets. */
-export const SITES =
+export const MULTI_SITE_ADVICE =
   "one cluster can span the sites, with a witness at a third; a rule on a node attribute keeps a resource at a site";

@@ -1,7 +1,7 @@
 /** The output of a command, as text and as elements for `--output-as xml`. */
 import type { XmlElement } from "../../formats/xml/element.js";
 
-export interface Answer {
+export interface CommandOutput {
   readonly lines: readonly string[];
   readonly xml: readonly XmlElement[];
   /** Defaults to 0. */

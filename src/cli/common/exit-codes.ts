@@ -82,7 +82,7 @@ export const ExitCode = {
   timeout: 124,
 } as const;
 
-const OF_REFUSAL: Readonly<Record<RefusalCode, number>> = {
+const EXIT_CODE_BY_REFUSAL: Readonly<Record<RefusalCode, number>> = {
   "outcome-unknown": ExitCode.outcomeUnknown,
   "no-such-object": ExitCode.noSuchObject,
   "no-quorum": ExitCode.noQuorum,
@@ -97,5 +97,5 @@ const OF_REFUSAL: Readonly<Record<RefusalCode, number>> = {
 };
 
 export function refusalExitCode(code: RefusalCode): number {
-  return OF_REFUSAL[code];
+  return EXIT_CODE_BY_REFUSAL[code];
 }

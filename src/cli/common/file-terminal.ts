@@ -8,8 +8,8 @@ export function fileTerminal(file: string, terminal: Terminal): Terminal {
   try {
     writeFileSync(file, "", { mode: 0o600 });
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new CommandError(ExitCode.cannotCreate, `--output-to ${file}: ${why}`);
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new CommandError(ExitCode.cannotCreate, `--output-to ${file}: ${reason}`);
   }
   return { ...terminal, print: (line) => appendFileSync(file, `${line}\n`) };
 }

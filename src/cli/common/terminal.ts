@@ -6,9 +6,9 @@ export interface Terminal {
   print(line: string): void;
   /** Prints a complete output, through a pager if it is long. */
   page?(lines: readonly string[]): void;
-  complain(line: string): void;
+  printError(line: string): void;
   /** Prompts for a line; requires `isTty`. Returns undefined at the end of input. */
-  ask(question: string): Promise<string | undefined>;
+  prompt(question: string): Promise<string | undefined>;
 }
 
 export function processTerminal(): Terminal {
@@ -21,12 +21,12 @@ export function processTerminal(): Terminal {
     // Not process.stdin.isTTY: that opens the stream, which most commands never read.
     isTty: isatty(0) && isatty(2),
     print: (line) => void process.stdout.write(`${line}\n`),
-    complain: (line) => void process.stderr.write(`${line}\n`),
-    ask: askOnTerminal,
+    printError: (line) => void process.stderr.write(`${line}\n`),
+    prompt: promptOnTerminal,
   };
 }
 
-async function askOnTerminal(question: string): Promise<string | undefined> {
+async function promptOnTerminal(question: string): Promise<string | undefined> {
   const { createInterface } = await import("node:readline");
   const reader = createInterface({ input: process.stdin, output: process.stderr });
   const answer = await new Promise<string | undefined>((resolve) => {

@@ -18,8 +18,8 @@ export interface AgentOptions {
 
 export class ExternalAgent {
   private readonly alert: Alert;
-  private before: ClusterState | undefined;
-  private told = 0;
+  private previous: ClusterState | undefined;
+  private sequence = 0;
 
   constructor({ path, recipient, fencing }: AgentOptions) {
     const recipients = recipient === undefined ? [] : [{ value: recipient, attributes: {}, meta: {} }];
@@ -28,13 +28,13 @@ export class ExternalAgent {
   }
 
   /** Runs the program, sequentially, for each event since the previous state. */
-  async tell(state: ClusterState): Promise<void> {
-    const events = this.before ? newsBetween(this.before, state) : [];
-    this.before = state;
+  async notify(state: ClusterState): Promise<void> {
+    const events = this.previous ? eventsBetween(this.previous, state) : [];
+    this.previous = state;
     for (const event of events) {
-      const telling = { time: Date.now(), version: state.version, sequence: this.told, once: true };
-      for (const run of alertRuns([this.alert], event, telling)) {
-        this.told++;
+      const context = { time: Date.now(), version: state.version, sequence: this.sequence, once: true };
+      for (const run of alertRuns([this.alert], event, context)) {
+        this.sequence++;
         const env = { ...process.env, ...run.environment };
         const program = spawn(run.path, { stdio: ["ignore", "inherit", "inherit"], env, timeout: run.timeoutMs });
         await once(program, "close").catch((error: Error) => console.error(`crm_mon: ${run.path}: ${error.message}`));
@@ -43,23 +43,23 @@ export class ExternalAgent {
   }
 }
 
-function newsBetween(before: ClusterState, after: ClusterState): readonly AlertEvent[] {
+function eventsBetween(before: ClusterState, after: ClusterState): readonly AlertEvent[] {
   const operations = Object.entries(after.status.nodes).flatMap(([node, { operations }]) =>
     Object.entries(operations)
       .filter(
         ([key, record]) =>
-          isNews(before.status.nodes[node]?.operations[key], record) && !key.endsWith("_last_failure_0"),
+          isNewResult(before.status.nodes[node]?.operations[key], record) && !key.endsWith("_last_failure_0"),
       )
       .map(([, record]) => ({ kind: "resource" as const, node, record })),
   );
-  const shots = after.status.fencing.filter(({ id, state }) => {
+  const fencingResults = after.status.fencing.filter(({ id, state }) => {
     return state !== "pending" && before.status.fencing.find((known) => known.id === id)?.state !== state;
   });
-  return [...operations, ...shots.map((record) => ({ kind: "fencing" as const, record }))];
+  return [...operations, ...fencingResults.map((record) => ({ kind: "fencing" as const, record }))];
 }
 
 /** Whether the record is a new result to report. Notifications and monitors with the expected result are not. */
-function isNews(known: OperationRecord | undefined, record: OperationRecord): boolean {
+function isNewResult(known: OperationRecord | undefined, record: OperationRecord): boolean {
   const { operation, outcome, rc, expectedRc, callId } = record;
   if (outcome === "pending" || operation === "notify") return false;
   if (known?.callId === callId) return known.rc !== rc || known.outcome !== outcome;

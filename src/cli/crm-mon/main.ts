@@ -20,19 +20,19 @@ export async function crmMon(argv: readonly string[]): Promise<number> {
   try {
     options = readMonOptions(argv, canShowScreen());
     if (options.action === "live" || options.daemonize) refuseUnsupportedEnvironment(process.env);
-    if (options.daemonize && !process.env[IN_BACKGROUND]) return goIntoBackground(argv, options);
+    if (options.daemonize && !process.env[IN_BACKGROUND]) return daemonize(argv, options);
     return await run(options, terminal);
   } catch (error) {
-    const known = asCommandError(error);
-    if (options?.form === "simple") return verdictWithoutCluster(known, terminal);
-    return complain(known, terminal);
+    const failure = asCommandError(error);
+    if (options?.form === "simple") return reportPluginError(failure, terminal);
+    return reportError(failure, terminal);
   }
 }
 
 /** The environment variable that marks the daemonized process. */
 const IN_BACKGROUND = "CRM_MON_IN_BACKGROUND";
 
-function goIntoBackground(argv: readonly string[], { pidFile }: MonOptions): number {
+function daemonize(argv: readonly string[], { pidFile }: MonOptions): number {
   const env = { ...process.env, [IN_BACKGROUND]: "yes" };
   const background = spawn(process.execPath, [CRM_MON, ...argv], { detached: true, stdio: "ignore", env });
   background.unref();
@@ -55,7 +55,7 @@ async function run(options: MonOptions, terminal: Terminal): Promise<number> {
       terminal.print(formatHelp(CRM_MON_PROGRAM));
       return ExitCode.ok;
     case "live": {
-      const [{ liveScreen }, { crmAnswer }] = await Promise.all([
+      const [{ liveScreen }, { runCrm: crmAnswer }] = await Promise.all([
         import("../../tui/screen.js"),
         import("./run-crm.js"),
       ]);
@@ -86,10 +86,10 @@ async function printStates(options: MonOptions, terminal: Terminal): Promise<num
   };
   try {
     if (options.action === "once") return print(await session.state());
-    for await (const state of statesOf(session, options)) {
+    for await (const state of watchStates(session, options)) {
       if (outputTo !== undefined || !agent) print(state);
       if (outputTo === undefined && !agent) terminal.print("");
-      await agent?.tell(state);
+      await agent?.notify(state);
     }
     return ExitCode.ok;
   } finally {
@@ -98,7 +98,7 @@ async function printStates(options: MonOptions, terminal: Terminal): Promise<num
 }
 
 /** Yields each cluster state. A daemonized crm_mon has no supervisor, so it reconnects when quorated is down. */
-async function* statesOf(session: Session, { intervalMs }: MonOptions): AsyncIterable<ClusterState> {
+async function* watchStates(session: Session, { intervalMs }: MonOptions): AsyncIterable<ClusterState> {
   for (;;) {
     try {
       yield* session.states();
@@ -120,18 +120,18 @@ function replaceFile(path: string, text: string): void {
     renameSync(next, path);
   } catch (error) {
     rmSync(next, { force: true });
-    const why = (error as Error).message.replaceAll(next, path);
-    throw new CommandError(ExitCode.cannotCreate, `${path} cannot be written: ${why}`);
+    const reason = (error as Error).message.replaceAll(next, path);
+    throw new CommandError(ExitCode.cannotCreate, `${path} cannot be written: ${reason}`);
   }
 }
 
-function complain(error: CommandError, terminal: Terminal): number {
-  for (const line of errorLines(error)) terminal.complain(`crm_mon: ${line}`);
+function reportError(error: CommandError, terminal: Terminal): number {
+  for (const line of errorLines(error)) terminal.printError(`crm_mon: ${line}`);
   return error.exitCode;
 }
 
 /** Reports an error as a Nagios plugin does: on standard output, with exit code 2 (critical) or 3 (unknown). */
-function verdictWithoutCluster(error: CommandError, terminal: Terminal): number {
+function reportPluginError(error: CommandError, terminal: Terminal): number {
   const critical = error.exitCode === ExitCode.disconnected;
   terminal.print(`CLUSTER ${critical ? "CRIT" : "UNKNOWN"}: ${error.message}`);
   return critical ? 2 : 3;

@@ -13,7 +13,7 @@ import {
 } from "../../status/display-options.js";
 import type { PageOptions } from "../../status/html.js";
 import type { StatusForm } from "../../status/render.js";
-import { SITES, usageError } from "../common/command-error.js";
+import { MULTI_SITE_ADVICE, usageError } from "../common/command-error.js";
 import {
   HELP_OPTION,
   type ParsedOptions,
@@ -89,7 +89,7 @@ export const CRM_MON_PROGRAM: ProgramSpec = {
     "Common options": [VERSION_OPTION, HELP_OPTION],
   },
   unsupported: [
-    ["-c, --tickets", SITES],
+    ["-c, --tickets", MULTI_SITE_ADVICE],
     ["--html-cgi", NO_CGI],
     ["-w, --web-cgi", NO_CGI],
   ],

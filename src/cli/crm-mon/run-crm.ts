@@ -7,11 +7,11 @@ import { fileURLToPath } from "node:url";
 
 const CRM = fileURLToPath(new URL("../../../../bin/crm.js", import.meta.url));
 
-export function crmAnswer(words: readonly string[]): Promise<readonly string[]> {
+export function runCrm(args: readonly string[]): Promise<readonly string[]> {
   return new Promise((resolve) => {
-    execFile(process.execPath, [CRM, ...words], (error, stdout, stderr) => {
-      const said = `${stdout}${stderr}`.trimEnd();
-      resolve((said || (error ? error.message : "done")).split("\n"));
+    execFile(process.execPath, [CRM, ...args], (error, stdout, stderr) => {
+      const output = `${stdout}${stderr}`.trimEnd();
+      resolve((output || (error ? error.message : "done")).split("\n"));
     });
   });
 }

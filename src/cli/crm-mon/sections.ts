@@ -9,14 +9,14 @@ import {
   withoutSections,
   withSections,
 } from "../../status/display-options.js";
-import { notSupported, SITES, usageError } from "../common/command-error.js";
+import { MULTI_SITE_ADVICE, notSupported, usageError } from "../common/command-error.js";
 
 export function include(options: DisplayOptions, list: string): DisplayOptions {
   let shown = options;
-  for (const word of words(list)) {
-    const [name = "", prefix = ""] = word.split(":", 2);
+  for (const item of splitList(list)) {
+    const [name = "", prefix = ""] = item.split(":", 2);
     if (name === "none") shown = withoutSections(shown, SECTIONS);
-    shown = withSections(shown, sectionsOf(name));
+    shown = withSections(shown, parseSection(name));
     if (name === "bans") shown = { ...shown, banPrefix: prefix };
   }
   return shown;
@@ -24,20 +24,20 @@ export function include(options: DisplayOptions, list: string): DisplayOptions {
 
 export function exclude(options: DisplayOptions, list: string): DisplayOptions {
   let shown = options;
-  for (const word of words(list)) {
-    shown = word === "none" ? withSections(shown, SECTIONS) : withoutSections(shown, sectionsOf(word));
+  for (const item of splitList(list)) {
+    shown = item === "none" ? withSections(shown, SECTIONS) : withoutSections(shown, parseSection(item));
   }
   return shown;
 }
 
-function words(list: string): string[] {
-  return list.split(",").filter((word) => word !== "");
+function splitList(list: string): string[] {
+  return list.split(",").filter((item) => item !== "");
 }
 
-function sectionsOf(name: string): readonly Section[] {
+function parseSection(name: string): readonly Section[] {
   const known = [...SECTIONS, ...Object.keys(SECTION_GROUPS)].sort();
   if (name === "list") throw usageError(`the sections are: ${known.join(", ")}`);
-  if (name === "tickets") throw notSupported("the section tickets", SITES);
+  if (name === "tickets") throw notSupported("the section tickets", MULTI_SITE_ADVICE);
   const group = SECTION_GROUPS[name];
   if (group) return group;
   const section = SECTIONS.find((candidate) => candidate === name);

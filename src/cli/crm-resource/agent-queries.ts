@@ -4,21 +4,21 @@ import { readMetadataText } from "../../agents/metadata-run.js";
 import { parseAgent, type Values } from "../../core/cib/configuration.js";
 import { element, textElement } from "../../formats/xml/element.js";
 import { CommandError, noSuchObject, notSupported, usageError } from "../common/command-error.js";
-import type { Answer } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { namesAnswer } from "./queries.js";
+import { nameList } from "./queries.js";
 
 const STANDARDS = ["ocf", "lsb", "service", "systemd", "stonith"];
 
-export function standardsAnswer(): Answer {
-  return namesAnswer("standards", STANDARDS);
+export function listStandards(): CommandOutput {
+  return nameList("standards", STANDARDS);
 }
 
-export function providersAnswer(type?: string): Answer {
+export function listProviders(type?: string): CommandOutput {
   const providers = type === undefined ? ocfProviders() : providersOf(type);
-  const about: Values = type === undefined ? { standard: "ocf" } : { for: type };
+  const attributes: Values = type === undefined ? { standard: "ocf" } : { for: type };
   const items = providers.map((provider) => textElement("provider", provider));
-  return { lines: providers, xml: [element("providers", about, items)] };
+  return { lines: providers, xml: [element("providers", attributes, items)] };
 }
 
 function providersOf(type: string): string[] {
@@ -28,7 +28,7 @@ function providersOf(type: string): string[] {
 }
 
 /** `spec` is a standard with an optional provider, such as `stonith` or `ocf:heartbeat`. */
-export function agentsAnswer(spec: string): Answer {
+export function listAgents(spec: string): CommandOutput {
   const [standard = "", provider] = spec.split(":");
   if (!STANDARDS.includes(standard)) throw usageError(`'${standard}' is no standard: ${STANDARDS.join(", ")}`);
   if (standard === "systemd") throw notSupported("--list-agents systemd", "use `systemctl list-unit-files`");
@@ -37,20 +37,20 @@ export function agentsAnswer(spec: string): Answer {
     .filter((agent) => agent.class === standard && (provider === undefined || agent.provider === provider))
     .map(({ type }) => type);
   if (agents.length === 0) throw new CommandError(ExitCode.error, `No agents found for ${spec}`);
-  const about = { standard, ...(provider === undefined ? {} : { provider }) };
+  const attributes = { standard, ...(provider === undefined ? {} : { provider }) };
   return {
     lines: agents,
     xml: [
       element(
         "agents",
-        about,
+        attributes,
         agents.map((agent) => textElement("agent", agent)),
       ),
     ],
   };
 }
 
-export async function metadataAnswer(spec: string): Promise<Answer> {
+export async function showMetadata(spec: string): Promise<CommandOutput> {
   const agent = parseAgent(spec);
   if (!agent) throw usageError(`'${spec}' is no agent: ocf:heartbeat:IPaddr2 is`);
   const text = await readMetadataText(agent);

@@ -2,8 +2,8 @@
 import { allResources, type Resource } from "../../core/cib/configuration.js";
 import { usageError } from "../common/command-error.js";
 import { runCrmCommand } from "../crm/main.js";
-import { knownResource } from "../operations/object-names.js";
-import type { Asked } from "./tasks.js";
+import { requireResource } from "../operations/object-names.js";
+import type { ResourceInvocation } from "./tasks.js";
 
 /** The CIB element names. `master` is the older name of a promotable clone. */
 const KINDS: Readonly<Record<string, Resource["kind"]>> = {
@@ -13,13 +13,13 @@ const KINDS: Readonly<Record<string, Resource["kind"]>> = {
   master: "clone",
 };
 
-export async function deleteResource({ session, options, resource, line }: Asked): Promise<number> {
+export async function deleteResource({ session, options, resource, line }: ResourceInvocation): Promise<number> {
   const type = options.get("resource-type");
   if (type === undefined) throw usageError("of which type is it? add --resource-type primitive, group or clone");
   const kind = Object.hasOwn(KINDS, type) ? KINDS[type] : undefined;
   if (kind === undefined) throw usageError(`'${type}' is no type: ${Object.keys(KINDS).join(", ")}`);
   const state = await session.state();
-  const id = knownResource(state, resource);
+  const id = requireResource(state, resource);
   const found = allResources(state.revision.configuration).find((each) => each.id === id);
   if (found && found.kind !== kind) throw usageError(`${id} is a ${found.kind}, not a ${kind}`);
   return runCrmCommand("configure", "delete", { args: [id], options: {}, line, session });

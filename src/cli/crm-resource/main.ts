@@ -2,10 +2,10 @@
 
 import { usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { Answer } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-result.js";
 import type { Session } from "../operations/session.js";
 import { runTool } from "../operations/tool.js";
-import { CRM_RESOURCE, ONLY_WITH, TASK_NAMES } from "./options.js";
+import { COMMAND_NAMES, CRM_RESOURCE, ONLY_WITH } from "./options.js";
 
 /** Returns the exit code. */
 export function crmResource(argv: readonly string[]): Promise<number> {
@@ -13,10 +13,10 @@ export function crmResource(argv: readonly string[]): Promise<number> {
   return runTool({ ...CRM_RESOURCE, run: (options, session) => run(options, session, line) }, argv);
 }
 
-async function run(options: ParsedOptions, session: Session, line: string): Promise<Answer | number> {
-  const task = selectCommand(options, TASK_NAMES) ?? "list";
+async function run(options: ParsedOptions, session: Session, line: string): Promise<CommandOutput | number> {
+  const task = selectCommand(options, COMMAND_NAMES) ?? "list";
   for (const [name, tasks] of Object.entries(ONLY_WITH))
     if (options.has(name) && !tasks.includes(task)) throw usageError(`--${name} means nothing to --${task}`);
-  const { Asked, TASKS } = await import("./tasks.js");
-  return TASKS[task](new Asked(options, session, line));
+  const { ResourceInvocation, TASKS } = await import("./tasks.js");
+  return TASKS[task](new ResourceInvocation(options, session, line));
 }

@@ -2,7 +2,7 @@
 import type { ProgramSpec } from "../common/command-line.js";
 
 /** The options that select a command. Only one can be given. */
-export const TASK_NAMES = [
+export const COMMAND_NAMES = [
   "list",
   "list-raw",
   "list-operations",
@@ -38,7 +38,7 @@ export const TASK_NAMES = [
   "force-demote",
 ] as const;
 
-export type TaskName = (typeof TASK_NAMES)[number];
+export type CommandName = (typeof COMMAND_NAMES)[number];
 
 export const CRM_RESOURCE: ProgramSpec = {
   name: "crm_resource",
@@ -117,15 +117,21 @@ export const CRM_RESOURCE: ProgramSpec = {
   ],
 };
 
-const VALUES: readonly TaskName[] = ["get-parameter", "set-parameter", "delete-parameter"];
-const BY_HAND: readonly TaskName[] = ["force-check", "force-start", "force-stop", "force-promote", "force-demote"];
+const VALUE_COMMANDS: readonly CommandName[] = ["get-parameter", "set-parameter", "delete-parameter"];
+const FORCED_OPERATIONS: readonly CommandName[] = [
+  "force-check",
+  "force-start",
+  "force-stop",
+  "force-promote",
+  "force-demote",
+];
 
 /** Options that apply only to certain commands. With any other command they are refused, not ignored. */
-export const ONLY_WITH: Readonly<Record<string, readonly TaskName[]>> = {
+export const ONLY_WITH: Readonly<Record<string, readonly CommandName[]>> = {
   node: ["list-operations", "list-all-operations", "why", "cleanup", "refresh", "move", "ban", "clear", "fail"],
   "parameter-value": ["set-parameter"],
-  meta: VALUES,
-  utilization: VALUES,
+  meta: VALUE_COMMANDS,
+  utilization: VALUE_COMMANDS,
   operation: ["cleanup"],
   interval: ["cleanup"],
   lifetime: ["move", "ban"],
@@ -133,7 +139,7 @@ export const ONLY_WITH: Readonly<Record<string, readonly TaskName[]>> = {
   expired: ["clear"],
   recursive: ["constraints", "stack"],
   "resource-type": ["delete"],
-  timeout: BY_HAND,
+  timeout: FORCED_OPERATIONS,
   class: ["validate"],
   provider: ["validate"],
   agent: ["validate"],

@@ -12,30 +12,30 @@ import { plainText } from "../../status/text/lines.js";
 import { findResource, resourceLines, resourceTree } from "../../status/text/resource-lines.js";
 import { resourcesXml } from "../../status/xml/resource-xml.js";
 import { notSupported } from "../common/command-error.js";
-import type { Answer } from "../common/command-result.js";
-import { knownResource } from "../operations/object-names.js";
+import type { CommandOutput } from "../common/command-result.js";
+import { requireResource } from "../operations/object-names.js";
 import { locationLines } from "../operations/resource-location.js";
 
-export function listAnswer(state: ClusterState): Answer {
-  const picture = takePicture(state, Date.now());
-  const lines = resourceLines(picture, { ...DEFAULT_DISPLAY, inactive: true }).map(plainText);
-  return { lines, xml: [resourcesXml(picture.view.resources, picture)] };
+export function listResources(state: ClusterState): CommandOutput {
+  const status = takePicture(state, Date.now());
+  const lines = resourceLines(status, { ...DEFAULT_DISPLAY, inactive: true }).map(plainText);
+  return { lines, xml: [resourcesXml(status.view.resources, status)] };
 }
 
 /** Lists only primitives, with one entry per clone instance. */
-export function rawListAnswer(state: ClusterState): Answer {
-  return namesAnswer(
+export function listInstances(state: ClusterState): CommandOutput {
+  return nameList(
     "resource names",
     instancesOf(state).map(({ id }) => id),
     { name: "resource" },
   );
 }
 
-export function namesAnswer(
+export function nameList(
   name: string,
   names: readonly string[],
   item: Readonly<Record<string, string>> = {},
-): Answer {
+): CommandOutput {
   const items = names.map((each) => textElement("item", each, item));
   return { lines: names, xml: [element("list", { name, count: String(names.length) }, items)] };
 }
@@ -45,30 +45,30 @@ function instancesOf(state: ClusterState): readonly InstanceView[] {
 }
 
 /** With `quiet`, prints only the node names. */
-export function placesAnswer(state: ClusterState, id: string, quiet: boolean): Answer {
-  const known = knownResource(state, id);
-  const resource = findResource(takePicture(state, Date.now()).view.resources, known);
-  const places = resource ? instanceViews(resource).flatMap(({ on }) => on) : [];
-  const nodes = places.map(({ node, role }) =>
+export function locateResource(state: ClusterState, id: string, quiet: boolean): CommandOutput {
+  const resourceId = requireResource(state, id);
+  const resource = findResource(takePicture(state, Date.now()).view.resources, resourceId);
+  const activities = resource ? instanceViews(resource).flatMap(({ on }) => on) : [];
+  const nodes = activities.map(({ node, role }) =>
     textElement("node", node, role === "Promoted" ? { state: "promoted" } : {}),
   );
-  const lines = resource ? locationLines(known, resource).map((line) => line.trimEnd()) : [];
+  const lines = resource ? locationLines(resourceId, resource).map((line) => line.trimEnd()) : [];
   return {
-    lines: quiet ? [...new Set(places.map(({ node }) => node))] : lines,
-    xml: [element("nodes", { resource: known }, nodes)],
+    lines: quiet ? [...new Set(activities.map(({ node }) => node))] : lines,
+    xml: [element("nodes", { resource: resourceId }, nodes)],
   };
 }
 
 /** Prints the resource as CIB XML. A resource that uses a template requires `raw`, since templates are not expanded. */
-export function configurationAnswer(state: ClusterState, id: string, raw: boolean): Answer {
-  const known = knownResource(state, id);
-  const config = allResources(obscureSecrets(state.revision.configuration)).find((each) => each.id === known);
+export function showResourceXml(state: ClusterState, id: string, raw: boolean): CommandOutput {
+  const resourceId = requireResource(state, id);
+  const config = allResources(obscureSecrets(state.revision.configuration)).find((each) => each.id === resourceId);
   if (!raw && config?.kind === "primitive" && config.template !== undefined) {
     throw notSupported(`--query-xml of what has a template (${config.template})`, "use --query-xml-raw");
   }
-  const picture = takePicture(state, Date.now());
-  const resource = findResource(picture.view.resources, known);
-  const tree = resource ? resourceTree(resource, picture, DEFAULT_DISPLAY).map(plainText) : [];
+  const status = takePicture(state, Date.now());
+  const resource = findResource(status.view.resources, resourceId);
+  const tree = resource ? resourceTree(resource, status, DEFAULT_DISPLAY).map(plainText) : [];
   const xml = config ? [printResource(config)] : [];
   const text = xml.flatMap((each) => printXml(each).trimEnd().split("\n"));
   return { lines: [...tree.map((line) => line.replace(/^ {2}(\* )?/, "")), "Resource XML:", ...text], xml };

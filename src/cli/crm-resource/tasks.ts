@@ -2,17 +2,17 @@
 
 import { usageError } from "../common/command-error.js";
 import type { ParsedOptions } from "../common/command-line.js";
-import type { Answer } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { failedOperation, forgetting } from "../operations/fail-counts.js";
-import { knownNode, knownResource } from "../operations/object-names.js";
+import { cleanupRequest, failureOperationKey } from "../operations/fail-counts.js";
+import { requireNode, requireResource } from "../operations/object-names.js";
 import type { ValueKind } from "../operations/resource-values.js";
 import type { Session } from "../operations/session.js";
-import type { TaskName } from "./options.js";
+import type { CommandName } from "./options.js";
 import * as queries from "./queries.js";
 
 /** One invocation of `crm_resource`. */
-export class Asked {
+export class ResourceInvocation {
   constructor(
     readonly options: ParsedOptions,
     readonly session: Session,
@@ -31,126 +31,154 @@ export class Asked {
   }
 
   /** Runs `crm resource NAME` with these arguments and options. */
-  async command(
+  async runCrm(
     name: "move" | "ban" | "clear" | "restart",
     words: readonly (string | undefined)[],
     options: Readonly<Record<string, unknown>> = {},
   ): Promise<number> {
     const { session, line } = this;
-    const typed = words.filter((word) => word !== undefined);
+    const args = words.filter((word) => word !== undefined);
     const { runCrmCommand } = await import("../crm/main.js");
-    return runCrmCommand("resource", name, { args: typed, options, session, line });
+    return runCrmCommand("resource", name, { args: args, options, session, line });
   }
 }
 
-type Task = (asked: Asked) => Promise<Answer | number>;
+type Task = (invocation: ResourceInvocation) => Promise<CommandOutput | number>;
 
-export const TASKS: Readonly<Record<TaskName, Task>> = {
-  list: async ({ session }) => queries.listAnswer(await session.state()),
-  "list-raw": async ({ session }) => queries.rawListAnswer(await session.state()),
-  "list-operations": (asked) => operations(asked, false),
-  "list-all-operations": (asked) => operations(asked, true),
-  "list-standards": async () => (await import("./agent-queries.js")).standardsAnswer(),
-  "list-ocf-providers": async () => (await import("./agent-queries.js")).providersAnswer(),
-  "list-agents": async (asked) => (await import("./agent-queries.js")).agentsAnswer(asked.text("list-agents") ?? ""),
-  "list-ocf-alternatives": async (asked) =>
-    (await import("./agent-queries.js")).providersAnswer(asked.text("list-ocf-alternatives")),
-  "show-metadata": async (asked) =>
-    (await import("./agent-queries.js")).metadataAnswer(asked.text("show-metadata") ?? ""),
-  "query-xml": async (asked) => queries.configurationAnswer(await asked.session.state(), asked.resource, false),
-  "query-xml-raw": async (asked) => queries.configurationAnswer(await asked.session.state(), asked.resource, true),
-  "get-parameter": async (asked) => {
-    const { valueAnswer } = await import("../operations/resource-values.js");
-    return valueAnswer(await asked.session.state(), kindOf(asked), asked.resource, asked.text("get-parameter") ?? "");
+export const TASKS: Readonly<Record<CommandName, Task>> = {
+  list: async ({ session }) => queries.listResources(await session.state()),
+  "list-raw": async ({ session }) => queries.listInstances(await session.state()),
+  "list-operations": (invocation) => operations(invocation, false),
+  "list-all-operations": (invocation) => operations(invocation, true),
+  "list-standards": async () => (await import("./agent-queries.js")).listStandards(),
+  "list-ocf-providers": async () => (await import("./agent-queries.js")).listProviders(),
+  "list-agents": async (invocation) =>
+    (await import("./agent-queries.js")).listAgents(invocation.text("list-agents") ?? ""),
+  "list-ocf-alternatives": async (invocation) =>
+    (await import("./agent-queries.js")).listProviders(invocation.text("list-ocf-alternatives")),
+  "show-metadata": async (invocation) =>
+    (await import("./agent-queries.js")).showMetadata(invocation.text("show-metadata") ?? ""),
+  "query-xml": async (invocation) =>
+    queries.showResourceXml(await invocation.session.state(), invocation.resource, false),
+  "query-xml-raw": async (invocation) =>
+    queries.showResourceXml(await invocation.session.state(), invocation.resource, true),
+  "get-parameter": async (invocation) => {
+    const { queryValue: valueAnswer } = await import("../operations/resource-values.js");
+    return valueAnswer(
+      await invocation.session.state(),
+      valueKind(invocation),
+      invocation.resource,
+      invocation.text("get-parameter") ?? "",
+    );
   },
-  locate: async (asked) =>
-    queries.placesAnswer(await asked.session.state(), asked.resource, asked.options.has("quiet")),
-  constraints: (asked) => constraints(asked, asked.options.has("recursive")),
-  stack: (asked) => constraints(asked, true),
-  why: async (asked) => {
-    const { whyAnswer } = await import("../operations/explanation.js");
-    return whyAnswer(await asked.session.state(), asked.text("resource"), asked.text("node"));
+  locate: async (invocation) =>
+    queries.locateResource(await invocation.session.state(), invocation.resource, invocation.options.has("quiet")),
+  constraints: (invocation) => constraints(invocation, invocation.options.has("recursive")),
+  stack: (invocation) => constraints(invocation, true),
+  why: async (invocation) => {
+    const { explainResources: whyAnswer } = await import("../operations/explanation.js");
+    return whyAnswer(await invocation.session.state(), invocation.text("resource"), invocation.text("node"));
   },
-  cleanup: (asked) => forget(asked, "cleanup"),
-  refresh: (asked) => forget(asked, "refresh"),
-  "set-parameter": (asked) => {
-    const value = asked.text("parameter-value");
+  cleanup: (invocation) => clearHistory(invocation, "cleanup"),
+  refresh: (invocation) => clearHistory(invocation, "refresh"),
+  "set-parameter": (invocation) => {
+    const value = invocation.text("parameter-value");
     if (value === undefined) throw usageError("to what? add --parameter-value VALUE");
-    return change(asked, asked.text("set-parameter") ?? "", value);
+    return change(invocation, invocation.text("set-parameter") ?? "", value);
   },
-  "delete-parameter": (asked) => change(asked, asked.text("delete-parameter") ?? ""),
+  "delete-parameter": (invocation) => change(invocation, invocation.text("delete-parameter") ?? ""),
   // As in Pacemaker, the constraint stays until --clear. Plain `crm resource move` creates none.
-  move: (asked) => asked.command("move", placement(asked, true), { ...limits(asked), pin: true }),
-  ban: (asked) => asked.command("ban", placement(asked, false), limits(asked)),
-  clear: (asked) =>
-    asked.command("clear", [asked.resource, asked.text("node")], { expired: asked.options.has("expired") }),
-  restart: (asked) => asked.command("restart", [asked.resource]),
+  move: (invocation) =>
+    invocation.runCrm("move", placementArguments(invocation, true), { ...constraintOptions(invocation), pin: true }),
+  ban: (invocation) => invocation.runCrm("ban", placementArguments(invocation, false), constraintOptions(invocation)),
+  clear: (invocation) =>
+    invocation.runCrm("clear", [invocation.resource, invocation.text("node")], {
+      expired: invocation.options.has("expired"),
+    }),
+  restart: (invocation) => invocation.runCrm("restart", [invocation.resource]),
   wait: async ({ session }) => {
-    await (await import("../operations/wait-idle.js")).waitUntilSettled(session);
+    await (await import("../operations/wait-idle.js")).waitUntilIdle(session);
     return ExitCode.ok;
   },
   fail: async ({ session, options, resource }) => {
     const node = options.get("node");
     if (!node) throw usageError("on which node? add --node NAME");
     const state = await session.state();
-    knownResource(state, resource);
-    knownNode(state, node);
+    requireResource(state, resource);
+    requireNode(state, node);
     session.info(await session.request({ kind: "fail", resource, node }));
     return ExitCode.ok;
   },
-  delete: async (asked) => (await import("./deletion.js")).deleteResource(asked),
-  validate: async (asked) => (await import("./validation.js")).validate(asked),
-  "force-check": (asked) => byHand(asked, "monitor", asked.text("force-check")),
-  "force-start": (asked) => byHand(asked, "start"),
-  "force-stop": (asked) => byHand(asked, "stop"),
-  "force-promote": (asked) => byHand(asked, "promote"),
-  "force-demote": (asked) => byHand(asked, "demote"),
+  delete: async (invocation) => (await import("./deletion.js")).deleteResource(invocation),
+  validate: async (invocation) => (await import("./validation.js")).validate(invocation),
+  "force-check": (invocation) => forceOperation(invocation, "monitor", invocation.text("force-check")),
+  "force-start": (invocation) => forceOperation(invocation, "start"),
+  "force-stop": (invocation) => forceOperation(invocation, "stop"),
+  "force-promote": (invocation) => forceOperation(invocation, "promote"),
+  "force-demote": (invocation) => forceOperation(invocation, "demote"),
 };
 
-async function byHand(asked: Asked, operation: string, level?: string): Promise<Answer> {
-  const { runByHand } = await import("../operations/forced-operations.js");
-  return runByHand(asked.session, { resource: asked.resource, operation, level, timeout: asked.text("timeout") });
+async function forceOperation(
+  invocation: ResourceInvocation,
+  operation: string,
+  level?: string,
+): Promise<CommandOutput> {
+  const { runForcedOperation: runByHand } = await import("../operations/forced-operations.js");
+  return runByHand(invocation.session, {
+    resource: invocation.resource,
+    operation,
+    level,
+    timeout: invocation.text("timeout"),
+  });
 }
 
-async function operations(asked: Asked, all: boolean): Promise<Answer> {
-  const { operationsAnswer } = await import("../operations/resource-operations.js");
-  return operationsAnswer(await asked.session.state(), {
-    resource: asked.text("resource"),
-    node: asked.text("node"),
+async function operations(invocation: ResourceInvocation, all: boolean): Promise<CommandOutput> {
+  const { listOperations: operationsAnswer } = await import("../operations/resource-operations.js");
+  return operationsAnswer(await invocation.session.state(), {
+    resource: invocation.text("resource"),
+    node: invocation.text("node"),
     all,
   });
 }
 
-async function constraints(asked: Asked, recursive: boolean): Promise<Answer> {
-  const { constraintsAnswer } = await import("../operations/resource-constraints.js");
-  return constraintsAnswer(await asked.session.state(), asked.resource, recursive);
+async function constraints(invocation: ResourceInvocation, recursive: boolean): Promise<CommandOutput> {
+  const { listConstraints: constraintsAnswer } = await import("../operations/resource-constraints.js");
+  return constraintsAnswer(await invocation.session.state(), invocation.resource, recursive);
 }
 
-async function forget({ options, session }: Asked, kind: "cleanup" | "refresh"): Promise<number> {
-  const operation = failedOperation(options.get("operation"), options.get("interval"));
-  const what = { resource: options.get("resource"), node: options.get("node"), operation };
-  session.info(await session.request(forgetting(kind, what, await session.state())));
+async function clearHistory({ options, session }: ResourceInvocation, kind: "cleanup" | "refresh"): Promise<number> {
+  const operation = failureOperationKey(options.get("operation"), options.get("interval"));
+  const scope = { resource: options.get("resource"), node: options.get("node"), operation };
+  session.info(await session.request(cleanupRequest(kind, scope, await session.state())));
   return ExitCode.ok;
 }
 
-async function change(asked: Asked, name: string, value?: string): Promise<Answer> {
+async function change(invocation: ResourceInvocation, name: string, value?: string): Promise<CommandOutput> {
   const { changeValue } = await import("../operations/resource-values.js");
-  const wanted = { kind: kindOf(asked), id: asked.resource, name, ...(value === undefined ? {} : { value }) };
-  const lines = await changeValue(asked.session, wanted, asked.line);
-  return { lines: asked.options.has("quiet") ? [] : lines, xml: [] };
+  const valueChange = {
+    kind: valueKind(invocation),
+    id: invocation.resource,
+    name,
+    ...(value === undefined ? {} : { value }),
+  };
+  const lines = await changeValue(invocation.session, valueChange, invocation.line);
+  return { lines: invocation.options.has("quiet") ? [] : lines, xml: [] };
 }
 
-function kindOf({ options }: Asked): ValueKind {
+function valueKind({ options }: ResourceInvocation): ValueKind {
   if (options.has("meta") && options.has("utilization")) throw usageError("--meta or --utilization, not both");
   return options.has("meta") ? "meta" : options.has("utilization") ? "utilization" : "param";
 }
 
 /** The arguments for `crm resource move` or `ban`. A move without a target node needs `force` there, but not here. */
-function placement({ resource, options }: Asked, isMove: boolean): readonly (string | undefined)[] {
+function placementArguments(
+  { resource, options }: ResourceInvocation,
+  isMove: boolean,
+): readonly (string | undefined)[] {
   const node = options.get("node");
   return [resource, node, isMove && node === undefined ? "force" : undefined];
 }
 
-function limits({ options }: Asked): Readonly<Record<string, unknown>> {
+function constraintOptions({ options }: ResourceInvocation): Readonly<Record<string, unknown>> {
   return { promoted: options.has("promoted"), for: options.get("lifetime") };
 }

@@ -3,29 +3,34 @@ import { type AgentName, formatAgent } from "../../core/cib/configuration.js";
 import { plainOptions } from "../../core/cib/options/plain-values.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { notSupported, usageError } from "../common/command-error.js";
-import { primitiveOf } from "../operations/forced-operations.js";
-import type { Asked } from "./tasks.js";
+import { requirePrimitive } from "../operations/forced-operations.js";
+import type { ResourceInvocation } from "./tasks.js";
 
-export async function validate(asked: Asked): Promise<number> {
-  const { session, options, line } = asked;
+export async function validate(invocation: ResourceInvocation): Promise<number> {
+  const { session, options, line } = invocation;
   if (options.get("validate")) throw notSupported("--validate LEVEL", "the agent looks at everything");
   const { runCrmCommand } = await import("../crm/main.js");
-  const { agent, pairs } = options.has("resource") ? configured(await session.state(), asked.resource) : typed(asked);
+  const { agent, pairs } = options.has("resource")
+    ? agentFromResource(await session.state(), invocation.resource)
+    : agentFromOptions(invocation);
   if (!options.has("resource") && !options.has("option"))
     session.info("without parameters: --option NAME=VALUE adds one");
   return runCrmCommand("ra", "validate", { args: [formatAgent(agent), ...pairs], options: {}, line, session });
 }
 
-function configured(
+function agentFromResource(
   state: ClusterState,
   name: string,
 ): { readonly agent: AgentName; readonly pairs: readonly string[] } {
-  const primitive = primitiveOf(state, name);
+  const primitive = requirePrimitive(state, name);
   const { params } = plainOptions(primitive, state.revision.configuration);
   return { agent: primitive.agent, pairs: Object.entries(params).map(([key, value]) => `${key}=${value}`) };
 }
 
-function typed({ options }: Asked): { readonly agent: AgentName; readonly pairs: readonly string[] } {
+function agentFromOptions({ options }: ResourceInvocation): {
+  readonly agent: AgentName;
+  readonly pairs: readonly string[];
+} {
   const type = options.get("agent");
   if (!type) throw usageError("of what? add --resource ID, or --agent TYPE with --option NAME=VALUE");
   const standard = options.get("class") ?? "ocf";

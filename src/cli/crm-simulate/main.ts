@@ -14,9 +14,9 @@ export async function crmSimulate(argv: readonly string[]): Promise<number> {
   try {
     return await run(readSimulateOptions(argv));
   } catch (error) {
-    const known = asCommandError(error);
-    for (const line of errorLines(known)) write(2, `crm_simulate: ${line}\n`);
-    return known.exitCode;
+    const failure = asCommandError(error);
+    for (const line of errorLines(failure)) write(2, `crm_simulate: ${line}\n`);
+    return failure.exitCode;
   }
 }
 
@@ -34,8 +34,8 @@ async function run(options: SimulateOptions): Promise<number> {
     const { profile } = await import("./profile.js");
     return profile(options.profile, options.repeat, (line) => write(1, `${line}\n`));
   }
-  const { simulation } = await import("../operations/simulation/simulation.js");
-  const { complaints, lines, exitCode } = await simulation(options);
+  const { simulateCluster: simulation } = await import("../operations/simulation/simulation.js");
+  const { errorLines: complaints, lines, exitCode } = await simulation(options);
   if (complaints.length > 0) write(2, `${complaints.join("\n")}\n`);
   if (lines.length > 0) write(1, `${lines.join("\n")}\n`);
   return exitCode;
@@ -43,10 +43,10 @@ async function run(options: SimulateOptions): Promise<number> {
 
 /** Writes synchronously, retrying while a pipe is full. A closed pipe is not an error. */
 function write(stream: 1 | 2, text: string): void {
-  let left = Buffer.from(text);
-  while (left.length > 0) {
+  let remaining = Buffer.from(text);
+  while (remaining.length > 0) {
     try {
-      left = left.subarray(writeSync(stream, left));
+      remaining = remaining.subarray(writeSync(stream, remaining));
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === "EPIPE") return;

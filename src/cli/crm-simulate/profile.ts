@@ -7,36 +7,36 @@ import { ExitCode } from "../common/exit-codes.js";
 import { readSource } from "../operations/simulation/source.js";
 
 /** Prints one line per file and continues after a file that fails. Returns the exit code of the first failure. */
-export async function profile(folder: string, repeat: number, print: (line: string) => void): Promise<number> {
+export async function profile(directory: string, repeat: number, print: (line: string) => void): Promise<number> {
   let exitCode: number = ExitCode.ok;
   print("Timings:");
-  for (const name of xmlFiles(folder)) {
-    const path = join(folder, name);
+  for (const name of xmlFiles(directory)) {
+    const path = join(directory, name);
     try {
-      print(`  * Testing ${path} ... ${(await secondsFor(path, repeat)).toFixed(2)} secs`);
+      print(`  * Testing ${path} ... ${(await timeScheduler(path, repeat)).toFixed(2)} secs`);
     } catch (error) {
-      const known = asCommandError(error);
-      print(`  * Testing ${path} ... ${known.message}`);
-      exitCode ||= known.exitCode;
+      const failure = asCommandError(error);
+      print(`  * Testing ${path} ... ${failure.message}`);
+      exitCode ||= failure.exitCode;
     }
   }
   return exitCode;
 }
 
-async function secondsFor(path: string, repeat: number): Promise<number> {
+async function timeScheduler(path: string, repeat: number): Promise<number> {
   const { input } = await readSource({ kind: "file", path }, false);
   const begin = performance.now();
   for (let time = 0; time < repeat; time++) runScheduler(input);
   return (performance.now() - begin) / 1000;
 }
 
-function xmlFiles(folder: string): readonly string[] {
+function xmlFiles(directory: string): readonly string[] {
   try {
-    return readdirSync(folder)
+    return readdirSync(directory)
       .filter((name) => name.endsWith(".xml"))
       .sort();
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new CommandError(ExitCode.noInput, `${folder} cannot be read: ${why}`);
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new CommandError(ExitCode.noInput, `${directory} cannot be read: ${reason}`);
   }
 }

@@ -10,7 +10,7 @@ import { CommandError, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { readText } from "../operations/configuration-text.js";
 import type { Session } from "../operations/session.js";
-import { Shadow, shadowNames } from "../operations/shadow-cib.js";
+import { ShadowCib, shadowNames } from "../operations/shadow-cib.js";
 import type { Commands, Invocation } from "./command.js";
 import { formatChanges } from "./configure/change-lines.js";
 import { readConfiguration } from "./configure/reader.js";
@@ -52,7 +52,7 @@ async function create({ args, session }: Invocation): Promise<number> {
   await checkNameIsFree(name, session, flags.includes("force"));
   const live = await session.liveState();
   const { configuration } = live.revision;
-  await new Shadow(name).create(
+  await new ShadowCib(name).create(
     flags.includes("empty") ? EMPTY_CONFIGURATION : configuration,
     live,
     flags.includes("withstatus"),
@@ -69,27 +69,27 @@ async function checkNameIsFree(name: string, { options }: Session, force: boolea
 
 async function use({ args, session }: Invocation): Promise<number> {
   const [name] = args;
-  if (name !== undefined && name !== "live") await new Shadow(name).inPlaceOf(await session.liveState());
+  if (name !== undefined && name !== "live") await new ShadowCib(name).overlay(await session.liveState());
   switchTo(name === "live" ? undefined : name, session);
   return ExitCode.ok;
 }
 
 /** Refuses to switch while there are pending changes, because they belong to the current CIB. */
 function switchTo(name: string | undefined, session: Session): void {
-  if (session.draft.isChanged)
+  if (session.pendingChanges.hasChanges)
     throw usageError("there are pending changes; run `commit` or `refresh` at the configure level first");
   session.shadow = name;
 }
 
-function selectedShadow({ args, session }: Invocation): Shadow {
+function selectedShadow({ args, session }: Invocation): ShadowCib {
   const name = args[0] ?? session.shadow;
   if (name === undefined) throw usageError("specify a shadow CIB; see `crm cib list`");
-  return new Shadow(name);
+  return new ShadowCib(name);
 }
 
 async function diff(call: Invocation): Promise<number> {
   const live = await call.session.liveState();
-  const { revision } = await selectedShadow(call).inPlaceOf(live);
+  const { revision } = await selectedShadow(call).overlay(live);
   call.session.print(formatChanges(live.revision.configuration, revision.configuration));
   return ExitCode.ok;
 }
@@ -99,7 +99,7 @@ async function commit(call: Invocation): Promise<number> {
   const { session, line } = call;
   const shadow = selectedShadow(call);
   const live = await session.liveState();
-  const { configuration, version } = (await shadow.inPlaceOf(live)).revision;
+  const { configuration, version } = (await shadow.overlay(live)).revision;
   const liveVersion = live.revision.version;
   if (isDeepStrictEqual(configuration, live.revision.configuration)) {
     await session.requestLive(confirmationRequest(live));
@@ -121,7 +121,7 @@ async function commit(call: Invocation): Promise<number> {
 async function reset(call: Invocation): Promise<number> {
   const shadow = selectedShadow(call);
   const live = await call.session.liveState();
-  await shadow.inPlaceOf(live);
+  await shadow.overlay(live);
   await shadow.write(live.revision.configuration, live.revision.version, live);
   call.session.info(`copied live CIB to '${shadow.name}'`);
   return ExitCode.ok;
@@ -143,7 +143,7 @@ async function importFile({ args, session }: Invocation): Promise<number> {
   const readOptions = { file, method: "replace", checkAgents: false, dropInvalid: session.options.force } as const;
   const { configuration, warnings } = await readConfiguration(await readText(file), live, readOptions);
   for (const warning of warnings) session.warn(warning);
-  await new Shadow(name).create(configuration, live);
+  await new ShadowCib(name).create(configuration, live);
   session.info(`${name} shadow CIB created`);
   return ExitCode.ok;
 }

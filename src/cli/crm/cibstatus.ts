@@ -10,7 +10,7 @@ import { OcfRc } from "../../core/model/ocf.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { notSupported, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { knownNode, knownResource } from "../operations/object-names.js";
+import { requireNode, requireResource } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 import type { Commands, Invocation } from "./command.js";
 import { onlyActiveNode } from "./resource/placement-arguments.js";
@@ -36,7 +36,7 @@ export const CIBSTATUS: Commands = {
     arguments: "",
     summary: "List the simulated events.",
     run: async ({ session }) => {
-      session.print(session.whatIf.map((flag) => flag.replace("--", "").replace("=", " ")));
+      session.print(session.syntheticEvents.map((flag) => flag.replace("--", "").replace("=", " ")));
       return ExitCode.ok;
     },
   },
@@ -67,7 +67,7 @@ export const CIBSTATUS: Commands = {
 };
 
 function injectEvent(session: Session, flag: string): number {
-  session.whatIf = [...session.whatIf, flag];
+  session.syntheticEvents = [...session.syntheticEvents, flag];
   session.info("recorded for this shell session; use `run` or `simulate` to see the effect");
   return ExitCode.ok;
 }
@@ -78,7 +78,7 @@ async function injectNodeState({ args, session }: Invocation): Promise<number> {
   const [name = "", state = ""] = args;
   const flag = STATES[state];
   if (!flag) throw usageError(`unknown state '${state}': use ${Object.keys(STATES).join(", ")}`);
-  return injectEvent(session, `--${flag}=${knownNode(await session.state(), name)}`);
+  return injectEvent(session, `--${flag}=${requireNode(await session.state(), name)}`);
 }
 
 const RESULTS: Readonly<Record<string, number>> = {
@@ -97,7 +97,7 @@ const RESULTS: Readonly<Record<string, number>> = {
 async function injectOperation({ args, session }: Invocation): Promise<number> {
   const [name = "", rsc = "", result = "", ...more] = args;
   const state = await session.state();
-  const resource = knownResource(state, rsc);
+  const resource = requireResource(state, rsc);
   const rc = RESULTS[result] ?? (/^\d{1,3}$/.test(result) ? Number(result) : undefined);
   if (rc === undefined) {
     const nearest = nearestName(result, Object.keys(RESULTS));
@@ -107,7 +107,7 @@ async function injectOperation({ args, session }: Invocation): Promise<number> {
     more.length === 1 && more[0] !== undefined && isNode(state, more[0]) ? ["done", more[0]] : more;
   if (status !== "done")
     throw notSupported(`the operation status ${status}`, "specify only a result; use generic for a timeout");
-  const at = nodeName === undefined ? onlyActiveNode(resource, state, Date.now()) : knownNode(state, nodeName);
+  const at = nodeName === undefined ? onlyActiveNode(resource, state, Date.now()) : requireNode(state, nodeName);
   return injectEvent(
     session,
     `--op-inject=${resource}_${name}_${configuredInterval(state, resource, name)}@${at}=${rc}`,
@@ -143,7 +143,7 @@ async function load({ args: [source = ""], session }: Invocation): Promise<numbe
   const file = source === "live" ? undefined : resolve(source);
   if (file !== undefined) await (await import("./configure/plan.js")).readStatusFile(file);
   session.statusFile = file;
-  session.whatIf = [];
+  session.syntheticEvents = [];
   return ExitCode.ok;
 }
 

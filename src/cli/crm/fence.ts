@@ -9,8 +9,8 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { formatDate } from "../../status/text/date.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { firstOf, shoot } from "../operations/fence.js";
-import { knownNode } from "../operations/object-names.js";
+import { fenceNode, waitForState } from "../operations/fence.js";
+import { requireNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 import { reportDeclined } from "../operations/session.js";
 import { type Commands, type Invocation } from "./command.js";
@@ -34,7 +34,7 @@ export const FENCE: Commands = {
     summary: "Show the fence devices of each node and when fencing was last tested.",
     run: async ({ args, session }) => {
       const state = await session.state();
-      const nodes = args[0] === undefined ? sortedKeys(state.layout.nodes) : [knownNode(state, args[0])];
+      const nodes = args[0] === undefined ? sortedKeys(state.layout.nodes) : [requireNode(state, args[0])];
       session.print(nodes.map((node) => formatNodeFencing(node, state)));
       return ExitCode.ok;
     },
@@ -73,7 +73,7 @@ function formatLastTest({ time, device, action, delegate }: FencingRecord): stri
 
 async function test({ args, options, session }: Invocation): Promise<number> {
   const state = await session.state();
-  const node = knownNode(state, args[0] ?? "");
+  const node = requireNode(state, args[0] ?? "");
   const timeoutMs = options.timeout === undefined ? DEFAULT_TIMEOUT_MS : parseDuration(String(options.timeout));
   if (timeoutMs === undefined)
     throw usageError(`--timeout must be a duration such as 5min, not '${String(options.timeout)}'`);
@@ -127,7 +127,7 @@ async function fenceAndVerify(
   const notice = [`${node} will be fenced, and its resources will be recovered on other nodes.`];
   if (!(await session.confirm(`Do you want to fence ${node}`, notice))) return reportDeclined(session);
   const startedAt = performance.now();
-  const record = await shoot(session, { node, limitMs: timeoutMs });
+  const record = await fenceNode(session, { node, timeoutMs });
   if (record.state !== "succeeded") {
     throw new CommandError(
       ExitCode.error,
@@ -157,7 +157,7 @@ async function verifyFenced(
     return row?.state === "member" && row.incarnation !== incarnation;
   };
   const staysOff = record.action === "off";
-  const outcome = await firstOf(
+  const outcome = await waitForState(
     session.states(),
     staysOff ? OFF_VERIFICATION_MS : timeoutMs,
     `${node} has not rejoined`,

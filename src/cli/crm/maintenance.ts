@@ -27,7 +27,7 @@ async function action({ args, session }: Invocation): Promise<number> {
     const hint = nearest === undefined ? `: ${ACTIONS.join(", ")}` : `, nearest: ${nearest}`;
     throw usageError(`unknown action '${operation}'${hint}`);
   }
-  const { runByHand } = await import("../operations/forced-operations.js");
+  const { runForcedOperation: runByHand } = await import("../operations/forced-operations.js");
   const { lines, exitCode = ExitCode.ok } = await runByHand(session, { resource, operation });
   session.print(lines);
   return transport === undefined

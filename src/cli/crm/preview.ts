@@ -6,9 +6,9 @@
 import type { Run } from "../../core/scheduler/explain/context.js";
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { agentIssues, issuesIn, issueText } from "../operations/configuration-issues.js";
-import { currentRun } from "../operations/explanation.js";
-import { knownNode } from "../operations/object-names.js";
+import { findAgentIssues, findIssues, formatIssue } from "../operations/configuration-issues.js";
+import { scheduleCurrentState } from "../operations/explanation.js";
+import { requireNode } from "../operations/object-names.js";
 import type { Invocation } from "./command.js";
 
 /** Exits with 1 if there are any errors or warnings. */
@@ -18,13 +18,13 @@ export async function verify({ args, session }: Invocation): Promise<number> {
   const state = await session.state();
   const { configuration } = state.revision;
   const issues = [
-    ...issuesIn(configuration, state),
-    ...(session.options.force ? [] : await agentIssues(configuration)),
+    ...findIssues(configuration, state),
+    ...(session.options.force ? [] : await findAgentIssues(configuration)),
   ];
   for (const issue of issues) {
-    session.terminal.complain(`${issue.severity === "error" ? "ERROR" : "WARNING"}: ${issueText(issue)}`);
+    session.terminal.printError(`${issue.severity === "error" ? "ERROR" : "WARNING"}: ${formatIssue(issue)}`);
   }
-  const run = await currentRun(state);
+  const run = await scheduleCurrentState(state);
   if (args[0] === "scores") {
     const { scoreLines } = await import("../../core/scheduler/explain/scores.js");
     session.print(scoreLines(run));
@@ -36,12 +36,12 @@ export async function verify({ args, session }: Invocation): Promise<number> {
 export async function simulate({ options, session }: Invocation): Promise<number> {
   const state = await session.state();
   const nodesOption = (option: string) =>
-    ((options[option] ?? []) as readonly string[]).map((name) => knownNode(state, name));
+    ((options[option] ?? []) as readonly string[]).map((name) => requireNode(state, name));
   const nodes = { down: nodesOption("down"), fail: nodesOption("fail"), up: nodesOption("up") };
   if (Object.values(nodes).every(({ length }) => length === 0)) {
     throw usageError("specify an event with --down NODE, --fail NODE or --up NODE; crm_simulate supports more events");
   }
-  const [{ modify }, { runScheduler }, { schedulerInput }] = await Promise.all([
+  const [{ applyModifications: modify }, { runScheduler }, { schedulerInput }] = await Promise.all([
     import("../operations/simulation/modifications.js"),
     import("../../core/scheduler/pipeline.js"),
     import("../../client/scheduler-input.js"),

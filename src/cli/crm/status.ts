@@ -9,7 +9,7 @@ import {
   withSections,
 } from "../../status/display-options.js";
 import type { StatusForm } from "../../status/render.js";
-import { notSupported, SITES, usageError } from "../common/command-error.js";
+import { MULTI_SITE_ADVICE, notSupported, usageError } from "../common/command-error.js";
 import type { Command, Invocation } from "./command.js";
 import { matchWord } from "./command-line/abbreviations.js";
 
@@ -73,7 +73,7 @@ function parseKeyword(word: string): DisplayChange | StatusForm {
       : `known: ${[...KEYWORDS.keys(), ...FORMATS.keys()].join(" ")}`;
     throw usageError(`unknown argument '${word}', ${hint}`);
   }
-  if (match.value === "tickets") throw notSupported("`crm status tickets`", SITES);
+  if (match.value === "tickets") throw notSupported("`crm status tickets`", MULTI_SITE_ADVICE);
   return match.value;
 }
 

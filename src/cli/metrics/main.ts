@@ -28,7 +28,7 @@ const QUORATE_METRICS: ProgramSpec = {
   },
 };
 
-interface Place {
+interface ListenAddress {
   readonly host: string;
   readonly port: number;
 }
@@ -42,11 +42,11 @@ export async function quorateMetrics(argv: readonly string[]): Promise<number> {
       terminal.print(options.has("help") ? formatHelp(QUORATE_METRICS) : `quorate-metrics ${await packageVersion()}`);
       return ExitCode.ok;
     }
-    const place = readPlace(options.get("listen") ?? DEFAULT_LISTEN);
-    const look = lookout((why) => terminal.complain(`quorate-metrics: ${why}`));
-    const server = createServer((request, response) => void answer(request.url ?? "", response, look));
-    await listen(server, place);
-    terminal.complain(`quorate-metrics: http://${hostText(place.host)}:${place.port}/metrics`);
+    const address = parseListenAddress(options.get("listen") ?? DEFAULT_LISTEN);
+    const getStatus = createStatusSource((reason) => terminal.printError(`quorate-metrics: ${reason}`));
+    const server = createServer((request, response) => void handleRequest(request.url ?? "", response, getStatus));
+    await listen(server, address);
+    terminal.printError(`quorate-metrics: http://${formatHost(address.host)}:${address.port}/metrics`);
     await new Promise((resolve) => {
       for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, resolve);
     });
@@ -55,12 +55,12 @@ export async function quorateMetrics(argv: readonly string[]): Promise<number> {
     return ExitCode.ok;
   } catch (error) {
     const { message, exitCode } = asCommandError(error);
-    terminal.complain(`quorate-metrics: ${message}`);
+    terminal.printError(`quorate-metrics: ${message}`);
     return exitCode;
   }
 }
 
-function readPlace(text: string): Place {
+function parseListenAddress(text: string): ListenAddress {
   const [, host = "127.0.0.1", digits = ""] = /^(?:\[?([^[\]]+?)\]?:)?(\d{1,5})$/.exec(text) ?? [];
   const port = Number(digits);
   if (digits === "" || port === 0 || port > 65535)
@@ -68,52 +68,52 @@ function readPlace(text: string): Place {
   return { host, port };
 }
 
-function hostText(host: string): string {
+function formatHost(host: string): string {
   return host.includes(":") ? `[${host}]` : host;
 }
 
-function listen(server: Server, { host, port }: Place): Promise<void> {
+function listen(server: Server, { host, port }: ListenAddress): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once("error", (error) => {
-      reject(new CommandError(ExitCode.error, `cannot listen on ${hostText(host)}:${port}: ${error.message}`));
+      reject(new CommandError(ExitCode.error, `cannot listen on ${formatHost(host)}:${port}: ${error.message}`));
     });
     server.listen(port, host, resolve);
   });
 }
 
-async function answer(url: string, response: ServerResponse, look: Look): Promise<void> {
+async function handleRequest(url: string, response: ServerResponse, getStatus: StatusSource): Promise<void> {
   if (!/^\/metrics(\?|$)/.test(url)) {
     response.writeHead(404, { "content-type": "text/plain" }).end("metrics are at /metrics\n");
     return;
   }
-  const { metricsText } = await import("./metrics.js");
-  const text = await metricsText(await look());
+  const { renderMetrics: metricsText } = await import("./metrics.js");
+  const text = await metricsText(await getStatus());
   response.writeHead(200, { "content-type": "text/plain; version=0.0.4; charset=utf-8" }).end(text);
 }
 
 /** Returns the current status, or undefined if the daemon is unreachable. */
-type Look = () => Promise<StatusModel | undefined>;
+type StatusSource = () => Promise<StatusModel | undefined>;
 
 /** Logs a connection error when it first occurs, not on every scrape. */
-function lookout(complain: (why: string) => void): Look {
-  let said = "";
+function createStatusSource(logError: (reason: string) => void): StatusSource {
+  let lastReason = "";
   return async () => {
-    const seen = await pictureNow().catch((error: Error) => error.message);
-    const why = typeof seen === "string" ? seen : "";
-    if (why !== "" && why !== said) complain(why);
-    said = why;
-    return typeof seen === "string" ? undefined : seen;
+    const result = await fetchStatus().catch((error: Error) => error.message);
+    const reason = typeof result === "string" ? result : "";
+    if (reason !== "" && reason !== lastReason) logError(reason);
+    lastReason = reason;
+    return typeof result === "string" ? undefined : result;
   };
 }
 
 /** Rejects if the daemon is unreachable or denies access. */
-async function pictureNow(): Promise<StatusModel | undefined> {
+async function fetchStatus(): Promise<StatusModel | undefined> {
   const [{ ClusterClient }, { takePicture }] = await Promise.all([
     import("../../client/cluster-client.js"),
     import("../../status/model.js"),
   ]);
   const client = await ClusterClient.open();
-  const said = await client.request({ kind: "get-state" }).finally(() => client.close());
-  if (said.kind === "refused") throw new Error(said.message);
-  return said.kind === "state" ? takePicture(said.state, Date.now()) : undefined;
+  const response = await client.request({ kind: "get-state" }).finally(() => client.close());
+  if (response.kind === "refused") throw new Error(response.message);
+  return response.kind === "state" ? takePicture(response.state, Date.now()) : undefined;
 }

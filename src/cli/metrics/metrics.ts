@@ -19,7 +19,7 @@ type Sample = readonly [labels: Readonly<Record<string, string | number>>, value
 interface Metric {
   readonly name: string;
   readonly help: string;
-  readonly samples: (picture: StatusModel) => readonly Sample[];
+  readonly samples: (status: StatusModel) => readonly Sample[];
 }
 
 const NODE_STATES = ["online", "standby", "maintenance", "pending", "unclean"] as const;
@@ -34,7 +34,7 @@ const METRICS: readonly Metric[] = [
   {
     name: "health",
     help: "As crm_mon -s says it: 0 OK, 1 WARN, 2 CRIT",
-    samples: (picture) => [[{}, simpleStatus(picture).exitCode]],
+    samples: (status) => [[{}, simpleStatus(status).exitCode]],
   },
   { name: "quorate", help: "Whether there is quorum", samples: ({ state }) => [[{}, state.quorate]] },
   {
@@ -64,8 +64,8 @@ const METRICS: readonly Metric[] = [
     help: "Whether a node is in that state; it may be in several",
     samples: ({ view }) =>
       view.nodes.flatMap((node) => {
-        const facts = { ...node, unclean: node.unclean !== undefined };
-        return NODE_STATES.map((state): Sample => [{ node: node.name, state }, facts[state]]);
+        const flags = { ...node, unclean: node.unclean !== undefined };
+        return NODE_STATES.map((state): Sample => [{ node: node.name, state }, flags[state]]);
       }),
   },
   {
@@ -81,29 +81,29 @@ const METRICS: readonly Metric[] = [
   {
     name: "resource_active",
     help: "Instances of a resource that are, or may be, active on a node",
-    samples: (picture) => onEachNode(picture, () => true),
+    samples: (status) => countPerNode(status, () => true),
   },
   {
     name: "resource_promoted",
     help: "Instances of a resource that are promoted on a node",
-    samples: (picture) => onEachNode(picture, ({ role }) => role === "Promoted"),
+    samples: (status) => countPerNode(status, ({ role }) => role === "Promoted"),
   },
   {
     name: "resource_failed",
     help: "Instances of a resource that have failed on a node",
-    samples: (picture) => onEachNode(picture, ({ failed }) => failed),
+    samples: (status) => countPerNode(status, ({ failed }) => failed),
   },
   {
     name: "resource_managed",
     help: "Whether the cluster takes care of a resource",
-    samples: (picture) => byResource(picture).map(([resource, all]) => [{ resource }, all.every((one) => one.managed)]),
+    samples: (status) => byResource(status).map(([resource, all]) => [{ resource }, all.every((one) => one.managed)]),
   },
   {
     name: "resource_fail_count",
     help: "Failures of a resource on a node that count",
-    samples: (picture) =>
-      picture.view.nodes.flatMap(({ name: node }) =>
-        historyOn(node, picture, DEFAULT_DISPLAY).map(
+    samples: (status) =>
+      status.view.nodes.flatMap(({ name: node }) =>
+        historyOn(node, status, DEFAULT_DISPLAY).map(
           ({ instance, failures }): Sample => [{ resource: instance.historyId, node }, failures.count],
         ),
       ),
@@ -111,9 +111,9 @@ const METRICS: readonly Metric[] = [
   {
     name: "resource_banned",
     help: "Whether failures keep a resource off a node",
-    samples: (picture) => {
-      const bans = failureBans(picture);
-      return eachPlace(picture).map(([resource, node]) => [
+    samples: (status) => {
+      const bans = failureBans(status);
+      return resourceNodePairs(status).map(([resource, node]) => [
         { resource, node },
         bans.some((ban) => ban.resource === resource && ban.node === node),
       ]);
@@ -130,19 +130,19 @@ const METRICS: readonly Metric[] = [
     help: "Fencing of a node that is remembered",
     samples: ({ view, state }) =>
       view.nodes.flatMap(({ name: node }) =>
-        FENCING_STATES.map((how): Sample => {
-          const mine = state.status.fencing.filter((record) => record.target === node && record.state === how);
-          return [{ node, state: how }, mine.length];
+        FENCING_STATES.map((outcome): Sample => {
+          const records = state.status.fencing.filter((record) => record.target === node && record.state === outcome);
+          return [{ node, state: outcome }, records.length];
         }),
       ),
   },
   {
     name: "backend_servers",
     help: "Servers of a proxy's backend, as its agent tells it",
-    samples: (picture) => {
-      const told = picture.view.nodes.map(({ name: node }) => ({ node, backends: backendsOn(node, picture) }));
-      const names = new Set(told.flatMap(({ backends }) => backends.map(({ backend }) => backend)));
-      return told.flatMap(({ node, backends }) =>
+    samples: (status) => {
+      const reports = status.view.nodes.map(({ name: node }) => ({ node, backends: backendsOn(node, status) }));
+      const names = new Set(reports.flatMap(({ backends }) => backends.map(({ backend }) => backend)));
+      return reports.flatMap(({ node, backends }) =>
         [...names].flatMap((backend): Sample[] => {
           const { up = 0, down = 0 } = backends.find((each) => each.backend === backend) ?? {};
           return [
@@ -156,16 +156,16 @@ const METRICS: readonly Metric[] = [
 ];
 
 /** Renders the metrics. `picture` is undefined if the daemon is unreachable; only `quorate_up 0` is reported then. */
-export async function metricsText(picture: StatusModel | undefined): Promise<string> {
+export async function renderMetrics(status: StatusModel | undefined): Promise<string> {
   const registry = new Registry();
   const up = gauge(registry, "up", "Whether the cluster daemon of this node answers", []);
-  up.set(picture ? 1 : 0);
-  if (picture) for (const metric of METRICS) addMetric(registry, metric, picture);
+  up.set(status ? 1 : 0);
+  if (status) for (const metric of METRICS) addMetric(registry, metric, status);
   return registry.metrics();
 }
 
-function addMetric(registry: Registry, { name, help, samples }: Metric, picture: StatusModel): void {
-  const all = samples(picture);
+function addMetric(registry: Registry, { name, help, samples }: Metric, status: StatusModel): void {
+  const all = samples(status);
   const [first] = all;
   // prom-client would report 0 for a gauge without samples.
   if (!first) return;
@@ -177,19 +177,20 @@ function gauge(registry: Registry, name: string, help: string, labelNames: strin
   return new Gauge({ name: `quorate_${name}`, help, labelNames, registers: [registry] });
 }
 
-type Place = InstanceView["on"][number];
+type Activity = InstanceView["on"][number];
 
-function onEachNode(picture: StatusModel, counts: (place: Place) => boolean): Sample[] {
-  const instances = new Map(byResource(picture));
-  return eachPlace(picture).map(([resource, node]) => {
-    const places = instances.get(resource)?.flatMap(({ on }) => on.filter((place) => place.node === node)) ?? [];
-    return [{ resource, node }, places.filter(counts).length];
+function countPerNode(status: StatusModel, counts: (activity: Activity) => boolean): Sample[] {
+  const instances = new Map(byResource(status));
+  return resourceNodePairs(status).map(([resource, node]) => {
+    const activities =
+      instances.get(resource)?.flatMap(({ on }) => on.filter((activity) => activity.node === node)) ?? [];
+    return [{ resource, node }, activities.filter(counts).length];
   });
 }
 
-function eachPlace(picture: StatusModel): [resource: string, node: string][] {
-  return byResource(picture).flatMap(([resource]) =>
-    picture.view.nodes.map(({ name }): [string, string] => [resource, name]),
+function resourceNodePairs(status: StatusModel): [resource: string, node: string][] {
+  return byResource(status).flatMap(([resource]) =>
+    status.view.nodes.map(({ name }): [string, string] => [resource, name]),
   );
 }
 

@@ -9,7 +9,7 @@ import { nearestName } from "../../core/model/nearest-name.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 
-export function changedOptions(
+export function applyOptionChanges(
   configuration: Configuration,
   keyword: "property" | "rsc_defaults" | "op_defaults",
   changes: ValueChanges,
@@ -23,7 +23,7 @@ export function changedOptions(
   ) => (old ? { [sets]: applySetChanges(old, changes) } : { [plain]: applyValueChanges(values, changes) });
   switch (keyword) {
     case "property":
-      return changedProperties(configuration, changes);
+      return applyPropertyChanges(configuration, changes);
     case "rsc_defaults":
       return { ...configuration, ...change("rscDefaults", "rscDefaultSets", rscDefaults, rscDefaultSets) };
     case "op_defaults":
@@ -31,13 +31,13 @@ export function changedOptions(
   }
 }
 
-function changedProperties(configuration: Configuration, { set, remove }: ValueChanges): Configuration {
-  for (const name of [...Object.keys(set), ...remove]) knownProperty(name);
+function applyPropertyChanges(configuration: Configuration, { set, remove }: ValueChanges): Configuration {
+  for (const name of [...Object.keys(set), ...remove]) requireProperty(name);
   const edited = applyEdit(configuration, { kind: "property", set, remove }, []);
   return edited.kind === "changed" ? edited.configuration : configuration;
 }
 
-export function knownProperty(name: string): string {
+export function requireProperty(name: string): string {
   if (findOption(CLUSTER_PROPERTIES, canonicalProperty(name))) return name;
   const nearest = nearestName(
     name,

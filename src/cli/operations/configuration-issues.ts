@@ -8,11 +8,11 @@ import { validateConfiguration } from "../../core/cib/validation/validate.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { problemText } from "../../formats/common/problem.js";
 
-export function issuesIn(configuration: Configuration, { layout }: ClusterState): readonly Issue[] {
+export function findIssues(configuration: Configuration, { layout }: ClusterState): readonly Issue[] {
   return validateConfiguration(configuration, { nodes: Object.keys(layout.nodes) });
 }
 
-export function issueText(issue: Issue): string {
+export function formatIssue(issue: Issue): string {
   return `${formatPath(issue.path)}: ${problemText(issue)}`;
 }
 
@@ -24,7 +24,7 @@ export function changedResources(configuration: Configuration, base: Configurati
 }
 
 /** Runs each agent that is named, once, for its description of itself. `whole`: what it is a part of. */
-export async function agentIssues(configuration: Configuration, whole = configuration): Promise<readonly Issue[]> {
+export async function findAgentIssues(configuration: Configuration, whole = configuration): Promise<readonly Issue[]> {
   if (configuration.resources.length === 0) return [];
   const { checkAgainstAgents, lookUpAgents } = await import("../../agents/agent-checks.js");
   const { cachedAgentMetadata: agentKnowledge } = await import("../../agents/metadata-cache.js");

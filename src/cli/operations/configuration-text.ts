@@ -3,12 +3,12 @@ import { readFile, stat } from "node:fs/promises";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 
-const LARGEST_BYTES = 128 * 1024 * 1024;
+const MAX_BYTES = 128 * 1024 * 1024;
 
-export type TextForm = "yaml" | "crm" | "xml";
+export type TextFormat = "yaml" | "crm" | "xml";
 
 /** Detects the format from the first line that is not a comment: XML begins with `<`, YAML with a key and a colon. */
-export function textForm(text: string): TextForm {
+export function detectFormat(text: string): TextFormat {
   const first = text.split(/\r?\n/).find((candidate) => /^\s*[^\s#]/.test(candidate)) ?? "";
   if (/^\ufeff?\s*</.test(first)) return "xml";
   return /^\s*(---|%YAML|[{"']|[\w-]+:(\s|$))/.test(first) ? "yaml" : "crm";
@@ -19,24 +19,23 @@ export async function readText(file: string): Promise<string> {
   try {
     if (file === "-") return await readStandardInput();
     const { size } = await stat(file);
-    if (size > LARGEST_BYTES) throw new CommandError(ExitCode.noInput, `${file} is too large for a configuration`);
+    if (size > MAX_BYTES) throw new CommandError(ExitCode.noInput, `${file} is too large for a configuration`);
     return await readFile(file, "utf8");
   } catch (error) {
     if (error instanceof CommandError) throw error;
-    const why = error instanceof Error ? error.message : String(error);
-    throw new CommandError(ExitCode.noInput, `cannot read ${file}: ${why}`);
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new CommandError(ExitCode.noInput, `cannot read ${file}: ${reason}`);
   }
 }
 
 async function readStandardInput(): Promise<string> {
-  const pieces: Buffer[] = [];
+  const chunks: Buffer[] = [];
   let size = 0;
-  for await (const piece of process.stdin) {
-    const bytes = Buffer.from(piece as Buffer);
+  for await (const chunk of process.stdin) {
+    const bytes = Buffer.from(chunk as Buffer);
     size += bytes.length;
-    if (size > LARGEST_BYTES)
-      throw new CommandError(ExitCode.noInput, "standard input is too large for a configuration");
-    pieces.push(bytes);
+    if (size > MAX_BYTES) throw new CommandError(ExitCode.noInput, "standard input is too large for a configuration");
+    chunks.push(bytes);
   }
-  return Buffer.concat(pieces).toString("utf8");
+  return Buffer.concat(chunks).toString("utf8");
 }

@@ -4,24 +4,25 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import type { Paragraph } from "../../core/scheduler/explain/explain.js";
 import type { SchedulerRun } from "../../core/scheduler/pipeline.js";
 import { textElement } from "../../formats/xml/element.js";
-import type { Answer } from "../common/command-result.js";
-import { knownHistory, knownNode } from "./object-names.js";
+import type { CommandOutput } from "../common/command-result.js";
+import { requireNode, requireResourceOrHistory } from "./object-names.js";
 
 /** Explains one resource, or all of them if `id` is omitted. With a node name, says why it is or is not there. */
-export async function whyAnswer(state: ClusterState, id?: string, name?: string): Promise<Answer> {
+export async function explainResources(state: ClusterState, id?: string, name?: string): Promise<CommandOutput> {
   const { explainState, explainNode } = await import("../../core/scheduler/explain/explain.js");
-  const run = await currentRun(state);
-  const node = name === undefined ? undefined : knownNode(state, name);
-  const resources = id === undefined ? run.settings.resources.map((each) => each.id) : [knownHistory(state, id)];
-  const answers = resources.map((resource) => {
+  const run = await scheduleCurrentState(state);
+  const node = name === undefined ? undefined : requireNode(state, name);
+  const resources =
+    id === undefined ? run.settings.resources.map((each) => each.id) : [requireResourceOrHistory(state, id)];
+  const explanations = resources.map((resource) => {
     const lines = explanationLines(node ? explainNode(run, resource, node) : explainState(run, resource));
     return { lines, xml: textElement("reason", lines.join("\n"), { resource }) };
   });
-  return { lines: answers.flatMap(({ lines }) => lines), xml: answers.map(({ xml }) => xml) };
+  return { lines: explanations.flatMap(({ lines }) => lines), xml: explanations.map(({ xml }) => xml) };
 }
 
 /** Runs the scheduler on the current state. It is loaded on demand, so that other commands start faster. */
-export async function currentRun(state: ClusterState): Promise<SchedulerRun> {
+export async function scheduleCurrentState(state: ClusterState): Promise<SchedulerRun> {
   const [{ runScheduler }, { schedulerInput }] = await Promise.all([
     import("../../core/scheduler/pipeline.js"),
     import("../../client/scheduler-input.js"),

@@ -6,11 +6,11 @@ import { parseDuration } from "../../core/model/duration.js";
 import { formatScore } from "../../core/model/score.js";
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import { usageError } from "../common/command-error.js";
-import { knownHistory, knownNode } from "./object-names.js";
+import { requireNode, requireResourceOrHistory } from "./object-names.js";
 
 /** Resolves `id` to the primitive whose failures are counted. Throws a usage error if it contains several. */
-export function countedResource(state: ClusterState, id: string): string {
-  const known = knownHistory(state, id);
+export function resolveFailCountResource(state: ClusterState, id: string): string {
+  const known = requireResourceOrHistory(state, id);
   const resource = allResources(state.revision.configuration).find((each) => each.id === known);
   if (!resource) return known;
   const [only, ...more] = primitivesOf(resource);
@@ -27,7 +27,7 @@ export function failCount(state: ClusterState, resource: string, node: string, o
 }
 
 /** Builds an operation key such as `monitor_10000`. Returns undefined, meaning all operations, if none is named. */
-export function failedOperation(operation: string | undefined, interval = "0"): string | undefined {
+export function failureOperationKey(operation: string | undefined, interval = "0"): string | undefined {
   if (operation === undefined) return undefined;
   const ms = parseDuration(interval);
   if (ms === undefined) throw usageError(`'${interval}' is no interval: 10s is`);
@@ -35,21 +35,21 @@ export function failedOperation(operation: string | undefined, interval = "0"): 
 }
 
 /** Selects the history to clear. An absent field matches everything. */
-export interface Forgotten {
+export interface CleanupScope {
   readonly resource?: string | undefined;
   readonly node?: string | undefined;
   /** A key such as `monitor_10000`. */
   readonly operation?: string | undefined;
 }
 
-export function forgetting(
+export function cleanupRequest(
   kind: "cleanup" | "refresh",
-  { resource, node, operation }: Forgotten,
+  { resource, node, operation }: CleanupScope,
   state: ClusterState,
 ): Request {
-  const what = {
-    ...(resource === undefined ? {} : { resource: knownHistory(state, resource) }),
-    ...(node === undefined ? {} : { node: knownNode(state, node) }),
+  const scope = {
+    ...(resource === undefined ? {} : { resource: requireResourceOrHistory(state, resource) }),
+    ...(node === undefined ? {} : { node: requireNode(state, node) }),
   };
-  return kind === "cleanup" && operation !== undefined ? { kind, ...what, operation } : { kind, ...what };
+  return kind === "cleanup" && operation !== undefined ? { kind, ...scope, operation } : { kind, ...scope };
 }

@@ -9,15 +9,15 @@ import { describeExitCode } from "../../core/model/ocf.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
 import { CommandError, usageError } from "../common/command-error.js";
-import type { Answer } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { knownResource } from "./object-names.js";
-import { placesOf } from "./resource-location.js";
+import { requireResource } from "./object-names.js";
+import { activeNodesOf } from "./resource-location.js";
 import type { Session } from "./session.js";
 
 const ACTIVATING = ["start", "promote"];
 
-export interface RunWanted {
+export interface ForcedOperation {
   readonly resource: string;
   /** The agent action, such as `start` or `monitor`. */
   readonly operation: string;
@@ -26,50 +26,50 @@ export interface RunWanted {
   readonly timeout?: string | undefined;
 }
 
-export async function runByHand(session: Session, wanted: RunWanted): Promise<Answer> {
-  const { operation, level } = wanted;
+export async function runForcedOperation(session: Session, forced: ForcedOperation): Promise<CommandOutput> {
+  const { operation, level } = forced;
   const state = await session.state();
-  const { id, agent } = primitiveOf(state, wanted.resource);
-  if (ACTIVATING.includes(operation) && !session.options.force) refuseSecond(state, id);
-  const timeoutMs = timeoutOf(wanted.timeout);
-  const { timedOut, rc, reason } = await session.runByHand({
+  const { id, agent } = requirePrimitive(state, forced.resource);
+  if (ACTIVATING.includes(operation) && !session.options.force) refuseIfActive(state, id);
+  const timeoutMs = parseTimeout(forced.timeout);
+  const { timedOut, rc, reason } = await session.runForcedOperation({
     kind: "force-operation",
     resource: id,
     operation,
     ...(timeoutMs === undefined ? {} : { timeoutMs }),
     ...(level ? { level } : {}),
   });
-  const word = timedOut ? "timed out" : describeExitCode(rc);
-  const said = reason ? `${word}: ${reason}` : word;
-  const text = `Operation ${operation} for ${id} (${formatAgent(agent)}) returned ${rc} (${said})`;
+  const resultName = timedOut ? "timed out" : describeExitCode(rc);
+  const detail = reason ? `${resultName}: ${reason}` : resultName;
+  const text = `Operation ${operation} for ${id} (${formatAgent(agent)}) returned ${rc} (${detail})`;
   const xml = element("resource-agent-action", { action: operation, rsc: id, class: agent.class, type: agent.type }, [
-    element("agent-status", { code: String(rc), message: word, ...(reason ? { reason } : {}) }),
+    element("agent-status", { code: String(rc), message: resultName, ...(reason ? { reason } : {}) }),
   ]);
   return { lines: [text], xml: [xml], exitCode: timedOut ? ExitCode.timeout : rc };
 }
 
-export function primitiveOf(state: ClusterState, name: string): Primitive {
-  const id = knownResource(state, name);
+export function requirePrimitive(state: ClusterState, name: string): Primitive {
+  const id = requireResource(state, name);
   const found = allResources(state.revision.configuration).find((each) => each.id === id);
   if (found?.kind === "primitive") return found;
   throw usageError(`${id} is a ${found?.kind}: name one of its primitives`);
 }
 
 /** Throws if the resource is active: on the local node for a clone, on any node otherwise. */
-function refuseSecond(state: ClusterState, id: string): void {
-  const places = placesOf(id, state, Date.now());
+function refuseIfActive(state: ClusterState, id: string): void {
+  const activeNodes = activeNodesOf(id, state, Date.now());
   const isCloned = state.revision.configuration.resources.some(
     (top) =>
       top.kind === "clone" &&
       (top.child.id === id || (top.child.kind === "group" && top.child.members.some((member) => member.id === id))),
   );
-  const where = isCloned ? places.filter((node) => node === state.self) : places;
-  if (where.length === 0) return;
-  const why = `${id} is active on ${where.join(" ")} already, and would be active twice`;
-  throw new CommandError(ExitCode.unsafe, `${why}; add --force if that is not so`);
+  const conflicts = isCloned ? activeNodes.filter((node) => node === state.self) : activeNodes;
+  if (conflicts.length === 0) return;
+  const problem = `${id} is active on ${conflicts.join(" ")} already, and would be active twice`;
+  throw new CommandError(ExitCode.unsafe, `${problem}; add --force if that is not so`);
 }
 
-function timeoutOf(text: string | undefined): number | undefined {
+function parseTimeout(text: string | undefined): number | undefined {
   const ms = text === undefined ? undefined : parseDuration(text);
   if (text !== undefined && !ms) throw usageError(`--timeout: '${text}' is no time: 30s is`);
   return ms;

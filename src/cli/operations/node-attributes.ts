@@ -6,10 +6,17 @@ import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 
 export function standbyRequest(node: NodeName, reboot: boolean, comment: string): Request {
   const set = { standby: "on" };
-  return reboot ? { kind: "set-status-attributes", node, set, remove: [] } : permanentAttribute(node, set, [], comment);
+  return reboot
+    ? { kind: "set-status-attributes", node, set, remove: [] }
+    : permanentAttributeRequest(node, set, [], comment);
 }
 
-export function permanentAttribute(node: NodeName, set: Values, remove: readonly string[], comment: string): Request {
+export function permanentAttributeRequest(
+  node: NodeName,
+  set: Values,
+  remove: readonly string[],
+  comment: string,
+): Request {
   return { kind: "edit", edit: { kind: "node-attribute", node, set, remove }, comment };
 }
 
@@ -17,11 +24,11 @@ export function permanentAttribute(node: NodeName, set: Values, remove: readonly
  * The requests that remove an attribute, permanent or transient. `state` may be stale, so there is always at least one,
  * and the DC decides whether anything changes.
  */
-export function withoutAttribute(state: ClusterState, node: NodeName, name: string, comment: string): Request[] {
+export function removeAttributeRequests(state: ClusterState, node: NodeName, name: string, comment: string): Request[] {
   const isPermanent = Object.hasOwn(state.revision.configuration.nodes[node]?.attributes ?? {}, name);
   const isTransient = Object.hasOwn(state.status.nodes[node]?.attributes ?? {}, name);
   const requests: Request[] = [];
-  if (isPermanent || !isTransient) requests.push(permanentAttribute(node, {}, [name], comment));
+  if (isPermanent || !isTransient) requests.push(permanentAttributeRequest(node, {}, [name], comment));
   if (isTransient || !state.quorate) requests.push({ kind: "set-status-attributes", node, set: {}, remove: [name] });
   return requests;
 }

@@ -6,22 +6,22 @@ import { nearestName } from "../../core/model/nearest-name.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { type CommandError, noSuchObject } from "../common/command-error.js";
 
-export function knownNode(state: ClusterState, name: string): NodeName {
+export function requireNode(state: ClusterState, name: string): NodeName {
   if (Object.hasOwn(state.layout.nodes, name)) return name;
-  throw unknown(`Node "${name}" is not a cluster node`, name, sortedKeys(state.layout.nodes));
+  throw notFoundError(`Node "${name}" is not a cluster node`, name, sortedKeys(state.layout.nodes));
 }
 
-export function knownResource(state: ClusterState, id: string): ResourceId {
+export function requireResource(state: ClusterState, id: string): ResourceId {
   const ids = allResources(state.revision.configuration).map((resource) => resource.id);
   if (ids.includes(id)) return id;
-  throw unknown(`Resource '${id}' not found`, id, ids);
+  throw notFoundError(`Resource '${id}' not found`, id, ids);
 }
 
-export function knownDevice({ revision }: ClusterState, id: string): FenceDevice {
+export function requireDevice({ revision }: ClusterState, id: string): FenceDevice {
   const devices = fenceDevices(revision.configuration);
   const found = devices.find((device) => device.id === id);
   if (found) return found;
-  throw unknown(
+  throw notFoundError(
     `there is no fence device '${id}'`,
     id,
     devices.map((device) => device.id),
@@ -29,9 +29,9 @@ export function knownDevice({ revision }: ClusterState, id: string): FenceDevice
 }
 
 /** Also accepts a deleted resource that still has an operation history. */
-export function knownHistory(state: ClusterState, id: string): ResourceId {
+export function requireResourceOrHistory(state: ClusterState, id: string): ResourceId {
   const records = Object.values(state.status.nodes).flatMap((node) => Object.values(node.operations));
-  return records.some((record) => record.resource === id) ? id : knownResource(state, id);
+  return records.some((record) => record.resource === id) ? id : requireResource(state, id);
 }
 
 /** The IDs of all named objects in the configuration, including ACL users. */
@@ -42,10 +42,10 @@ export function objectIds(configuration: Configuration): readonly string[] {
 }
 
 export function unknownObject(id: string, known: readonly string[]): CommandError {
-  return unknown(`object ${id || "''"} does not exist`, id, known);
+  return notFoundError(`object ${id || "''"} does not exist`, id, known);
 }
 
-function unknown(text: string, name: string, known: readonly string[]): CommandError {
+function notFoundError(text: string, name: string, known: readonly string[]): CommandError {
   const nearest = nearestName(name, known);
   return noSuchObject(nearest === undefined ? text : `${text}, nearest: ${nearest}`);
 }

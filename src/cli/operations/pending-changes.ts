@@ -15,7 +15,7 @@ import { CommandError, RequestError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 
 /** Limits how often a commit is rebased and retried. */
-const MOST_TRIES = 10;
+const MAX_ATTEMPTS = 10;
 
 /** The part of a session that pending changes need. */
 interface Cluster {
@@ -23,7 +23,7 @@ interface Cluster {
   request(request: Request): Promise<string>;
 }
 
-export class Draft {
+export class PendingChanges {
   /** The committed state on which the changes are based. */
   private base: ClusterState | undefined;
   private configuration: Configuration | undefined;
@@ -52,7 +52,7 @@ export class Draft {
    * Stages `configuration`, which was derived from `from`. `comment` is recorded in the configuration history. With
    * `whole`, it replaces the configuration and is never merged with concurrent changes.
    */
-  change(from: ClusterState, configuration: Configuration, comment: string, whole = false): void {
+  stage(from: ClusterState, configuration: Configuration, comment: string, whole = false): void {
     this.base ??= from;
     this.whole ||= whole;
     this.configuration = configuration;
@@ -60,11 +60,11 @@ export class Draft {
   }
 
   /** Records that `state` already is as requested. It may be stale or uncommitted, so `commit` has it confirmed. */
-  keep(state: ClusterState): void {
+  confirmUnchanged(state: ClusterState): void {
     this.unchanged ??= state;
   }
 
-  get isChanged(): boolean {
+  get hasChanges(): boolean {
     return (
       this.configuration !== undefined && !isDeepStrictEqual(this.configuration, this.base?.revision.configuration)
     );
@@ -85,13 +85,13 @@ export class Draft {
       this.inDoubt = error.exitCode === ExitCode.outcomeUnknown;
       throw error;
     } finally {
-      if (!this.isChanged) this.discard();
+      if (!this.hasChanges) this.discard();
     }
     this.discard();
   }
 
   private async write(): Promise<void> {
-    for (let tries = 1; this.base && this.configuration && this.isChanged; tries++) {
+    for (let attempt = 1; this.base && this.configuration && this.hasChanges; attempt++) {
       const { configuration, base } = this;
       const comment = this.comments.join("; ");
       try {
@@ -103,7 +103,8 @@ export class Draft {
         });
         return;
       } catch (error) {
-        if (!(error instanceof CommandError) || error.exitCode !== ExitCode.older || tries === MOST_TRIES) throw error;
+        if (!(error instanceof CommandError) || error.exitCode !== ExitCode.older || attempt === MAX_ATTEMPTS)
+          throw error;
         await this.rebase(configuration, base, error);
       }
     }
@@ -112,24 +113,27 @@ export class Draft {
   }
 
   /** Rebases the changes onto the newest revision, or throws if that could overwrite another change. */
-  private async rebase(ours: Configuration, base: ClusterState, refusal: CommandError): Promise<void> {
+  private async rebase(ours: Configuration, base: ClusterState, conflict: CommandError): Promise<void> {
     const now = await this.cluster.state();
-    if (compareVersions(now.revision.version, base.revision.version) === 0) throw refusal;
+    if (compareVersions(now.revision.version, base.revision.version) === 0) throw conflict;
     const isCurrent = (configuration: Configuration) => isDeepStrictEqual(now.revision.configuration, configuration);
     if (isCurrent(ours) || isCurrent(base.revision.configuration)) {
       this.base = now;
       return;
     }
-    if (this.whole) throw refusal;
-    const together = threeWayMerge(base.revision.configuration, ours, now.revision.configuration);
-    if (together.kind === "conflict") {
+    if (this.whole) throw conflict;
+    const merged = threeWayMerge(base.revision.configuration, ours, now.revision.configuration);
+    if (merged.kind === "conflict") {
       const { author, comment, version } = now.revision;
-      const what = together.paths.map(formatPath).join(", ");
-      const who = `${author} (${formatVersion(version)}: ${comment})`;
-      throw new CommandError(refusal.exitCode, `${what} was changed by somebody else meanwhile; last was ${who}`);
+      const paths = merged.paths.map(formatPath).join(", ");
+      const lastChange = `${author} (${formatVersion(version)}: ${comment})`;
+      throw new CommandError(
+        conflict.exitCode,
+        `${paths} was changed by somebody else meanwhile; last was ${lastChange}`,
+      );
     }
     this.base = now;
-    this.configuration = together.configuration;
+    this.configuration = merged.configuration;
   }
 
   discard(): void {

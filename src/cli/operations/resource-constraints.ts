@@ -13,8 +13,8 @@ import type { Model } from "../../core/scheduler/compile/model.js";
 import { observe } from "../../core/scheduler/observe/observe.js";
 import { resolve } from "../../core/scheduler/resolve/resolve.js";
 import { element } from "../../formats/xml/element.js";
-import type { Answer } from "../common/command-result.js";
-import { knownResource } from "./object-names.js";
+import type { CommandOutput } from "../common/command-result.js";
+import { requireResource } from "./object-names.js";
 
 /** The attributes of a constraint's XML element. */
 type Location = Readonly<Record<"node" | "rsc" | "id" | "score", string>>;
@@ -28,11 +28,11 @@ interface Listing {
   readonly recursive: boolean;
 }
 
-export function constraintsAnswer(state: ClusterState, id: string, recursive: boolean): Answer {
+export function listConstraints(state: ClusterState, id: string, recursive: boolean): CommandOutput {
   const input = schedulerInput(state, Date.now());
   const settings = resolve(input);
   const model = compile(input, settings, observe(input, settings));
-  const resource = topLevelId(model, model.instancesOf(knownResource(state, id))) ?? id;
+  const resource = topLevelId(model, model.instancesOf(requireResource(state, id))) ?? id;
   const listing = { model, colocations: colocationsOf(model), recursive };
   const { lines, xml } = concat([
     colocationSection(listing, resource, "rsc", new Set()),
@@ -68,7 +68,7 @@ function colocationsOf(model: Model): Colocation[] {
   return [...found.values()];
 }
 
-function locationSection(model: Model, rsc: string): Answer {
+function locationSection(model: Model, rsc: string): CommandOutput {
   const found = new Map<string, Location>();
   for (const instance of model.instancesOf(rsc)) {
     for (const { index, name: node } of model.settings.nodes) {
@@ -86,7 +86,7 @@ function locationSection(model: Model, rsc: string): Answer {
 }
 
 /** Lists the resources on `side` of the colocations that have `resource` on the other side. */
-function colocationSection(listing: Listing, resource: string, side: Side, visited: Set<string>): Answer {
+function colocationSection(listing: Listing, resource: string, side: Side, visited: Set<string>): CommandOutput {
   visited.add(resource);
   const own = listing.colocations.filter((each) => each[side === "rsc" ? "with-rsc" : "rsc"] === resource);
   const items = own.map((colocation) => {
@@ -103,14 +103,14 @@ function colocationSection(listing: Listing, resource: string, side: Side, visit
   );
 }
 
-function section(heading: string, items: readonly Answer[]): Answer {
+function section(heading: string, items: readonly CommandOutput[]): CommandOutput {
   return concat(items.length === 0 ? [] : [{ lines: [heading], xml: [] }, ...items.map(asItem)]);
 }
 
-function asItem({ lines, xml }: Answer): Answer {
+function asItem({ lines, xml }: CommandOutput): CommandOutput {
   return { lines: lines.map((line, index) => (index === 0 ? `  * ${line}` : `  ${line}`)), xml };
 }
 
-function concat(parts: readonly Answer[]): Answer {
+function concat(parts: readonly CommandOutput[]): CommandOutput {
   return { lines: parts.flatMap(({ lines }) => lines), xml: parts.flatMap(({ xml }) => xml) };
 }

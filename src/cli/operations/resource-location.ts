@@ -8,17 +8,17 @@ import { findResource } from "../../status/text/resource-lines.js";
 
 /** One line per node on which the resource is active. Only the Promoted role is named. */
 export function locationLines(id: string, resource: ResourceView): string[] {
-  const places = new Map<string, string>();
+  const roles = new Map<string, string>();
   for (const { on } of instanceViews(resource)) {
-    for (const { node, role } of on) places.set(node, role === "Promoted" ? role : (places.get(node) ?? ""));
+    for (const { node, role } of on) roles.set(node, role === "Promoted" ? role : (roles.get(node) ?? ""));
   }
-  if (places.size === 0) return [`resource ${id} is NOT running`];
-  return [...places].map(([node, role]) => `resource ${id} is running on: ${node} ${role}`);
+  if (roles.size === 0) return [`resource ${id} is NOT running`];
+  return [...roles].map(([node, role]) => `resource ${id} is running on: ${node} ${role}`);
 }
 
 /** The nodes on which the resource is, or may be, active. */
-export function placesOf(resource: string, state: ClusterState, now: number): NodeName[] {
+export function activeNodesOf(resource: string, state: ClusterState, now: number): NodeName[] {
   const found = findResource(takePicture(state, now).view.resources, resource);
-  const places = found ? instanceViews(found).flatMap((instance) => instance.on.map((on) => on.node)) : [];
-  return [...new Set(places)];
+  const nodes = found ? instanceViews(found).flatMap((instance) => instance.on.map((on) => on.node)) : [];
+  return [...new Set(nodes)];
 }

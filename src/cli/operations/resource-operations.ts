@@ -11,8 +11,8 @@ import type { ObservedInstance, ObservedNode } from "../../core/scheduler/observ
 import { element, type XmlElement } from "../../formats/xml/element.js";
 import { takePicture } from "../../status/model.js";
 import { formatDate } from "../../status/text/date.js";
-import type { Answer } from "../common/command-result.js";
-import { knownNode, knownResource } from "./object-names.js";
+import type { CommandOutput } from "../common/command-result.js";
+import { requireNode, requireResource } from "./object-names.js";
 
 export interface OperationQuery {
   readonly resource?: string | undefined;
@@ -21,14 +21,16 @@ export interface OperationQuery {
   readonly all: boolean;
 }
 
-export function operationsAnswer(state: ClusterState, { resource, node, all }: OperationQuery): Answer {
+export function listOperations(state: ClusterState, { resource, node, all }: OperationQuery): CommandOutput {
   const { observation } = takePicture(state, Date.now()).view;
   const { states } = schedulerInput(state, Date.now());
-  const whole = resource === undefined ? undefined : knownResource(state, resource);
-  const only = node === undefined ? undefined : knownNode(state, node);
-  const instances = observation.instances.filter((instance) => whole === undefined || isPartOf(instance, whole));
-  const done = observation.nodes
-    .filter(({ name }) => only === undefined || name === only)
+  const resourceId = resource === undefined ? undefined : requireResource(state, resource);
+  const nodeName = node === undefined ? undefined : requireNode(state, node);
+  const instances = observation.instances.filter(
+    (instance) => resourceId === undefined || isPartOf(instance, resourceId),
+  );
+  const operations = observation.nodes
+    .filter(({ name }) => nodeName === undefined || name === nodeName)
     .flatMap((on) => {
       const histories = states.find(({ name }) => name === on.name)?.histories ?? [];
       const records = new Map(histories.map((history) => [history.resource, history.operations]));
@@ -36,14 +38,14 @@ export function operationsAnswer(state: ClusterState, { resource, node, all }: O
         .filter((instance) => (instance.node ?? on.index) === on.index)
         .flatMap((instance) => operationsOn(instance, on, records.get(instance.historyId) ?? [], all));
     });
-  return { lines: done.map(lineOf), xml: [element("operations", {}, done.map(xmlOf))] };
+  return { lines: operations.map(formatOperation), xml: [element("operations", {}, operations.map(operationElement))] };
 }
 
 function isPartOf({ resource }: ObservedInstance, id: string): boolean {
   return [resource.id, resource.group?.id, resource.clone?.id].includes(id);
 }
 
-interface Done {
+interface ListedOperation {
   readonly instance: ObservedInstance;
   readonly node: ObservedNode;
   readonly operation: OperationHistory;
@@ -54,7 +56,7 @@ function operationsOn(
   node: ObservedNode,
   records: readonly OperationHistory[],
   all: boolean,
-): Done[] {
+): ListedOperation[] {
   if (!all && !instance.active.some((activity) => activity.node === node.index)) return [];
   const sorted = [...records].sort((a, b) => a.callId - b.callId);
   const start = all
@@ -63,28 +65,28 @@ function operationsOn(
   return sorted.slice(Math.max(start, 0)).map((operation) => ({ instance, node, operation }));
 }
 
-function lineOf({ instance, node, operation }: Done): string {
+function formatOperation({ instance, node, operation }: ListedOperation): string {
   const { historyId, resource, active } = instance;
   const { id, callId, rc, lastRcChange, execMs } = operation;
-  const facts = [
+  const details = [
     `node=${node.name}`,
     `call=${callId}`,
     `rc=${rc}`,
     ...(lastRcChange === undefined ? [] : [`last-rc-change='${formatDate(lastRcChange * 1000)}'`]),
     ...(execMs === undefined ? [] : [`exec=${execMs}ms`]),
   ];
-  const is = `${historyId}\t(${formatAgent(resource.agent)}):\t ${active[0]?.role ?? "Stopped"}`;
-  return `${is}: ${id} (${facts.join(", ")}): ${statusWord(operation)}`;
+  const summary = `${historyId}\t(${formatAgent(resource.agent)}):\t ${active[0]?.role ?? "Stopped"}`;
+  return `${summary}: ${id} (${details.join(", ")}): ${statusName(operation)}`;
 }
 
-function xmlOf({ instance, node, operation }: Done): XmlElement {
+function operationElement({ instance, node, operation }: ListedOperation): XmlElement {
   const { id, callId, rc, lastRcChange, execMs } = operation;
   return element("operation", {
     op: id,
     node: node.name,
     call: String(callId),
     rc: String(rc),
-    status: statusWord(operation),
+    status: statusName(operation),
     rsc: instance.historyId,
     agent: formatAgent(instance.resource.agent),
     ...(lastRcChange === undefined ? {} : { "last-rc-change": formatDate(lastRcChange * 1000) }),
@@ -92,7 +94,7 @@ function xmlOf({ instance, node, operation }: Done): XmlElement {
   });
 }
 
-function statusWord({ status }: OperationHistory): string {
+function statusName({ status }: OperationHistory): string {
   if (status === Status.pending) return "pending";
   if (status === Status.done) return "complete";
   return status === Status.timedOut ? "Timed Out" : "Error";

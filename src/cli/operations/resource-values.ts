@@ -8,8 +8,8 @@ import { makeXmlId } from "../../formats/cib-xml/ids.js";
 import { element, textElement } from "../../formats/xml/element.js";
 import { takePicture } from "../../status/model.js";
 import { noSuchObject } from "../common/command-error.js";
-import type { Answer } from "../common/command-result.js";
-import { knownResource } from "./object-names.js";
+import type { CommandOutput } from "../common/command-result.js";
+import { requireResource } from "./object-names.js";
 import type { Session } from "./session.js";
 
 export type ValueKind = "param" | "meta" | "utilization";
@@ -22,16 +22,16 @@ const KINDS = {
 } as const;
 
 /** Returns the effective value. Throws CommandError (exit code 105) if it is not set. */
-export function valueAnswer(state: ClusterState, kind: ValueKind, id: string, name: string): Answer {
-  const resource = knownResource(state, id);
-  const values = valuesInForce(state, kind, resource);
+export function queryValue(state: ClusterState, kind: ValueKind, id: string, name: string): CommandOutput {
+  const resource = requireResource(state, id);
+  const values = effectiveValues(state, kind, resource);
   const value = Object.hasOwn(values, name) ? values[name] : undefined;
   if (value === undefined) throw noSuchObject(`Attribute '${name}' not found for '${resource}'`);
   const item = textElement("item", value, { name });
   return { lines: [value], xml: [element("list", { name: "attributes", count: "1" }, [item])] };
 }
 
-function valuesInForce(state: ClusterState, kind: ValueKind, id: string): Values {
+function effectiveValues(state: ClusterState, kind: ValueKind, id: string): Values {
   const { resourcesById, nodesByName, nodes } = takePicture(state, Date.now()).view.settings;
   const resource = resourcesById.get(id);
   const node = nodesByName.get(state.self) ?? nodes[0];
@@ -53,10 +53,10 @@ export interface ValueChange {
 export async function changeValue(session: Session, change: ValueChange, comment: string): Promise<readonly string[]> {
   const { kind, name, value } = change;
   const state = await session.state();
-  const typed = knownResource(state, change.id);
-  const id = kind === "meta" ? (cloneOf(state, typed) ?? typed) : typed;
-  if (id !== typed) session.info(`${name} is kept on ${id}, the clone of ${typed}`);
-  if (value === undefined && !isWritten(state, { kind, id, name })) {
+  const requestedId = requireResource(state, change.id);
+  const id = kind === "meta" ? (cloneOf(state, requestedId) ?? requestedId) : requestedId;
+  if (id !== requestedId) session.info(`${name} is kept on ${id}, the clone of ${requestedId}`);
+  if (value === undefined && !isConfigured(state, { kind, id, name })) {
     await session.request(confirmationRequest(state));
     return [];
   }
@@ -76,7 +76,7 @@ function cloneOf({ revision }: ClusterState, id: string): string | undefined {
   return revision.configuration.resources.find((top) => top.kind === "clone" && top.child.id === id)?.id;
 }
 
-function isWritten({ revision }: ClusterState, { kind, id, name }: ValueChange): boolean {
+function isConfigured({ revision }: ClusterState, { kind, id, name }: ValueChange): boolean {
   const resource = allResources(revision.configuration).find((each) => each.id === id);
   const { values, sets } = KINDS[kind];
   const written: Partial<Record<typeof values, Values> & Record<typeof sets, readonly AttributeSet[]>> = resource ?? {};

@@ -8,22 +8,24 @@ import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 
 export const JOURNAL_FILE = "entries.json";
-const LARGEST_BYTES = 256 * 1024 * 1024;
+const MAX_BYTES = 256 * 1024 * 1024;
 
 /** Reads the journal from a report archive or directory. Throws CommandError. */
 export function readReportJournal(source: string): readonly JournalEntry[] {
   try {
-    const text = statSync(source).isDirectory() ? readFileSync(join(source, JOURNAL_FILE), "utf8") : unpacked(source);
+    const text = statSync(source).isDirectory()
+      ? readFileSync(join(source, JOURNAL_FILE), "utf8")
+      : extractJournal(source);
     return parseJournal(text);
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new CommandError(ExitCode.noInput, `${source} is no report of crm report: ${why}`);
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new CommandError(ExitCode.noInput, `${source} is no report of crm report: ${reason}`);
   }
 }
 
-function unpacked(archive: string): string {
+function extractJournal(archive: string): string {
   const args = ["-xzOf", archive, "--wildcards", `*/${JOURNAL_FILE}`];
-  const { status, stdout, stderr, error } = spawnSync("tar", args, { encoding: "utf8", maxBuffer: LARGEST_BYTES });
+  const { status, stdout, stderr, error } = spawnSync("tar", args, { encoding: "utf8", maxBuffer: MAX_BYTES });
   if (status !== 0) throw error ?? new Error(stderr.trim().replace(/\n.*/s, ""));
   return stdout;
 }

@@ -16,8 +16,8 @@ import { type Environment, refuseUnsupportedEnvironment } from "../common/cib-en
 import { asCommandError, CommandError, RequestError } from "../common/command-error.js";
 import { ExitCode, refusalExitCode } from "../common/exit-codes.js";
 import type { Terminal } from "../common/terminal.js";
-import { Draft } from "./pending-changes.js";
-import type { Shadow } from "./shadow-cib.js";
+import { PendingChanges } from "./pending-changes.js";
+import type { ShadowCib } from "./shadow-cib.js";
 
 export interface CommonOptions {
   readonly force: boolean;
@@ -48,40 +48,40 @@ export class Session {
   private client: ClusterClient | undefined;
   private changed = false;
   /** The version of the configuration that this session read last. */
-  private seen: RevisionVersion | undefined;
+  private lastVersion: RevisionVersion | undefined;
   /** The name of the active shadow CIB; undefined for the live configuration. */
   shadow: string | undefined;
   /** The report whose journal is read; undefined for the daemon's journal. */
   report: string | undefined;
   /** The filter that `crm history` applies. */
-  looking: Looking = {};
+  historyFilter: HistoryFilter = {};
   /** Synthetic events to apply before a simulation, as crm_simulate options. See crm/cibstatus.ts. */
-  whatIf: readonly string[] = [];
+  syntheticEvents: readonly string[] = [];
   /** A CIB file whose status replaces the live status in simulations. */
   statusFile: string | undefined;
   /** Applied to every response of the daemon. `crm report` uses it to redact what commands print. */
   filter = (response: Response): Response => response;
   /** The uncommitted configuration changes. */
-  readonly draft = new Draft(this);
+  readonly pendingChanges = new PendingChanges(this);
 
   constructor(
     readonly terminal: Terminal,
-    private given: CommonOptions,
+    private commandOptions: CommonOptions,
     /** The caller's environment. In the tool server it differs from `process.env`. */
     readonly environment: Environment = process.env,
   ) {
-    this.shadow = given.cib ?? (environment.CIB_shadow || undefined);
-    this.report = given.history;
+    this.shadow = commandOptions.cib ?? (environment.CIB_shadow || undefined);
+    this.report = commandOptions.history;
   }
 
   /** The options of the current command. */
   get options(): CommonOptions {
-    return this.given;
+    return this.commandOptions;
   }
 
   /** Starts the next command of a shell, which reuses the connection. */
   begin(options: CommonOptions): void {
-    this.given = options;
+    this.commandOptions = options;
     this.changed = false;
   }
 
@@ -91,17 +91,17 @@ export class Session {
   }
 
   info(text: string): void {
-    this.terminal.complain(`INFO: ${text}`);
+    this.terminal.printError(`INFO: ${text}`);
   }
 
   warn(text: string): void {
-    this.terminal.complain(`WARNING: ${text}`);
+    this.terminal.printError(`WARNING: ${text}`);
   }
 
   /** The cluster state, with the configuration of the active shadow CIB if there is one. */
   async state(): Promise<ClusterState> {
     const live = await this.liveState();
-    return this.shadow === undefined ? live : (await shadowOf(this.shadow)).inPlaceOf(live);
+    return this.shadow === undefined ? live : (await openShadow(this.shadow)).overlay(live);
   }
 
   async liveState(): Promise<ClusterState> {
@@ -138,7 +138,7 @@ export class Session {
   /** Sends a request and returns the daemon's message. With an active shadow CIB, applies it to the shadow instead. */
   async request(request: Request): Promise<string> {
     if (this.shadow === undefined) return this.requestLive(request);
-    await (await shadowOf(this.shadow)).carryOut(request, await this.liveState());
+    await (await openShadow(this.shadow)).apply(request, await this.liveState());
     return "";
   }
 
@@ -166,7 +166,7 @@ export class Session {
   }
 
   /** Runs an agent operation on the local node, bypassing the scheduler, and returns its result. */
-  async runByHand(
+  async runForcedOperation(
     request: Extract<Request, { kind: "force-operation" }>,
   ): Promise<Extract<Response, { kind: "operation" }>> {
     const response = await this.exchange(request);
@@ -182,7 +182,7 @@ export class Session {
 
   /** A random join token that is not yet recorded in the cluster. */
   async invite(): Promise<string> {
-    const response = await this.answered((client) => client.invite());
+    const response = await this.callClient((client) => client.invite());
     return response.kind === "done" ? response.message : "";
   }
 
@@ -200,12 +200,12 @@ export class Session {
     if (this.options.no) return false;
     if (this.options.yes || this.options.force) return true;
     if (!this.terminal.isTty) {
-      const why = `there is no terminal to ask on: "${question}?"; add --yes to mean it`;
-      throw new CommandError(ExitCode.unsafe, why);
+      const reason = `there is no terminal to ask on: "${question}?"; add --yes to mean it`;
+      throw new CommandError(ExitCode.unsafe, reason);
     }
-    for (const line of notice) this.terminal.complain(line);
+    for (const line of notice) this.terminal.printError(line);
     for (;;) {
-      const answer = (await this.terminal.ask(`${question} (y/n)? `))?.trim().toLowerCase();
+      const answer = (await this.terminal.prompt(`${question} (y/n)? `))?.trim().toLowerCase();
       if (answer === undefined || ["n", "no"].includes(answer)) return false;
       if (["y", "yes"].includes(answer)) return true;
     }
@@ -223,20 +223,21 @@ export class Session {
   }
 
   private async exchange(request: Request): Promise<Response> {
-    const began = performance.now();
+    const start = performance.now();
     const { submit } = await import("../../client/submit.js");
-    if (!this.seen && REQUEST_CLASSES[request.kind] === "revision") await this.liveState().catch(() => undefined);
-    const response = await submit(() => this.connect(), request, this.seen ?? NO_REVISION.version);
+    if (!this.lastVersion && REQUEST_CLASSES[request.kind] === "revision")
+      await this.liveState().catch(() => undefined);
+    const response = await submit(() => this.connect(), request, this.lastVersion ?? NO_REVISION.version);
     if (response.kind === "refused") throw new RequestError(response.code, response.message);
-    if (response.kind === "state") this.seen = response.state.revision.version;
+    if (response.kind === "state") this.lastVersion = response.state.revision.version;
     if (this.options.debug) {
-      const ms = (performance.now() - began).toFixed(1);
-      this.terminal.complain(`DEBUG: ${request.kind}: ${response.kind} after ${ms} ms`);
+      const ms = (performance.now() - start).toFixed(1);
+      this.terminal.printError(`DEBUG: ${request.kind}: ${response.kind} after ${ms} ms`);
     }
     return this.filter(response);
   }
 
-  private async answered(ask: (client: ClusterClient) => Promise<Response>): Promise<Response> {
+  private async callClient(ask: (client: ClusterClient) => Promise<Response>): Promise<Response> {
     const response = await this.connect()
       .then(ask)
       .catch((error: unknown) => {
@@ -256,18 +257,18 @@ export class Session {
   }
 }
 
-async function shadowOf(name: string): Promise<Shadow> {
-  return new (await import("./shadow-cib.js")).Shadow(name);
+async function openShadow(name: string): Promise<ShadowCib> {
+  return new (await import("./shadow-cib.js")).ShadowCib(name);
 }
 
 export function connectionError(error: unknown): CommandError {
   if (error instanceof CommandError) return error;
-  const why = error instanceof Error ? error.message : String(error);
-  return new CommandError(ExitCode.disconnected, `Connection to cluster failed: ${why}`);
+  const reason = error instanceof Error ? error.message : String(error);
+  return new CommandError(ExitCode.disconnected, `Connection to cluster failed: ${reason}`);
 }
 
 /** The settings of `crm history limit`, `detail` and `exclude`. */
-export interface Looking {
+export interface HistoryFilter {
   /** The time range, as the user typed it. */
   readonly from?: string;
   readonly to?: string;

@@ -24,21 +24,21 @@ import { ExitCode, refusalExitCode } from "../common/exit-codes.js";
 const PREFIX = "shadow.";
 const STATUS_PREFIX = "status.";
 
-export class Shadow {
+export class ShadowCib {
   constructor(readonly name: string) {
     if (!/^[\w.-]+$/.test(name)) throw usageError(`'${name}' is no name for a shadow: letters, digits, . - _`);
   }
 
   get path(): string {
-    return join(directory(), `${PREFIX}${this.name}`);
+    return join(shadowDirectory(), `${PREFIX}${this.name}`);
   }
 
   private get statusPath(): string {
-    return join(directory(), `${STATUS_PREFIX}${this.name}`);
+    return join(shadowDirectory(), `${STATUS_PREFIX}${this.name}`);
   }
 
   /** Returns `live` with this shadow's configuration and, if one was saved, its status. */
-  async inPlaceOf(live: ClusterState): Promise<ClusterState> {
+  async overlay(live: ClusterState): Promise<ClusterState> {
     const { readCib } = await import("../../formats/cib-xml/reader.js");
     const { configuration: read, attributes, problems } = readCib(await this.text(), this.path, { notes: false });
     if (problems.length > 0) throw new CommandError(ExitCode.data, problems.map(formatProblem).join("\n"));
@@ -56,8 +56,8 @@ export class Shadow {
     try {
       return parseSavedStatus(text);
     } catch (error) {
-      const again = `make it again: crm cib new ${this.name} withstatus force`;
-      throw new CommandError(ExitCode.data, `${this.statusPath} is damaged (${(error as Error).message}): ${again}`);
+      const advice = `make it again: crm cib new ${this.name} withstatus force`;
+      throw new CommandError(ExitCode.data, `${this.statusPath} is damaged (${(error as Error).message}): ${advice}`);
     }
   }
 
@@ -86,7 +86,7 @@ export class Shadow {
     const { printCib } = await import("../../formats/cib-xml/printer.js");
     const text = printCib(configuration, { nodeIds: nodeIdsByName(layout), version: from });
     try {
-      await mkdir(directory(), { recursive: true, mode: 0o700 });
+      await mkdir(shadowDirectory(), { recursive: true, mode: 0o700 });
       await writePrivate(this.path, text);
     } catch (error) {
       throw new CommandError(ExitCode.cannotCreate, `cannot write ${this.path}: ${(error as Error).message}`);
@@ -100,10 +100,10 @@ export class Shadow {
   }
 
   /** Applies a configuration request to the shadow CIB. Throws a usage error for any other request. */
-  async carryOut(request: Request, live: ClusterState): Promise<void> {
+  async apply(request: Request, live: ClusterState): Promise<void> {
     if (request.kind === "confirm-configuration") return;
-    const here = await this.inPlaceOf(live);
-    const { version, configuration } = here.revision;
+    const state = await this.overlay(live);
+    const { version, configuration } = state.revision;
     if (request.kind === "replace-configuration") return this.write(request.configuration, version, live);
     if (request.kind !== "edit")
       throw usageError(
@@ -123,7 +123,7 @@ function withoutPlainNodes(configuration: Configuration): Configuration {
 
 /** CIB_shadow_dir may be shared, so this never writes into an existing file or through a link. */
 async function writePrivate(path: string, text: string): Promise<void> {
-  const temporary = join(directory(), `.${crypto.randomUUID()}`);
+  const temporary = join(shadowDirectory(), `.${crypto.randomUUID()}`);
   try {
     await writeFile(temporary, text, { mode: 0o600, flag: "wx" });
     await rename(temporary, path);
@@ -132,11 +132,11 @@ async function writePrivate(path: string, text: string): Promise<void> {
   }
 }
 
-function directory(): string {
+function shadowDirectory(): string {
   return process.env.CIB_shadow_dir || join(homedir(), ".cib");
 }
 
 export async function shadowNames(): Promise<readonly string[]> {
-  const files = await readdir(directory()).catch(() => []);
+  const files = await readdir(shadowDirectory()).catch(() => []);
   return files.flatMap((file) => (file.startsWith(PREFIX) ? [file.slice(PREFIX.length)] : [])).sort();
 }

@@ -10,7 +10,7 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { problemText } from "../../formats/common/problem.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { agentIssues, changedResources, issuesIn } from "./configuration-issues.js";
+import { changedResources, findAgentIssues, findIssues } from "./configuration-issues.js";
 import type { CommandContext } from "./session.js";
 
 /**
@@ -32,10 +32,10 @@ export async function validateAndStage(
 /** Omits issues that existed before, so that they do not block an unrelated change. */
 async function newIssues(before: ClusterState, after: Configuration, checkAgents: boolean): Promise<readonly Issue[]> {
   const { configuration } = before.revision;
-  const fromAgents = checkAgents ? await agentIssues(changedResources(after, configuration), after) : [];
-  const old = fromAgents.length > 0 ? await agentIssues(configuration) : [];
-  const known = new Set([...issuesIn(configuration, before), ...old].map(problemText));
-  return [...issuesIn(after, before), ...fromAgents].filter((issue) => !known.has(problemText(issue)));
+  const fromAgents = checkAgents ? await findAgentIssues(changedResources(after, configuration), after) : [];
+  const old = fromAgents.length > 0 ? await findAgentIssues(configuration) : [];
+  const known = new Set([...findIssues(configuration, before), ...old].map(problemText));
+  return [...findIssues(after, before), ...fromAgents].filter((issue) => !known.has(problemText(issue)));
 }
 
 /** Stages a configuration that has already been validated, and prints its warnings. */
@@ -48,8 +48,8 @@ export async function stageChange(
 ): Promise<number> {
   for (const warning of warnings) session.warn(warning);
   if (isDeepStrictEqual(after, before.revision.configuration)) {
-    session.draft.keep(before);
+    session.pendingChanges.confirmUnchanged(before);
     session.info("the configuration is already up to date; nothing was changed");
-  } else session.draft.change(before, after, line, replaceAll);
+  } else session.pendingChanges.stage(before, after, line, replaceAll);
   return ExitCode.ok;
 }

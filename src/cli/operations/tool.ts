@@ -16,7 +16,7 @@ import {
   refuseUnsupportedOptions,
   VERSION_OPTION,
 } from "../common/command-line.js";
-import type { Answer } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";
@@ -24,7 +24,7 @@ import { type Environment, Session } from "./session.js";
 
 export interface Tool extends ProgramSpec {
   /** Returns the output to print, or an exit code if the tool has printed everything itself. */
-  readonly run: (options: ParsedOptions, session: Session) => Promise<Answer | number>;
+  readonly run: (options: ParsedOptions, session: Session) => Promise<CommandOutput | number>;
 }
 
 /** The streams and environment of an invocation: this process's, or those of an agent that calls the tool server. */
@@ -91,13 +91,13 @@ async function runAndPrint(
   }
 }
 
-async function runInSession(tool: Tool, options: ParsedOptions, caller: Caller): Promise<Answer | number> {
+async function runInSession(tool: Tool, options: ParsedOptions, caller: Caller): Promise<CommandOutput | number> {
   const common = { force: options.has("force"), yes: true, no: false, wait: false, colour: false };
   const session = new Session(caller.terminal, common, caller.environment);
   try {
     return await session.runCommand(async () => {
       const result = await tool.run(options, session);
-      await session.draft.commit();
+      await session.pendingChanges.commit();
       return result;
     });
   } finally {
@@ -106,9 +106,9 @@ async function runInSession(tool: Tool, options: ParsedOptions, caller: Caller):
 }
 
 function reportError({ name }: Tool, error: CommandError, terminal: Terminal): number {
-  for (const line of errorLines(error)) terminal.complain(`${name}: ${line}`);
+  for (const line of errorLines(error)) terminal.printError(`${name}: ${line}`);
   // Debian's VirtualDomain agent looks for this text to tell an unreachable cluster from a missing value.
-  if (error.exitCode === ExitCode.disconnected) terminal.complain(`${name}: not connected`);
+  if (error.exitCode === ExitCode.disconnected) terminal.printError(`${name}: not connected`);
   return error.exitCode;
 }
 

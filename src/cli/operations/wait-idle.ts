@@ -14,10 +14,10 @@ import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "./session.js";
 
 const QUIET_MS = 1000;
-const LIMIT_MS = 300_000;
+const TIMEOUT_MS = 300_000;
 
 /** Describes the work in flight as far as this node knows. Returns undefined if the cluster is idle. */
-export function underWay(state: ClusterState): string | undefined {
+export function describeActivity(state: ClusterState): string | undefined {
   if (state.dc === undefined) return "the cluster has no DC";
   if (state.status.schedulerError !== undefined) return describeSchedulerError(state.status.schedulerError);
   const [wish] = state.status.oneShotRequests;
@@ -37,45 +37,45 @@ function pendingOperation(state: ClusterState): string | undefined {
   return undefined;
 }
 
-export async function waitUntilSettled(session: Session): Promise<void> {
-  await followStates(session, underWay);
+export async function waitUntilIdle(session: Session): Promise<void> {
+  await waitUntilQuiet(session, describeActivity);
 }
 
 /**
  * Watches the cluster until `busy` has returned undefined for QUIET_MS, and returns the last state. `busy` is called
  * once per state, in order. Throws CommandError (exit code 124) after five minutes.
  */
-export async function followStates(
+export async function waitUntilQuiet(
   session: Session,
   busy: (state: ClusterState) => string | undefined,
 ): Promise<ClusterState> {
   const states = session.states()[Symbol.asyncIterator]();
-  const deadline = performance.now() + LIMIT_MS;
+  const deadline = performance.now() + TIMEOUT_MS;
   let next = states.next();
   let last: ClusterState | undefined;
   let quietSince: number | undefined;
-  let doing: string | undefined;
+  let activity: string | undefined;
   for (;;) {
     const until = quietSince === undefined ? deadline : quietSince + QUIET_MS;
-    const seen = await within(next, until - performance.now());
-    if (seen === "late" && last && quietSince !== undefined) return last;
-    if (seen === "late")
-      throw new CommandError(ExitCode.timeout, `gave up waiting after ${LIMIT_MS / 1000}s: ${doing}`);
-    if (seen.done) throw new CommandError(ExitCode.disconnected, "the connection to the daemon ended while waiting");
-    last = seen.value;
-    doing = busy(last);
-    quietSince = doing === undefined ? (quietSince ?? performance.now()) : undefined;
+    const result = await withTimeout(next, until - performance.now());
+    if (result === "late" && last && quietSince !== undefined) return last;
+    if (result === "late")
+      throw new CommandError(ExitCode.timeout, `gave up waiting after ${TIMEOUT_MS / 1000}s: ${activity}`);
+    if (result.done) throw new CommandError(ExitCode.disconnected, "the connection to the daemon ended while waiting");
+    last = result.value;
+    activity = busy(last);
+    quietSince = activity === undefined ? (quietSince ?? performance.now()) : undefined;
     next = states.next();
   }
 }
 
-export async function within<T>(promise: Promise<T>, ms: number): Promise<T | "late"> {
+export async function withTimeout<T>(promise: Promise<T>, ms: number): Promise<T | "late"> {
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<"late">((resolve) => {
+  const timeout = new Promise<"late">((resolve) => {
     timer = setTimeout(() => resolve("late"), Math.max(0, ms));
   });
   try {
-    return await Promise.race([promise, late]);
+    return await Promise.race([promise, timeout]);
   } finally {
     clearTimeout(timer);
   }

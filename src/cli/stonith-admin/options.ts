@@ -27,7 +27,7 @@ export type AdminTask =
   | { readonly kind: "history"; readonly node: string; readonly all: boolean }
   | { readonly kind: "last"; readonly node: string }
   | { readonly kind: "validate"; readonly agent: string; readonly params: Readonly<Record<string, string>> }
-  | { readonly kind: "shoot"; readonly node: string; readonly action: FencingAction; readonly how: ShotOptions }
+  | { readonly kind: "shoot"; readonly node: string; readonly action: FencingAction; readonly how: FencingOptions }
   /** `node` is `*` for all nodes. */
   | { readonly kind: "tidy"; readonly node: string }
   | {
@@ -41,7 +41,7 @@ export type AdminTask =
   | { readonly kind: "level"; readonly target: string; readonly index: number; readonly devices: readonly string[] }
   | { readonly kind: "confirm"; readonly node: string };
 
-export interface ShotOptions {
+export interface FencingOptions {
   /** Skip fencing if the node was fenced within this time. */
   readonly toleranceMs: Millis;
   readonly delayMs: Millis;
@@ -115,14 +115,14 @@ const STONITH_ADMIN: ProgramSpec = {
 export function readAdminOptions(argv: readonly string[]): AdminOptions {
   const options = parseOptions(STONITH_ADMIN, argv);
   refuseUnsupportedOptions(STONITH_ADMIN, options);
-  return { task: readTask(options), timeoutMs: seconds(options, "timeout", 120), quiet: options.has("quiet") };
+  return { task: readTask(options), timeoutMs: readSeconds(options, "timeout", 120), quiet: options.has("quiet") };
 }
 
 function readTask(options: ParsedOptions): AdminTask {
   const tag = options.get("tag");
-  const how: ShotOptions = {
-    toleranceMs: seconds(options, "tolerance", 0),
-    delayMs: seconds(options, "delay", 0),
+  const how: FencingOptions = {
+    toleranceMs: readSeconds(options, "tolerance", 0),
+    delayMs: readSeconds(options, "delay", 0),
     ...(tag === undefined ? {} : { tag }),
   };
   const all = options.has("verbose") || options.has("device");
@@ -133,19 +133,19 @@ function readTask(options: ParsedOptions): AdminTask {
     "list-registered": () => ({ kind: "registered" }),
     list: (node) => ({ kind: "devices-for", node }),
     "list-targets": (device) => ({ kind: "targets-of", device }),
-    metadata: () => ({ kind: "metadata", agent: agentOf(options) }),
+    metadata: () => ({ kind: "metadata", agent: readAgent(options) }),
     query: (device) => ({ kind: "query", device }),
     history: (node) => (options.has("cleanup") ? { kind: "tidy", node } : { kind: "history", node, all }),
     last: (node) => ({ kind: "last", node }),
-    validate: () => ({ kind: "validate", agent: agentOf(options), params: readParams(options) }),
+    validate: () => ({ kind: "validate", agent: readAgent(options), params: readParams(options) }),
     fence: (node) => ({ kind: "shoot", node, action: "off", how }),
     reboot: (node) => ({ kind: "shoot", node, action: "reboot", how }),
     unfence: (node) => ({ kind: "shoot", node, action: "on", how }),
     confirm: (node) => ({ kind: "confirm", node }),
-    register: (device) => ({ kind: "register", device, agent: agentOf(options), params: readParams(options) }),
+    register: (device) => ({ kind: "register", device, agent: readAgent(options), params: readParams(options) }),
     deregister: (device) => ({ kind: "deregister", device }),
-    "register-level": (target) => ({ kind: "level", target, index: levelOf(options), devices: devicesOf(options) }),
-    "deregister-level": (target) => ({ kind: "level", target, index: levelOf(options), devices: [] }),
+    "register-level": (target) => ({ kind: "level", target, index: readLevel(options), devices: readDevices(options) }),
+    "deregister-level": (target) => ({ kind: "level", target, index: readLevel(options), devices: [] }),
   };
   const command = selectCommand(options, Object.keys(commands)) ?? "";
   const task = commands[command]?.(options.get(command) ?? "");
@@ -153,20 +153,20 @@ function readTask(options: ParsedOptions): AdminTask {
   return task;
 }
 
-function agentOf(options: ParsedOptions): string {
+function readAgent(options: ParsedOptions): string {
   const name = options.get("agent");
   if (name === undefined) throw usageError("which agent? add --agent NAME");
   return name.replace(/^stonith:/, "");
 }
 
-function levelOf(options: ParsedOptions): number {
+function readLevel(options: ParsedOptions): number {
   const index = options.get("index");
   if (index === undefined) throw usageError("which level? add --index 1 to 9");
   if (!/^[1-9]$/.test(index)) throw usageError(`--index ${index}: 1 to 9`);
   return Number(index);
 }
 
-function devicesOf(options: ParsedOptions): readonly string[] {
+function readDevices(options: ParsedOptions): readonly string[] {
   const devices = options.all("device").filter((device) => device !== "");
   if (devices.length === 0) throw usageError("with which devices? add --device ID");
   return devices;
@@ -174,15 +174,15 @@ function devicesOf(options: ParsedOptions): readonly string[] {
 
 function readParams(options: ParsedOptions): Readonly<Record<string, string>> {
   return Object.fromEntries(
-    options.all("option").map((word) => {
-      const at = word.indexOf("=");
-      if (at < 1) throw usageError(`'${word}' is no parameter: NAME=VALUE`);
-      return [word.slice(0, at), word.slice(at + 1)];
+    options.all("option").map((pair) => {
+      const at = pair.indexOf("=");
+      if (at < 1) throw usageError(`'${pair}' is no parameter: NAME=VALUE`);
+      return [pair.slice(0, at), pair.slice(at + 1)];
     }),
   );
 }
 
-function seconds(options: ParsedOptions, name: string, defaultSeconds: number): Millis {
+function readSeconds(options: ParsedOptions, name: string, defaultSeconds: number): Millis {
   const text = options.get(name) ?? String(defaultSeconds);
   if (!/^\d{1,6}$/.test(text)) throw usageError(`--${name} ${text}: whole seconds`);
   return Number(text) * 1000;

@@ -4,7 +4,7 @@ import { formatLevelTarget } from "../../core/cib/configuration.js";
 import { noSuchObject } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { runCrmLine } from "../crm/main.js";
-import { knownDevice, knownNode } from "../operations/object-names.js";
+import { requireDevice, requireNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 import type { AdminTask } from "./options.js";
 
@@ -25,7 +25,7 @@ export async function register(
 }
 
 export async function deregister(session: Session, device: string): Promise<number> {
-  knownDevice(await session.state(), device);
+  requireDevice(await session.state(), device);
   return configure(session, ["delete", device]);
 }
 
@@ -38,8 +38,8 @@ export async function changeLevel(session: Session, task: Extract<AdminTask, { k
   const { target, index, devices } = task;
   const state = await session.state();
   const { configuration } = state.revision;
-  const level: FencingLevel = { ...targetOf(target), index, devices };
-  if (level.target !== "") knownNode(state, level.target);
+  const level: FencingLevel = { ...parseTarget(target), index, devices };
+  if (level.target !== "") requireNode(state, level.target);
   const others = configuration.fencingTopology.filter((other) => {
     return other.index !== index || formatLevelTarget(other) !== formatLevelTarget(level);
   });
@@ -50,17 +50,17 @@ export async function changeLevel(session: Session, task: Extract<AdminTask, { k
     ...configuration,
     fencingTopology: devices.length > 0 ? [...others, level] : others,
   };
-  const what =
+  const comment =
     devices.length > 0
       ? `fencing level ${index} of ${target}: ${devices.join(" ")}`
       : `no fencing level ${index} of ${target}`;
-  session.draft.change(state, changed, what);
-  await session.draft.commit();
+  session.pendingChanges.stage(state, changed, comment);
+  await session.pendingChanges.commit();
   return ExitCode.ok;
 }
 
 /** Parses a level's target: NODE, @PATTERN or NAME=VALUE. */
-function targetOf(text: string): Pick<FencingLevel, "target" | "targetPattern" | "targetAttribute"> {
+function parseTarget(text: string): Pick<FencingLevel, "target" | "targetPattern" | "targetAttribute"> {
   if (text.startsWith("@")) return { target: "", targetPattern: text.slice(1) };
   const at = text.indexOf("=");
   if (at < 1) return { target: text };

@@ -18,13 +18,13 @@ import { plainText } from "../../status/text/lines.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
-import { shoot } from "../operations/fence.js";
-import { knownDevice, knownNode } from "../operations/object-names.js";
+import { fenceNode } from "../operations/fence.js";
+import { requireDevice, requireNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 import type { AdminOptions, AdminTask } from "./options.js";
 import { changeLevel, deregister, register } from "./registration.js";
 
-export async function doTask(session: Session, { task, timeoutMs, quiet }: AdminOptions): Promise<number> {
+export async function runTask(session: Session, { task, timeoutMs, quiet }: AdminOptions): Promise<number> {
   switch (task.kind) {
     case "version":
       session.print([`stonith_admin ${await packageVersion()}`]);
@@ -54,7 +54,7 @@ export async function doTask(session: Session, { task, timeoutMs, quiet }: Admin
     case "shoot":
       return fence(session, task, timeoutMs);
     case "tidy": {
-      const node = task.node === "*" ? undefined : knownNode(await session.state(), task.node);
+      const node = task.node === "*" ? undefined : requireNode(await session.state(), task.node);
       session.info(await session.request({ kind: "clear-fencing-history", ...(node === undefined ? {} : { node }) }));
       return ExitCode.ok;
     }
@@ -65,7 +65,7 @@ export async function doTask(session: Session, { task, timeoutMs, quiet }: Admin
     case "level":
       return changeLevel(session, task);
     case "confirm": {
-      const node = knownNode(await session.state(), task.node);
+      const node = requireNode(await session.state(), task.node);
       session.info(await session.request({ kind: "confirm-fenced", node }));
       return ExitCode.ok;
     }
@@ -76,9 +76,9 @@ export async function doTask(session: Session, { task, timeoutMs, quiet }: Admin
 
 // ---- lists ----
 
-function list(session: Session, names: readonly string[], what: string, quiet: boolean): number {
+function list(session: Session, names: readonly string[], noun: string, quiet: boolean): number {
   session.print(names);
-  if (!quiet) session.print([`${names.length} ${what}${names.length === 1 ? "" : "s"} found`]);
+  if (!quiet) session.print([`${names.length} ${noun}${names.length === 1 ? "" : "s"} found`]);
   return ExitCode.ok;
 }
 
@@ -94,34 +94,34 @@ function deviceIds({ revision }: ClusterState): string[] {
 
 async function devicesFor(session: Session, name: string, quiet: boolean): Promise<number> {
   const state = await session.state();
-  const node = knownNode(state, name);
-  const able: string[] = [];
+  const node = requireNode(state, name);
+  const devices: string[] = [];
   for (const { id } of fenceDevices(state.revision.configuration))
-    if (await reaches(session, state, id, node)) able.push(id);
-  return list(session, able, "fence device", quiet);
+    if (await canFence(session, state, id, node)) devices.push(id);
+  return list(session, devices, "fence device", quiet);
 }
 
 async function targetsOf(session: Session, device: string): Promise<string[]> {
   const state = await session.state();
   const targets: string[] = [];
   for (const node of sortedKeys(state.layout.nodes))
-    if (await reaches(session, state, device, node)) targets.push(node);
+    if (await canFence(session, state, device, node)) targets.push(node);
   return targets;
 }
 
 /** Whether the device can fence the node, according to its parameters or its agent. False if the agent fails. */
-async function reaches(session: Session, state: ClusterState, id: string, node: string): Promise<boolean> {
-  const device = knownDevice(state, id);
-  const known = reachOf(device, node);
-  if (known.kind !== "ask") return known.kind === "yes";
-  const question = { kind: "query-device", device: id, query: known.action, node } as const;
+async function canFence(session: Session, state: ClusterState, id: string, node: string): Promise<boolean> {
+  const device = requireDevice(state, id);
+  const reach = reachOf(device, node);
+  if (reach.kind !== "ask") return reach.kind === "yes";
+  const question = { kind: "query-device", device: id, query: reach.action, node } as const;
   const output = await session.request(question).catch((error: unknown) => {
     if (error instanceof CommandError && error.exitCode === ExitCode.error) return undefined;
     throw error;
   });
   if (output === undefined) return false;
   const result = { kind: "exited", rc: 0, output, exitReason: "", execMs: 0 } as const;
-  const answers: DeviceAnswers = withAnswer(undefined, known.action, node, result);
+  const answers: DeviceAnswers = withAnswer(undefined, reach.action, node, result);
   return reachOf(device, node, answers).kind === "yes";
 }
 
@@ -152,8 +152,8 @@ async function validate(
   const configuration = { ...EMPTY_CONFIGURATION, resources: [device] };
   const issues = checkAgainstAgents(configuration, await lookUpAgents(configuration));
   const errors = issues.filter(({ severity }) => severity === "error");
-  const verdict = errors.length === 0 ? "succeeded" : "failed";
-  if (!quiet) session.print([...issues.map(({ message }) => message), `Validation of ${type} ${verdict}`]);
+  const result = errors.length === 0 ? "succeeded" : "failed";
+  if (!quiet) session.print([...issues.map(({ message }) => message), `Validation of ${type} ${result}`]);
   return errors.length === 0 ? ExitCode.ok : ExitCode.error;
 }
 
@@ -161,7 +161,7 @@ async function validate(
 
 async function history(session: Session, name: string, all: boolean, quiet: boolean): Promise<number> {
   const state = await session.state();
-  const onlyNode = name === "*" ? undefined : knownNode(state, name);
+  const onlyNode = name === "*" ? undefined : requireNode(state, name);
   if (quiet) {
     const times = state.status.fencing.filter(({ target }) => onlyNode === undefined || target === onlyNode);
     session.print(times.map(({ time }) => String(Math.floor(time / 1000))));
@@ -174,26 +174,32 @@ async function history(session: Session, name: string, all: boolean, quiet: bool
 
 async function last(session: Session, name: string, quiet: boolean): Promise<number> {
   const state = await session.state();
-  const node = knownNode(state, name);
-  const proof = lastProof(state.status.fencing, node);
-  if (quiet) session.print([proof ? String(Math.floor(proof.time / 1000)) : "0"]);
-  else session.print([`Node ${node} last fenced at: ${proof ? formatDate(proof.time) : "never, as far as is known"}`]);
+  const node = requireNode(state, name);
+  const record = lastProof(state.status.fencing, node);
+  if (quiet) session.print([record ? String(Math.floor(record.time / 1000)) : "0"]);
+  else
+    session.print([`Node ${node} last fenced at: ${record ? formatDate(record.time) : "never, as far as is known"}`]);
   return ExitCode.ok;
 }
 
 // ---- fencing ----
 
-type ShotTask = Extract<AdminTask, { kind: "shoot" }>;
+type FenceTask = Extract<AdminTask, { kind: "shoot" }>;
 
 /** Fences without asking for confirmation, as Pacemaker's stonith_admin does. */
-async function fence(session: Session, task: ShotTask, limitMs: number): Promise<number> {
+async function fence(session: Session, task: FenceTask, limitMs: number): Promise<number> {
   const state = await session.state();
-  const node = knownNode(state, task.node);
+  const node = requireNode(state, task.node);
   const recent = lastProof(state.status.fencing, node);
   const { toleranceMs, delayMs, tag } = task.how;
   if (task.action !== "on" && recent && Date.now() - recent.time < toleranceMs) return ExitCode.ok;
   await setTimeout(delayMs);
-  const record = await shoot(session, { node, action: task.action, limitMs, ...(tag === undefined ? {} : { tag }) });
+  const record = await fenceNode(session, {
+    node,
+    action: task.action,
+    timeoutMs: limitMs,
+    ...(tag === undefined ? {} : { tag }),
+  });
   if (record.state === "succeeded") return ExitCode.ok;
   throw new CommandError(ExitCode.error, `${task.action} of ${node} failed: ${record.reason}`);
 }

@@ -4,11 +4,11 @@ import { sortedKeys } from "../../core/model/names.js";
 import { element } from "../../formats/xml/element.js";
 import { noSuchObject, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { Answer } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
 import { type Caller, runTool, type Tool, targetNode } from "../operations/tool.js";
-import { attributeOf, changeAttribute } from "./node-attribute.js";
+import { changeAttribute, readAttribute } from "./node-attribute.js";
 
 const COMMANDS = ["update", "update-both", "update-delay", "query", "delete", "refresh"] as const;
 
@@ -49,7 +49,7 @@ export function attrdUpdater(argv: readonly string[], caller?: Caller): Promise<
   return runTool(ATTRD_UPDATER, argv, caller);
 }
 
-async function run(options: ParsedOptions, session: Session): Promise<Answer | number> {
+async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
   const command = selectCommand(options, COMMANDS);
   if (command === undefined) throw usageError("what to do with it? --update VALUE, --query or --delete");
   if (command === "refresh" || command === "update-delay") return ExitCode.ok;
@@ -57,11 +57,11 @@ async function run(options: ParsedOptions, session: Session): Promise<Answer | n
   if (!name) throw usageError("the name of the attribute is missing: --name NAME");
   if (command === "query") return query(options, name, session);
   const value = command === "delete" ? undefined : options.get(command);
-  await changeAttribute(session, await targetNode(options, session), name, "reboot", value, delay(options));
+  await changeAttribute(session, await targetNode(options, session), name, "reboot", value, readDelay(options));
   return ExitCode.ok;
 }
 
-function delay(options: ParsedOptions): number {
+function readDelay(options: ParsedOptions): number {
   const text = options.get("delay");
   if (text === undefined) return 0;
   const ms = parseDuration(text);
@@ -69,11 +69,11 @@ function delay(options: ParsedOptions): number {
   return ms;
 }
 
-async function query(options: ParsedOptions, name: string, session: Session): Promise<Answer> {
+async function query(options: ParsedOptions, name: string, session: Session): Promise<CommandOutput> {
   const state = await session.state();
   const nodes = options.has("all") ? sortedKeys(state.layout.nodes) : [options.get("node") ?? state.self];
   const found = nodes.flatMap((host) => {
-    const value = attributeOf(state, host, name, "reboot");
+    const value = readAttribute(state, host, name, "reboot");
     return value === undefined ? [] : [{ name, host, value }];
   });
   if (found.length === 0) throw noSuchObject(`there is no attribute ${name}`);

@@ -15,7 +15,7 @@ import { printXml } from "../../formats/xml/printer.js";
 import { formatDate } from "../../status/text/date.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { Answer } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
 import { runTool, type Tool } from "../operations/tool.js";
@@ -89,12 +89,12 @@ export function cibadmin(argv: readonly string[]): Promise<number> {
   return runTool(CIBADMIN, argv);
 }
 
-async function run(options: ParsedOptions, session: Session): Promise<Answer | number> {
+async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
   switch (selectCommand(options, ["query", "erase", "empty"])) {
     case "query":
       return query(options, await session.state());
     case "empty":
-      return textAnswer(printCib(EMPTY_CONFIGURATION));
+      return textOutput(printCib(EMPTY_CONFIGURATION));
     case "erase":
       return erase(options, session);
     case undefined:
@@ -102,7 +102,7 @@ async function run(options: ParsedOptions, session: Session): Promise<Answer | n
   }
 }
 
-function query(options: ParsedOptions, state: ClusterState): Answer {
+function query(options: ParsedOptions, state: ClusterState): CommandOutput {
   const { version, time, author, configuration } = state.revision;
   // The scheduler input has secrets resolved, so print the stored configuration instead.
   const cib = schedulerInputElement(
@@ -115,12 +115,12 @@ function query(options: ParsedOptions, state: ClusterState): Answer {
       "update-user": author,
     },
   );
-  const found = sectionOf(cib, options.get("scope"));
+  const found = findSection(cib, options.get("scope"));
   const shown = options.has("no-children") ? { ...found, children: [] } : found;
-  return { ...textAnswer(printXml(shown)), xml: [shown] };
+  return { ...textOutput(printXml(shown)), xml: [shown] };
 }
 
-function sectionOf(cib: XmlElement, name: string | undefined): XmlElement {
+function findSection(cib: XmlElement, name: string | undefined): XmlElement {
   if (name === undefined || name === "cib") return cib;
   const configuration = childOf(cib, "configuration");
   const found = [childOf(cib, name), childOf(configuration, name)].find((each) => each !== undefined);
@@ -131,7 +131,7 @@ function sectionOf(cib: XmlElement, name: string | undefined): XmlElement {
   );
 }
 
-function textAnswer(text: string): Answer {
+function textOutput(text: string): CommandOutput {
   return { lines: text.trimEnd().split("\n"), xml: [] };
 }
 
@@ -142,7 +142,7 @@ async function erase(options: ParsedOptions, session: Session): Promise<number> 
       "this removes every resource, constraint and option; add --force to mean it",
     );
   const { validateAndStage } = await import("../operations/staging.js");
-  const state = await session.draft.state();
+  const state = await session.pendingChanges.state();
   const { nodes } = state.revision.configuration;
   return validateAndStage({ session, line: "cibadmin --erase" }, state, { ...EMPTY_CONFIGURATION, nodes }, true);
 }

@@ -44,23 +44,23 @@ async function run(options: ParsedOptions, session: Session): Promise<number> {
   const command = selectCommand(options, ["status", "list", "monitor"]);
   if (command === "monitor") return monitor(session);
   const state = await session.state();
-  const forPrograms = options.has("parsable");
-  session.print(command === "list" ? memberLines(state, forPrograms) : quorumToolLines(state, Date.now(), forPrograms));
+  const parsable = options.has("parsable");
+  session.print(command === "list" ? memberLines(state, parsable) : quorumToolLines(state, Date.now(), parsable));
   return command === "list" || state.quorate ? ExitCode.ok : NOT_QUORATE;
 }
 
 /** Prints the quorum status whenever it changes, until the connection is lost. */
 async function monitor(session: Session): Promise<number> {
-  let shown = "";
+  let lastKey = "";
   for await (const state of session.states()) {
-    const facts = factsOf(state);
-    if (facts !== shown) session.print([...quorumToolLines(state, Date.now()), ""]);
-    shown = facts;
+    const key = changeKey(state);
+    if (key !== lastKey) session.print([...quorumToolLines(state, Date.now()), ""]);
+    lastKey = key;
   }
   return ExitCode.disconnected;
 }
 
 /** A key that changes whenever the output would, apart from its date. */
-function factsOf({ view, quorate, quorumNote, layout }: ClusterState): string {
+function changeKey({ view, quorate, quorumNote, layout }: ClusterState): string {
   return JSON.stringify([memberNames(view), quorate, quorumNote, nodesById(layout), layout]);
 }

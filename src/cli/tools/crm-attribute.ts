@@ -12,11 +12,11 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
 import { noSuchObject, notSupported, usageError } from "../common/command-error.js";
 import { ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { Answer } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Environment, Session } from "../operations/session.js";
 import { type Caller, runTool, type Tool, targetNode } from "../operations/tool.js";
-import { attributeOf, changeAttribute, type Lifetime, own, readLifetime } from "./node-attribute.js";
+import { changeAttribute, type Lifetime, ownValue, readAttribute, readLifetime } from "./node-attribute.js";
 
 const COMMANDS = ["query", "update", "delete"] as const;
 
@@ -76,7 +76,7 @@ export function crmMaster(argv: readonly string[], caller?: Caller): Promise<num
 }
 
 /** The value to query or change. */
-type Subject =
+type Target =
   | { readonly kind: "node"; readonly name: string; readonly lifetime: Lifetime }
   /** All node attributes whose names match. */
   | { readonly kind: "pattern"; readonly name: string; readonly pattern: Pattern; readonly lifetime: Lifetime }
@@ -84,15 +84,15 @@ type Subject =
   | { readonly kind: "option"; readonly name: string; readonly set?: string }
   | { readonly kind: "default"; readonly name: string; readonly section: "rsc_defaults" | "op_defaults" };
 
-async function run(options: ParsedOptions, session: Session): Promise<Answer | number> {
-  const subject = readSubject(options, session.environment);
+async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
+  const target = readTarget(options, session.environment);
   const command = selectCommand(options, COMMANDS) ?? "query";
-  if (command === "query") return query(options, subject, session);
-  await change(options, subject, command === "update" ? options.get("update") : undefined, session);
+  if (command === "query") return query(options, target, session);
+  await change(options, target, command === "update" ? options.get("update") : undefined, session);
   return ExitCode.ok;
 }
 
-function readSubject(options: ParsedOptions, environment: Environment): Subject {
+function readTarget(options: ParsedOptions, environment: Environment): Target {
   const lifetime = options.get("lifetime");
   const resource = options.get("promotion");
   if (resource !== undefined) {
@@ -101,19 +101,19 @@ function readSubject(options: ParsedOptions, environment: Environment): Subject 
   const name = options.get("name") || options.get("pattern");
   if (!name) throw usageError("the name of the attribute is missing: --name NAME, or --promotion");
   if (options.has("utilization")) return { kind: "capacity", name };
-  const isOfNode = lifetime !== undefined || options.has("node") || options.has("pattern");
-  const type = options.get("type") ?? (isOfNode ? "nodes" : "crm_config");
+  const isNodeAttribute = lifetime !== undefined || options.has("node") || options.has("pattern");
+  const type = options.get("type") ?? (isNodeAttribute ? "nodes" : "crm_config");
   const set = options.get("set-name");
   if (type === "crm_config") return { kind: "option", name, ...(set && { set }) };
   if (type === "rsc_defaults" || type === "op_defaults") return { kind: "default", name, section: type };
   if (type !== "nodes" && type !== "status") {
     throw notSupported(`--type ${type}`, "crm_config, rsc_defaults, op_defaults, nodes and status are");
   }
-  const counts = readLifetime(lifetime ?? (type === "status" ? "reboot" : "forever"));
-  if (options.has("name")) return { kind: "node", name, lifetime: counts };
+  const effectiveLifetime = readLifetime(lifetime ?? (type === "status" ? "reboot" : "forever"));
+  if (options.has("name")) return { kind: "node", name, lifetime: effectiveLifetime };
   const pattern = compilePattern(name);
   if (!pattern) throw usageError(`--pattern: '${name}' is no regular expression`);
-  return { kind: "pattern", name, pattern, lifetime: counts };
+  return { kind: "pattern", name, pattern, lifetime: effectiveLifetime };
 }
 
 function scoreName(resource: string, environment: Environment): string {
@@ -124,16 +124,16 @@ function scoreName(resource: string, environment: Environment): string {
 
 // ---- queries ----
 
-async function query(options: ParsedOptions, subject: Subject, session: Session): Promise<Answer> {
+async function query(options: ParsedOptions, target: Target, session: Session): Promise<CommandOutput> {
   const state = await session.state();
   const node = options.get("node") ?? session.environment.OCF_RESKEY_CRM_meta_on_node ?? state.self;
-  const names = subject.kind === "pattern" ? namesMatching(state, node, subject) : [subject.name];
+  const names = target.kind === "pattern" ? namesMatching(state, node, target) : [target.name];
   const found = names.flatMap((name) => {
-    const value = currentValue(state, node, subject, name) || options.get("default");
+    const value = currentValue(state, node, target, name) || options.get("default");
     return value === undefined ? [] : [{ name, value }];
   });
-  if (found.length === 0) throw noSuchObject(`there is no attribute ${subject.name}`);
-  const scope = scopeOf(subject);
+  if (found.length === 0) throw noSuchObject(`there is no attribute ${target.name}`);
+  const scope = scopeOf(target);
   return {
     lines: found.map(({ name, value }) =>
       options.has("quiet") ? value : `scope=${scope}  name=${name} value=${value}`,
@@ -142,48 +142,51 @@ async function query(options: ParsedOptions, subject: Subject, session: Session)
   };
 }
 
-function scopeOf(subject: Subject): string {
-  switch (subject.kind) {
+function scopeOf(target: Target): string {
+  switch (target.kind) {
     case "option":
       return "crm_config";
     case "default":
-      return subject.section;
+      return target.section;
     case "capacity":
       return "nodes";
     default:
-      return subject.lifetime === "reboot" ? "status" : "nodes";
+      return target.lifetime === "reboot" ? "status" : "nodes";
   }
 }
 
-function currentValue(state: ClusterState, node: string, subject: Subject, name: string): string | undefined {
+function currentValue(state: ClusterState, node: string, target: Target, name: string): string | undefined {
   const { configuration } = state.revision;
-  switch (subject.kind) {
+  switch (target.kind) {
     case "option":
       return propertyValue(state, name);
     case "capacity": {
       const config = configuration.nodes[node];
-      return own(plainValues(config?.utilization, config?.utilizationSets), name);
+      return ownValue(plainValues(config?.utilization, config?.utilizationSets), name);
     }
     case "default": {
       const { rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = configuration;
-      const ofResources = subject.section === "rsc_defaults";
-      return own(ofResources ? plainValues(rscDefaults, rscDefaultSets) : plainValues(opDefaults, opDefaultSets), name);
+      const isResourceDefault = target.section === "rsc_defaults";
+      return ownValue(
+        isResourceDefault ? plainValues(rscDefaults, rscDefaultSets) : plainValues(opDefaults, opDefaultSets),
+        name,
+      );
     }
     default:
-      return attributeOf(state, node, name, subject.lifetime);
+      return readAttribute(state, node, name, target.lifetime);
   }
 }
 
 /** The value of a cluster property, or of a value that an agent stores among the properties. */
 function propertyValue({ revision }: ClusterState, name: string): string | undefined {
   const values = plainProperties(revision.configuration);
-  return effectiveProperty(values, name) ?? own(values, name);
+  return effectiveProperty(values, name) ?? ownValue(values, name);
 }
 
 function namesMatching(
   { revision, status }: ClusterState,
   node: string,
-  { pattern, lifetime }: Extract<Subject, { kind: "pattern" }>,
+  { pattern, lifetime }: Extract<Target, { kind: "pattern" }>,
 ): readonly string[] {
   const config = revision.configuration.nodes[node];
   const values =
@@ -196,16 +199,16 @@ function namesMatching(
 /** An undefined `value` deletes the attribute. */
 async function change(
   options: ParsedOptions,
-  subject: Subject,
+  target: Target,
   value: string | undefined,
   session: Session,
 ): Promise<void> {
-  const { name } = subject;
+  const { name } = target;
   const edited = value === undefined ? { set: {}, remove: [name] } : { set: { [name]: value }, remove: [] };
   const comment = `crm_attribute ${name}`;
-  switch (subject.kind) {
+  switch (target.kind) {
     case "option": {
-      const { set: propertySet } = subject;
+      const { set: propertySet } = target;
       const edit = { kind: "property", ...edited, ...(propertySet && { propertySet }) } as const;
       await session.request({ kind: "edit", edit, comment });
       return;
@@ -216,27 +219,27 @@ async function change(
       return;
     }
     case "default": {
-      const { changedOptions } = await import("../operations/cluster-options.js");
+      const { applyOptionChanges: changedOptions } = await import("../operations/cluster-options.js");
       const { validateAndStage } = await import("../operations/staging.js");
-      const state = await session.draft.state();
+      const state = await session.pendingChanges.state();
       // As in `crm configure`, an empty value restores the default.
       const changes = value ? edited : { set: {}, remove: [name] };
       await validateAndStage(
         { session, line: comment },
         state,
-        changedOptions(state.revision.configuration, subject.section, changes),
+        changedOptions(state.revision.configuration, target.section, changes),
       );
       return;
     }
     case "pattern": {
       const node = await targetNode(options, session);
       const state = await session.state();
-      const names = namesMatching(state, node, subject);
-      if (names.length === 0 && subject.lifetime === "forever") session.draft.keep(state);
-      for (const each of names) await changeAttribute(session, node, each, subject.lifetime, value);
+      const names = namesMatching(state, node, target);
+      if (names.length === 0 && target.lifetime === "forever") session.pendingChanges.confirmUnchanged(state);
+      for (const each of names) await changeAttribute(session, node, each, target.lifetime, value);
       return;
     }
     case "node":
-      return changeAttribute(session, await targetNode(options, session), name, subject.lifetime, value);
+      return changeAttribute(session, await targetNode(options, session), name, target.lifetime, value);
   }
 }

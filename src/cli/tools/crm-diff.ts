@@ -5,7 +5,7 @@ import { readCib } from "../../formats/cib-xml/reader.js";
 import { formatProblem } from "../../formats/common/problem.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import type { ParsedOptions } from "../common/command-line.js";
-import type { Answer } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { readText } from "../operations/configuration-text.js";
 import { runTool, type Tool } from "../operations/tool.js";
@@ -34,7 +34,7 @@ export function crmDiff(argv: readonly string[]): Promise<number> {
   return runTool(CRM_DIFF, argv);
 }
 
-async function run(options: ParsedOptions): Promise<Answer> {
+async function run(options: ParsedOptions): Promise<CommandOutput> {
   const before = await read(options, "original");
   const lines = diffConfigurations(before, await read(options, "new"));
   return { lines, xml: [], exitCode: lines.length === 0 ? ExitCode.ok : ExitCode.error };

@@ -3,7 +3,7 @@ import { getSystemErrorMap } from "node:util";
 import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
 import type { ParsedOptions } from "../common/command-line.js";
-import type { Answer } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-result.js";
 import { exitCodeName, exitCodeText, KNOWN_EXIT_CODES } from "../common/exit-codes.js";
 import { runTool, type Tool } from "../operations/tool.js";
 import { RETURN_CODES } from "./crm-error-codes.js";
@@ -21,59 +21,59 @@ const CRM_ERROR: Tool = {
     ],
   },
   hasOperands: true,
-  run: async (options) => answer(options, options.operands),
+  run: async (options) => describeCodes(options, options.operands),
 };
 
 export function crmError(argv: readonly string[]): Promise<number> {
   return runTool(CRM_ERROR, argv);
 }
 
-interface Meaning {
+interface CodeInfo {
   readonly code: number;
   readonly name: string;
   readonly text: string;
 }
 
-function answer(options: ParsedOptions, words: readonly string[]): Answer {
-  const { known, meaningOf } = kindOf(options);
-  const all = options.has("list") || words.length === 0;
-  const meanings = (all ? known : words.map(readCode)).map(meaningOf);
-  const xml = meanings.map(({ code, name, text }) =>
+function describeCodes(options: ParsedOptions, codes: readonly string[]): CommandOutput {
+  const { known, describe: meaningOf } = selectTable(options);
+  const all = options.has("list") || codes.length === 0;
+  const infos = (all ? known : codes.map(readCode)).map(meaningOf);
+  const xml = infos.map(({ code, name, text }) =>
     element("result-code", { code: String(code), ...(options.has("name") ? { name } : {}), description: text }),
   );
-  return { lines: meanings.map((meaning) => lineOf(meaning, options.has("name"), all)), xml };
+  return { lines: infos.map((info) => formatCode(info, options.has("name"), all)), xml };
 }
 
-interface Kind {
+interface CodeTable {
   readonly known: readonly number[];
-  readonly meaningOf: (code: number) => Meaning;
+  readonly describe: (code: number) => CodeInfo;
 }
 
-function kindOf(options: ParsedOptions): Kind {
+function selectTable(options: ParsedOptions): CodeTable {
   if (options.has("exit") && options.has("rc")) throw usageError("a code is of one kind: --exit or --rc");
-  if (options.has("exit")) return { known: KNOWN_EXIT_CODES, meaningOf: exitCode };
-  if (!options.has("rc")) return { known: systemErrors(), meaningOf: systemError };
-  const ofPacemaker = Object.keys(RETURN_CODES).map(Number);
-  return { known: [...ofPacemaker, ...systemErrors()].sort((a, b) => a - b), meaningOf: returnCode };
+  if (options.has("exit")) return { known: KNOWN_EXIT_CODES, describe: exitCode };
+  if (!options.has("rc")) return { known: systemErrors(), describe: systemError };
+  const pacemakerCodes = Object.keys(RETURN_CODES).map(Number);
+  return { known: [...pacemakerCodes, ...systemErrors()].sort((a, b) => a - b), describe: returnCode };
 }
 
-function lineOf({ code, name, text }: Meaning, named: boolean, listed: boolean): string {
+function formatCode({ code, name, text }: CodeInfo, named: boolean, listed: boolean): string {
   if (listed) return `${String(code).padStart(5)}: ${named ? `${name.padEnd(26)}  ` : ""}${text}`;
   return named ? `${name} - ${text}` : text;
 }
 
-function exitCode(code: number): Meaning {
+function exitCode(code: number): CodeInfo {
   return { code, name: exitCodeName(code), text: exitCodeText(code) };
 }
 
 /** Positive return codes are system error numbers. */
-function returnCode(code: number): Meaning {
+function returnCode(code: number): CodeInfo {
   const [name, text] = RETURN_CODES[code] ?? ["Unknown", "Error"];
   return code > 0 ? systemError(code) : { code, name, text };
 }
 
 /** Accepts both signs. */
-function systemError(code: number): Meaning {
+function systemError(code: number): CodeInfo {
   const [name, text] = getSystemErrorMap().get(-Math.abs(code)) ?? ["Unknown", "unknown error"];
   return { code, name, text: text.charAt(0).toUpperCase() + text.slice(1) };
 }
@@ -86,7 +86,7 @@ function systemErrors(): readonly number[] {
     .sort((a, b) => a - b);
 }
 
-function readCode(word: string): number {
-  if (/^-?\d{1,9}$/.test(word)) return Number(word);
-  throw usageError(`'${word}' is no code: a number is`);
+function readCode(text: string): number {
+  if (/^-?\d{1,9}$/.test(text)) return Number(text);
+  throw usageError(`'${text}' is no code: a number is`);
 }

@@ -2,10 +2,10 @@
 import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { Answer } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { countedResource, failCount, failedOperation } from "../operations/fail-counts.js";
-import { knownNode } from "../operations/object-names.js";
+import { failCount, failureOperationKey, resolveFailCountResource } from "../operations/fail-counts.js";
+import { requireNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 import { type Caller, runTool, type Tool, targetNode } from "../operations/tool.js";
 
@@ -33,15 +33,15 @@ export function crmFailcount(argv: readonly string[], caller?: Caller): Promise<
   return runTool(CRM_FAILCOUNT, argv, caller);
 }
 
-async function run(options: ParsedOptions, session: Session): Promise<Answer | number> {
+async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
   const command = selectCommand(options, ["query", "delete"]);
   if (command === undefined) throw usageError("what to do with it? --query or --delete");
   const id = options.get("resource");
   if (!id) throw usageError("which resource? add --resource ID");
   const state = await session.state();
-  const resource = countedResource(state, id);
-  const node = knownNode(state, await targetNode(options, session));
-  const operation = failedOperation(options.get("operation"), options.get("interval"));
+  const resource = resolveFailCountResource(state, id);
+  const node = requireNode(state, await targetNode(options, session));
+  const operation = failureOperationKey(options.get("operation"), options.get("interval"));
   if (command === "delete") {
     await session.request({ kind: "cleanup", resource, node, ...(operation && { operation }) });
     return ExitCode.ok;

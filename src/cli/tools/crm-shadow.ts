@@ -7,11 +7,11 @@
 import { spawnSync } from "node:child_process";
 import { CommandError, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { Answer } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { runCrmLine } from "../crm/main.js";
 import type { Session } from "../operations/session.js";
-import { Shadow } from "../operations/shadow-cib.js";
+import { ShadowCib } from "../operations/shadow-cib.js";
 import { runTool, type Tool } from "../operations/tool.js";
 
 const CRM_SHADOW: Tool = {
@@ -47,42 +47,42 @@ export function crmShadow(argv: readonly string[]): Promise<number> {
 const ACTIVE = ["which", "display", "diff", "file", "edit"] as const;
 const NAMED = ["create", "create-empty", "commit", "delete", "reset", "switch"] as const;
 
-async function run(options: ParsedOptions, session: Session): Promise<Answer | number> {
+async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
   const command = selectCommand(options, [...ACTIVE, ...NAMED]);
   if (command === undefined) throw usageError("what shall be done? --help lists it");
   const name = options.get(command) ?? "";
   switch (command) {
     case "which":
-      return text([active(session).name]);
+      return textOutput([activeShadow(session).name]);
     case "file":
-      return text([active(session).path]);
+      return textOutput([activeShadow(session).path]);
     case "display":
-      return text([(await active(session).text()).trimEnd()]);
+      return textOutput([(await activeShadow(session).text()).trimEnd()]);
     case "diff":
-      return crm(session, "cib", "diff", active(session).name);
+      return crm(session, "cib", "diff", activeShadow(session).name);
     case "edit":
-      active(session);
+      activeShadow(session);
       return crm(session, "configure", "edit");
     case "create":
     case "create-empty": {
-      const how = command === "create-empty" ? ["empty"] : [];
-      const code = await crm(session, "cib", "new", name, ...how);
-      return code === ExitCode.ok ? goOnWith(name, options, session) : code;
+      const mode = command === "create-empty" ? ["empty"] : [];
+      const code = await crm(session, "cib", "new", name, ...mode);
+      return code === ExitCode.ok ? activateShadow(name, options, session) : code;
     }
     case "switch":
-      await new Shadow(name).text();
-      return goOnWith(name, options, session);
+      await new ShadowCib(name).text();
+      return activateShadow(name, options, session);
     default:
       return crm(session, "cib", command, name);
   }
 }
 
-function active({ shadow }: Session): Shadow {
-  if (shadow !== undefined) return new Shadow(shadow);
+function activeShadow({ shadow }: Session): ShadowCib {
+  if (shadow !== undefined) return new ShadowCib(shadow);
   throw new CommandError(ExitCode.noSuchObject, "no shadow is active: the environment variable CIB_shadow names none");
 }
 
-function text(lines: readonly string[]): Answer {
+function textOutput(lines: readonly string[]): CommandOutput {
   return { lines, xml: [] };
 }
 
@@ -90,7 +90,7 @@ async function crm(session: Session, ...words: readonly string[]): Promise<numbe
   return runCrmLine(words, session);
 }
 
-function goOnWith(name: string, options: ParsedOptions, { terminal }: Session): number {
+function activateShadow(name: string, options: ParsedOptions, { terminal }: Session): number {
   if (options.has("batch") || !terminal.isTty) {
     terminal.print(`To work on the shadow ${name}, type:  export CIB_shadow=${name}`);
     return ExitCode.ok;

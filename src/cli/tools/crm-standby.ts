@@ -3,13 +3,13 @@ import { parseBoolean } from "../../core/model/boolean.js";
 import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { Answer } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { standbyRequest, withoutAttribute } from "../operations/node-attributes.js";
-import { knownNode } from "../operations/object-names.js";
+import { removeAttributeRequests, standbyRequest } from "../operations/node-attributes.js";
+import { requireNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 import { runTool, type Tool, targetNode } from "../operations/tool.js";
-import { attributeOf, changeAttribute, type Lifetime, readLifetime } from "./node-attribute.js";
+import { changeAttribute, type Lifetime, readAttribute, readLifetime } from "./node-attribute.js";
 
 const CRM_STANDBY: Tool = {
   name: "crm_standby",
@@ -34,14 +34,14 @@ export function crmStandby(argv: readonly string[]): Promise<number> {
   return runTool(CRM_STANDBY, argv);
 }
 
-async function run(options: ParsedOptions, session: Session): Promise<Answer | number> {
+async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
   const command = selectCommand(options, ["query", "update", "delete"]) ?? "query";
   const lifetimes = lifetimesOf(options);
   const state = await session.state();
-  const node = knownNode(state, await targetNode(options, session));
+  const node = requireNode(state, await targetNode(options, session));
   if (command === "query") {
-    const found = lifetimes.find((lifetime) => attributeOf(state, node, "standby", lifetime) !== undefined);
-    const value = (found && attributeOf(state, node, "standby", found)) ?? "off";
+    const found = lifetimes.find((lifetime) => readAttribute(state, node, "standby", lifetime) !== undefined);
+    const value = (found && readAttribute(state, node, "standby", found)) ?? "off";
     const scope = found === "forever" ? "nodes" : "status";
     return {
       lines: [options.has("quiet") ? value : `scope=${scope}  name=standby value=${value}`],
@@ -53,7 +53,7 @@ async function run(options: ParsedOptions, session: Session): Promise<Answer | n
   const lifetime = options.get("lifetime");
   if (isOn) await session.request(standbyRequest(node, lifetime === "reboot", line));
   else if (lifetime !== undefined) await changeAttribute(session, node, "standby", readLifetime(lifetime), undefined);
-  else for (const request of withoutAttribute(state, node, "standby", line)) await session.request(request);
+  else for (const request of removeAttributeRequests(state, node, "standby", line)) await session.request(request);
   return ExitCode.ok;
 }
 

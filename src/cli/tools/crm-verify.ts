@@ -4,9 +4,9 @@ import type { ConfigurationResult } from "../../formats/common/configuration-res
 import { formatProblem, sortedProblems } from "../../formats/common/problem.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { Answer } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { issuesIn, issueText } from "../operations/configuration-issues.js";
+import { findIssues, formatIssue } from "../operations/configuration-issues.js";
 import { readText } from "../operations/configuration-text.js";
 import type { Session } from "../operations/session.js";
 import { runTool, type Tool } from "../operations/tool.js";
@@ -35,29 +35,29 @@ export function crmVerify(argv: readonly string[]): Promise<number> {
   return runTool(CRM_VERIFY, argv);
 }
 
-interface Checked {
+interface Verification {
   readonly errors: readonly string[];
   readonly warnings: readonly string[];
   /** Whether the input is not a CIB at all. */
-  readonly isForeign?: boolean;
+  readonly isNotCib?: boolean;
   /** Returns the configuration as CIB XML. */
   readonly text: () => Promise<string>;
 }
 
-async function run(options: ParsedOptions, session: Session): Promise<Answer> {
-  const checked = await check(options, session);
+async function run(options: ParsedOptions, session: Session): Promise<CommandOutput> {
+  const verification = await check(options, session);
   const file = options.get("save-xml");
-  if (file !== undefined) save(file, await checked.text());
-  if (checked.errors.length > 0)
+  if (file !== undefined) save(file, await verification.text());
+  if (verification.errors.length > 0)
     throw new CommandError(
-      checked.isForeign ? ExitCode.data : ExitCode.invalidConfiguration,
-      checked.errors.join("\n"),
+      verification.isNotCib ? ExitCode.data : ExitCode.invalidConfiguration,
+      verification.errors.join("\n"),
     );
-  if (options.has("verbose")) for (const warning of checked.warnings) session.warn(warning);
+  if (options.has("verbose")) for (const warning of verification.warnings) session.warn(warning);
   return { lines: [], xml: [] };
 }
 
-async function check(options: ParsedOptions, session: Session): Promise<Checked> {
+async function check(options: ParsedOptions, session: Session): Promise<Verification> {
   switch (selectCommand(options, ["live-check", "xml-file", "xml-text", "xml-pipe"])) {
     case "live-check":
       return checkLive(session);
@@ -72,10 +72,10 @@ async function check(options: ParsedOptions, session: Session): Promise<Checked>
   }
 }
 
-async function checkLive(session: Session): Promise<Checked> {
+async function checkLive(session: Session): Promise<Verification> {
   const state = await session.state();
-  const issues = issuesIn(state.revision.configuration, state);
-  const ofKind = (kind: "error" | "warning") => issues.filter(({ severity }) => severity === kind).map(issueText);
+  const issues = findIssues(state.revision.configuration, state);
+  const ofKind = (kind: "error" | "warning") => issues.filter(({ severity }) => severity === kind).map(formatIssue);
   const text = async () => {
     const [{ printCib }, { nodeIdsByName: nodeIdsOf }] = await Promise.all([
       import("../../formats/cib-xml/printer.js"),
@@ -87,7 +87,7 @@ async function checkLive(session: Session): Promise<Checked> {
 }
 
 /** Validates a CIB against its own node list. */
-async function checkText(text: string, file: string): Promise<Checked> {
+async function checkText(text: string, file: string): Promise<Verification> {
   const [{ readCib }, { parseCibXml }] = await Promise.all([
     import("../../formats/cib-xml/reader.js"),
     import("../../formats/cib-xml/parser.js"),
@@ -96,20 +96,20 @@ async function checkText(text: string, file: string): Promise<Checked> {
   const result = parseCibXml(text, file, {
     nodeIds: Object.fromEntries(nodes.map(({ name, id }) => [name, Number(id)])),
   });
-  return { ...linesOf(result), text: async () => text };
+  return { ...formatResult(result), text: async () => text };
 }
 
-function linesOf(result: ConfigurationResult): Omit<Checked, "text"> {
+function formatResult(result: ConfigurationResult): Omit<Verification, "text"> {
   if (result.kind === "ok") return { errors: [], warnings: sortedProblems(result.warnings).map(formatProblem) };
   const errors = sortedProblems(result.problems).map(formatProblem);
-  return { errors, warnings: [], ...(result.wrongFormat ? { isForeign: true } : {}) };
+  return { errors, warnings: [], ...(result.wrongFormat ? { isNotCib: true } : {}) };
 }
 
 function save(file: string, text: string): void {
   try {
     writeFileSync(file, text, { mode: 0o600 });
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new CommandError(ExitCode.cannotCreate, `--save-xml ${file}: ${why}`);
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new CommandError(ExitCode.cannotCreate, `--save-xml ${file}: ${reason}`);
   }
 }

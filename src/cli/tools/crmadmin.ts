@@ -4,11 +4,11 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { Answer } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { knownNode } from "../operations/object-names.js";
+import { requireNode } from "../operations/object-names.js";
 import { runTool, type Tool } from "../operations/tool.js";
-import { underWay } from "../operations/wait-idle.js";
+import { describeActivity } from "../operations/wait-idle.js";
 
 const CRMADMIN: Tool = {
   name: "crmadmin",
@@ -28,14 +28,14 @@ const CRMADMIN: Tool = {
       ["-i, --ipc-name <name>", "Ignored."],
     ],
   },
-  run: async (options, session) => answer(options, await session.state()),
+  run: async (options, session) => query(options, await session.state()),
 };
 
 export function crmadmin(argv: readonly string[]): Promise<number> {
   return runTool(CRMADMIN, argv);
 }
 
-function answer(options: ParsedOptions, state: ClusterState): Answer {
+function query(options: ParsedOptions, state: ClusterState): CommandOutput {
   const { dc, version } = state;
   const quiet = options.has("quiet");
   switch (selectCommand(options, ["dc_lookup", "nodes", "status", "pacemakerd"])) {
@@ -43,13 +43,13 @@ function answer(options: ParsedOptions, state: ClusterState): Answer {
       if (dc === undefined) throw new CommandError(ExitCode.noSuchObject, "the cluster has no DC");
       return { lines: [quiet ? dc : `Designated Controller is: ${dc}`], xml: [element("dc", { node_name: dc })] };
     case "nodes":
-      return nodesAnswer(options, state);
+      return listNodes(options, state);
     case "status": {
-      const node = knownNode(state, options.get("status") ?? "");
-      const doing = activityOf(node, state);
+      const node = requireNode(state, options.get("status") ?? "");
+      const controllerState = controllerStateOf(node, state);
       return {
-        lines: [quiet ? doing : `Controller on ${node} in state ${doing}: ok`],
-        xml: [element("crmd", { node_name: node, state: doing, result: "ok" })],
+        lines: [quiet ? controllerState : `Controller on ${node} in state ${controllerState}: ok`],
+        xml: [element("crmd", { node_name: node, state: controllerState, result: "ok" })],
       };
     }
     case "pacemakerd":
@@ -62,24 +62,24 @@ function answer(options: ParsedOptions, state: ClusterState): Answer {
   }
 }
 
-function nodesAnswer(options: ParsedOptions, { layout }: ClusterState): Answer {
+function listNodes(options: ParsedOptions, { layout }: ClusterState): CommandOutput {
   const type = options.get("nodes") || "all";
   const types = type.split(",");
-  const wrong = types.find((each) => !["all", "cluster", "guest", "remote"].includes(each));
-  if (wrong !== undefined) throw usageError(`--nodes: '${wrong}' is no type: all, cluster, guest, remote`);
+  const invalid = types.find((each) => !["all", "cluster", "guest", "remote"].includes(each));
+  if (invalid !== undefined) throw usageError(`--nodes: '${invalid}' is no type: all, cluster, guest, remote`);
   const hasClusterNodes = types.some((each) => each === "all" || each === "cluster");
   const nodes = hasClusterNodes ? nodesById(layout).map((name) => ({ name, id: String(layout.nodes[name]?.id) })) : [];
-  const lineOf = ({ name, id }: { name: string; id: string }) => {
+  const formatNode = ({ name, id }: { name: string; id: string }) => {
     if (options.has("bash-export")) return `export ${name}=${id}`;
     return options.has("quiet") ? name : `cluster node: ${name} (${id})`;
   };
   const xml = nodes.map(({ name, id }) => element("node", { type: "cluster", name, id }));
-  return { lines: nodes.map(lineOf), xml: [element("nodes", {}, xml)] };
+  return { lines: nodes.map(formatNode), xml: [element("nodes", {}, xml)] };
 }
 
-function activityOf(node: string, state: ClusterState): string {
+function controllerStateOf(node: string, state: ClusterState): string {
   if (state.status.nodes[node]?.state !== "member")
     throw new CommandError(ExitCode.disconnected, `${node} is no member of the cluster now`);
   if (node !== state.dc) return "S_NOT_DC";
-  return underWay(state) === undefined ? "S_IDLE" : "S_TRANSITION_ENGINE";
+  return describeActivity(state) === undefined ? "S_IDLE" : "S_TRANSITION_ENGINE";
 }

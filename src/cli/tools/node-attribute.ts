@@ -1,7 +1,7 @@
 /** Reads and changes node attributes: transient (lifetime `reboot`) or permanent (`forever`). */
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import { usageError } from "../common/command-error.js";
-import { knownNode } from "../operations/object-names.js";
+import { requireNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 
 export type Lifetime = "reboot" | "forever";
@@ -12,12 +12,12 @@ export function readLifetime(text: string): Lifetime {
 }
 
 /** Returns undefined if the attribute is not set. Throws CommandError if the node is unknown. */
-export function attributeOf(state: ClusterState, node: string, name: string, lifetime: Lifetime): string | undefined {
+export function readAttribute(state: ClusterState, node: string, name: string, lifetime: Lifetime): string | undefined {
   const { revision, status } = state;
-  knownNode(state, node);
-  if (lifetime === "reboot") return own(status.nodes[node]?.attributes, name);
+  requireNode(state, node);
+  if (lifetime === "reboot") return ownValue(status.nodes[node]?.attributes, name);
   const { attributes, attributeSets = [] } = revision.configuration.nodes[node] ?? { attributes: {} };
-  return own(attributes, name) ?? attributeSets.flatMap(({ values }) => own(values, name) ?? [])[0];
+  return ownValue(attributes, name) ?? attributeSets.flatMap(({ values }) => ownValue(values, name) ?? [])[0];
 }
 
 /** An undefined `value` deletes the attribute. `delayMs` dampens the change of a transient attribute. */
@@ -37,6 +37,6 @@ export async function changeAttribute(
   await session.request(request);
 }
 
-export function own(values: Readonly<Record<string, string>> | undefined, name: string): string | undefined {
+export function ownValue(values: Readonly<Record<string, string>> | undefined, name: string): string | undefined {
   return values && Object.hasOwn(values, name) ? values[name] : undefined;
 }

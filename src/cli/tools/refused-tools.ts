@@ -3,7 +3,7 @@ import { notSupported } from "../common/command-error.js";
 import { runTool, type Tool } from "../operations/tool.js";
 
 /** Drops all other arguments, so that the user sees the advice instead of a usage error. */
-function refused(name: string, advice: string): (argv: readonly string[]) => Promise<number> {
+function unsupportedTool(name: string, advice: string): (argv: readonly string[]) => Promise<number> {
   const tool: Tool = {
     name,
     usage: "[--help | --version]",
@@ -14,9 +14,12 @@ function refused(name: string, advice: string): (argv: readonly string[]) => Pro
   return (argv) =>
     runTool(
       tool,
-      argv.filter((word) => ["--help", "-?", "--version", "-$"].includes(word)),
+      argv.filter((argument) => ["--help", "-?", "--version", "-$"].includes(argument)),
     );
 }
 
-export const crmTicket = refused("crm_ticket", "a cluster has one site, and needs no tickets");
-export const crmRule = refused("crm_rule", "`crm explain RSC NODE` says which rules hold now, and what follows");
+export const crmTicket = unsupportedTool("crm_ticket", "a cluster has one site, and needs no tickets");
+export const crmRule = unsupportedTool(
+  "crm_rule",
+  "`crm explain RSC NODE` says which rules hold now, and what follows",
+);

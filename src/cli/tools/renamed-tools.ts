@@ -2,17 +2,17 @@
 import { ExitCode } from "../common/exit-codes.js";
 
 export async function crmReport(argv: readonly string[]): Promise<number> {
-  return typed("report", ...argv);
+  return runCrm("report", ...argv);
 }
 
 /** `cibsecret ACTION RSC NAME [VALUE]`. `sync` does nothing, because secrets are replicated with the configuration. */
 export async function cibsecret(argv: readonly string[]): Promise<number> {
-  const [action = "", resource = "", ...rest] = argv.filter((word) => word !== "-C");
+  const [action = "", resource = "", ...rest] = argv.filter((argument) => argument !== "-C");
   if (action === "sync") return ExitCode.ok;
-  if (action.startsWith("-")) return typed(...argv);
-  return typed("resource", "secret", resource, action === "get" ? "show" : action, ...rest);
+  if (action.startsWith("-")) return runCrm(...argv);
+  return runCrm("resource", "secret", resource, action === "get" ? "show" : action, ...rest);
 }
 
-async function typed(...words: readonly string[]): Promise<number> {
-  return (await import("../crm/main.js")).crm(words);
+async function runCrm(...args: readonly string[]): Promise<number> {
+  return (await import("../crm/main.js")).crm(args);
 }

@@ -28,7 +28,7 @@ const TOOLS: ReadonlyMap<string, Run> = new Map([
 ]);
 
 /** The kernel's usual limit for a program's arguments and environment. */
-const LONGEST_QUESTION = 2 ** 21;
+const MAX_REQUEST_BYTES = 2 ** 21;
 
 /** Serves the connections that the parent process passes on, until the parent is gone. */
 export function serveTools(): void {
@@ -38,36 +38,36 @@ export function serveTools(): void {
 
 function serve(connection: Socket): void {
   connection.allowHalfOpen = true;
-  const pieces: Buffer[] = [];
+  const chunks: Buffer[] = [];
   let length = 0;
   // The caller may have been killed.
   connection.on("error", () => connection.destroy());
-  connection.on("data", (piece) => {
-    pieces.push(piece);
-    length += piece.length;
-    if (length > LONGEST_QUESTION) connection.destroy();
+  connection.on("data", (chunk) => {
+    chunks.push(chunk);
+    length += chunk.length;
+    if (length > MAX_REQUEST_BYTES) connection.destroy();
   });
-  connection.on("end", () => void answer(Buffer.concat(pieces).toString(), connection));
+  connection.on("end", () => void handleRequest(Buffer.concat(chunks).toString(), connection));
 }
 
-async function answer(question: string, connection: Socket): Promise<void> {
-  const say = (kind: string, text: string) => {
+async function handleRequest(request: string, connection: Socket): Promise<void> {
+  const sendFrame = (kind: string, text: string) => {
     const body = Buffer.from(text);
     const head = Buffer.alloc(5, kind);
     head.writeUInt32BE(body.length);
     if (connection.writable) connection.write(Buffer.concat([head, body]));
   };
-  const [name = "", count, ...words] = question.split("\0");
-  const options = words.slice(Number(count)).map((entry) => entry.split(/=(.*)/s, 2) as [string, string]);
+  const [name = "", count, ...strings] = request.split("\0");
+  const options = strings.slice(Number(count)).map((entry) => entry.split(/=(.*)/s, 2) as [string, string]);
   const terminal: Terminal = {
     isTty: false,
-    print: (line) => say("1", `${line}\n`),
-    complain: (line) => say("2", `${line}\n`),
-    ask: async () => undefined,
+    print: (line) => sendFrame("1", `${line}\n`),
+    printError: (line) => sendFrame("2", `${line}\n`),
+    prompt: async () => undefined,
   };
   const run = TOOLS.get(name);
   const caller = { terminal, environment: Object.fromEntries(options) };
-  const exitCode = run ? await run(words.slice(0, Number(count)), caller) : ExitCode.unimplemented;
-  say("x", String(exitCode));
+  const exitCode = run ? await run(strings.slice(0, Number(count)), caller) : ExitCode.unimplemented;
+  sendFrame("x", String(exitCode));
   connection.end();
 }

@@ -10,7 +10,7 @@ import type { ClientFrame } from "../../../src/wire/frames.js";
 import { FrameReader, frame } from "../../../src/wire/framing.js";
 import { clientFrameCodec, serverFrameCodec } from "../../../src/wire/message-codecs.js";
 
-export type Answer = (request: Request) => Response;
+export type Responder = (request: Request) => Response;
 
 export interface CannedDaemon {
   readonly socket: string;
@@ -19,7 +19,7 @@ export interface CannedDaemon {
   close(): Promise<void>;
 }
 
-export async function cannedDaemon(state: ClusterState, answer: Answer = () => done("")): Promise<CannedDaemon> {
+export async function cannedDaemon(state: ClusterState, answer: Responder = () => done("")): Promise<CannedDaemon> {
   const directory = await mkdtemp(join(tmpdir(), "quorate-cli-"));
   const socket = join(directory, "quorated.sock");
   const requests: Request[] = [];
@@ -44,8 +44,8 @@ export function done(message: string): Response {
 function serve(connection: Socket, respond: (frame: ClientFrame) => Uint8Array | undefined): void {
   const reader = new FrameReader();
   connection.on("error", () => connection.destroy());
-  connection.on("data", (piece) => {
-    reader.push(piece);
+  connection.on("data", (chunk) => {
+    reader.push(chunk);
     for (let bytes = reader.next(); bytes; bytes = reader.next()) {
       const decoded = clientFrameCodec.decode(bytes);
       const answer = decoded.ok ? respond(decoded.value) : undefined;
@@ -54,7 +54,12 @@ function serve(connection: Socket, respond: (frame: ClientFrame) => Uint8Array |
   });
 }
 
-function respond(frame: ClientFrame, state: ClusterState, answer: Answer, requests: Request[]): Uint8Array | undefined {
+function respond(
+  frame: ClientFrame,
+  state: ClusterState,
+  answer: Responder,
+  requests: Request[],
+): Uint8Array | undefined {
   switch (frame.kind) {
     case "hello":
       return undefined;

@@ -61,7 +61,7 @@ export const WEB_CLUSTER = clusterState({
 });
 
 /** Responds to every request with success. */
-export function agreeable(request: Request): Response {
+export function acceptAll(request: Request): Response {
   switch (request.kind) {
     case "cleanup":
     case "refresh":

@@ -34,6 +34,6 @@ export async function runTool(
 
 async function collect(stream: NodeJS.ReadableStream): Promise<string> {
   let text = "";
-  for await (const piece of stream) text += String(piece);
+  for await (const chunk of stream) text += String(chunk);
   return text;
 }

@@ -19,21 +19,21 @@ import { WORLD_BEGAN } from "../../../src/sim/machine.js";
 import { Story } from "../../../src/sim/story.js";
 
 const NODES = ["lb1", "lb2", "lb3"];
-const HERE = "lb1";
+const LOCAL_NODE = "lb1";
 const TICK_MS = 10;
-const TICK_LASTS_MS = 400;
+const VIRTUAL_MS_PER_TICK = 400;
 /** The limit, in virtual time, for a request or for becoming idle. */
-const PATIENCE_MS = 600_000;
+const TIMEOUT_MS = 600_000;
 
-interface Asker {
+interface Client {
   readonly author: string;
-  readonly answer: (response: Response) => void;
+  readonly reply: (response: Response) => void;
 }
 
 export class SimulatedCluster {
-  private readonly askers = new Map<Request, Asker>();
-  private readonly decisions: SchedulerInputArchive;
-  private readonly story: Story<NodeState>;
+  private readonly clients = new Map<Request, Client>();
+  private readonly schedulerInputs: SchedulerInputArchive;
+  private readonly scenario: Story<NodeState>;
   private readonly clock: NodeJS.Timeout;
   private ipc: IpcServer | undefined;
 
@@ -41,9 +41,9 @@ export class SimulatedCluster {
     private readonly directory: string,
     configuration: string,
   ) {
-    this.decisions = SchedulerInputArchive.open(join(directory, "state"), directory, () => undefined);
-    this.story = new Story(this.answeringCore(), false);
-    this.story.found(
+    this.schedulerInputs = SchedulerInputArchive.open(join(directory, "state"), directory, () => undefined);
+    this.scenario = new Story(this.replyingCore(), false);
+    this.scenario.found(
       {
         seed: 1,
         nodes: NODES,
@@ -55,11 +55,11 @@ export class SimulatedCluster {
       [],
     );
     const nodeIds = Object.fromEntries(NODES.map((name, index) => [name, index + 1]));
-    this.story.preload(readConfiguration(configuration.split("\n"), nodeIds));
+    this.scenario.preload(readConfiguration(configuration.split("\n"), nodeIds));
     this.setClocks();
-    this.story.begin();
+    this.scenario.begin();
     this.settle();
-    this.clock = setInterval(() => this.runFor(TICK_LASTS_MS), TICK_MS).unref();
+    this.clock = setInterval(() => this.runFor(VIRTUAL_MS_PER_TICK), TICK_MS).unref();
   }
 
   /** `configuration` is the initial configuration in crm syntax. */
@@ -68,10 +68,10 @@ export class SimulatedCluster {
     const cluster = new SimulatedCluster(directory, configuration);
     cluster.ipc = await IpcServer.open(directory, {
       request: (id, author, request) =>
-        cluster.ask(request, { author, answer: (reply) => cluster.ipc?.reply(id, reply) }),
+        cluster.submit(request, { author, reply: (reply) => cluster.ipc?.reply(id, reply) }),
       refused: () => undefined,
       state: () => cluster.state,
-      invite: () => newToken({ cluster: "sim", self: HERE, port: 5405 }, cluster.state.layout),
+      invite: () => newToken({ cluster: "sim", self: LOCAL_NODE, port: 5405 }, cluster.state.layout),
     });
     return cluster;
   }
@@ -81,74 +81,74 @@ export class SimulatedCluster {
   }
 
   get state(): ClusterState {
-    const state = this.story.world.stateOf(HERE);
-    if (!state) throw new Error(`no daemon runs on ${HERE}`);
+    const state = this.scenario.world.stateOf(LOCAL_NODE);
+    if (!state) throw new Error(`no daemon runs on ${LOCAL_NODE}`);
     return state;
   }
 
   /** Runs until the cluster is idle. */
   settle(): void {
-    if (!this.story.world.runUntilIdle(PATIENCE_MS)) throw new Error("the cluster did not become idle");
+    if (!this.scenario.world.runUntilIdle(TIMEOUT_MS)) throw new Error("the cluster did not become idle");
   }
 
   /** Writes the saved scheduler inputs to the directory in which commands look for them. */
-  async hasKeptDecisions(): Promise<void> {
-    await this.decisions.write();
+  async flushSchedulerInputs(): Promise<void> {
+    await this.schedulerInputs.write();
   }
 
   async close(): Promise<void> {
     clearInterval(this.clock);
     this.ipc?.close();
     // A pending write would race with removing the directory.
-    await this.hasKeptDecisions();
+    await this.flushSchedulerInputs();
     await rm(this.directory, { recursive: true, force: true });
   }
 
-  private ask(request: Request, asker: Asker): void {
+  private submit(request: Request, client: Client): void {
     // A forced start would violate the simulator's invariants, so report success without running it.
     if (request.kind === "force-operation" && request.operation !== "monitor") {
-      asker.answer({ kind: "operation", timedOut: false, rc: 0, reason: "" });
+      client.reply({ kind: "operation", timedOut: false, rc: 0, reason: "" });
       return;
     }
     this.setClocks();
-    this.askers.set(request, asker);
-    this.story.world.request(HERE, request.kind, request);
-    for (let waited = 0; this.askers.has(request) && waited < PATIENCE_MS; waited += 5) this.story.world.runFor(5);
+    this.clients.set(request, client);
+    this.scenario.world.request(LOCAL_NODE, request.kind, request);
+    for (let waited = 0; this.clients.has(request) && waited < TIMEOUT_MS; waited += 5) this.scenario.world.runFor(5);
   }
 
   private runFor(ms: number): void {
-    this.story.world.runFor(ms);
+    this.scenario.world.runFor(ms);
     this.ipc?.changed();
   }
 
   /** Aligns the simulated wall clocks with the real one, which commands read. */
   private setClocks(): void {
-    const { world } = this.story;
+    const { world } = this.scenario;
     for (const machine of world.machines) machine.wallOffsetMs = Date.now() - WORLD_BEGAN - world.now;
   }
 
   /** Wraps the core to deliver its replies to IPC clients. The simulator itself only records them. */
-  private answeringCore(): NodeCore<NodeState> {
-    const asked = new Map<number, Request>();
+  private replyingCore(): NodeCore<NodeState> {
+    const requests = new Map<number, Request>();
     return {
       ...productionCore,
       step: (state, input, now) => {
-        if (input.kind !== "request") return this.delivering(productionCore.step(state, input, now), asked);
-        asked.set(input.id, input.request);
-        const author = this.askers.get(input.request)?.author ?? input.author;
-        return this.delivering(productionCore.step(state, { ...input, author }, now), asked);
+        if (input.kind !== "request") return this.deliverReplies(productionCore.step(state, input, now), requests);
+        requests.set(input.id, input.request);
+        const author = this.clients.get(input.request)?.author ?? input.author;
+        return this.deliverReplies(productionCore.step(state, { ...input, author }, now), requests);
       },
     };
   }
 
-  private delivering(step: ReturnType<typeof productionCore.step>, asked: Map<number, Request>): typeof step {
+  private deliverReplies(step: ReturnType<typeof productionCore.step>, requests: Map<number, Request>): typeof step {
     for (const effect of step.effects) {
-      if (effect.kind === "run-scheduler") this.decisions.record(effect.job, runSchedulerJob(effect.job));
-      const request = effect.kind === "reply" ? asked.get(effect.id) : undefined;
+      if (effect.kind === "run-scheduler") this.schedulerInputs.record(effect.job, runSchedulerJob(effect.job));
+      const request = effect.kind === "reply" ? requests.get(effect.id) : undefined;
       if (effect.kind !== "reply" || !request) continue;
-      const asker = this.askers.get(request);
-      this.askers.delete(request);
-      asker?.answer(effect.response);
+      const client = this.clients.get(request);
+      this.clients.delete(request);
+      client?.reply(effect.response);
     }
     return step;
   }

@@ -8,38 +8,38 @@ import type { Request } from "../../../src/core/protocol/client-api.js";
 import type { CannedDaemon } from "./canned-daemon.js";
 import { runTool } from "./run-tool.js";
 
-export interface Stage {
+export interface TranscriptSetup {
   readonly daemon: CannedDaemon;
   /** Formats a request as one or more lines. The default is its JSON. */
-  readonly shown?: (request: Request) => string;
+  readonly formatRequest?: (request: Request) => string;
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-export async function playOn(stage: Stage, transcript: string, input = ""): Promise<void> {
+export async function checkTranscript(setup: TranscriptSetup, transcript: string, input = ""): Promise<void> {
   for (const block of transcript.replace(/^\n/, "").split(/^(?=\$ )/m)) {
     const [command = "", ...expected] = block.replace(/\n$/, "").split("\n");
-    assert.equal(await seen(stage, command, input), expected.join("\n"), command);
+    assert.equal(await runAndRecord(setup, command, input), expected.join("\n"), command);
   }
 }
 
-async function seen(
-  { daemon, shown = JSON.stringify, environment }: Stage,
+async function runAndRecord(
+  { daemon, formatRequest: shown = JSON.stringify, environment }: TranscriptSetup,
   command: string,
   input: string,
 ): Promise<string> {
   const [, tool = "", ...argv] = (command.match(/(?:'[^']*'|[^\s'])+/g) ?? []).map((word) => word.replace(/'/g, ""));
-  const asked = daemon.requests.length;
+  const requestCount = daemon.requests.length;
   const result = await runTool(tool, argv, daemon.socket, input, process.cwd(), environment);
   return [
-    ...rows(result.stdout).map(withoutNow),
+    ...rows(result.stdout).map(maskTimes),
     ...rows(result.stderr).map((row) => `! ${row}`),
-    ...daemon.requests.slice(asked).flatMap((request) => rows(shown(request)).map((row) => `> ${row}`)),
+    ...daemon.requests.slice(requestCount).flatMap((request) => rows(shown(request)).map((row) => `> ${row}`)),
     ...(result.exitCode === 0 ? [] : [`exit ${result.exitCode}`]),
   ].join("\n");
 }
 
 /** Masks text that depends on the current time. */
-function withoutNow(row: string): string {
+function maskTimes(row: string): string {
   return row.replace(/(Last updated:) .*/, "$1 NOW").replace(/(tested) .* ago/, "$1 AGE ago");
 }
 

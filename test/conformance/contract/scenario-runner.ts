@@ -29,7 +29,7 @@ export async function runScenario(scenario: string): Promise<readonly LineResult
       results.push({ ...line, result, ...(mismatch === undefined ? {} : { mismatch }) });
       if (result.exitCode === null) runner = await CommandRunner.start(cluster.socket, runner.folder);
       cluster.settle();
-      await cluster.hasKeptDecisions();
+      await cluster.flushSchedulerInputs();
     }
   } finally {
     await runner.close();

@@ -1,6 +1,6 @@
 /** Schedules one corpus case and compares the result with Pacemaker's. */
 import { readFileSync } from "node:fs";
-import { timeOf } from "../../../src/cli/operations/simulation/time.js";
+import { chooseTime } from "../../../src/cli/operations/simulation/time.js";
 import type { ScheduleInput } from "../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
 import { readCib, toSchedulerInput } from "../../../src/formats/cib-xml/reader.js";
@@ -14,7 +14,7 @@ import { graphOutcome, outcomeDifference, printedOutcome } from "./outcome.js";
 export function readCase({ name, args }: Case, text = readFileSync(inputOf(name), "utf8")): ScheduleInput {
   const document = readCib(text, name, { notes: false });
   if (document.problems.length > 0) throw new Error(document.problems.map(formatProblem).join("\n"));
-  const { now } = timeOf(args[0] === "-t" ? args[1] : undefined, document.executionDate);
+  const { now } = chooseTime(args[0] === "-t" ? args[1] : undefined, document.executionDate);
   return toSchedulerInput(document, now ?? Date.now());
 }
 

@@ -11,7 +11,7 @@ import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { asCommandError, CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { firstOf } from "../../operations/fence.js";
+import { waitForState } from "../../operations/fence.js";
 import type { Session } from "../../operations/session.js";
 import { reportDeclined } from "../../operations/session.js";
 import { type Command, type Invocation } from "../command.js";
@@ -112,10 +112,14 @@ async function splitBrain({ session }: Invocation, state: ClusterState): Promise
   );
   session.info(`blocked traffic between ${self} and ${others.join(" ")}`);
   try {
-    const fencing = await firstOf(session.states(), TIMEOUT_MS, "neither side has been fenced", ({ status: now }) =>
-      now.fencing.find(
-        ({ id, target, state: result }) => !earlierIds.has(id) && others.includes(target) && result === "succeeded",
-      ),
+    const fencing = await waitForState(
+      session.states(),
+      TIMEOUT_MS,
+      "neither side has been fenced",
+      ({ status: now }) =>
+        now.fencing.find(
+          ({ id, target, state: result }) => !earlierIds.has(id) && others.includes(target) && result === "succeeded",
+        ),
     );
     session.print([
       `${fencing.target}: fenced by ${fencing.device} after ${secondsSince(startedAt)} s; ${self} survived`,

@@ -92,7 +92,7 @@ function serviceCommand(verb: string, summary: string, action: ServiceAction): C
       if (includesSelf) await action(call, localService());
       return forEachNode(session, others, async (other) => {
         const result = await runOnNode(other, `crm cluster ${verb}`);
-        for (const line of splitLines(result.stderr)) session.terminal.complain(`${other.node}: ${line}`);
+        for (const line of splitLines(result.stderr)) session.terminal.printError(`${other.node}: ${line}`);
         return result.code === 0;
       });
     },

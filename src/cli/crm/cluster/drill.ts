@@ -10,10 +10,10 @@ import { takePicture } from "../../../status/model.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { standbyRequest } from "../../operations/node-attributes.js";
-import { knownNode } from "../../operations/object-names.js";
+import { requireNode } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";
 import { reportDeclined } from "../../operations/session.js";
-import { followStates, underWay } from "../../operations/wait-idle.js";
+import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
 import { type Command, type Invocation } from "../command.js";
 import { availableServices, DowntimeTracker, servicesOn } from "./downtime.js";
 
@@ -25,7 +25,7 @@ export const DRILL: Command = {
 
 async function drill({ args, session, line }: Invocation): Promise<number> {
   const state = await session.state();
-  const node = args[0] === undefined ? busiestNode(state) : knownNode(state, args[0]);
+  const node = args[0] === undefined ? busiestNode(state) : requireNode(state, args[0]);
   const services = servicesOn(clusterView(state), node);
   checkReady(state, node, services);
   const notice = `${services.join(" ")} will move off ${node} and be briefly unavailable.`;
@@ -75,9 +75,9 @@ async function runPhase(
   );
   session.info(description);
   await session.request(request);
-  const idle = followStates(session, (state) => {
+  const idle = waitUntilQuiet(session, (state) => {
     downtime.observe(availableServices(clusterView(state)), performance.now());
-    return underWay(state);
+    return describeActivity(state);
   });
   await interruptible(idle);
   for (const { service, awayMs } of downtime.outages) {
@@ -108,7 +108,7 @@ function busiestNode(state: ClusterState): NodeName {
 function checkReady(state: ClusterState, node: NodeName, services: readonly string[]): void {
   if (services.length === 0)
     throw new CommandError(ExitCode.error, `no resources are running on ${node}; specify another node`);
-  const busy = underWay(state);
+  const busy = describeActivity(state);
   if (busy) throw new CommandError(ExitCode.temporary, `the cluster is busy (${busy}); try again when it is idle`);
   const ready = clusterView(state).nodes.filter(({ name, online, standby }) => name !== node && online && !standby);
   if (ready.length === 0)

@@ -131,7 +131,7 @@ async function tokenText({ args: [word], options: { clusterNode, tokenFile }, se
   }
   if (clusterNode !== undefined) return fetchToken(String(clusterNode));
   if (word !== undefined && word !== "-") return word;
-  if (session.terminal.isTty) return (await session.terminal.ask("Join token: ")) ?? "";
+  if (session.terminal.isTty) return (await session.terminal.prompt("Join token: ")) ?? "";
   if (word === "-") return readText(word);
   throw usageError(`specify a join token, - for standard input, or --token-file; ${NEW_TOKEN_HINT}`);
 }

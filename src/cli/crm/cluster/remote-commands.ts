@@ -50,7 +50,7 @@ async function runOnNodes({ args, session }: Invocation): Promise<number> {
     const { code, stdout, stderr } = await ran;
     session.info(`[${node}]${code === 0 ? "" : `: exit code ${code}`}`);
     session.print(splitLines(stdout.toString()));
-    for (const errorLine of splitLines(stderr)) session.terminal.complain(errorLine);
+    for (const errorLine of splitLines(stderr)) session.terminal.printError(errorLine);
     if (code !== 0) exitCode = ExitCode.error;
   }
   return exitCode;

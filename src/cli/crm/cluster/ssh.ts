@@ -115,7 +115,7 @@ export async function forEachNode(
     succeeded =
       (await action(other).catch((error: unknown) => {
         if (!(error instanceof CommandError)) throw error;
-        session.terminal.complain(`ERROR: ${error.message}`);
+        session.terminal.printError(`ERROR: ${error.message}`);
         return false;
       })) && succeeded;
   }

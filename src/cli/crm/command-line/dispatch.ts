@@ -50,7 +50,7 @@ export async function runLine(words: readonly string[], context: LineContext, se
 /** Prints an error as `ERROR: AT: message` and returns its exit code. */
 export function reportError(error: unknown, at: string, terminal: Terminal): number {
   const commandError = asCommandError(error);
-  for (const line of errorLines(commandError)) terminal.complain(`ERROR: ${at}: ${line}`);
+  for (const line of errorLines(commandError)) terminal.printError(`ERROR: ${at}: ${line}`);
   return commandError.exitCode;
 }
 
@@ -97,16 +97,16 @@ async function runCommand(
 
 export async function waitIfRequested(session: Session): Promise<void> {
   if (session.options.wait && session.hasChanged)
-    await (await import("../../operations/wait-idle.js")).waitUntilSettled(session);
+    await (await import("../../operations/wait-idle.js")).waitUntilIdle(session);
 }
 
 /** Discards the changes on failure, because outside the `configure` level they cannot be corrected. */
 async function runAndCommit(run: () => Promise<number>, session: Session): Promise<number> {
   try {
     const exitCode = await run();
-    await session.draft.commit();
+    await session.pendingChanges.commit();
     return exitCode;
   } finally {
-    session.draft.discard();
+    session.pendingChanges.discard();
   }
 }

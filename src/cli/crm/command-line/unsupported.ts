@@ -1,5 +1,5 @@
 /** Error messages for the crmsh commands that Quorate does not support, each with an alternative. */
-import { CommandError, notSupported, SITES } from "../../common/command-error.js";
+import { CommandError, MULTI_SITE_ADVICE, notSupported } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { commandName } from "../command.js";
 
@@ -8,21 +8,21 @@ const REPLICATED = "the configuration is replicated to all nodes automatically";
 
 /** Keyed by level, or by level and command. */
 const ALTERNATIVES: Readonly<Record<string, string>> = {
-  site: SITES,
+  site: MULTI_SITE_ADVICE,
   script: EXAMPLES,
   template: EXAMPLES,
   assist:
     "use `crm configure rsc_template` for shared settings, or `crm configure colocation ID 100: A B` for a weak bond",
   "configure bundle": "run the container with ocf:heartbeat:podman, ocf:heartbeat:docker or a systemd unit",
-  "configure rsc_ticket": SITES,
+  "configure rsc_ticket": MULTI_SITE_ADVICE,
   "configure user": "use `crm configure role` and `crm configure acl_target`",
   "configure filter": "run `crm configure save FILE`, edit the file, then run `crm configure load replace FILE`",
   "configure graph": "use `crm_simulate -L -R -D FILE` to write the transition graph",
   "configure rsctest": "use `crm configure validate-all RSC` to validate a resource without starting it",
   "configure template": EXAMPLES,
   "configure xml": "use `crm configure load xml update FILE`",
-  "cluster geo_init": SITES,
-  "cluster geo_join": SITES,
+  "cluster geo_init": MULTI_SITE_ADVICE,
+  "cluster geo_join": MULTI_SITE_ADVICE,
   "cluster geo_init_arbitrator": "use quorate-witness as the arbitrator",
   "corosync edit": "use `crm corosync set PATH VALUE`",
   "corosync diff": REPLICATED,

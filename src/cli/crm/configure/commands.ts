@@ -5,7 +5,7 @@
  */
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { agentIssues, issuesIn, issueText } from "../../operations/configuration-issues.js";
+import { findAgentIssues, findIssues, formatIssue } from "../../operations/configuration-issues.js";
 import type { Command, Commands, Invocation } from "../command.js";
 import { edit } from "./edit.js";
 import { modifyGroup } from "./group-members.js";
@@ -194,14 +194,14 @@ function optionsCommand(keyword: OptionKeyword, subject: string): Command {
 }
 
 async function verify({ session }: Invocation): Promise<number> {
-  const state = await session.draft.state();
+  const state = await session.pendingChanges.state();
   const { configuration } = state.revision;
   const issues = [
-    ...issuesIn(configuration, state),
-    ...(session.options.force ? [] : await agentIssues(configuration)),
+    ...findIssues(configuration, state),
+    ...(session.options.force ? [] : await findAgentIssues(configuration)),
   ];
   for (const issue of issues)
-    session.terminal.complain(`${issue.severity === "error" ? "ERROR" : "WARNING"}: ${issueText(issue)}`);
+    session.terminal.printError(`${issue.severity === "error" ? "ERROR" : "WARNING"}: ${formatIssue(issue)}`);
   return issues.some(({ severity }) => severity === "error") ? ExitCode.invalidConfiguration : ExitCode.ok;
 }
 
@@ -209,16 +209,16 @@ async function verify({ session }: Invocation): Promise<number> {
 async function commit({ args, session }: Invocation): Promise<number> {
   const surplus = args.find((word) => word !== "force" && word !== "replace");
   if (surplus !== undefined) throw usageError(`expected: commit [force] [replace], not '${surplus}'`);
-  const { isChanged } = session.draft;
-  await session.draft.commit();
+  const { hasChanges: isChanged } = session.pendingChanges;
+  await session.pendingChanges.commit();
   if (!isChanged) session.info("there is nothing to commit");
   return ExitCode.ok;
 }
 
 async function refresh({ session }: Invocation): Promise<number> {
-  if (session.draft.isChanged && !(await session.confirm("Do you want to discard all pending changes")))
+  if (session.pendingChanges.hasChanges && !(await session.confirm("Do you want to discard all pending changes")))
     return ExitCode.error;
-  session.draft.discard();
+  session.pendingChanges.discard();
   return ExitCode.ok;
 }
 

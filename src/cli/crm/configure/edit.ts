@@ -21,8 +21,8 @@ import { configurationText } from "./show.js";
 
 export async function edit(call: Invocation): Promise<number> {
   const { args, session } = call;
-  const state = await session.draft.state();
-  const ids = selectObjects(args, state, await session.draft.before());
+  const state = await session.pendingChanges.state();
+  const ids = selectObjects(args, state, await session.pendingChanges.before());
   const before = await configurationText(args, session, "hidden");
   const directory = await mkdtemp(join(tmpdir(), "crm-"));
   const file = join(directory, "configuration.crm");

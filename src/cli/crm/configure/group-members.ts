@@ -4,13 +4,13 @@ import { mapResources } from "../../../core/cib/editing/map-resources.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
-import { knownResource } from "../../operations/object-names.js";
+import { requireResource } from "../../operations/object-names.js";
 import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 
 /** `ID add RSC [after|before RSC]`, `ID remove RSC` */
 export async function modifyGroup(call: Invocation): Promise<number> {
-  const state = await call.session.draft.state();
+  const state = await call.session.pendingChanges.state();
   return validateAndStage(call, state, modifiedGroup(state, call.args));
 }
 
@@ -18,9 +18,9 @@ function modifiedGroup(state: ClusterState, args: readonly string[]): Configurat
   const [id = "", action = "", member = "", where, neighbour, ...surplus] = args;
   const { configuration } = state.revision;
   const all = allResources(configuration);
-  const group = all.find((each) => each.id === knownResource(state, id));
+  const group = all.find((each) => each.id === requireResource(state, id));
   if (group?.kind !== "group") throw usageError(`${id} is a ${group?.kind}, not a group`);
-  const resource = all.find((each) => each.id === knownResource(state, member));
+  const resource = all.find((each) => each.id === requireResource(state, member));
   if (action === "remove" && where === undefined) return withoutMember(configuration, group, member);
   const hasValidPosition =
     where === undefined || ((where === "after" || where === "before") && neighbour !== undefined);

@@ -15,7 +15,7 @@ import type { NodeFile } from "../../../formats/keepalived/translation.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { ALERT_AGENTS } from "../../common/installation.js";
-import { readText, textForm } from "../../operations/configuration-text.js";
+import { detectFormat, readText } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { readIncludedFiles, readScript } from "./keepalived-files.js";
@@ -27,7 +27,10 @@ export async function importFiles(call: Invocation): Promise<number> {
   const [first] = files;
   const text = first?.text ?? "";
   if (/^\s*(totem|nodelist)\s*\{/m.test(text)) return importMembership(call, files);
-  if (/^\s*(global_defs|vrrp_\w+|virtual_server\w*|static_\w+|include\w?)\b/m.test(text) && textForm(text) !== "xml")
+  if (
+    /^\s*(global_defs|vrrp_\w+|virtual_server\w*|static_\w+|include\w?)\b/m.test(text) &&
+    detectFormat(text) !== "xml"
+  )
     return importKeepalivedFiles(call, files);
   return importConfiguration(call, files);
 }
@@ -140,7 +143,11 @@ async function importConfiguration(call: Invocation, files: readonly NamedFile[]
   const { force } = session.options;
   const readOptions = { file, method: "replace", checkAgents: !force, dropInvalid: force } as const;
   if (call.options.apply) return loadText(call, text, readOptions);
-  const { configuration, warnings, locate } = await readConfiguration(text, await session.draft.state(), readOptions);
+  const { configuration, warnings, locate } = await readConfiguration(
+    text,
+    await session.pendingChanges.state(),
+    readOptions,
+  );
   for (const warning of warnings) session.warn(warning);
   const { printWithSources } = await import("../../../formats/cluster-yaml/parser.js");
   const name = file.replace(/^.*\//, "");

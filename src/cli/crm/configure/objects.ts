@@ -10,7 +10,7 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { problemText } from "../../../formats/common/problem.js";
 import { CommandError, notSupported } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { issuesIn } from "../../operations/configuration-issues.js";
+import { findIssues } from "../../operations/configuration-issues.js";
 import { objectIds } from "../../operations/object-names.js";
 import { stageChange } from "../../operations/staging.js";
 import type { Command, Invocation } from "../command.js";
@@ -28,7 +28,7 @@ export function definitionCommand(keyword: string, syntax: string, summary: stri
 }
 
 async function define(keyword: string, call: Invocation): Promise<number> {
-  const state = await call.session.draft.state();
+  const state = await call.session.pendingChanges.state();
   const before = state.revision.configuration;
   const { configuration, warnings } = await mergeStatement([keyword, ...call.args], call, state);
   const id = (call.args[0] ?? "").replace(/:$/, "");
@@ -47,7 +47,7 @@ const REMOTE_NODE_ADVICE =
 export async function defineNode(call: Invocation): Promise<number> {
   const remote = call.args.find((word) => /^[\w.-]+:remote$/.test(word));
   if (remote !== undefined) throw notSupported(`a remote node (${remote})`, REMOTE_NODE_ADVICE);
-  const state = await call.session.draft.state();
+  const state = await call.session.pendingChanges.state();
   const before = state.revision.configuration;
   const { configuration, warnings } = await mergeStatement(["node", ...call.args], call, state);
   const nodes = Object.entries(configuration.nodes).filter(([name, node]) => node !== before.nodes[name]);
@@ -57,7 +57,7 @@ export async function defineNode(call: Invocation): Promise<number> {
 
 /** Merges a statement that has no id or that extends an existing object. */
 export async function addStatement(keyword: string, call: Invocation): Promise<number> {
-  const state = await call.session.draft.state();
+  const state = await call.session.pendingChanges.state();
   const { configuration, warnings } = await mergeStatement([keyword, ...call.args], call, state);
   return stageChange(call, state, configuration, warnings);
 }
@@ -68,7 +68,7 @@ async function mergeStatement(
   { session }: Invocation,
   state: ClusterState,
 ): Promise<MergedStatement> {
-  const known = issuesIn(state.revision.configuration, state).map(problemText);
+  const known = findIssues(state.revision.configuration, state).map(problemText);
   const { configuration, warnings } = await readConfiguration(joinAsCrmSyntax(args), state, {
     method: "update",
     checkAgents: !session.options.force,

@@ -6,7 +6,7 @@ import { plainOptions } from "../../../core/cib/options/plain-values.js";
 import { parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
-import { knownResource } from "../../operations/object-names.js";
+import { requireResource } from "../../operations/object-names.js";
 import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 
@@ -15,7 +15,7 @@ export async function monitor(call: Invocation): Promise<number> {
   const [target = "", timing = ""] = call.args;
   const [id = "", role] = target.split(":");
   const [interval = "", timeout] = timing.split(":");
-  const state = await call.session.draft.state();
+  const state = await call.session.pendingChanges.state();
   const { configuration } = state.revision;
   knownPrimitive(state, id);
   const options = { ...(timeout === undefined ? {} : { timeout }), ...(role === undefined ? {} : { role }) };
@@ -30,7 +30,7 @@ export async function monitor(call: Invocation): Promise<number> {
 /** Applies the agent's recommended timeouts to start, stop and every configured operation. */
 export async function defaultTimeouts(call: Invocation): Promise<number> {
   const { readAgentMetadata } = await import("../../../agents/metadata-run.js");
-  const state = await call.session.draft.state();
+  const state = await call.session.pendingChanges.state();
   let { configuration } = state.revision;
   for (const id of call.args) {
     const { agent } = knownPrimitive(state, id);
@@ -44,7 +44,7 @@ export async function defaultTimeouts(call: Invocation): Promise<number> {
 
 /** Runs the agent's validate-all action on this node with the resource's parameters. */
 export async function validateAll({ args, session }: Invocation): Promise<number> {
-  const state = await session.draft.state();
+  const state = await session.pendingChanges.state();
   const primitive = knownPrimitive(state, args[0] ?? "");
   const { params } = plainOptions(primitive, state.revision.configuration);
   return (await import("../ra.js")).validateWithAgent(primitive.agent, params, session);
@@ -68,7 +68,7 @@ function withRecommendedTimeouts(primitive: Primitive, recommended: readonly Rec
 }
 
 function knownPrimitive(state: ClusterState, id: string): Primitive {
-  knownResource(state, id);
+  requireResource(state, id);
   const found = allResources(state.revision.configuration).find((each) => each.id === id);
   if (found?.kind === "primitive") return found;
   throw usageError(`${id} is a ${found?.kind}; only a primitive has an agent`);

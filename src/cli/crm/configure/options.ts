@@ -10,7 +10,7 @@ import { CLUSTER_PROPERTIES, canonicalProperty, effectiveProperty } from "../../
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { changedOptions, knownProperty } from "../../operations/cluster-options.js";
+import { applyOptionChanges, requireProperty } from "../../operations/cluster-options.js";
 import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 import { addStatement } from "./objects.js";
@@ -25,7 +25,7 @@ export type OptionKeyword = keyof typeof DEFAULT_SET_IDS;
 
 export async function runOptionsCommand(keyword: OptionKeyword, call: Invocation): Promise<number> {
   const settings = call.args[0] === `${DEFAULT_SET_IDS[keyword]}:` ? call.args.slice(1) : call.args;
-  const state = await call.session.draft.state();
+  const state = await call.session.pendingChanges.state();
   const { configuration } = state.revision;
   if (settings.length === 0) {
     call.session.print(formatSettings(currentOptions(configuration, keyword)));
@@ -33,7 +33,7 @@ export async function runOptionsCommand(keyword: OptionKeyword, call: Invocation
   }
   if (settings.some((word) => /^(rule|.*:|\$id=.*)$/.test(word))) return addStatement(keyword, call);
   const changes = parseSettings(settings);
-  return validateAndStage(call, state, changedOptions(configuration, keyword, changes));
+  return validateAndStage(call, state, applyOptionChanges(configuration, keyword, changes));
 }
 
 function formatSettings(values: Values): string[] {
@@ -73,8 +73,11 @@ export async function getProperty({ args, session, options: own }: Invocation): 
     session.print(CLUSTER_PROPERTIES.map((option) => option.name));
     return ExitCode.ok;
   }
-  const canonical = canonicalProperty(knownProperty(name));
-  const value = effectiveProperty(plainProperties((await session.draft.state()).revision.configuration), canonical);
+  const canonical = canonicalProperty(requireProperty(name));
+  const value = effectiveProperty(
+    plainProperties((await session.pendingChanges.state()).revision.configuration),
+    canonical,
+  );
   session.print([own.true ? String(parseBoolean(value ?? "") === true) : (value ?? "")]);
   return ExitCode.ok;
 }

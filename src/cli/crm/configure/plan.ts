@@ -16,7 +16,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { readText } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
 import { readSimulateOptions } from "../../operations/simulation/options.js";
-import { simulation } from "../../operations/simulation/simulation.js";
+import { simulateCluster } from "../../operations/simulation/simulation.js";
 import { readSource } from "../../operations/simulation/source.js";
 import type { Invocation } from "../command.js";
 import { formatChanges } from "./change-lines.js";
@@ -43,14 +43,14 @@ export async function simulate({ args, session }: Invocation): Promise<number> {
 
 /** Runs crm_simulate with `flags` on the pending configuration and the events injected with `crm cibstatus`. */
 export async function runSimulation(
-  { draft, statusFile, whatIf }: Session,
+  { pendingChanges: draft, statusFile, syntheticEvents: whatIf }: Session,
   flags: readonly string[],
 ): Promise<readonly string[]> {
   const options = readSimulateOptions([...whatIf, ...flags]);
   const live = schedulerInput(await draft.state(), Date.now());
   const input =
     statusFile === undefined ? live : { ...(await readStatusFile(statusFile)), configuration: live.configuration };
-  return (await simulation(options, { input, document: undefined })).lines;
+  return (await simulateCluster(options, { input, document: undefined })).lines;
 }
 
 /** Reads the scheduler input from a CIB file. Throws CommandError if the file is not a CIB. */
@@ -62,8 +62,8 @@ export async function readStatusFile(path: string): Promise<ScheduleInput> {
 export async function plan(call: Invocation): Promise<number> {
   const { args, session } = call;
   const [file] = args;
-  const state = await session.draft.state();
-  const before = file === undefined ? await session.draft.before() : state.revision.configuration;
+  const state = await session.pendingChanges.state();
+  const before = file === undefined ? await session.pendingChanges.before() : state.revision.configuration;
   const after = file === undefined ? state.revision.configuration : await readPlannedConfiguration(call, file, state);
   const changes = formatChanges(before, after);
   const version = formatVersion(state.revision.version);
@@ -103,7 +103,7 @@ function formatImpact(state: ClusterState): readonly string[] {
 export async function apply(call: Invocation): Promise<number> {
   const { args, session, options } = call;
   const [file = ""] = args;
-  const state = await session.draft.state();
+  const state = await session.pendingChanges.state();
   const version = formatVersion(state.revision.version);
   if (options.base !== undefined && options.base !== version) {
     const reason = `the configuration changed from version ${options.base} to ${version}`;

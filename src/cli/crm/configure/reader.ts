@@ -8,8 +8,8 @@ import type { ConfigurationContext, ConfigurationResult } from "../../../formats
 import { formatProblem, type Problem, problemText, sortedProblems } from "../../../formats/common/problem.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { agentIssues, changedResources } from "../../operations/configuration-issues.js";
-import { type TextForm, textForm } from "../../operations/configuration-text.js";
+import { changedResources, findAgentIssues } from "../../operations/configuration-issues.js";
+import { detectFormat, type TextFormat } from "../../operations/configuration-text.js";
 import { mergeConfiguration } from "./merge.js";
 
 /**
@@ -29,7 +29,7 @@ export interface ReadOptions {
   /** Whether to skip unsupported or invalid objects with a warning instead of failing. */
   readonly dropInvalid?: boolean;
   /** The required format. By default it is detected from the text. */
-  readonly format?: TextForm;
+  readonly format?: TextFormat;
 }
 
 export interface ParsedConfiguration {
@@ -49,11 +49,11 @@ export async function readConfiguration(
   const merge = method === "update" ? { merge: (read: Configuration) => mergeConfiguration(base, read) } : {};
   const context = { nodeIds: nodeIdsByName(state.layout), base, dropInvalid, ...merge };
   const formatter = file === undefined ? problemText : formatProblem;
-  const result = await parse(text, file === "-" ? "stdin" : (file ?? ""), format ?? textForm(text), context);
+  const result = await parse(text, file === "-" ? "stdin" : (file ?? ""), format ?? detectFormat(text), context);
   if (result.kind === "problems")
     throw problemsError(result.problems, formatter, result.wrongFormat ? ExitCode.data : undefined);
   const configuration = method === "push" ? applyPush(base, result.configuration) : result.configuration;
-  const issues = checkAgents ? await agentIssues(changedResources(configuration, base), configuration) : [];
+  const issues = checkAgents ? await findAgentIssues(changedResources(configuration, base), configuration) : [];
   const errors = issues.filter(({ severity }) => severity === "error");
   if (errors.length > 0) throw problemsError(errors.map(result.locate), formatter);
   const warnings = [...result.warnings, ...issues.map(result.locate)];
@@ -70,7 +70,7 @@ function applyPush(base: Configuration, read: Configuration): Configuration {
 async function parse(
   text: string,
   file: string,
-  format: TextForm,
+  format: TextFormat,
   context: ConfigurationContext,
 ): Promise<ConfigurationResult> {
   switch (format) {

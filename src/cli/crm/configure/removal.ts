@@ -8,13 +8,13 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { objectIds, unknownObject } from "../../operations/object-names.js";
-import { placesOf } from "../../operations/resource-location.js";
+import { activeNodesOf } from "../../operations/resource-location.js";
 import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 
 export async function deleteObjects(call: Invocation): Promise<number> {
   const { args, session } = call;
-  const state = await session.draft.state();
+  const state = await session.pendingChanges.state();
   const { configuration, notes, stopped } = planRemoval(args, state, session.options.force);
   if (!(await confirmStop(stopped, state, call))) return ExitCode.error;
   const exitCode = await validateAndStage(call, state, configuration);
@@ -75,7 +75,7 @@ async function confirmStop(
 
 function findRunning(ids: readonly string[], state: ClusterState): readonly (readonly [string, readonly string[]])[] {
   return ids.flatMap((id) => {
-    const nodes = placesOf(id, state, Date.now());
+    const nodes = activeNodesOf(id, state, Date.now());
     return nodes.length > 0 ? [[id, nodes] as const] : [];
   });
 }
@@ -84,7 +84,7 @@ function findRunning(ids: readonly string[], state: ClusterState): readonly (rea
 export async function rename(call: Invocation): Promise<number> {
   const { args, session } = call;
   const [from = "", to = ""] = args;
-  const state = await session.draft.state();
+  const state = await session.pendingChanges.state();
   const { configuration } = state.revision;
   const known = objectIds(configuration);
   if (!known.includes(from)) throw unknownObject(from, known);
@@ -106,7 +106,7 @@ export async function erase(call: Invocation): Promise<number> {
     session.info("nothing was changed");
     return ExitCode.error;
   }
-  const state = await session.draft.state();
+  const state = await session.pendingChanges.state();
   const { nodes } = state.revision.configuration;
   return validateAndStage(call, state, { ...EMPTY_CONFIGURATION, nodes: what === "nodes" ? {} : nodes }, true);
 }

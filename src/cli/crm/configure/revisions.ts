@@ -26,7 +26,7 @@ export async function diff({ args, session }: Invocation): Promise<number> {
 /** Writes a new revision with the content of the old one, so the history is preserved. */
 export async function rollback(call: Invocation): Promise<number> {
   const { args, session } = call;
-  const state = await session.draft.state();
+  const state = await session.pendingChanges.state();
   const { configuration } = findByVersion(args[0] ?? "", await session.revisions());
   for (const line of formatChanges(state.revision.configuration, configuration)) session.info(line);
   return validateAndStage(call, state, configuration, true);

@@ -18,7 +18,7 @@ import { formatDuration } from "../../../core/model/duration.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
-import { changedOptions } from "../../operations/cluster-options.js";
+import { applyOptionChanges } from "../../operations/cluster-options.js";
 import { unknownObject } from "../../operations/object-names.js";
 import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
@@ -27,7 +27,7 @@ import type { OptionKeyword } from "./options.js";
 
 export async function set(call: Invocation): Promise<number> {
   const [path = "", value = ""] = call.args;
-  const state = await call.session.draft.state();
+  const state = await call.session.pendingChanges.state();
   return validateAndStage(call, state, withValue(state, path, value));
 }
 
@@ -56,7 +56,7 @@ function withValue(state: ClusterState, path: string, value: string): Configurat
   const resource = resources.find((each) => each.id === id);
   if (resource && names.length > 1) return withOperationValue(configuration, resource, names, value);
   if (names.length > 1) throw usageError(`${id} has no operations: expected ${id}.NAME`);
-  if (keyword) return changedOptions(configuration, keyword, { set: { [name]: value }, remove: [] });
+  if (keyword) return applyOptionChanges(configuration, keyword, { set: { [name]: value }, remove: [] });
   const changes = { set: { [name]: value }, remove: [] };
   if (!resource) return applyOrThrow(configuration, { kind: "node-attribute", node: id, ...changes }, nodes);
   const kind = isParameter(resource, name) ? "resource-params" : "resource-meta";

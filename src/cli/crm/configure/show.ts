@@ -42,8 +42,8 @@ export async function configurationText(
   const format = args.find((word) => word === "yaml" || word === "xml");
   const globs = args.flatMap((word) => (word.startsWith("obscure:") ? [globPattern(word.slice(8))] : []));
   const filters = args.filter((word) => word !== format && !word.startsWith("obscure:"));
-  const state = await session.draft.state();
-  const ids = selectObjects(filters, state, await session.draft.before());
+  const state = await session.pendingChanges.state();
+  const ids = selectObjects(filters, state, await session.pendingChanges.before());
   const isHidden = (name: string) =>
     (secrets === "hidden" && isSecretName(name)) || globs.some((glob) => glob.test(name));
   return formatConfiguration(obscureSecrets(state.revision.configuration, isHidden), state, format, ids);

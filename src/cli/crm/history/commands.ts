@@ -9,7 +9,7 @@ import { compilePattern, type Pattern } from "../../../core/model/pattern.js";
 import { formatDate } from "../../../status/text/date.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { knownNode } from "../../operations/object-names.js";
+import { requireNode } from "../../operations/object-names.js";
 import { type CommandOption, type Commands, type Invocation, wantsJson } from "../command.js";
 import { concernsNode, concernsResource, isNotable } from "./filters.js";
 import { formatIsoTime, formatJson } from "./format.js";
@@ -158,26 +158,26 @@ async function info({ session, options }: Invocation): Promise<number> {
 async function limit(call: Invocation): Promise<number> {
   const { args, session } = call;
   const [from, to] = args;
-  const { from: _from, to: _to, ...others } = session.looking;
-  session.looking = { ...others, ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) };
+  const { from: _from, to: _to, ...others } = session.historyFilter;
+  session.historyFilter = { ...others, ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) };
   return from === undefined ? info(call) : showEntries(call, () => true);
 }
 
 async function detail(call: Invocation): Promise<number> {
   const [level = "1"] = call.args;
   if (level !== "0" && level !== "1") throw usageError(`invalid detail level '${level}': use 0 or 1`);
-  call.session.looking = { ...call.session.looking, detail: level === "1" };
+  call.session.historyFilter = { ...call.session.historyFilter, detail: level === "1" };
   return showEntries(call, () => true);
 }
 
 async function exclude(call: Invocation): Promise<number> {
   const { args, session } = call;
   const [pattern] = args;
-  const { exclude: before, ...others } = session.looking;
+  const { exclude: before, ...others } = session.historyFilter;
   if (pattern === undefined) session.print(before ? [before.source] : []);
-  else if (pattern === "clear") session.looking = others;
+  else if (pattern === "clear") session.historyFilter = others;
   else {
-    session.looking = { ...others, exclude: parsePattern(pattern) };
+    session.historyFilter = { ...others, exclude: parsePattern(pattern) };
     return showEntries(call, () => true);
   }
   return ExitCode.ok;
@@ -213,6 +213,6 @@ async function reportUpToDate({ session }: Invocation): Promise<number> {
 async function node(call: Invocation): Promise<number> {
   // A report may come from another cluster, so its node names cannot be checked.
   const state = call.session.report === undefined ? await call.session.state() : undefined;
-  if (state) for (const name of call.args) knownNode(state, name);
+  if (state) for (const name of call.args) requireNode(state, name);
   return showEntries(call, (entry) => call.args.some((name) => concernsNode(entry, name)));
 }

@@ -14,7 +14,7 @@ export function formatEntries(entries: readonly JournalEntry[], find: FindEntry,
 }
 
 export function printLines(session: Session, lines: readonly Line[]): void {
-  const { exclude } = session.looking;
+  const { exclude } = session.historyFilter;
   const shown = exclude ? lines.filter((each) => !exclude.test(plainText(each))) : lines;
   session.print(shown.map(session.options.colour ? colouredText : plainText));
 }

@@ -30,7 +30,7 @@ export function inTimeRange<Entry extends JournalEntry>(
   session: Session,
 ): readonly Entry[] {
   const now = Date.now();
-  const { from, to } = { ...session.looking, ...options };
+  const { from, to } = { ...session.historyFilter, ...options };
   const defaultStart = session.report === undefined ? now - HOUR_MS : Number.NEGATIVE_INFINITY;
   const since = typeof from === "string" ? parseTimeArgument(from, now) : defaultStart;
   const until = typeof to === "string" ? parseTimeArgument(to, now) : Number.POSITIVE_INFINITY;
@@ -45,7 +45,7 @@ export async function showEntries(
   const entries = inTimeRange(all, options, session).filter(matches);
   if (wantsJson(options)) session.print([formatJson({ entries: entries.map(entryJson) })]);
   else {
-    const detailed = options.detail === true || session.looking.detail === true;
+    const detailed = options.detail === true || session.historyFilter.detail === true;
     printLines(session, formatEntries(entries, entryFinder(all), detailed));
     reportIfEmpty(entries, all, session, options);
   }
@@ -61,7 +61,7 @@ export function reportIfEmpty(
   const [first] = all;
   if (shown.length > 0) return;
   const coverage = first ? `the journal starts at ${formatDate(first.time)}` : "the journal is empty";
-  const { from } = { ...session.looking, ...options };
+  const { from } = { ...session.historyFilter, ...options };
   session.info(
     `no entries ${from === undefined && session.report === undefined ? "in the last hour" : "in this time range"}; ${coverage}`,
   );

@@ -28,7 +28,7 @@ export async function showGraph(reference: string, call: Invocation): Promise<nu
 }
 
 export async function showStatus(reference: string, call: Invocation): Promise<number> {
-  const { simulation } = await import("../../operations/simulation/simulation.js");
+  const { simulateCluster: simulation } = await import("../../operations/simulation/simulation.js");
   const { readSimulateOptions } = await import("../../operations/simulation/options.js");
   const { lines } = await simulation(readSimulateOptions([]), {
     input: await loadSchedulerInput(reference, call),

@@ -8,9 +8,13 @@ import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { permanentAttribute, standbyRequest, withoutAttribute } from "../../operations/node-attributes.js";
+import {
+  permanentAttributeRequest,
+  removeAttributeRequests,
+  standbyRequest,
+} from "../../operations/node-attributes.js";
 import { removeNode } from "../../operations/node-removal.js";
-import { knownNode } from "../../operations/object-names.js";
+import { requireNode } from "../../operations/object-names.js";
 import { reportDeclined } from "../../operations/session.js";
 import { membershipChangeRequest, parseWholeNumber } from "../cluster/membership-requests.js";
 import { type Commands, type Invocation } from "../command.js";
@@ -39,7 +43,7 @@ export const NODE: Commands = {
     run: async ({ args, options, session, line }) => {
       const state = await session.state();
       for (const node of parseNodeArguments(args, options.all === true, state).nodes) {
-        for (const request of withoutAttribute(state, node, "standby", line)) await session.request(request);
+        for (const request of removeAttributeRequests(state, node, "standby", line)) await session.request(request);
         session.info(`online node ${node}`);
       }
       return ExitCode.ok;
@@ -50,7 +54,7 @@ export const NODE: Commands = {
     summary: "Stop managing the resources on a node (default: this node), leaving them running.",
     run: async ({ args, session, line }) => {
       const node = nodeOrLocal(args, await session.state());
-      await session.request(permanentAttribute(node, { maintenance: "on" }, [], line));
+      await session.request(permanentAttributeRequest(node, { maintenance: "on" }, [], line));
       return ExitCode.ok;
     },
   },
@@ -71,7 +75,7 @@ export const NODE: Commands = {
     arguments: "<node> <votes>",
     summary: "Set the number of quorum votes of a node.",
     run: async ({ args, session, line }) => {
-      const node = knownNode(await session.state(), args[0] ?? "");
+      const node = requireNode(await session.state(), args[0] ?? "");
       const edit = {
         kind: "node-votes",
         node,
@@ -87,7 +91,7 @@ export const NODE: Commands = {
     summary: "Show nodes and their attributes.",
     run: async ({ args, session }) => {
       const state = await session.state();
-      const nodes = args[0] === undefined ? sortedKeys(state.layout.nodes) : [knownNode(state, args[0])];
+      const nodes = args[0] === undefined ? sortedKeys(state.layout.nodes) : [requireNode(state, args[0])];
       session.print(nodes.flatMap((node) => formatNode(node, state)));
       return ExitCode.ok;
     },
@@ -113,7 +117,7 @@ export const NODE: Commands = {
     run: async ({ args, session }) => {
       const state = await session.state();
       const { nodes } = state.layout;
-      const lines = args.flatMap((word) => nodes[knownNode(state, word)]?.addresses ?? []);
+      const lines = args.flatMap((word) => nodes[requireNode(state, word)]?.addresses ?? []);
       session.print(args.length > 0 ? lines : sortedKeys(nodes));
       return ExitCode.ok;
     },
@@ -126,12 +130,12 @@ export function parseNodeArguments(args: readonly string[], all: boolean, state:
   const lifetime = last === "reboot" || last === "forever" ? last : undefined;
   const names = lifetime ? args.slice(0, -1) : args;
   if (all && names.length > 0) throw usageError(`--all cannot be combined with a node name ('${names[0]}')`);
-  const nodes = all ? sortedKeys(state.layout.nodes) : names.map((name) => knownNode(state, name));
+  const nodes = all ? sortedKeys(state.layout.nodes) : names.map((name) => requireNode(state, name));
   return { nodes: nodes.length > 0 ? [...new Set(nodes)] : [state.self], reboot: lifetime === "reboot" };
 }
 
 function nodeOrLocal(args: readonly string[], state: ClusterState): NodeName {
-  return args[0] === undefined ? state.self : knownNode(state, args[0]);
+  return args[0] === undefined ? state.self : requireNode(state, args[0]);
 }
 
 async function ready({ args, session, line }: Invocation): Promise<number> {
@@ -149,7 +153,7 @@ async function ready({ args, session, line }: Invocation): Promise<number> {
     const edit = { kind: "resource-meta" as const, resource: id, set: {}, remove: [name] };
     await session.request({ kind: "edit", edit, comment: line });
   }
-  for (const request of withoutAttribute(state, node, "maintenance", line)) await session.request(request);
+  for (const request of removeAttributeRequests(state, node, "maintenance", line)) await session.request(request);
   return ExitCode.ok;
 }
 
@@ -162,7 +166,7 @@ export function unmanagedFlags(state: ClusterState): { readonly id: string; read
 }
 
 async function fence({ args, session }: Invocation): Promise<number> {
-  const node = knownNode(await session.state(), args[0] ?? "");
+  const node = requireNode(await session.state(), args[0] ?? "");
   const notice = [`Fencing stops ${node} immediately. Its resources will be recovered on other nodes.`];
   if (!(await session.confirm(`Do you want to fence ${node}`, notice))) return reportDeclined(session);
   session.info(await session.request({ kind: "fence", node }));
@@ -196,7 +200,7 @@ type Scope = "nodes" | "status" | "utilization";
 async function attribute({ args, session, line }: Invocation, scope: Scope): Promise<number> {
   const [nodeName = "", action = "", name = "", value] = args;
   const state = await session.state();
-  const node = knownNode(state, nodeName);
+  const node = requireNode(state, nodeName);
   if (action === "show") session.print([formatAttribute(state, node, name, scope)]);
   else await session.request(attributeRequest(node, action, name, value, scope, line));
   return ExitCode.ok;
@@ -230,7 +234,7 @@ export function attributeRequest(
   comment: string,
 ): Request {
   const { set, remove } = attributeChange(action, name, value);
-  if (scope === "nodes") return permanentAttribute(node, set, remove, comment);
+  if (scope === "nodes") return permanentAttributeRequest(node, set, remove, comment);
   if (scope === "status") return { kind: "set-status-attributes", node, set, remove };
   return { kind: "edit", edit: { kind: "node-utilization", node, set, remove }, comment };
 }

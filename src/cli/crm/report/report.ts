@@ -131,7 +131,7 @@ async function collectCommandOutput(range: TimeRange, projection: Projection): P
 async function captureOutput(line: string, projection: Projection): Promise<string> {
   const lines: string[] = [];
   const write = (text: string) => void lines.push(text);
-  const terminal = { isTty: false, print: write, complain: write, ask: async () => undefined };
+  const terminal = { isTty: false, print: write, printError: write, prompt: async () => undefined };
   const session = new Session(terminal, { force: false, yes: false, no: true, wait: false, colour: false });
   session.filter = (response) => project(response, projection);
   try {

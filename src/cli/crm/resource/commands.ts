@@ -11,9 +11,9 @@ import { colouredText, plainText } from "../../../status/text/lines.js";
 import { findResource, resourceLines } from "../../../status/text/resource-lines.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { currentRun } from "../../operations/explanation.js";
-import { forgetting } from "../../operations/fail-counts.js";
-import { knownNode, knownResource } from "../../operations/object-names.js";
+import { scheduleCurrentState } from "../../operations/explanation.js";
+import { cleanupRequest } from "../../operations/fail-counts.js";
+import { requireNode, requireResource } from "../../operations/object-names.js";
 import { locationLines } from "../../operations/resource-location.js";
 import type { ValueKind } from "../../operations/resource-values.js";
 import type { Session } from "../../operations/session.js";
@@ -122,7 +122,7 @@ export const RESOURCE: Commands = {
     arguments: "<rsc>",
     summary: "Show the location and colocation constraints of a resource.",
     run: async ({ args, session }) => {
-      const { constraintsAnswer } = await import("../../operations/resource-constraints.js");
+      const { listConstraints: constraintsAnswer } = await import("../../operations/resource-constraints.js");
       const { lines } = constraintsAnswer(await session.state(), args[0] ?? "", false);
       if (lines.length === 0) session.info(`${args[0]} has no constraints`);
       session.print(lines);
@@ -133,7 +133,7 @@ export const RESOURCE: Commands = {
     arguments: "[rsc] [node]",
     summary: "Show the start and monitor operations of active resources.",
     run: async ({ args: [resource, node], session }) => {
-      const { operationsAnswer } = await import("../../operations/resource-operations.js");
+      const { listOperations: operationsAnswer } = await import("../../operations/resource-operations.js");
       session.print(operationsAnswer(await session.state(), { resource, node, all: false }).lines);
       return ExitCode.ok;
     },
@@ -153,7 +153,7 @@ function valueSubcommand(summary: string, kind: ValueKind): Command {
 
 async function scores({ session }: Invocation): Promise<number> {
   const { scoreLines } = await import("../../../core/scheduler/explain/scores.js");
-  session.print(scoreLines(await currentRun(await session.state())));
+  session.print(scoreLines(await scheduleCurrentState(await session.state())));
   return ExitCode.ok;
 }
 
@@ -165,7 +165,7 @@ async function status({ args, session }: Invocation): Promise<number> {
     session.print(resourceLines(picture, { ...DEFAULT_DISPLAY, inactive: true }).map(print));
     return ExitCode.ok;
   }
-  for (const id of args.map((word) => knownResource(state, word))) {
+  for (const id of args.map((word) => requireResource(state, word))) {
     const resource = findResource(picture.view.resources, id);
     if (resource) session.print(locationLines(id, resource));
   }
@@ -178,7 +178,7 @@ const IS_MANAGED = "is-managed";
 /** Sets target-role on the clone, even if its child was named. */
 async function setRole(call: Invocation, role: "Promoted" | "Unpromoted"): Promise<number> {
   const state = await call.session.state();
-  const args = call.args.map((word) => promotableClone(state, knownResource(state, word)));
+  const args = call.args.map((word) => promotableClone(state, requireResource(state, word)));
   return setOption({ ...call, args }, TARGET_ROLE, role);
 }
 
@@ -193,7 +193,7 @@ function promotableClone({ revision }: ClusterState, id: string): string {
 
 async function setOption({ args, session, line }: Invocation, option: string, value: string): Promise<number> {
   const state = await session.state();
-  const ids = args.map((word) => knownResource(state, word));
+  const ids = args.map((word) => requireResource(state, word));
   for (const id of ids) {
     for (const child of conflictingChildren(state, id, option, value)) {
       if (await session.offer(`Do you want to override ${option} for child resource ${child} of ${id}`)) {
@@ -251,7 +251,7 @@ async function restart({ args, session }: Invocation): Promise<number> {
   const { restartResource } = await import("./restart.js");
   for (const word of args) {
     const state = await session.state();
-    await restartResource(knownResource(state, word), state, session);
+    await restartResource(requireResource(state, word), state, session);
   }
   return ExitCode.ok;
 }
@@ -341,8 +341,8 @@ async function clear({ args, options, session, line }: Invocation): Promise<numb
   const state = await session.state();
   const edit: Edit = {
     kind: "clear-locations",
-    resource: knownResource(state, args[0] ?? ""),
-    ...(args[1] === undefined ? {} : { node: knownNode(state, args[1]) }),
+    resource: requireResource(state, args[0] ?? ""),
+    ...(args[1] === undefined ? {} : { node: requireNode(state, args[1]) }),
     ...(options.expired === true ? { expiredBy: Date.now() } : {}),
   };
   session.info(await session.request(editRequest(edit, line)));
@@ -362,5 +362,5 @@ export function clearHistoryRequest(
   const names = args.at(-1) === "force" ? args.slice(0, -1) : args;
   const [id, name, surplus] = names;
   if (surplus !== undefined) throw usageError(`too much: '${surplus}'; expected [RSC] [NODE] [force]`);
-  return forgetting(kind, { resource: id, node: name }, state);
+  return cleanupRequest(kind, { resource: id, node: name }, state);
 }

@@ -5,8 +5,8 @@
  */
 
 import { ExitCode } from "../../common/exit-codes.js";
-import { currentRun, explanationLines, whyAnswer } from "../../operations/explanation.js";
-import { knownHistory, knownNode } from "../../operations/object-names.js";
+import { explainResources, explanationLines, scheduleCurrentState } from "../../operations/explanation.js";
+import { requireNode, requireResourceOrHistory } from "../../operations/object-names.js";
 import type { Command, Invocation } from "../command.js";
 
 export const EXPLAIN: Command = {
@@ -23,15 +23,15 @@ export const WHY: Command = {
 
 async function explain({ args, session }: Invocation): Promise<number> {
   const state = await session.state();
-  const resource = knownHistory(state, args[0] ?? "");
-  const node = args[1] === undefined ? undefined : knownNode(state, args[1]);
+  const resource = requireResourceOrHistory(state, args[0] ?? "");
+  const node = args[1] === undefined ? undefined : requireNode(state, args[1]);
   const { explainNode, explainPlacement } = await import("../../../core/scheduler/explain/explain.js");
-  const run = await currentRun(state);
+  const run = await scheduleCurrentState(state);
   session.print(explanationLines(node ? explainNode(run, resource, node) : explainPlacement(run, resource)));
   return ExitCode.ok;
 }
 
 async function why({ args, session }: Invocation): Promise<number> {
-  session.print((await whyAnswer(await session.state(), args[0] ?? "")).lines);
+  session.print((await explainResources(await session.state(), args[0] ?? "")).lines);
   return ExitCode.ok;
 }

@@ -10,16 +10,16 @@ import type { ClusterState, Request } from "../../../core/protocol/client-api.js
 import { failCountAttributes } from "../../../core/transition/clear-history.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { countedResource, failCount, failedOperation } from "../../operations/fail-counts.js";
-import { knownNode } from "../../operations/object-names.js";
+import { failCount, failureOperationKey, resolveFailCountResource } from "../../operations/fail-counts.js";
+import { requireNode } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
 
 /** `RSC show|delete NODE`, `RSC set NODE COUNT [OPERATION] [INTERVAL]`. */
 export async function failCountCommand({ args, session }: Invocation): Promise<number> {
   const [id = "", action = "", nodeName = "", ...more] = args;
   const state = await session.state();
-  const resource = countedResource(state, id);
-  const node = knownNode(state, nodeName);
+  const resource = resolveFailCountResource(state, id);
+  const node = requireNode(state, nodeName);
   if (action !== "set" && more.length > 0) throw usageError(`unexpected argument '${more[0]}' after ${action} ${node}`);
   switch (action) {
     case "show":
@@ -41,7 +41,7 @@ function countRequest(state: ClusterState, resource: string, node: string, args:
   const count = text === undefined ? undefined : parseScore(text);
   if (count === undefined || count < 0)
     throw usageError(`invalid fail count '${text ?? ""}': use a non-negative integer or INFINITY`);
-  const key = failedOperation(operation, interval) ?? firstMonitorKey(state, resource);
+  const key = failureOperationKey(operation, interval) ?? firstMonitorKey(state, resource);
   const { count: name } = failureAttributes(`${resource}#${key}`);
   const before = failCountAttributes(state.status.nodes[node]?.attributes ?? {}, (id) => id === resource);
   const set = count === 0 ? {} : { [name]: formatScore(count) };

@@ -3,8 +3,8 @@
 import type { NodeName } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { usageError } from "../../common/command-error.js";
-import { knownNode, knownResource } from "../../operations/object-names.js";
-import { placesOf } from "../../operations/resource-location.js";
+import { requireNode, requireResource } from "../../operations/object-names.js";
+import { activeNodesOf } from "../../operations/resource-location.js";
 import { isLifetime, lifetimeExpiry } from "./lifetime.js";
 
 export interface PlacementArguments {
@@ -17,12 +17,12 @@ export interface PlacementArguments {
 
 export function parsePlacement(args: readonly string[], state: ClusterState, now: number): PlacementArguments {
   const [id = "", ...rest] = args;
-  const resource = knownResource(state, id);
+  const resource = requireResource(state, id);
   let parsed: PlacementArguments = { resource, force: false };
   for (const word of rest) {
     if (word === "force" && !parsed.force) parsed = { ...parsed, force: true };
     else if (isLifetime(word) && !parsed.until) parsed = { ...parsed, until: parseExpiry(word, now) };
-    else if (!parsed.node) parsed = { ...parsed, node: knownNode(state, word) };
+    else if (!parsed.node) parsed = { ...parsed, node: requireNode(state, word) };
     else throw usageError(`unexpected argument '${word}'; expected RSC [NODE] [LIFETIME] [force]`);
   }
   return parsed;
@@ -36,7 +36,7 @@ export function parseExpiry(word: string, now: number): string {
 
 /** The node on which the resource is active. Throws CommandError unless there is exactly one. */
 export function onlyActiveNode(resource: string, state: ClusterState, now: number): NodeName {
-  const [node, ...more] = placesOf(resource, state, now);
+  const [node, ...more] = activeNodesOf(resource, state, now);
   if (node === undefined) throw usageError(`${resource} is not running; specify a node`);
   if (more.length > 0)
     throw usageError(`${resource} is running on ${[node, ...more].join(" ")}; specify one of these nodes`);

@@ -5,21 +5,21 @@ import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { placesOf } from "../../operations/resource-location.js";
+import { activeNodesOf } from "../../operations/resource-location.js";
 import type { Session } from "../../operations/session.js";
-import { followStates, underWay } from "../../operations/wait-idle.js";
+import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
 
 export async function restartResource(id: string, before: ClusterState, session: Session): Promise<void> {
-  if (placesOf(id, before, Date.now()).length === 0) {
+  if (activeNodesOf(id, before, Date.now()).length === 0) {
     throw new CommandError(ExitCode.error, `${id} is not running; to start it, run: crm resource start ${id}`);
   }
   session.info(await session.request({ kind: "restart", resource: id }));
   const progress = new RestartProgress(id, before);
-  const after = await followStates(session, (state) => {
+  const after = await waitUntilQuiet(session, (state) => {
     for (const step of progress.newSteps(state)) session.info(step);
-    return pendingRestart(id, state) ?? underWay(state);
+    return pendingRestart(id, state) ?? describeActivity(state);
   });
-  const nodes = placesOf(id, after, Date.now());
+  const nodes = activeNodesOf(id, after, Date.now());
   if (nodes.length === 0)
     throw new CommandError(ExitCode.error, `${id} did not start again; for the reason, run: crm why ${id}`);
   session.info(`${id} is running on ${nodes.join(" ")}`);

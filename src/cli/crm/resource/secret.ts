@@ -10,7 +10,7 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { readText } from "../../operations/configuration-text.js";
-import { knownResource } from "../../operations/object-names.js";
+import { requireResource } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
 
 export async function secretCommand({ args, session }: Invocation): Promise<number> {
@@ -21,7 +21,7 @@ export async function secretCommand({ args, session }: Invocation): Promise<numb
     );
   }
   const state = await session.state();
-  const resource = knownResource(state, id);
+  const resource = requireResource(state, id);
   if (action === "show" || action === "check") {
     const value = readSecret(state, resource, name);
     session.print(action === "show" ? [value] : []);

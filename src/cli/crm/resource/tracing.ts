@@ -20,7 +20,7 @@ import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { knownResource } from "../../operations/object-names.js";
+import { requireResource } from "../../operations/object-names.js";
 import type { Commands, Invocation } from "../command.js";
 
 export const TRACING: Commands = {
@@ -99,7 +99,7 @@ async function setRuns(
 
 function containedPrimitives(state: ClusterState, id: string): readonly Primitive[] {
   const { configuration } = state.revision;
-  const current = knownResource(state, id);
+  const current = requireResource(state, id);
   const found = allResources(configuration).filter((resource) => resource.id === current);
   return allResources({ ...configuration, resources: found }).filter((resource) => resource.kind === "primitive");
 }

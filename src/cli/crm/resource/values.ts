@@ -2,7 +2,7 @@
 
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { changeValue, type ValueKind, valueAnswer } from "../../operations/resource-values.js";
+import { changeValue, queryValue, type ValueKind } from "../../operations/resource-values.js";
 import type { Invocation } from "../command.js";
 
 /** `RSC show|delete NAME` and `RSC set NAME VALUE`. */
@@ -16,6 +16,6 @@ export async function valueCommand({ args, session, line }: Invocation, kind: Va
   if (action !== "show" && action !== "delete") throw usageError(`unknown action '${action}': use set, delete or show`);
   if (value !== undefined) throw usageError(`unexpected argument '${value}' after ${action} ${name}`);
   if (action === "delete") session.print(await changeValue(session, { kind, id, name }, line));
-  else session.print(valueAnswer(await session.state(), kind, id, name).lines);
+  else session.print(queryValue(await session.state(), kind, id, name).lines);
   return ExitCode.ok;
 }

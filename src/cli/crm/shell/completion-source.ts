@@ -25,7 +25,7 @@ export interface CompletionSource {
 /** If the cluster is unreachable, agents and files can still be completed. */
 export async function completionSource(session: Session): Promise<CompletionSource> {
   const { installedAgents } = await import("../../../agents/agent-files.js");
-  const state = await session.draft.state().catch((error: unknown) => {
+  const state = await session.pendingChanges.state().catch((error: unknown) => {
     if (error instanceof CommandError) return undefined;
     throw error;
   });

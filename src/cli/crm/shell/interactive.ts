@@ -60,7 +60,7 @@ async function askToCommit({ terminal, options }: Session): Promise<"commit" | "
   if (options.yes || options.force) return "commit";
   if (options.no) return "drop";
   for (;;) {
-    const answer = (await terminal.ask(COMMIT_PROMPT))?.trim().toLowerCase() ?? "n";
+    const answer = (await terminal.prompt(COMMIT_PROMPT))?.trim().toLowerCase() ?? "n";
     if (["y", "yes"].includes(answer)) return "commit";
     if (["n", "no"].includes(answer)) return "drop";
     if (["c", "cancel"].includes(answer)) return "stay";

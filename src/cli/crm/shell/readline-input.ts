@@ -35,7 +35,7 @@ export class ReadlineInput implements LineSource {
 
   /** Wraps a terminal so that prompts use this reader and long output is paged. */
   terminal(plain: Terminal): Terminal {
-    return { ...plain, ask: (question) => this.answer(question), page: showPage };
+    return { ...plain, prompt: (question) => this.answer(question), page: showPage };
   }
 
   async next(prompt: string, previousLines: string): Promise<string | undefined> {

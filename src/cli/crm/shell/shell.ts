@@ -70,7 +70,7 @@ export class Shell {
         }
       }
     } finally {
-      if (this.session.draft.isChanged) this.session.warn("discarded the uncommitted changes");
+      if (this.session.pendingChanges.hasChanges) this.session.warn("discarded the uncommitted changes");
       this.lines.close();
       this.session.close();
     }
@@ -91,9 +91,9 @@ export class Shell {
 
   /** Commits or discards pending changes before leaving the level. Returns false if the user chooses to stay. */
   private async resolvePendingChanges(): Promise<boolean> {
-    const { draft } = this.session;
+    const { pendingChanges: draft } = this.session;
     this.session.begin(effectiveOptions(this.options));
-    const choice = draft.isChanged ? await this.mode.uncommitted() : "commit";
+    const choice = draft.hasChanges ? await this.mode.uncommitted() : "commit";
     if (choice === "commit") {
       await draft.commit().finally(() => this.mode.isScript && draft.discard());
       await this.session.runCommand(() => waitIfRequested(this.session));

@@ -6,8 +6,8 @@ import { processTerminal } from "../../common/terminal.js";
 import { Session } from "../session.js";
 
 export async function readLiveCluster(now: number): Promise<ScheduleInput> {
-  const nothingAsked = { force: false, yes: false, no: true, wait: false, colour: false };
-  const session = new Session(processTerminal(), nothingAsked);
+  const nonInteractive = { force: false, yes: false, no: true, wait: false, colour: false };
+  const session = new Session(processTerminal(), nonInteractive);
   try {
     return schedulerInput(await session.state(), now);
   } finally {

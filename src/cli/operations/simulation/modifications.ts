@@ -7,7 +7,7 @@ import type { ScheduleInput, TicketState } from "../../../core/scheduler/input.j
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
 import type { OperationSettings } from "../../../core/scheduler/resolve/settings.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
-import type { Modifications, Outcome } from "./options.js";
+import type { InjectedResult, Modifications } from "./options.js";
 
 export interface Modified {
   readonly input: ScheduleInput;
@@ -35,7 +35,7 @@ const CHANGES: readonly (readonly [Exclude<keyof Modifications, "inject">, strin
 ];
 
 /** Throws CommandError for an unknown node or resource, or a malformed value. */
-export function modify(original: ScheduleInput, modifications: Partial<Modifications>): Modified {
+export function applyModifications(original: ScheduleInput, modifications: Partial<Modifications>): Modified {
   let input = original;
   const lines: string[] = [];
   for (const [option, description, change] of CHANGES) {
@@ -54,7 +54,7 @@ export function modify(original: ScheduleInput, modifications: Partial<Modificat
 }
 
 /** Turns an argument of `--op-inject` or `--op-fail` into a result. Throws CommandError if it names nothing. */
-export function resolveOutcome(input: ScheduleInput, { text, resource, ...outcome }: Outcome): OperationResult {
+export function resolveOutcome(input: ScheduleInput, { text, resource, ...outcome }: InjectedResult): OperationResult {
   checkNode(input, outcome.node);
   const primitive = resolve(input).resourcesById.get(resource.replace(/:\d+$/, ""));
   if (primitive?.kind !== "primitive") throw noSuchObject(`${text}: there is no primitive resource '${resource}'`);

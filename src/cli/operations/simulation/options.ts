@@ -15,11 +15,11 @@ export interface SimulateOptions {
   readonly why: boolean;
   readonly quiet: boolean;
   readonly allActions: boolean;
-  readonly source: Source;
+  readonly source: SimulationSource;
   readonly profile: string | undefined;
   readonly repeat: number;
   readonly modifications: Modifications;
-  readonly failing: readonly Outcome[];
+  readonly failing: readonly InjectedResult[];
   readonly time: string | undefined;
   readonly saveInput: string | undefined;
   readonly saveOutput: string | undefined;
@@ -27,7 +27,7 @@ export interface SimulateOptions {
   readonly saveDot: string | undefined;
 }
 
-export type Source =
+export type SimulationSource =
   | { readonly kind: "live" }
   | { readonly kind: "stdin" }
   | { readonly kind: "file"; readonly path: string };
@@ -42,11 +42,11 @@ export interface Modifications {
   readonly revoke: readonly string[];
   readonly standby: readonly string[];
   readonly activate: readonly string[];
-  readonly inject: readonly Outcome[];
+  readonly inject: readonly InjectedResult[];
 }
 
 /** An operation result, parsed from text such as `vip_monitor_10000@lb1=7`. */
-export interface Outcome {
+export interface InjectedResult {
   readonly text: string;
   readonly resource: string;
   readonly operation: string;
@@ -117,7 +117,7 @@ export function readSimulateOptions(argv: readonly string[]): SimulateOptions {
   const simulate = inPlace || options.has("simulate") || options.has("op-fail");
   return {
     show: options.has("help") ? "help" : options.has("version") ? "version" : undefined,
-    run: simulate || needsDecision(options),
+    run: simulate || needsScheduler(options),
     simulate,
     inPlace,
     attributes: options.has("show-attrs"),
@@ -131,7 +131,7 @@ export function readSimulateOptions(argv: readonly string[]): SimulateOptions {
     profile: options.get("profile"),
     repeat: readCount(options.get("repeat")),
     modifications: readModifications(options),
-    failing: options.all("op-fail").map(readOutcome),
+    failing: options.all("op-fail").map(parseInjectedResult),
     time: options.get("set-datetime"),
     saveInput: options.get("save-input"),
     saveOutput: options.get("save-output"),
@@ -141,12 +141,12 @@ export function readSimulateOptions(argv: readonly string[]): SimulateOptions {
 }
 
 /** Whether an option needs the scheduler's output. */
-function needsDecision(options: ParsedOptions): boolean {
+function needsScheduler(options: ParsedOptions): boolean {
   const names = ["run", "why", "show-scores", "show-utilization", "save-graph", "save-dotfile"];
   return names.some((name) => options.has(name));
 }
 
-function readSource(options: ParsedOptions): Source {
+function readSource(options: ParsedOptions): SimulationSource {
   const path = options.get("xml-file");
   if (options.has("xml-pipe")) return { kind: "stdin" };
   if (path !== undefined) return path === "-" ? { kind: "stdin" } : { kind: "file", path };
@@ -164,15 +164,15 @@ function readModifications(options: ParsedOptions): Modifications {
     revoke: options.all("ticket-revoke"),
     standby: options.all("ticket-standby"),
     activate: options.all("ticket-activate"),
-    inject: options.all("op-inject").map(readOutcome),
+    inject: options.all("op-inject").map(parseInjectedResult),
   };
 }
 
 /** A resource ID may contain underscores. An operation name does not, except for migrate_to and migrate_from. */
-const OUTCOME = /^(.+?)_(migrate_to|migrate_from|[a-z-]+)_(\d+)(?:ms)?@([^@=]+)=(\d+)$/;
+const RESULT_SYNTAX = /^(.+?)_(migrate_to|migrate_from|[a-z-]+)_(\d+)(?:ms)?@([^@=]+)=(\d+)$/;
 
-function readOutcome(text: string): Outcome {
-  const match = OUTCOME.exec(text);
+function parseInjectedResult(text: string): InjectedResult {
+  const match = RESULT_SYNTAX.exec(text);
   if (!match)
     throw usageError(
       `'${text}' is no operation with its result: RSC_OP_INTERVAL@NODE=RC is, such as vip_monitor_10000@lb1=7`,

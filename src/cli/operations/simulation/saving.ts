@@ -5,18 +5,18 @@ import type { ScheduleInput } from "../../../core/scheduler/input.js";
 import type { SchedulerRun } from "../../../core/scheduler/pipeline.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import type { SimulateOptions, Source } from "./options.js";
-import type { SimulatedSource } from "./source.js";
+import type { SimulateOptions, SimulationSource } from "./options.js";
+import type { LoadedCluster } from "./source.js";
 
 /** Checks, before the scheduler runs, that `--in-place` is possible. */
-export function checkSaving({ inPlace, source }: SimulateOptions, { document }: SimulatedSource): void {
+export function checkSaving({ inPlace, source }: SimulateOptions, { document }: LoadedCluster): void {
   if (!inPlace) return;
   if (source.kind !== "file") throw usageError("--in-place writes to the file that was read: name it with -x");
   if (!document) throw usageError("--in-place: our YAML holds no status; write the result elsewhere with -O");
 }
 
-export async function saveInput(path: string, source: SimulatedSource, input: ScheduleInput): Promise<void> {
-  writeWhole(path, await cibText(source, input));
+export async function saveInput(path: string, source: LoadedCluster, input: ScheduleInput): Promise<void> {
+  writeOutput(path, await cibText(source, input));
 }
 
 export async function saveGraphs(
@@ -25,8 +25,8 @@ export async function saveGraphs(
 ): Promise<void> {
   if (saveGraph === undefined && saveDot === undefined) return;
   const { printDot, printGraphXml } = await import("./graph-formats.js");
-  if (saveGraph !== undefined) writeWhole(saveGraph, printGraphXml(run.graph));
-  if (saveDot !== undefined) writeWhole(saveDot, printDot(run.graph, allActions ? blockedSteps(run) : []));
+  if (saveGraph !== undefined) writeOutput(saveGraph, printGraphXml(run.graph));
+  if (saveDot !== undefined) writeOutput(saveDot, printDot(run.graph, allActions ? blockedSteps(run) : []));
 }
 
 function blockedSteps({ plan, observation: { instances, nodes } }: SchedulerRun): readonly string[] {
@@ -36,20 +36,16 @@ function blockedSteps({ plan, observation: { instances, nodes } }: SchedulerRun)
     .map(({ operation, instance, node }) => `${operation} ${instances[instance]?.historyId} on ${nodes[node]?.name}`);
 }
 
-export async function saveResult(
-  options: SimulateOptions,
-  source: SimulatedSource,
-  input: ScheduleInput,
-): Promise<void> {
+export async function saveResult(options: SimulateOptions, source: LoadedCluster, input: ScheduleInput): Promise<void> {
   const paths = [options.saveOutput, options.inPlace ? pathOf(options.source) : undefined];
-  for (const path of paths) if (path !== undefined) writeWhole(path, await cibText(source, input));
+  for (const path of paths) if (path !== undefined) writeOutput(path, await cibText(source, input));
 }
 
-function pathOf(source: Source): string | undefined {
+function pathOf(source: SimulationSource): string | undefined {
   return source.kind === "file" ? source.path : undefined;
 }
 
-async function cibText({ document }: SimulatedSource, input: ScheduleInput): Promise<string> {
+async function cibText({ document }: LoadedCluster, input: ScheduleInput): Promise<string> {
   const { printSchedulerInput: printQuestion } = await import("../../../formats/cib-xml/print-status.js");
   const configuration = withWatchdog(input.configuration, input.haveWatchdog);
   return printQuestion({ ...input, configuration }, document?.attributes ?? {});
@@ -66,11 +62,11 @@ function withWatchdog(configuration: Configuration, haveWatchdog: boolean): Conf
 }
 
 /** Writes to standard output for `-`. Files are private, because a CIB can contain passwords. */
-function writeWhole(path: string, text: string): void {
+function writeOutput(path: string, text: string): void {
   try {
     writeFileSync(path === "-" ? 1 : path, text, { mode: 0o600 });
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new CommandError(ExitCode.error, `${path} cannot be written: ${why}`);
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new CommandError(ExitCode.error, `${path} cannot be written: ${reason}`);
   }
 }

@@ -6,30 +6,30 @@ import { transitionSummary } from "../../../core/scheduler/explain/summary.js";
 import type { Action } from "../../../core/scheduler/graph.js";
 import { runScheduler, type SchedulerRun } from "../../../core/scheduler/pipeline.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { modify, resolveOutcome } from "./modifications.js";
-import type { Outcome, SimulateOptions } from "./options.js";
+import { applyModifications, resolveOutcome } from "./modifications.js";
+import type { InjectedResult, SimulateOptions } from "./options.js";
 import { bullet, executionLines, placementSection, statusLines } from "./report.js";
 import { checkSaving, saveGraphs, saveInput, saveResult } from "./saving.js";
-import { readSource, type SimulatedSource } from "./source.js";
-import { timeOf } from "./time.js";
+import { type LoadedCluster, readSource } from "./source.js";
+import { chooseTime } from "./time.js";
 
 export interface SimulationOutput {
   /** For standard output. */
   readonly lines: readonly string[];
   /** For standard error. */
-  readonly complaints: readonly string[];
+  readonly errorLines: readonly string[];
   /** Not 0 if the transition failed verification. */
   readonly exitCode: number;
 }
 
 /** `given` replaces the source that the options name. Throws CommandError. */
-export async function simulation(options: SimulateOptions, given?: SimulatedSource): Promise<SimulationOutput> {
+export async function simulateCluster(options: SimulateOptions, given?: LoadedCluster): Promise<SimulationOutput> {
   const savesCib = options.inPlace || options.saveInput !== undefined || options.saveOutput !== undefined;
   const source = given ?? (await readSource(options.source, savesCib));
   checkSaving(options, source);
-  const { now = source.input.now, notice } = timeOf(options.time, source.document?.executionDate);
+  const { now = source.input.now, notice } = chooseTime(options.time, source.document?.executionDate);
   const original = { ...source.input, now };
-  const { input, lines: modifications } = modify(original, options.modifications);
+  const { input, lines: modifications } = applyModifications(original, options.modifications);
   if (options.saveInput !== undefined) await saveInput(options.saveInput, source, input);
   const run = options.run ? runScheduler(input) : undefined;
   const applied = run && options.simulate ? execute(run, options.failing) : undefined;
@@ -51,7 +51,7 @@ export async function simulation(options: SimulateOptions, given?: SimulatedSour
   return { lines: sections.flatMap((section) => section || []), ...diagnostics(run) };
 }
 
-function execute({ input, graph }: SchedulerRun, failing: readonly Outcome[]): AppliedGraph {
+function execute({ input, graph }: SchedulerRun, failing: readonly InjectedResult[]): AppliedGraph {
   const results = failing.map((outcome) => resolveOutcome(input, outcome));
   const fields = ["resource", "operation", "interval", "node"] as const;
   const resultOf = (action: Action) =>
@@ -65,5 +65,5 @@ function diagnostics(run: SchedulerRun | undefined): Omit<SimulationOutput, "lin
     ...warnings.map((warning) => `warning: ${warning}`),
     ...violations.map(({ message }) => `error: the transition failed verification, please report this: ${message}`),
   ];
-  return { complaints, exitCode: violations.length > 0 ? ExitCode.internal : ExitCode.ok };
+  return { errorLines: complaints, exitCode: violations.length > 0 ? ExitCode.internal : ExitCode.ok };
 }

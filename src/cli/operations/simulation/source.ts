@@ -6,9 +6,9 @@ import type { CibDocument } from "../../../formats/cib-xml/reader.js";
 import { formatProblem, type Problem } from "../../../formats/common/problem.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import type { Source } from "./options.js";
+import type { SimulationSource } from "./options.js";
 
-export interface SimulatedSource {
+export interface LoadedCluster {
   /** `now` is the CIB's execution date if it has one, otherwise the current time. */
   readonly input: ScheduleInput;
   /** The parsed CIB, if the source was XML. */
@@ -16,7 +16,7 @@ export interface SimulatedSource {
 }
 
 /** Reads the source. With `keep`, retains the XML details needed to write the CIB back unchanged. */
-export async function readSource(source: Source, keep: boolean): Promise<SimulatedSource> {
+export async function readSource(source: SimulationSource, keep: boolean): Promise<LoadedCluster> {
   if (source.kind === "live") return readLiveSource();
   const name = source.kind === "stdin" ? "standard input" : source.path;
   const text = readText(source.kind === "stdin" ? 0 : source.path, name);
@@ -29,12 +29,12 @@ function readText(from: number | string, name: string): string {
     // ASCII needs no decoding, which is several times faster for a large CIB.
     return bytes.toString(isAscii(bytes) ? "latin1" : "utf8");
   } catch (error) {
-    const why = error instanceof Error ? error.message.replace(/, .*/, "") : String(error);
-    throw new CommandError(ExitCode.noInput, `${name} cannot be read: ${why}`);
+    const reason = error instanceof Error ? error.message.replace(/, .*/, "") : String(error);
+    throw new CommandError(ExitCode.noInput, `${name} cannot be read: ${reason}`);
   }
 }
 
-async function readLiveSource(): Promise<SimulatedSource> {
+async function readLiveSource(): Promise<LoadedCluster> {
   const { readLiveCluster } = await import("./live-source.js");
   const input = await readLiveCluster(Date.now());
   return { input, document: undefined };
@@ -44,23 +44,26 @@ function isXml(text: string): boolean {
   return /^\uFEFF?\s*</.test(text);
 }
 
-async function readXmlSource(text: string, name: string, notes: boolean): Promise<SimulatedSource> {
+async function readXmlSource(text: string, name: string, notes: boolean): Promise<LoadedCluster> {
   const { readCib, toSchedulerInput: schedulingOf } = await import("../../../formats/cib-xml/reader.js");
   const document = readCib(text, name, { notes });
   if (document.problems.length > 0) {
-    throw invalid(document.problems, document.problemKind === "data" ? ExitCode.data : ExitCode.invalidConfiguration);
+    throw problemsError(
+      document.problems,
+      document.problemKind === "data" ? ExitCode.data : ExitCode.invalidConfiguration,
+    );
   }
   const input = schedulingOf(document, document.executionDate ?? Date.now());
   return { input, document };
 }
 
-async function readYamlSource(text: string, name: string): Promise<SimulatedSource> {
+async function readYamlSource(text: string, name: string): Promise<LoadedCluster> {
   const { readYamlCluster } = await import("./yaml-source.js");
   const result = readYamlCluster(text, name, Date.now());
-  if (result.kind === "problems") throw invalid(result.problems, ExitCode.invalidConfiguration);
+  if (result.kind === "problems") throw problemsError(result.problems, ExitCode.invalidConfiguration);
   return { input: result.input, document: undefined };
 }
 
-function invalid(problems: readonly Problem[], exitCode: number): CommandError {
+function problemsError(problems: readonly Problem[], exitCode: number): CommandError {
   return new CommandError(exitCode, problems.map(formatProblem).join("\n"));
 }

@@ -9,18 +9,18 @@ export interface SimulatedTime {
   readonly notice: readonly string[];
 }
 
-export function timeOf(asked: string | undefined, execution: number | undefined): SimulatedTime {
-  if (asked !== undefined) {
-    const now = parseTime(asked);
-    if (now === undefined) throw usageError(`'${asked}' is no date and time (ISO 8601)`);
-    return { now, notice: [`Setting effective cluster time: ${asked}`] };
+export function chooseTime(requested: string | undefined, executionDate: number | undefined): SimulatedTime {
+  if (requested !== undefined) {
+    const now = parseTime(requested);
+    if (now === undefined) throw usageError(`'${requested}' is no date and time (ISO 8601)`);
+    return { now, notice: [`Setting effective cluster time: ${requested}`] };
   }
-  if (execution === undefined) return { now: undefined, notice: [] };
-  return { now: execution, notice: [`Using the original execution date of: ${dateText(execution)}`] };
+  if (executionDate === undefined) return { now: undefined, notice: [] };
+  return { now: executionDate, notice: [`Using the original execution date of: ${formatUtc(executionDate)}`] };
 }
 
 /** Formats a time as `2022-04-01 17:57:38Z`. */
-function dateText(time: number): string {
+function formatUtc(time: number): string {
   return new Date(time)
     .toISOString()
     .replace("T", " ")

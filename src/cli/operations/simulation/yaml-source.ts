@@ -16,7 +16,7 @@ export type YamlCluster =
   | { readonly kind: "problems"; readonly problems: readonly Problem[] };
 
 export function readYamlCluster(text: string, file: string, now: number): YamlCluster {
-  const nodes = nodesFor(text, file);
+  const nodes = readNodes(text, file);
   if (nodes.kind === "problems") return nodes;
   const result = parseClusterYaml(text, file, { nodeIds: nodes.nodeIds, simulationOnly: true });
   if (result.kind === "problems") return result;
@@ -24,7 +24,7 @@ export function readYamlCluster(text: string, file: string, now: number): YamlCl
   const input: ScheduleInput = {
     configuration: result.configuration,
     nodes: names,
-    states: names.map(upAndEmpty),
+    states: names.map(onlineNodeState),
     tickets: {},
     wishes: [],
     quorate: true,
@@ -38,10 +38,10 @@ type Nodes =
   | { readonly kind: "ok"; readonly nodeIds: Readonly<Record<NodeName, number>> }
   | { readonly kind: "problems"; readonly problems: readonly Problem[] };
 
-function nodesFor(text: string, file: string): Nodes {
-  const beside = join(dirname(file), "quorate.yaml");
-  if (!existsSync(beside)) return { kind: "ok", nodeIds: numbered(namedNodes(text, file)) };
-  const result = parseQuorateYaml(readFileSync(beside, "utf8"), beside);
+function readNodes(text: string, file: string): Nodes {
+  const nodeConfigFile = join(dirname(file), "quorate.yaml");
+  if (!existsSync(nodeConfigFile)) return { kind: "ok", nodeIds: assignNodeIds(namedNodes(text, file)) };
+  const result = parseQuorateYaml(readFileSync(nodeConfigFile, "utf8"), nodeConfigFile);
   if (result.kind === "problems") return result;
   return {
     kind: "ok",
@@ -56,11 +56,11 @@ function namedNodes(text: string, file: string): readonly NodeName[] {
   return nodes ? readMapping(nodes.value, "nodes", report).map(({ key }) => key) : [];
 }
 
-function numbered(names: readonly NodeName[]): Readonly<Record<NodeName, number>> {
+function assignNodeIds(names: readonly NodeName[]): Readonly<Record<NodeName, number>> {
   return Object.fromEntries(names.map((name, index) => [name, index + 1]));
 }
 
-function upAndEmpty({ name, id }: ScheduleInput["nodes"][number]): NodeStateInput {
+function onlineNodeState({ name, id }: ScheduleInput["nodes"][number]): NodeStateInput {
   return {
     name,
     id,

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { CommandError } from "../../../../src/cli/common/command-error.js";
 import { ExitCode } from "../../../../src/cli/common/exit-codes.js";
-import { Draft } from "../../../../src/cli/operations/pending-changes.js";
+import { PendingChanges } from "../../../../src/cli/operations/pending-changes.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
 import { compareVersions } from "../../../../src/core/cib/revision.js";
 import type { ClusterState, Request } from "../../../../src/core/protocol/client-api.js";
@@ -33,24 +33,25 @@ class Cluster {
   }
 }
 
-async function overtaken(whole: boolean, theirs: Values): Promise<Cluster> {
+async function commitAfterConcurrentChange(whole: boolean, theirs: Values): Promise<Cluster> {
   const cluster = new Cluster();
-  const draft = new Draft(cluster);
-  const from = await draft.state();
-  draft.change(from, { ...CONFIGURATION, properties: { "batch-limit": "5" } }, "mine", whole);
+  const pending = new PendingChanges(cluster);
+  const from = await pending.state();
+  pending.stage(from, { ...CONFIGURATION, properties: { "batch-limit": "5" } }, "mine", whole);
   cluster.set(theirs);
-  await draft.commit();
+  await pending.commit();
   return cluster;
 }
 
 test("changes are rebased onto a concurrent commit", async () => {
-  const { revision } = (await overtaken(false, { "stonith-enabled": "true", "migration-limit": "2" })).now;
+  const { revision } = (await commitAfterConcurrentChange(false, { "stonith-enabled": "true", "migration-limit": "2" }))
+    .now;
   assert.deepEqual(revision.configuration.properties, { "batch-limit": "5", "migration-limit": "2" });
   assert.equal(revision.comment, "mine");
 });
 
 test("a commit fails if it conflicts, or if it replaces the whole configuration", async () => {
-  const same = overtaken(false, { "batch-limit": "7" });
+  const same = commitAfterConcurrentChange(false, { "batch-limit": "7" });
   await assert.rejects(same, /properties.batch-limit was changed by somebody else .* root \(1.5: concurrent change\)/);
-  await assert.rejects(overtaken(true, {}), /the configuration has changed since/);
+  await assert.rejects(commitAfterConcurrentChange(true, {}), /the configuration has changed since/);
 });

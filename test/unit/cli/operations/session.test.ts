@@ -5,17 +5,17 @@ import type { Terminal } from "../../../../src/cli/common/terminal.js";
 import { type CommonOptions, Session } from "../../../../src/cli/operations/session.js";
 
 /** A terminal that supplies these answers and then reaches the end of input. */
-function person(...answers: readonly string[]): Terminal & { readonly heard: string[] } {
-  const left = [...answers];
+function scriptedTerminal(...answers: readonly string[]): Terminal & { readonly heard: string[] } {
+  const remaining = [...answers];
   const heard: string[] = [];
   return {
     heard,
     isTty: true,
     print: (line) => heard.push(line),
-    complain: (line) => heard.push(line),
-    ask: async (question) => {
+    printError: (line) => heard.push(line),
+    prompt: async (question) => {
       heard.push(question);
-      return left.shift();
+      return remaining.shift();
     },
   };
 }
@@ -25,26 +25,26 @@ function session(terminal: Terminal, options: Partial<CommonOptions> = {}): Sess
 }
 
 test("the prompt is repeated until the answer is yes or no", async () => {
-  const terminal = person("", "perhaps", " Yes ");
+  const terminal = scriptedTerminal("", "perhaps", " Yes ");
   assert.equal(await session(terminal).confirm("Do you want to fence lb1", ["It stops at once."]), true);
   const question = "Do you want to fence lb1 (y/n)? ";
   assert.deepEqual(terminal.heard, ["It stops at once.", question, question, question]);
-  assert.equal(await session(person("n")).confirm("Sure"), false);
-  assert.equal(await session(person()).confirm("Sure"), false);
+  assert.equal(await session(scriptedTerminal("n")).confirm("Sure"), false);
+  assert.equal(await session(scriptedTerminal()).confirm("Sure"), false);
 });
 
 test("--yes, --force and --no skip the prompt", async () => {
   for (const options of [{ yes: true }, { force: true }]) {
-    const terminal = person();
+    const terminal = scriptedTerminal();
     assert.equal(await session(terminal, options).confirm("Sure", ["notice"]), true);
     assert.deepEqual(terminal.heard, []);
   }
-  assert.equal(await session(person("y"), { no: true, force: true }).confirm("Sure"), false);
+  assert.equal(await session(scriptedTerminal("y"), { no: true, force: true }).confirm("Sure"), false);
 });
 
 test("without a terminal, confirm fails and offer declines", async () => {
-  const nobody = { ...person("y"), isTty: false };
-  await assert.rejects(() => session(nobody).confirm("Sure"), { exitCode: 107 });
-  assert.equal(await session(nobody).offer("Shall I"), false);
-  assert.equal(await session(nobody, { yes: true }).offer("Shall I"), true);
+  const noTty = { ...scriptedTerminal("y"), isTty: false };
+  await assert.rejects(() => session(noTty).confirm("Sure"), { exitCode: 107 });
+  assert.equal(await session(noTty).offer("Shall I"), false);
+  assert.equal(await session(noTty, { yes: true }).offer("Shall I"), true);
 });

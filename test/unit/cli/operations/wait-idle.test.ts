@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { underWay } from "../../../../src/cli/operations/wait-idle.js";
+import { describeActivity } from "../../../../src/cli/operations/wait-idle.js";
 import { clusterState, member, NOW, record, running, VIP } from "../../tui/cluster-states.js";
 
 test("work in flight is described", () => {
-  assert.equal(underWay(clusterState()), undefined);
-  assert.equal(underWay(clusterState({ state: { dc: undefined } })), "the cluster has no DC");
-  assert.equal(underWay(clusterState({ state: { activity: "transition 7" } })), "transition 7");
+  assert.equal(describeActivity(clusterState()), undefined);
+  assert.equal(describeActivity(clusterState({ state: { dc: undefined } })), "the cluster has no DC");
+  assert.equal(describeActivity(clusterState({ state: { activity: "transition 7" } })), "transition 7");
   const wish = { kind: "move" as const, resource: "vip", from: "lb1" };
-  assert.equal(underWay(clusterState({ status: { oneShotRequests: [wish] } })), "move vip away from lb1");
+  assert.equal(describeActivity(clusterState({ status: { oneShotRequests: [wish] } })), "move vip away from lb1");
   const starting = member([record(VIP, "start", { outcome: "pending" })]);
-  assert.equal(underWay(clusterState({ nodes: { lb2: starting } })), "start of vip on lb2");
+  assert.equal(describeActivity(clusterState({ nodes: { lb2: starting } })), "start of vip on lb2");
   const fencing = {
     id: "1",
     target: "lb3",
@@ -23,10 +23,10 @@ test("work in flight is described", () => {
     progress: "",
     time: NOW,
   };
-  assert.equal(underWay(clusterState({ status: { fencing: [fencing] } })), "reboot of lb3");
+  assert.equal(describeActivity(clusterState({ status: { fencing: [fencing] } })), "reboot of lb3");
 });
 
 test("pending operations on a lost node are ignored", () => {
   const lost = { ...member([...running(VIP), record(VIP, "stop", { outcome: "pending" })]), state: "lost" as const };
-  assert.equal(underWay(clusterState({ nodes: { lb1: lost } })), undefined);
+  assert.equal(describeActivity(clusterState({ nodes: { lb1: lost } })), undefined);
 });

@@ -13,7 +13,7 @@ import { stateOf } from "../../client/cluster-state.js";
 import { temporaryDirectory } from "../../daemon/temporary-directory.js";
 
 /** Sets an attribute on a daemon that first refuses with these codes. Returns the number of attempts. */
-async function asked(context: TestContext, ...refusals: readonly RefusalCode[]): Promise<number> {
+async function countAttempts(context: TestContext, ...refusals: readonly RefusalCode[]): Promise<number> {
   const run = temporaryDirectory(context);
   let count = 0;
   const answer = (): Response => {
@@ -39,12 +39,12 @@ async function asked(context: TestContext, ...refusals: readonly RefusalCode[]):
 }
 
 test("an update is retried while the membership changes", async (context) => {
-  assert.equal(await asked(context), 1);
-  assert.equal(await asked(context, "not-connected", "try-again"), 3);
+  assert.equal(await countAttempts(context), 1);
+  assert.equal(await countAttempts(context, "not-connected", "try-again"), 3);
 });
 
 test("any other error is reported immediately", async (context) => {
-  await assert.rejects(asked(context, "no-such-object"), { exitCode: 105 });
+  await assert.rejects(countAttempts(context, "no-such-object"), { exitCode: 105 });
 });
 
 test("the connection is not retried if no daemon is running", async (context) => {

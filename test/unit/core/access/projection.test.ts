@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { reportProjection } from "../../../../src/cli/crm/report/redaction.js";
-import { metricsText } from "../../../../src/cli/metrics/metrics.js";
+import { renderMetrics } from "../../../../src/cli/metrics/metrics.js";
 import { PUBLIC, project } from "../../../../src/core/access/projection.js";
 import { RefusalBudget } from "../../../../src/core/access/refusal-budget.js";
 import { maskExitReason } from "../../../../src/core/access/secret-masking.js";
@@ -61,7 +61,7 @@ test("the public view gives the same metrics as the full state", async () => {
   for (const full of [clusterState(), TROUBLE]) {
     const seen = project({ kind: "state", state: full }, PUBLIC);
     assert.ok(seen.kind === "state");
-    assert.equal(await metricsText(takePicture(seen.state, NOW)), await metricsText(takePicture(full, NOW)));
+    assert.equal(await renderMetrics(takePicture(seen.state, NOW)), await renderMetrics(takePicture(full, NOW)));
   }
 });
 

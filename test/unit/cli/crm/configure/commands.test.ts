@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mergeConfiguration } from "../../../../../src/cli/crm/configure/merge.js";
 import { parseSettings } from "../../../../../src/cli/crm/configure/options.js";
-import { textForm } from "../../../../../src/cli/operations/configuration-text.js";
+import { detectFormat } from "../../../../../src/cli/operations/configuration-text.js";
 import { EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
 import { API, CONFIGURATION, FENCE, HAPROXY, VIP, WEB } from "../../../tui/cluster-states.js";
 
@@ -21,7 +21,7 @@ test("YAML, crm syntax and XML are detected from the start of the text", () => {
     ["\ufeff<?xml version='1.0'?>\n<cib/>", "xml"],
     ["\n  <cib>", "xml"],
   ];
-  for (const [text, form] of texts) assert.equal(textForm(text), form, text);
+  for (const [text, form] of texts) assert.equal(detectFormat(text), form, text);
 });
 
 test("NAME=VALUE sets an option and NAME= removes it", () => {

@@ -9,7 +9,7 @@ import {
   unmanagedFlags,
 } from "../../../../../src/cli/crm/node/commands.js";
 import { formatLastKnownState } from "../../../../../src/cli/crm/node/last-known-state.js";
-import { standbyRequest, withoutAttribute } from "../../../../../src/cli/operations/node-attributes.js";
+import { removeAttributeRequests, standbyRequest } from "../../../../../src/cli/operations/node-attributes.js";
 import { CONFIGURATION, clusterState, member, NOW, running, VIP } from "../../../tui/cluster-states.js";
 
 const STATE = clusterState();
@@ -48,12 +48,12 @@ test("online removes both permanent and transient standby", () => {
     nodes: { lb2: member([], { attributes: { standby: "on" } }) },
   });
   assert.deepEqual(
-    withoutAttribute(state, "lb2", "standby", "x").map((request) => request.kind),
+    removeAttributeRequests(state, "lb2", "standby", "x").map((request) => request.kind),
     ["edit", "set-status-attributes"],
   );
   // The local state may be stale, so the DC is asked even if the attribute seems absent.
   assert.deepEqual(
-    withoutAttribute(state, "lb1", "standby", "x").map((request) => request.kind),
+    removeAttributeRequests(state, "lb1", "standby", "x").map((request) => request.kind),
     ["edit"],
   );
 });
