@@ -52,7 +52,7 @@ $ crm configure alert log /srv/alert.sh select nodes attributes { standby } to /
 > + alert log: select: nodes attributes standby
 > + alert log: recipient: /var/log/cluster-alerts.log
 $ crm configure alert log alert.sh
-! ERROR: configure.alert: path is "alert.sh", but must be a whole path, such as /srv/alert.sh
+! ERROR: configure.alert: path is "alert.sh", but must be an absolute path, such as /srv/alert.sh
 exit 78
 `);
 });
@@ -74,7 +74,7 @@ test("modgroup, set, monitor and default-timeouts change existing objects", asyn
   await play(`
 $ crm configure modgroup g-web add d before haproxy
 > crm configure modgroup g-web add d before haproxy
-> ~ g-web: holds: vip haproxy -> vip d haproxy
+> ~ g-web: members: vip haproxy -> vip d haproxy
 $ crm configure set vip.monitor.timeout 30s
 > crm configure set vip.monitor.timeout 30s
 > ~ vip: op monitor every 10s: (defaults) -> timeout=30s
@@ -106,7 +106,7 @@ $ crm configure delete haproxy web
 > crm configure delete haproxy web
 > - tag web: vip haproxy
 > - primitive haproxy (ocf:quorate:haproxy)
-> ~ g-web: holds: vip haproxy -> vip
+> ~ g-web: members: vip haproxy -> vip
 `);
 });
 

@@ -315,7 +315,7 @@ exit 78
 $ crm -F configure import - --apply
 ! WARNING: stdin:4:3: skipped: shutdown-lock is not supported yet
 ! WARNING: stdin:6:34: skipped: unknown node "lb9"
-! WARNING: stdin:7:1: there is no fence device: what runs on a lost node is not recovered until someone confirms it is off
+! WARNING: stdin:7:1: no fence device is configured: the resources of a lost node are not recovered until an administrator confirms that it is off
 ! WARNING: stdin:8:3: skipped: bundle web: bundles are not supported; run the container with ocf:heartbeat:podman instead
 ! WARNING: stdin:14:35: skipped: unknown resource "web"
 ! ERROR: configure.import: the configuration has changed since: it was 1.4 and is 1.5; load it again

@@ -21,8 +21,8 @@ function nodeDifferences(
   before: MembershipNode | undefined,
   after: MembershipNode | undefined,
 ): readonly string[] {
-  if (!before) return [`node ${name} is new`];
-  if (!after) return [`node ${name} is gone`];
+  if (!before) return [`node ${name} added`];
+  if (!after) return [`node ${name} removed`];
   return [
     ...describeChange(`id of ${name}`, String(before.id), String(after.id)),
     ...describeChange(`addresses of ${name}`, before.addresses.join(" "), after.addresses.join(" ")),

@@ -89,12 +89,12 @@ export function changeSecret(
         return refused("invalid", `the value of ${name} must have at most ${LIMITS.valueBytes} bytes and no NUL`);
       return value === undefined ? refused("invalid", `the value of ${name} is missing`) : stash(value);
     case "stash":
-      if (written === SECRET_PLACEHOLDER) return refused("invalid", `${name} of ${resource} is a secret already`);
+      if (written === SECRET_PLACEHOLDER) return refused("invalid", `${name} of ${resource} is already a secret`);
       if (found && written === undefined) return refused("no-such-object", `${resource} has no parameter ${name}`);
       return stash(written ?? "");
     case "unstash":
     case "delete":
-      if (found && secret === undefined) return refused("no-such-object", `${name} of ${resource} is no secret`);
+      if (found && secret === undefined) return refused("no-such-object", `${name} of ${resource} is not a secret`);
       return change === "delete" ? edited({}, [name]) : edited({ [name]: secret ?? "" });
   }
 }

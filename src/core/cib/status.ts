@@ -181,7 +181,7 @@ export const NEW_NODE_STATUS: NodeStatus = {
 
 /** Describes `ClusterStatus.schedulerError` for status, journal and log. */
 export function describeSchedulerError(error: string | undefined): string {
-  if (error === undefined) return "the scheduler works again";
+  if (error === undefined) return "the scheduler has recovered";
   const remedy = "if a configuration change caused this, undo it with `crm configure rollback`";
   return `the scheduler failed (${error}): the affected resources are left as they are; ${remedy}`;
 }

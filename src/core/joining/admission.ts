@@ -24,7 +24,7 @@ export function admitNode(membership: MembershipConfig, { node, addresses }: Joi
   const known = Object.hasOwn(membership.nodes, node) ? membership.nodes[node] : undefined;
   if (!known) return { kind: "new", edits: [...disableTwoNode(membership), { kind: "add-node", node, addresses }] };
   if (known.addresses.join() === addresses.join()) return { kind: "known" };
-  const message = `${node} is a node of this cluster already, at ${known.addresses.join(", ")}: give this machine another host name, or take that node out with: crm cluster remove ${node}`;
+  const message = `${node} is already a cluster node, at ${known.addresses.join(", ")}: change this machine's host name, or remove that node with: crm cluster remove ${node}`;
   return { kind: "refused", code: "already-exists", message };
 }
 

@@ -7,7 +7,7 @@ export class InvariantViolation extends Error {
     readonly rule: string,
     readonly details: Readonly<Record<string, unknown>>,
   ) {
-    super(`broken invariant: ${rule} ${JSON.stringify(details)}`);
+    super(`invariant violated: ${rule} ${JSON.stringify(details)}`);
     this.name = "InvariantViolation";
   }
 }

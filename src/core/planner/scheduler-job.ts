@@ -58,12 +58,12 @@ function checkMove(before: ScheduleInput, move: Move): Refusal | undefined {
   const nodes = activeNodes(moved, id);
   if (move.to !== undefined ? !nodes.includes(move.to) : move.from !== undefined && nodes.includes(move.from)) {
     const where = move.to === undefined ? `leave ${move.from}` : `run on ${move.to}`;
-    const reason = verificationError(run) ?? (placementReasons(run, id, move.to).join("; ") || "no node is better");
+    const reason = verificationError(run) ?? (placementReasons(run, id, move.to).join("; ") || "no other node scores higher");
     return { code: "unsafe", message: `${id} cannot ${where} now: ${reason}` };
   }
   const after = activeNodes(applyGraph(moved, runScheduler(moved).graph).input, id);
   if (after.join(" ") === nodes.join(" ")) return undefined;
-  const message = `${id} would go straight back to ${after.join(" ")}, which the configuration prefers: use --pin to keep it there`;
+  const message = `${id} would move straight back to ${after.join(" ")}, which the configuration prefers: add --pin to keep it on the new node`;
   return { code: "unsafe", message };
 }
 

@@ -98,6 +98,6 @@ export function describeTransition(transition: Transition): string {
   const running = runningActions(transition).map(describeAction).join(", ");
   const aborted = transition.aborted === undefined ? "" : ` (aborted: ${transition.aborted})`;
   const [delayed] = running ? [] : readyActions(transition);
-  const idle = delayed ? `waiting to retry ${describeAction(delayed)}` : "nothing under way";
+  const idle = delayed ? `waiting to retry ${describeAction(delayed)}` : "no actions in flight";
   return `transition ${transition.id}: ${running || idle}${aborted}`;
 }

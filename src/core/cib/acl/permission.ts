@@ -47,12 +47,12 @@ const PERMISSION_SUBJECTS =
 export function parsePermission(text: string): Permission | { readonly problem: string } {
   const [, word = "", subject = ""] = /^(\S*) ?(.*)$/s.exec(text) ?? [];
   const kind = PERMISSION_KINDS.find((each) => each === word);
-  if (!kind) return { problem: `must begin with ${PERMISSION_KINDS.join(", ")}` };
+  if (!kind) return { problem: `must start with one of ${PERMISSION_KINDS.join(", ")}` };
   const written = subjectToXPath(subject);
-  if (written === undefined) return { problem: `must say what it is about: ${PERMISSION_SUBJECTS}` };
+  if (written === undefined) return { problem: `must have one of these subjects: ${PERMISSION_SUBJECTS}` };
   const xpath = parseXPath(written);
   if (xpath) return { kind, xpath };
-  return { problem: "is about an XPath that is not supported: use steps such as //nvpair[@name='a' and @value]" };
+  return { problem: "uses an unsupported XPath: use steps such as //nvpair[@name='a' and @value]" };
 }
 
 /** Expands a subject to its XPath. Undefined if the subject is unknown. */

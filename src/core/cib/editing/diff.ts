@@ -161,7 +161,7 @@ function kindEntries(
 ): readonly (readonly [string, string])[] {
   const { id, kind } = resource;
   if (kind === "primitive" || kind === "template") return bodyEntries(resource, formatters);
-  return [[`${id}: holds`, childIds(resource)]];
+  return [[`${id}: members`, childIds(resource)]];
 }
 
 function bodyEntries(body: Primitive | Template, formatters: DiffFormatters): readonly (readonly [string, string])[] {
@@ -205,7 +205,7 @@ function describeConstraint(constraint: Constraint, formatters: DiffFormatters):
     }
     case "order": {
       const { first, firstAction, then, thenAction, symmetrical } = constraint;
-      const oneWay = symmetrical ? "" : ", one way";
+      const oneWay = symmetrical ? "" : ", not symmetrical";
       return `order ${constraint.orderKind}: ${firstAction} ${first} then ${thenAction} ${then}${oneWay}`;
     }
     case "location-rule":

@@ -48,7 +48,7 @@ export function applyEdit(configuration: Configuration, edit: Edit, nodes: reado
     case "resource-params":
       return editPrimitive(configuration, edit, "has parameters", withParams);
     case "resource-utilization":
-      return editPrimitive(configuration, edit, "uses capacities", withUtilization);
+      return editPrimitive(configuration, edit, "has utilization", withUtilization);
     case "add-location":
       return editPin(configuration, edit, nodes);
     case "clear-locations":
@@ -194,7 +194,7 @@ function editPin(
   const added = cliConstraint(resource, node, edit.score, edit.until, edit.role);
   const kind = edit.score > 0 ? "Move" : "Ban";
   if (configuration.constraints.some((each) => isCliConstraint(each) && samePin(each, added))) {
-    const message = `${resource} is ${edit.score > 0 ? "kept on" : "banned from"} ${node} already, by ${added.id}`;
+    const message = `${resource} is already ${edit.score > 0 ? "pinned to" : "banned from"} ${node} by constraint ${added.id}`;
     return { kind: "refused", code: "already-exists", message };
   }
   const kept = configuration.constraints.filter(

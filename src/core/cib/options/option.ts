@@ -87,7 +87,7 @@ export function readOption<Spec extends OptionSpec, Name extends Spec["name"]>(
   name: Name,
 ): OptionValue<Spec, Name> {
   const spec = findOption(table, name);
-  invariant(spec, "only registered options are read", { name });
+  invariant(spec, "the option is in the registry", { name });
   const { value: kind, defaultValue } = spec;
   const text = writtenValue(spec, values);
   // Pacemaker CIBs, which crm_simulate reads without validation, spell keywords in any case.
@@ -139,19 +139,19 @@ function describeExpected(value: ValueKind): string {
       return `a whole number from ${value.min} to ${value.max}${value.orUnlimited ? ", or -1 for no limit" : ""}`;
     case "score":
       return value.min > -INFINITY
-        ? `a whole number from ${value.min} on, or INFINITY`
+        ? `a whole number of at least ${value.min}, or INFINITY`
         : "a whole number, INFINITY or -INFINITY";
     case "duration": {
-      if (value.orZero) return `a time of at least ${formatDuration(value.min)}, or 0 to disable it`;
-      const time = value.min > 0 ? "a time above zero, such as 20s or 500ms" : "a time, such as 20s or 500ms";
-      return value.derivable ? `${time}, or ${DERIVED}: what is needed` : time;
+      if (value.orZero) return `a duration of at least ${formatDuration(value.min)}, or 0 to disable it`;
+      const time = value.min > 0 ? "a positive duration, such as 20s or 500ms" : "a duration, such as 20s or 500ms";
+      return value.derivable ? `${time}, or ${DERIVED} to derive it automatically` : time;
     }
     case "enum":
       return `one of ${value.values.join(", ")}`;
     case "role":
       return `one of ${ROLES.join(", ")}`;
     case "text":
-      return "a text";
+      return "text";
     default:
       return assertNever(value);
   }

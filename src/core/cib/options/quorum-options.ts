@@ -156,7 +156,7 @@ class QuorumOptionReader {
     if (text === undefined) return undefined;
     const value = /^\d+$/.test(text.trim()) ? Number(text) : parseDuration(text);
     if (value !== undefined && value > 0 && value <= MAX_WINDOW_MS) return value;
-    this.refuse("last_man_standing_window", `is "${text}", but must be a time up to a day, as 10000 (ms) or 10s`);
+    this.refuse("last_man_standing_window", `is "${text}", but must be a duration of at most one day, such as 10000 (ms) or 10s`);
     return undefined;
   }
 
@@ -180,7 +180,7 @@ class QuorumOptionReader {
       return undefined;
     }
     const parsed = parseIpAddress(address);
-    if (!parsed || !isHostAddress(parsed)) this.refuse("witness", `is "${address}", which is no address of a host`);
+    if (!parsed || !isHostAddress(parsed)) this.refuse("witness", `is "${address}", which is not a valid host address`);
     return tieBreaker && { address, port, algorithm, tieBreaker };
   }
 
@@ -196,7 +196,7 @@ class QuorumOptionReader {
     const [first] = words;
     if (words.length === 1 && (first === "lowest" || first === "highest")) return { kind: first };
     const nodes = words.flatMap((word) => this.node(option, word) ?? []);
-    if (words.length === 0) this.refuse(option, "names no node: use lowest, highest, or names or ids of nodes");
+    if (words.length === 0) this.refuse(option, "is empty: use lowest, highest, or node names or ids");
     if (new Set(nodes).size < nodes.length) this.refuse(option, "names a node twice");
     return nodes.length > 0 ? { kind: "nodes", nodes } : undefined;
   }
@@ -206,7 +206,7 @@ class QuorumOptionReader {
     const names = sortedKeys(this.nodes);
     const byId = names.find((name) => String(this.nodes[name]?.id) === word);
     if (byId === undefined) {
-      this.refuse(option, `is "${word}", which is no node of this cluster`, nearestName(word, names));
+      this.refuse(option, `is "${word}", which is not a cluster node`, nearestName(word, names));
     }
     return byId;
   }
@@ -215,7 +215,7 @@ class QuorumOptionReader {
     for (const name of Object.keys(this.values)) {
       if (name in UNSUPPORTED_OPTIONS) this.refuse(name, `is not supported: ${UNSUPPORTED_OPTIONS[name]}`);
       else if (!Object.hasOwn(QUORUM_OPTIONS, name)) {
-        this.refuse(name, "is no quorum option", nearestName(name, QUORUM_OPTION_NAMES));
+        this.refuse(name, "is not a quorum option", nearestName(name, QUORUM_OPTION_NAMES));
       }
     }
   }
@@ -231,7 +231,7 @@ class QuorumOptionReader {
 
 /** Unsupported options of votequorum(5), each with its alternative. */
 export const UNSUPPORTED_OPTIONS: Readonly<Record<string, string>> = {
-  allow_downscale: "remove nodes that shall no longer count (crm node delete NODE)",
-  expected_votes_tracking: "the expected votes are part of the configuration's history, and on every disk, anyway",
-  votes: "give each node its votes in the list of nodes",
+  allow_downscale: "remove nodes explicitly with crm node delete NODE",
+  expected_votes_tracking: "the expected votes are always stored on disk with the configuration",
+  votes: "set the votes of each node in the node list",
 };

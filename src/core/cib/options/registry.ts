@@ -158,7 +158,7 @@ export const CLUSTER_PROPERTIES = [
     "60s",
     "In Pacemaker, the network round-trip time that is added to operation timeouts.",
     {
-      noEffect: "the token decides when a node that does not answer is lost",
+      noEffect: "the token timeout decides when an unresponsive node is lost",
     },
   ),
   option(

@@ -18,7 +18,7 @@ export function checkAcls(issues: Issues, { aclRoles = [], aclTargets = [] }: Co
   for (const target of aclTargets) {
     const path = ["acl_targets", target.id];
     if (!/^[a-z_][a-z0-9_.-]*\$?$/i.test(target.id))
-      issues.keyError(path, `${quoteInput(target.id)} is no name of a user`);
+      issues.keyError(path, `${quoteInput(target.id)} is not a valid user name`);
     for (const [index, role] of target.roles.entries())
       if (!roles.includes(role)) reportUnknownName(issues, [...path, String(index)], "value", "role", role, roles);
   }

@@ -12,9 +12,9 @@ export function checkAlert(issues: Issues, alert: Alert): void {
   checkId(issues, path, "alert", alert.id);
   const isValidText = checkText(issues, [...path, "path"], "path", program);
   if (isValidText && !program.startsWith("/"))
-    issues.error([...path, "path"], `path is ${quoteInput(program)}, but must be a whole path, such as /srv/alert.sh`);
+    issues.error([...path, "path"], `path is ${quoteInput(program)}, but must be an absolute path, such as /srv/alert.sh`);
   if (selectAttributes.length > 0 && !select?.includes("attributes"))
-    issues.error([...path, "select"], "names of attributes are given, but attributes are not selected");
+    issues.error([...path, "select"], "attribute names are listed, but the alert does not select attributes");
   for (const name of selectAttributes) checkText(issues, [...path, "select"], "the name of an attribute", name);
   checkAlertOptions(issues, path, alert);
   for (const [index, recipient] of recipients.entries()) {

@@ -104,7 +104,7 @@ function checkSerialize(
   { orderKind, symmetrical }: Pick<OrderConstraint, "orderKind" | "symmetrical">,
 ) {
   if (orderKind === "Serialize" && symmetrical)
-    issues.error([...path, "symmetrical"], "an order of kind Serialize cannot be symmetrical");
+    issues.error([...path, "symmetrical"], "an ordering constraint of kind Serialize cannot be symmetrical");
 }
 
 function checkLocationRule(issues: Issues, path: Path, constraint: LocationRuleConstraint, known: KnownNames): void {
@@ -117,7 +117,7 @@ function checkLocationRule(issues: Issues, path: Path, constraint: LocationRuleC
   if (node !== undefined && !known.nodes.includes(node))
     reportUnknownName(issues, [...path, "node"], "value", "node", node, known.nodes);
   if (rules.length === 0 && (node === undefined || score === undefined))
-    issues.error(path, "a location needs a node and a score, or rules");
+    issues.error(path, "a location constraint needs either a node and a score, or rules");
   for (const [index, rule] of rules.entries()) checkRule(issues, [...path, "rules", String(index)], rule);
   if (lifetime) checkRule(issues, [...path, "lifetime"], lifetime);
 }
@@ -136,7 +136,7 @@ function checkPattern(issues: Issues, path: Path, pattern: string): void {
 function checkResourceSets(issues: Issues, path: Path, sets: readonly ResourceSet[], known: KnownNames): void {
   for (const [index, set] of sets.entries()) {
     const itemPath = [...path, "sets", String(index)];
-    if (set.members.length === 0) issues.error(itemPath, "a set without resources");
+    if (set.members.length === 0) issues.error(itemPath, "a resource set must contain at least one resource");
     for (const [position, member] of set.members.entries())
       checkReference(issues, [...itemPath, String(position)], member, known);
   }
@@ -168,7 +168,7 @@ export function checkTags(issues: Issues, { tags = [], constraints }: Configurat
   for (const { id, members } of tags) {
     const path = ["tags", id];
     checkId(issues, path, "tag", id);
-    if (members.length === 0) issues.error(path, `tag ${id} is of nothing`);
+    if (members.length === 0) issues.error(path, `tag ${id} has no members`);
     for (const [index, member] of members.entries()) {
       if (!names.has(member)) reportUnknownName(issues, [...path, String(index)], "value", "resource", member, names);
     }
@@ -208,7 +208,7 @@ function checkLevel(issues: Issues, level: FencingLevel, devices: readonly Resou
     const itemPath = [...path, String(position)];
     if (devices.includes(device)) continue;
     if (known.resources.has(device))
-      issues.error(itemPath, `${device} is no fence device`, nearestName(device, devices));
+      issues.error(itemPath, `${device} is not a fence device`, nearestName(device, devices));
     else reportUnknownName(issues, itemPath, "value", "fence device", device, devices);
   }
 }

@@ -18,9 +18,9 @@ import type { Issues } from "./issue.js";
 
 export function checkCycles(issues: Issues, configuration: Configuration, known: KnownNames): void {
   const ordered = findCycle([...structureEdges(configuration), ...configuration.constraints.flatMap(orderEdges)]);
-  if (ordered) issues.keyError(["constraints", ordered.id], cycleMessage("orders", ordered.names));
+  if (ordered) issues.keyError(["constraints", ordered.id], cycleMessage("ordering", ordered.names));
   const colocated = findCycle(configuration.constraints.flatMap((each) => colocationEdges(each, known)));
-  if (colocated) issues.keyError(["constraints", colocated.id], cycleMessage("colocations", colocated.names));
+  if (colocated) issues.keyError(["constraints", colocated.id], cycleMessage("colocation", colocated.names));
 }
 
 function cycleMessage(kind: string, names: readonly string[]): string {
@@ -28,7 +28,7 @@ function cycleMessage(kind: string, names: readonly string[]): string {
     .filter((name) => !name.endsWith(" set"))
     .map((name) => name.replace(/ (begin|end)$/, ""))
     .filter((name, index, all) => name !== all[index - 1]);
-  return `these ${kind} lead in a circle: ${plain.join(" -> ")}`;
+  return `${kind} constraints form a cycle: ${plain.join(" -> ")}`;
 }
 
 /** Implicit ordering: each resource has a `begin` and an `end` vertex, with its members in sequence between them. */

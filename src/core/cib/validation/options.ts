@@ -15,14 +15,14 @@ import { unsupportedReason } from "./unsupported.js";
 /** Ids are restricted to ASCII XML ids, so that every tool can print them unquoted. */
 export function checkId(issues: Issues, path: Path, label: string, id: string): void {
   if (/^[A-Za-z_][A-Za-z0-9_.-]*$/.test(id) && id.length <= LIMITS.nameLength && !(id in {})) return;
-  const rule = 'begin with a letter and use letters, digits, ".", "_" and "-"';
-  issues.keyError(path, `${label} ${quoteInput(id)} is no name: ${rule}`);
+  const rule = 'start with a letter and use only letters, digits, ".", "_" and "-"';
+  issues.keyError(path, `${label} ${quoteInput(id)} is not a valid id: ${rule}`);
 }
 
 /** Validates a parameter or attribute name. `:` and `#` are allowed, as in `master-db:0` and `#health-disk`. */
 export function checkName(issues: Issues, path: Path, name: string): boolean {
   if (/^[A-Za-z_#][A-Za-z0-9_.:#-]*$/.test(name) && name.length <= LIMITS.nameLength && !(name in {})) return true;
-  issues.keyError(path, `${quoteInput(name)} is no name: use letters, digits, ".", "_" and "-"`);
+  issues.keyError(path, `${quoteInput(name)} is not a valid name: use only letters, digits, ".", "_" and "-"`);
   return false;
 }
 
@@ -78,7 +78,7 @@ export function checkOption(
   const reason = unsupportedReason(scope, spec.name, value);
   if (reason) issues.unsupported(path, reason);
   else if (name !== spec.name && Object.hasOwn(values, spec.name))
-    issues.keyError(path, `${name} is another name of ${spec.name}, which is set, too`);
+    issues.keyError(path, `${name} is an alias of ${spec.name}, which is also set: remove one of them`);
   else checkOptionValue(issues, path, name, spec.value, value);
   if (spec.noEffect) issues.warning(path, `${name} has no effect: ${spec.noEffect}`);
 }

@@ -74,7 +74,7 @@ function checkChild(issues: Issues, path: Path, child: Clone["child"], parent: s
   if (child.kind === "primitive" && child.agent.class === "stonith")
     issues.keyError(
       [...path, child.id],
-      `fence device ${child.id} cannot be in ${parent}: any node can use it as it is`,
+      `fence device ${child.id} cannot be in ${parent}: every node can already use it, so define it at the top level`,
     );
   checkResource(issues, [...path, child.id], child, known);
 }
@@ -116,26 +116,26 @@ function checkBody(issues: Issues, path: Path, body: Primitive | Template, nodes
 
 function checkTracing(issues: Issues, path: Path, meta: Values, agent: AgentName, rule: Rule | undefined): void {
   const { [TRACE]: runs, [TRACE_DIRECTORY]: directory } = meta;
-  if (rule && (runs ?? directory) !== undefined) issues.keyError(path, "tracing cannot hang on a rule");
+  if (rule && (runs ?? directory) !== undefined) issues.keyError(path, "trace settings cannot depend on a rule");
   const untraceable = UNTRACEABLE_CLASSES[agent.class];
   if (runs !== undefined && untraceable) issues.keyError([...path, TRACE], untraceable);
   const problem = runs === undefined ? undefined : traceError(runs);
   if (problem) issues.error([...path, TRACE], `${TRACE} is ${quoteInput(runs ?? "")}, but ${problem}`);
   if (directory !== undefined && !directory.startsWith("/"))
-    issues.error([...path, TRACE_DIRECTORY], `${TRACE_DIRECTORY} is ${quoteInput(directory)}, but must begin with /`);
+    issues.error([...path, TRACE_DIRECTORY], `${TRACE_DIRECTORY} is ${quoteInput(directory)}, but must be an absolute path`);
 }
 
 /** The error messages for agent classes that cannot be traced. */
 const UNTRACEABLE_CLASSES: Partial<Record<AgentName["class"], string>> = {
-  stonith: "a fence device is not traced by the cluster: set its parameter debug_file, if its agent has one",
-  systemd: "a unit of systemd has no agent to be traced: its journal says more (journalctl --unit)",
+  stonith: "fence devices cannot be traced: set the debug_file parameter instead, if the agent supports it",
+  systemd: "systemd units cannot be traced: read the unit's log with journalctl --unit UNIT",
 };
 
 function checkAgent(issues: Issues, path: Path, agent: AgentName): void {
   for (const part of [agent.type, ...(agent.provider === undefined ? [] : [agent.provider])]) {
     // The name becomes part of a file path below the agent directory.
     if (!/^[A-Za-z0-9_][A-Za-z0-9_.+@-]{0,254}$/.test(part))
-      issues.error(path, `agent ${quoteInput(part)} is no name of an agent`);
+      issues.error(path, `${quoteInput(part)} is not a valid agent or provider name`);
   }
 }
 
@@ -148,7 +148,7 @@ function checkParams(
     checkFreeValues(issues, itemPath, values);
     for (const [name, value] of Object.entries(values)) {
       if (isSecretName(name) && value === OBSCURED)
-        issues.error([...itemPath, name], `${name} is obscured (${OBSCURED}): write the real one`);
+        issues.error([...itemPath, name], `${name} is obscured (${OBSCURED}): replace it with the real value`);
     }
   });
 }
@@ -197,7 +197,7 @@ function checkHosts(
   hosts: readonly string[],
   nodes: readonly string[],
 ): void {
-  if (hosts.length === 0) issues.error(path, `${param} names no node`);
+  if (hosts.length === 0) issues.error(path, `${param} must list at least one node`);
   for (const host of hosts) if (!nodes.includes(host)) reportUnknownName(issues, path, "value", "node", host, nodes);
 }
 
@@ -224,7 +224,7 @@ function checkDelay(issues: Issues, path: Path, param: string, text: string, nod
   if (text.includes(":") && !checkHostMap(issues, path, param, text, nodes)) return;
   const entries = text.includes(":") ? text.split(/[;\s]+/).filter((entry) => entry !== "") : [text];
   const invalid = entries.find((entry) => parseDuration(entry.slice(entry.indexOf(":") + 1)) === undefined);
-  if (invalid !== undefined) issues.error(path, `${param} is ${quoteInput(invalid)}, but must be a time, such as 5s`);
+  if (invalid !== undefined) issues.error(path, `${param} is ${quoteInput(invalid)}, but must be a duration, such as 5s`);
 }
 
 // ---- operations ----
@@ -236,7 +236,7 @@ function checkOperations(issues: Issues, path: Path, operations: readonly Operat
     const itemPath = paths[index] ?? path;
     const identity = `${operation.name} ${operation.interval}`;
     if (seen.has(identity))
-      issues.keyError(itemPath, `operation ${operation.name} is there twice with the same interval`);
+      issues.keyError(itemPath, `operation ${operation.name} is defined twice with the same interval`);
     seen.add(identity);
     checkOperation(issues, itemPath, operation);
   }

@@ -27,7 +27,7 @@ export function checkValuesOrSets(
 }
 
 export function checkRule(issues: Issues, path: Path, rule: Rule): void {
-  if (rule.conditions.length === 0) issues.error(path, "a rule needs conditions");
+  if (rule.conditions.length === 0) issues.error(path, "a rule needs at least one condition");
   for (const condition of rule.conditions) checkCondition(issues, path, condition);
 }
 
@@ -41,7 +41,7 @@ function checkCondition(issues: Issues, path: Path, condition: Condition): void 
       checkText(issues, path, "attribute", attribute);
       const compares = operation !== "defined" && operation !== "not_defined";
       if (compares && value === undefined)
-        issues.error(path, `${quoteInput(attribute)} ${operation} nothing: a value is missing`);
+        issues.error(path, `${quoteInput(attribute)} ${operation} needs a value to compare with`);
       break;
     }
     case "date":

@@ -167,6 +167,6 @@ function warnOfMissingFencing(issues: Issues, configuration: Configuration): voi
   if (resources.some((each) => each.kind === "primitive" && each.agent.class === "stonith")) return;
   if (usesWatchdogFencing(configuration)) return;
   const message =
-    "there is no fence device: what runs on a lost node is not recovered until someone confirms it is off";
+    "no fence device is configured: the resources of a lost node are not recovered until an administrator confirms that it is off";
   issues.warning(["resources"], message);
 }

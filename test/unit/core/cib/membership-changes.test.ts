@@ -9,8 +9,8 @@ test("changes to nodes, votes, addresses and options are listed", () => {
   const after = membershipConfig("a:2 b d", { twoNode: true, autoTieBreaker: { kind: "highest" } });
   assert.deepEqual(describeMembershipChanges(before, after), [
     "votes of a: 1 -> 2",
-    "node c is gone",
-    "node d is new",
+    "node c removed",
+    "node d added",
     "auto_tie_breaker: false -> true",
     "auto_tie_breaker_node: default -> highest",
     "expected_votes: 5 -> default",

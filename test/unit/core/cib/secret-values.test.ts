@@ -47,10 +47,10 @@ test("a secret can be set, stashed, unstashed and deleted", () => {
 });
 
 test("invalid secret changes are refused", () => {
-  assert.equal(after(SECRET, { key: "x" }, { name: "key", change: "stash" }), "key of db is a secret already");
+  assert.equal(after(SECRET, { key: "x" }, { name: "key", change: "stash" }), "key of db is already a secret");
   assert.equal(after({}, {}, { name: "key", change: "stash" }), "db has no parameter key");
-  assert.equal(after({ key: "x" }, {}, { name: "key", change: "unstash" }), "key of db is no secret");
-  assert.equal(after({ key: "x" }, {}, { name: "key", change: "delete" }), "key of db is no secret");
+  assert.equal(after({ key: "x" }, {}, { name: "key", change: "unstash" }), "key of db is not a secret");
+  assert.equal(after({ key: "x" }, {}, { name: "key", change: "delete" }), "key of db is not a secret");
   assert.equal(after({}, {}, { name: "key", change: "set" }), "the value of key is missing");
   const other = changeSecret(
     { configuration: withDbParams({}) },

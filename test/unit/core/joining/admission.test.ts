@@ -36,7 +36,7 @@ test("a repeated join is accepted, and a duplicate name with other addresses is 
   assert.deepEqual(admitNode(membershipOfSize(3), lb3), { kind: "known" });
   const other = admitNode(membershipOfSize(3), { node: "lb3", addresses: ["198.18.0.9"] });
   assert.ok(other.kind === "refused" && other.code === "already-exists");
-  assert.match(other.message, /lb3 is a node of this cluster already, at 198.18.0.3: .*crm cluster remove lb3$/);
+  assert.match(other.message, /lb3 is already a cluster node, at 198.18.0.3: .*crm cluster remove lb3$/);
 });
 
 test("two_node is enabled only for two nodes without another tie-breaker", () => {

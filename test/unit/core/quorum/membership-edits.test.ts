@@ -224,7 +224,7 @@ describe("what cannot be is refused", () => {
       membershipConfig("a b"),
       set({ twonode: "1" }),
       "invalid",
-      'twonode is no quorum option (did you mean "two_node"?)',
+      'twonode is not a quorum option (did you mean "two_node"?)',
     ],
   ] as readonly (readonly [string, MembershipConfig, MembershipEdit, string, string | RegExp])[]) {
     it(what, () => {

@@ -48,6 +48,6 @@ test("a file that differed from the cluster is left unchanged, with a warning", 
   assert.deepEqual(layout, membershipConfig("lb1 lb9"));
   assert.match(
     (await lines.take()).msg,
-    /differs from the cluster's membership configuration, which takes precedence: node lb9 is gone$/,
+    /differs from the cluster's membership configuration, which takes precedence: node lb9 removed$/,
   );
 });

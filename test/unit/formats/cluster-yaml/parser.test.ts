@@ -118,7 +118,7 @@ describe("cluster YAML", () => {
   it("warns once if there is no fence device", () => {
     const result = parseClusterYaml(TWO_RESOURCES, "c.yaml", CONTEXT);
     assert.ok(result.kind === "ok");
-    assert.match(result.warnings.map(formatProblem).join("\n"), /^c.yaml:1:1: there is no fence device[^\n]*$/);
+    assert.match(result.warnings.map(formatProblem).join("\n"), /^c.yaml:1:1: no fence device is configured[^\n]*$/);
   });
 
   it("reports syntax and validation errors together, sorted by position", () => {

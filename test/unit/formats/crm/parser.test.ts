@@ -265,7 +265,7 @@ property stonth-enabled=true
     [
       "an ordering cycle",
       `${A}order o1 a b\norder o2 b z\norder o3 z a`,
-      /6:7: these orders lead in a circle: a -> b -> z -> a/,
+      /6:7: ordering constraints form a cycle: a -> b -> z -> a/,
     ],
     ["a remote node", "node 1: lb1:remote", /1:9: lb1: remote nodes are not supported yet/],
     ["a wrong node id", "node 2: lb1", /1:6: node lb1 has the id 1, not 2/],

@@ -199,7 +199,7 @@ nodes:
     [
       "an unknown tie-breaker node",
       `${MINIMAL}quorum: { auto_tie_breaker: 1, auto_tie_breaker_node: lb3 }`,
-      /5:55: auto_tie_breaker_node is "lb3", which is no node of this cluster \(did you mean "lb1"\?\)/,
+      /5:55: auto_tie_breaker_node is "lb3", which is not a cluster node \(did you mean "lb1"\?\)/,
     ],
     [
       "a tie-breaker node without auto_tie_breaker",

@@ -70,7 +70,7 @@ describe("edits", () => {
     assert.deepEqual(diffConfigurations(BASE, needed), ["+ vip: utilization cpu: 2"]);
     const free = after({ kind: "resource-utilization", resource: "vip", set: {}, remove: ["cpu"] }, needed);
     assert.deepEqual(free.resources, BASE.resources);
-    const message = "web is a group: only a primitive uses capacities";
+    const message = "web is a group: only a primitive has utilization";
     const refused = applyEdit(
       BASE,
       { kind: "resource-utilization", resource: "web", set: { cpu: "2" }, remove: [] },
@@ -127,7 +127,7 @@ describe("edits", () => {
     assert.deepEqual(result, {
       kind: "refused",
       code: "already-exists",
-      message: "web is kept on lb1 already, by cli-prefer-web",
+      message: "web is already pinned to lb1 by constraint cli-prefer-web",
     });
     const ending: Edit = {
       kind: "add-location",
@@ -202,7 +202,7 @@ describe("diffConfigurations", () => {
       "- node lb1: attribute rack: r1",
       "- primitive proxy (ocf:quorate:Dummy)",
       "+ primitive extra (ocf:quorate:Dummy)",
-      "~ web: holds: vip proxy -> vip",
+      "~ web: members: vip proxy -> vip",
       "+ web: meta is-managed: false",
       "+ constraint l: location web -INFINITY on lb1",
       "+ constraint c: colocation web with cl INFINITY",

@@ -55,5 +55,5 @@ test("unknown property names are refused outside an agent's set", () => {
   assert.match(errors(after(BASE, { set: { db_REPL: "lb1" }, remove: [] })).join(), /unknown property/);
   const mixed = { id: "mine", score: 0, values: { "batch-limit": "3", "stonith-enbled": "true" } };
   assert.match(errors({ ...BASE, properties: {}, propertySets: [mixed] }).join(), /unknown property/);
-  assert.match(errors(after(BASE, { ...promoted("lb1"), propertySet: "no name" })).join(), /is no name/);
+  assert.match(errors(after(BASE, { ...promoted("lb1"), propertySet: "no name" })).join(), /is not a valid id/);
 });

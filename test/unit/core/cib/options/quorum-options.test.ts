@@ -47,16 +47,16 @@ describe("quorum options", () => {
     [{ two_node: "maybe" }, 'two_node is "maybe", but must be true or false'],
     [{ expected_votes: "0" }, 'expected_votes is "0", but must be a whole number from 1 to 1000000'],
     [{ expected_votes: "3.5" }, 'expected_votes is "3.5", but must be a whole number from 1 to 1000000'],
-    [{ last_man_standing_window: "soon" }, /last_man_standing_window is "soon", but must be a time/],
-    [{ last_man_standing_window: "0" }, /last_man_standing_window is "0", but must be a time/],
+    [{ last_man_standing_window: "soon" }, /last_man_standing_window is "soon", but must be a duration/],
+    [{ last_man_standing_window: "0" }, /last_man_standing_window is "0", but must be a duration/],
     [{ auto_tie_breaker_node: "a" }, "auto_tie_breaker_node needs auto_tie_breaker: true"],
     [
       { auto_tie_breaker: "1", auto_tie_breaker_node: "e" },
-      'auto_tie_breaker_node is "e", which is no node of this cluster',
+      'auto_tie_breaker_node is "e", which is not a cluster node',
     ],
     [{ auto_tie_breaker: "1", auto_tie_breaker_node: "a 1" }, "auto_tie_breaker_node names a node twice"],
-    [{ auto_tie_breaker: "1", auto_tie_breaker_node: "," }, /auto_tie_breaker_node names no node/],
-    [{ witness: "0.0.0.0" }, 'witness is "0.0.0.0", which is no address of a host'],
+    [{ auto_tie_breaker: "1", auto_tie_breaker_node: "," }, /auto_tie_breaker_node is empty/],
+    [{ witness: "0.0.0.0" }, 'witness is "0.0.0.0", which is not a valid host address'],
     [{ witness_port: "5403" }, "witness_port needs witness: ADDRESS"],
     [
       { witness: "198.18.0.9", witness_algorithm: "ffsplitt" },
@@ -64,7 +64,7 @@ describe("quorum options", () => {
     ],
     [{ allow_downscale: "1" }, /allow_downscale is not supported: /],
     [{ expected_votes_tracking: "1" }, /expected_votes_tracking is not supported: /],
-    [{ twonode: "1" }, "twonode is no quorum option"],
+    [{ twonode: "1" }, "twonode is not a quorum option"],
   ] as const) {
     it(`refuses ${JSON.stringify(values)}`, () => {
       const [first, ...more] = read(values).complaints;

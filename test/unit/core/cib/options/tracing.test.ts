@@ -51,7 +51,7 @@ test("invalid trace settings are refused", () => {
     assert.equal(firstError(configured({ trace })), `trace is ${JSON.stringify(trace)}${suffix}`);
   assert.equal(
     firstError(configured({ trace: "all", "trace-directory": "x" })),
-    'trace-directory is "x", but must begin with /',
+    'trace-directory is "x", but must be an absolute path',
   );
   assert.match(firstError(configured({ trace: "all" }, "systemd")) ?? "", /journalctl/);
 });

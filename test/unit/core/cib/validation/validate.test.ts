@@ -98,7 +98,7 @@ describe("a valid configuration", () => {
 
   it("has a warning if fencing is enabled without a fence device", () => {
     const warning =
-      "resources: there is no fence device: what runs on a lost node is not recovered until someone confirms it is off";
+      "resources: no fence device is configured: the resources of a lost node are not recovered until an administrator confirms that it is off";
     assert.deepEqual(findings({ resources: ABC }, "warning"), [warning]);
     assert.deepEqual(findings({ resources: [...ABC, device("f")] }, "warning"), []);
     for (const name of ["stonith-enabled", "fencing-enabled"])
@@ -128,9 +128,9 @@ describe("options", () => {
       [
         'properties.no-quorum-polcy: unknown property "no-quorum-polcy" [no-quorum-policy]',
         'properties.no-quorum-policy: no-quorum-policy is "stpo", but must be one of stop, freeze, ignore, demote, suicide, fence [stop]',
-        'properties.stonith-timeout: stonith-timeout is "0", but must be a time above zero, such as 20s or 500ms',
+        'properties.stonith-timeout: stonith-timeout is "0", but must be a positive duration, such as 20s or 500ms',
         'properties.maintenance-mode: maintenance-mode is "perhaps", but must be true or false',
-        'rsc_defaults.migration-threshold: migration-threshold is "-1", but must be a whole number from 0 on, or INFINITY',
+        'rsc_defaults.migration-threshold: migration-threshold is "-1", but must be a whole number of at least 0, or INFINITY',
         'rsc_defaults.clone-max: unknown meta attribute "clone-max"',
         'op_defaults.on-fail: on-fail is "restrat", but must be one of ignore, block, stop, restart, standby, fence, demote [restart]',
         'op_defaults.role: unknown operation option "role"',
@@ -144,7 +144,7 @@ describe("options", () => {
       'properties.fencing-actoin: unknown property "fencing-actoin" [fencing-action]',
     ]);
     assert.deepEqual(findings({ properties: { "stonith-action": "off", "fencing-action": "reboot" } }), [
-      "properties.fencing-action: fencing-action is another name of stonith-action, which is set, too",
+      "properties.fencing-action: fencing-action is an alias of stonith-action, which is also set: remove one of them",
     ]);
   });
 
@@ -226,8 +226,8 @@ describe("resources", () => {
   it("must not be empty groups, or fence devices in groups or clones", () => {
     assert.deepEqual(findings({ resources: [group("g"), clone("c", device("f")), group("h", device("f2"))] }), [
       "resources.g: group g has no members",
-      "resources.c.f: fence device f cannot be in c: any node can use it as it is",
-      "resources.h.f2: fence device f2 cannot be in h: any node can use it as it is",
+      "resources.c.f: fence device f cannot be in c: every node can already use it, so define it at the top level",
+      "resources.h.f2: fence device f2 cannot be in h: every node can already use it, so define it at the top level",
     ]);
   });
 
@@ -241,10 +241,10 @@ describe("resources", () => {
       op("monitor", 0, { "start-delay": "5", role: "Promoted" }),
     ];
     assert.deepEqual(findings({ resources: [primitive("a", { operations })] }), [
-      "resources.a.op.monitor.1: operation monitor is there twice with the same interval",
+      "resources.a.op.monitor.1: operation monitor is defined twice with the same interval",
       'resources.a.op.monitor.1.timeot: unknown operation option "timeot" [timeout]',
       "resources.a.op.start.interval: only a monitor can have an interval, not start",
-      'resources.a.op.start.timeout: timeout is "0", but must be a time above zero, such as 20s or 500ms',
+      'resources.a.op.start.timeout: timeout is "0", but must be a positive duration, such as 20s or 500ms',
       'resources.a.op.stpo: unknown operation "stpo" [stop]',
       "resources.a.op.monitor.2.start-delay: start-delay is not supported yet",
     ]);
@@ -266,12 +266,12 @@ describe("resources", () => {
       'resources.f.params.pcmk_host_list: unknown node "lb9" [lb1]',
       'resources.f.params.pcmk_host_map: pcmk_host_map has "lb1=1", but must be NODE:NAME;NODE:NAME...',
       'resources.f.params.pcmk_host_check: pcmk_host_check is "satic-list", but must be one of static-list, dynamic-list, status, none [static-list]',
-      'resources.f.params.pcmk_delay_base: pcmk_delay_base is "lb1:soon", but must be a time, such as 5s',
-      'resources.f.params.pcmk_delay_max: pcmk_delay_max is "some", but must be a time, such as 20s or 500ms',
+      'resources.f.params.pcmk_delay_base: pcmk_delay_base is "lb1:soon", but must be a duration, such as 5s',
+      'resources.f.params.pcmk_delay_max: pcmk_delay_max is "some", but must be a duration, such as 20s or 500ms',
       'resources.f.params.pcmk_action_limit: pcmk_action_limit is "0", but must be a whole number from 1 to 1000000, or -1 for no limit',
       'resources.f.params.pcmk_host_argument: pcmk_host_argument is "a=b", but must be the name of a parameter, or none',
       'resources.f.params.pcmk_of_action: unknown fence device parameter "pcmk_of_action" [pcmk_off_action]',
-      'resources.f.params.pcmk_off_timeout: pcmk_off_timeout is "never", but must be a time above zero, such as 20s or 500ms',
+      'resources.f.params.pcmk_off_timeout: pcmk_off_timeout is "never", but must be a positive duration, such as 20s or 500ms',
     ]);
   });
 });
@@ -314,18 +314,18 @@ describe("constraints", () => {
         "warning",
       ),
       [
-        "constraints.member.with: a colocation of g with m2, of which one is part of the other, says nothing, and is passed over",
-        "constraints.tagged.with: a colocation of both with b, of which one is part of the other, says nothing, and is passed over",
-        "constraints.templated.with: a colocation of tpl with user, of which one is part of the other, says nothing, and is passed over",
-        "constraints.set.colocation.sets.1.2: a colocation of a with itself says nothing, and is passed over",
-        "constraints.set.colocation.sets.2.0: a colocation of m1 with g, of which one is part of the other, says nothing, and is passed over",
+        "constraints.member.with: a colocation of g with m2 (one contains the other) has no effect",
+        "constraints.tagged.with: a colocation of both with b (one contains the other) has no effect",
+        "constraints.templated.with: a colocation of tpl with user (one contains the other) has no effect",
+        "constraints.set.colocation.sets.1.2: a colocation of a with itself has no effect",
+        "constraints.set.colocation.sets.2.0: a colocation of m1 with g (one contains the other) has no effect",
       ],
     );
   });
 
   it("of kind Serialize cannot be symmetrical", () => {
     assert.deepEqual(findings({ resources: ABC, constraints: [order("s", "a", "b", { orderKind: "Serialize" })] }), [
-      "constraints.s.symmetrical: an order of kind Serialize cannot be symmetrical",
+      "constraints.s.symmetrical: an ordering constraint of kind Serialize cannot be symmetrical",
     ]);
   });
 
@@ -333,45 +333,45 @@ describe("constraints", () => {
     [
       "two orders",
       [order("o1", "a", "b"), order("o2", "b", "a")],
-      "constraints.o2: these orders lead in a circle: a -> b -> a",
+      "constraints.o2: ordering constraints form a cycle: a -> b -> a",
     ],
-    ["a group before its member", [order("o", "g", "m2")], /constraints\.o: these orders lead in a circle: .*/],
+    ["a group before its member", [order("o", "g", "m2")], /constraints\.o: ordering constraints form a cycle: .*/],
     ["members against their group's order", [order("o", "m2", "m1")], /constraints\.o: .*m1 -> m2/],
-    ["a clone through its child", [order("o1", "c", "a"), order("o2", "a", "k")], /constraints\.o2: these orders/],
+    ["a clone through its child", [order("o1", "c", "a"), order("o2", "a", "k")], /constraints\.o2: ordering constraints form a cycle/],
     [
       "a stop ordered in the same direction as the start",
       [order("o1", "a", "b"), order("o2", "a", "b", { firstAction: "stop", thenAction: "stop" })],
-      /constraints\.o2: these orders/,
+      /constraints\.o2: ordering constraints form a cycle/,
     ],
     [
       "colocations",
       [colocation("k1", "a", "b"), colocation("k2", "b", "a")],
-      "constraints.k2: these colocations lead in a circle: a -> b -> a",
+      "constraints.k2: colocation constraints form a cycle: a -> b -> a",
     ],
     [
       "colocations through a member",
       [colocation("k1", "m1", "a"), colocation("k2", "a", "g")],
-      /constraints\.k2: these colocations/,
+      /constraints\.k2: colocation constraints form a cycle/,
     ],
     [
       "an order within a set",
       [order("o1", "c", "a"), orderSets("o2", { members: ["a", "b", "c"] })],
-      "constraints.o2: these orders lead in a circle: a -> b -> c -> k -> c -> a",
+      "constraints.o2: ordering constraints form a cycle: a -> b -> c -> k -> c -> a",
     ],
     [
       "an order of two sets",
       [orderSets("o1", { members: ["a", "b"], sequential: false }, { members: ["c"] }), order("o2", "c", "b")],
-      "constraints.o2: these orders lead in a circle: c -> k -> c -> b",
+      "constraints.o2: ordering constraints form a cycle: c -> k -> c -> b",
     ],
     [
       "a colocation within a set",
       [colocation("k1", "a", "c"), colocationSets("k2", { members: ["a", "b", "c"] })],
-      "constraints.k2: these colocations lead in a circle: a -> c -> b -> a",
+      "constraints.k2: colocation constraints form a cycle: a -> c -> b -> a",
     ],
     [
       "a colocation of two sets",
       [colocationSets("k1", { members: ["a"] }, { members: ["b", "c"] }), colocation("k2", "b", "a")],
-      "constraints.k2: these colocations lead in a circle: c -> b -> a -> c",
+      "constraints.k2: colocation constraints form a cycle: c -> b -> a -> c",
     ],
   ] as const) {
     it(`must not form a cycle: ${what}`, () => {
@@ -415,7 +415,7 @@ describe("the fencing topology", () => {
       [
         "fencing_topology.lb1: the fencing levels of lb1 must be numbered 1, 2, 3... without a gap",
         'fencing_topology.lb9: unknown node "lb9" [lb1]',
-        "fencing_topology.lb1.2.0: a is no fence device",
+        "fencing_topology.lb1.2.0: a is not a fence device",
         "fencing_topology.lb9.0: level 1 of lb9 has no device",
         'fencing_topology.lb2.0.0: unknown fence device "f2" [f1]',
       ],
@@ -471,7 +471,7 @@ describe("sets, rules, templates and tags", () => {
       date({ operation: "lt", end: "2030-001T12:00:00+02:00" }),
     ];
     assert.deepEqual(findings({ rscDefaultSets: [set({}, { rule: rule(...conditions) })] }), [
-      'rsc_defaults.0.rule: "pingd" lt nothing: a value is missing',
+      'rsc_defaults.0.rule: "pingd" lt needs a value to compare with',
       "rsc_defaults.0.rule: date lt needs end",
       'rsc_defaults.0.rule: start is "soon", but must be a time, such as 2026-11-21T09:20:30Z',
       "rsc_defaults.0.rule: date date_spec needs date_spec",
@@ -510,11 +510,11 @@ describe("sets, rules, templates and tags", () => {
       [
         'resources.e.template: unknown template "tt" [t]',
         'tags.a.0: unknown resource "nobody"',
-        "tags.none: tag none is of nothing",
+        "tags.none: tag none has no members",
         'constraints.l2.node: unknown node "lb9" [lb1]',
-        "constraints.l2: a location needs a node and a score, or rules",
+        "constraints.l2: a location constraint needs either a node and a score, or rules",
         'constraints.c1.colocation.sets.0.3: unknown resource "zz"',
-        "constraints.o1.order.sets.0: a set without resources",
+        "constraints.o1.order.sets.0: a resource set must contain at least one resource",
         "constraints.t1: rsc_ticket t1: tickets are not supported yet; remove the constraint",
         'constraints.t1.resource: unknown resource "nobody"',
         "constraints.t2: rsc_ticket t2: tickets are not supported yet; remove the constraint",

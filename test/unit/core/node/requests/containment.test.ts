@@ -123,7 +123,7 @@ test("a scheduler failure is reported on every node, changes nothing, and ends w
   assert.match(simpleStatus(takePicture(state(), 0)).text, /CRIT: scheduler failed: boom/);
   load({});
   scheduler.broken = false;
-  assert.match(run(30_000), /works again/);
+  assert.match(run(30_000), /scheduler has recovered/);
   assert.equal(state().status.schedulerError, undefined);
   assert.deepEqual(state().status.nodes, nodes);
 });
@@ -134,7 +134,7 @@ test("a failed verification is critical until a run passes, and the verified act
   assert.match(load({ properties: { "stop-all-resources": "true" } }), /orders stop web/);
   assert.match(simpleStatus(takePicture(state(), 0)).text, /CRIT: scheduler failed: unsafe start/);
   scheduler.violation = undefined;
-  assert.match(load({}), /works again/);
+  assert.match(load({}), /scheduler has recovered/);
 });
 
 test("status does not expand a stored configuration that exceeds a limit", () => {
