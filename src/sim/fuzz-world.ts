@@ -110,7 +110,7 @@ function quorumOptions(text: string, nodes: readonly NodeName[]): QuorumOptions 
     return [name, value] as const;
   });
   const ids = Object.fromEntries(nodes.map((name, index) => [name, { id: index + 1 }]));
-  const { options, complaints } = readQuorumOptions(Object.fromEntries(values), ids);
+  const { options, problems: complaints } = readQuorumOptions(Object.fromEntries(values), ids);
   if (complaints.length > 0) throw new RangeError(`--quorum: ${complaints.map(({ message }) => message).join("; ")}`);
   return options;
 }

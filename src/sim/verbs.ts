@@ -234,7 +234,7 @@ function storyQuorum(
   const switches = bare.filter((word) => Object.hasOwn(QUORUM_OPTIONS, word)).map((word) => [word, "true"] as const);
   const values = [...named].filter(([name]) => Object.hasOwn(QUORUM_OPTIONS, name));
   const ids = Object.fromEntries(nodes.map((name, index) => [name, { id: index + 1 }]));
-  const { options, complaints } = readQuorumOptions(Object.fromEntries([...switches, ...values]), ids);
+  const { options, problems: complaints } = readQuorumOptions(Object.fromEntries([...switches, ...values]), ids);
   if (complaints.length > 0) throw new RangeError(complaints.map(({ message }) => message).join("; "));
   return options;
 }

@@ -71,9 +71,9 @@ function projectState(state: ClusterState, projection: Projection): ClusterState
   };
 }
 
-function projectMembership(layout: MembershipConfig): MembershipConfig {
-  const nodes = mapValues(layout.nodes, (node) => pick(node, "id", "addresses", "votes"));
-  return { ...pick(layout, "quorum", "standing"), nodes };
+function projectMembership(membership: MembershipConfig): MembershipConfig {
+  const nodes = mapValues(membership.nodes, (node) => pick(node, "id", "addresses", "votes"));
+  return { ...pick(membership, "quorum", "standing"), nodes };
 }
 
 function projectRevision(revision: Revision, projection: Projection): Revision {

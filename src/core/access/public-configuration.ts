@@ -1,7 +1,7 @@
 /**
  * The part of a configuration that unprivileged readers see: what is needed to compute status and placement.
  *
- * It is built from allow-lists, so a field or option that is added later stays hidden until it is listed here.
+ * The result is built from allow-lists, so a field or option that is added later is hidden until listed here.
  */
 import type {
   AttributeSet,

@@ -8,7 +8,9 @@ export function visibleStatus(status: ClusterStatus, hidden: ReadonlySet<Resourc
   return {
     ...status,
     nodes: Object.fromEntries(Object.entries(status.nodes).map(([name, node]) => [name, visibleNode(node, hidden)])),
-    oneShotRequests: status.oneShotRequests.filter((wish) => wish.kind === "fence" || !hidden.has(wish.resource)),
+    oneShotRequests: status.oneShotRequests.filter(
+      (request) => request.kind === "fence" || !hidden.has(request.resource),
+    ),
     fencing: status.fencing.map((record) => (hidden.has(record.device) ? { ...record, device: "" } : record)),
   };
 }

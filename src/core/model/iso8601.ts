@@ -87,7 +87,7 @@ function moonPhase(time: number): number {
   return Math.round((cycles - Math.floor(cycles)) * 8) % 8;
 }
 
-/** Adds calendar months, using the last day of the resulting month if it is too short. Infinite beyond `Date`'s range. */
+/** Adds calendar months, clamping the day to the end of a shorter month. Infinite beyond the range of `Date`. */
 export function addMonths(time: number, count: number): number {
   const { years, months, monthdays } = calendarFields(time);
   const day = Math.min(midnight(years, months + count, monthdays), midnight(years, months + count + 1, 0));
@@ -107,7 +107,7 @@ export function calendarDuration(fields: Parts): CalendarDuration {
   return Object.fromEntries(DURATION_FIELDS.map((name) => [name, Number(fields[name] ?? 0)])) as CalendarDuration;
 }
 
-/** Parses a duration such as `P1M` or `PT10S`. The `T` is optional, because existing configurations omit it (`P10S`). */
+/** Parses a duration such as `P1M` or `PT10S`. The `T` is optional, as existing configurations omit it (`P10S`). */
 export function parseIsoDuration(text: string): CalendarDuration | undefined {
   const groups = DURATION.exec(text)?.slice(1);
   return groups && calendarDuration(Object.fromEntries(DURATION_FIELDS.map((name, index) => [name, groups[index]])));

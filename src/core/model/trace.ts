@@ -1,5 +1,5 @@
 /**
- * Trace events: what a node did and why. No decision ever reads them back.
+ * Trace events: what a node did and why. The core never reads them back.
  *
  * The daemon logs the `text` of an event. Scenarios print only its `name` and `fields`, so rewording a message never
  * changes a scenario. Treat names, field names and cause codes as an interface, and never put a sentence of the core
@@ -35,7 +35,7 @@ export type TraceFields = Readonly<Record<string, TraceValue | readonly TraceVal
 
 export type TraceValue = string | number | boolean | undefined | Cause | StoredText;
 
-/** Why something happened: a stable code with its arguments, as in `standby(lb1)`, and the same in words. */
+/** The cause of an event: a stable code with its arguments, as in `standby(lb1)`, and a message for the log. */
 export interface Cause {
   readonly code: string;
   readonly text: string;

@@ -132,7 +132,7 @@ function handleSchedulerResult(context: StepContext, ticket: number, thought: Sc
   if (thought.kind === "decided") {
     const isIdle = takeDecision(context, ticket, thought.decision);
     if (isIdle) grantNextShutdown(context);
-  } else if (thought.kind === "move-judged") moveJudged(context, ticket, thought.refusal);
+  } else if (thought.kind === "move-checked") moveJudged(context, ticket, thought.refusal);
   else if (context.dc.pendingMoves[ticket])
     moveJudged(context, ticket, { code: "failed", message: describeSchedulerError(thought.error) });
   else takeSchedulerFailure(context, ticket, thought.error);

@@ -11,9 +11,9 @@ import { unfencedAttributes } from "../transition/unfencing.js";
 import { StatusEditor } from "./status-editor.js";
 
 export interface ApplyOptions {
-  /** Called once for each executed action, in order. Returns the agent's exit code, or undefined for the expected one. */
+  /** Called for each executed action, in order. Returns the agent's exit code, or undefined for the expected one. */
   readonly execute?: (action: Action) => ExitCode | undefined;
-  /** Returns the index of the next action among `count` ready ones. By default they run in the order they became ready. */
+  /** Chooses the next of `count` ready actions by index. By default they run in the order they became ready. */
   readonly pick?: (count: number) => number;
 }
 
@@ -49,7 +49,7 @@ export function applyGraph(input: ScheduleInput, graph: TransitionGraph, options
     for (const position of progress.end(action.id, !unexpected)) queue.push(position);
   }
   const fenced = executed.flatMap((action) => (action.kind === "fence" && action.action !== "on" ? action.node : []));
-  const wishes = input.wishes.filter((wish) => wish.kind !== "fence" || !fenced.includes(wish.node));
+  const wishes = input.wishes.filter((request) => request.kind !== "fence" || !fenced.includes(request.node));
   return { input: { ...status.result(), wishes }, executed, abortedBy };
 }
 

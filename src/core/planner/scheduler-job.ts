@@ -23,13 +23,13 @@ export type SchedulerJob =
   /** Compute the next transition. */
   | { readonly kind: "decide"; readonly input: TableFacts }
   /** Check that a move request would succeed and would not be undone by the next run. */
-  | { readonly kind: "judge-move"; readonly input: TableFacts; readonly wish: Move };
+  | { readonly kind: "check-move"; readonly input: TableFacts; readonly move: Move };
 
 export type SchedulerResult =
   /** The scheduler threw, timed out or ran out of memory. */
   | { readonly kind: "failed"; readonly error: string }
   | { readonly kind: "decided"; readonly decision: TransitionPlan }
-  | { readonly kind: "move-judged"; readonly refusal?: Refusal };
+  | { readonly kind: "move-checked"; readonly refusal?: Refusal };
 
 export type TransitionPlan = Omit<Schedule, "placements">;
 
@@ -41,9 +41,9 @@ export function runSchedulerJob(job: SchedulerJob): SchedulerResult {
       const { placements: _, ...decision } = schedule(job.input);
       return { kind: "decided", decision };
     }
-    case "judge-move": {
-      const refusal = checkMove(tableInput(job.input), job.wish);
-      return { kind: "move-judged", ...(refusal ? { refusal } : {}) };
+    case "check-move": {
+      const refusal = checkMove(tableInput(job.input), job.move);
+      return { kind: "move-checked", ...(refusal ? { refusal } : {}) };
     }
     default:
       return assertNever(job);
@@ -58,7 +58,8 @@ function checkMove(before: ScheduleInput, move: Move): Refusal | undefined {
   const nodes = activeNodes(moved, id);
   if (move.to !== undefined ? !nodes.includes(move.to) : move.from !== undefined && nodes.includes(move.from)) {
     const where = move.to === undefined ? `leave ${move.from}` : `run on ${move.to}`;
-    const reason = verificationError(run) ?? (placementReasons(run, id, move.to).join("; ") || "no other node scores higher");
+    const reason =
+      verificationError(run) ?? (placementReasons(run, id, move.to).join("; ") || "no other node scores higher");
     return { code: "unsafe", message: `${id} cannot ${where} now: ${reason}` };
   }
   const after = activeNodes(applyGraph(moved, runScheduler(moved).graph).input, id);

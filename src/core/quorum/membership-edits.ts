@@ -143,7 +143,7 @@ function changeOptions(
   edit: Extract<MembershipEdit, { kind: "quorum" }>,
 ): MembershipEditResult {
   const values = editedQuorumValues(layout, edit.set, edit.remove);
-  const { options, complaints } = readQuorumOptions(values, layout.nodes);
+  const { options, problems: complaints } = readQuorumOptions(values, layout.nodes);
   if (complaints.length > 0) return refused("invalid", complaints.map(inWords).join("; "));
   const waits = layout.quorum.twoNode && !options.twoNode && options.waitForAll && edit.set.wait_for_all === undefined;
   const ends = layout.quorum.lastManStanding && !options.lastManStanding;

@@ -207,7 +207,7 @@ function readQuorum(
   values: Readonly<Record<string, string>>,
   nodes: MembershipConfig["nodes"],
 ): QuorumOptions {
-  const { options, complaints } = readQuorumOptions(values, nodes);
+  const { options, problems: complaints } = readQuorumOptions(values, nodes);
   for (const { option, message, hint } of complaints) document.report(["quorum", option], message, hint);
   if (complaints.length > 0 || Object.keys(nodes).length === 0) return options;
   // Problems of individual nodes have been reported already, with a more precise position.

@@ -15,7 +15,7 @@ export interface Permission {
 }
 
 /** `%1` and `%2` are placeholders for names. If two forms are equivalent, the first is used for printing. */
-const SHORT_FORMS: readonly (readonly [words: string, xpath: string])[] = [
+const SHORT_FORMS: readonly (readonly [subject: string, xpath: string])[] = [
   ["cib", "/cib"],
   ["status", "/cib/status"],
   ["property", "/cib/configuration/crm_config"],
@@ -63,7 +63,7 @@ export function subjectToXPath(subject: string): string | undefined {
 
 /** Converts an XPath to a subject, using a short form if there is one. */
 export function xpathToSubject(xpath: string): string {
-  const inverse = SHORT_FORMS.map(([words, path]) => [path, words] as const);
+  const inverse = SHORT_FORMS.map(([subject, path]) => [path, subject] as const);
   return rewriteForm(xpath, inverse) ?? `xpath:${xpath}`;
 }
 

@@ -12,8 +12,8 @@ export function plainProperties({ properties, propertySets }: Configuration): Va
 }
 
 /**
- * Sorts sets so that later ones override earlier ones (Pacemaker Explained, "Option Precedence"). Among equal scores the
- * set written last wins. The manual says the first, but `crm_simulate` shows that existing clusters use the last.
+ * Sorts sets so that later ones override earlier ones (Pacemaker Explained, "Option Precedence"). Among equal scores
+ * the set written last wins. The manual says the first, but `crm_simulate` shows that existing clusters use the last.
  */
 export function byPrecedence(a: AttributeSet, b: AttributeSet): number {
   return Number(a.id === BOOTSTRAP_SET) - Number(b.id === BOOTSTRAP_SET) || a.score - b.score;

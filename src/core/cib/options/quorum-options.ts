@@ -59,7 +59,7 @@ type Nodes = Readonly<Record<NodeName, Pick<MembershipNode, "id">>>;
 export function readQuorumOptions(
   values: Values,
   nodes: Nodes,
-): { readonly options: QuorumOptions; readonly complaints: readonly QuorumOptionProblem[] } {
+): { readonly options: QuorumOptions; readonly problems: readonly QuorumOptionProblem[] } {
   const reader = new QuorumOptionReader(values, nodes);
   const twoNode = reader.flag("two_node") ?? false;
   const expectedVotes = reader.integer("expected_votes", 1, MAX_VOTES);
@@ -75,7 +75,7 @@ export function readQuorumOptions(
     ...(witness ? { witness } : {}),
   };
   reader.refuseUnknown();
-  return { options, complaints: reader.complaints };
+  return { options, problems: reader.problems };
 }
 
 /** The inverse of `readQuorumOptions`. Optional settings that are not set are omitted. */
@@ -126,7 +126,7 @@ function dependentOptions(set: Values, remove: readonly string[]): readonly Quor
 }
 
 class QuorumOptionReader {
-  readonly complaints: QuorumOptionProblem[] = [];
+  readonly problems: QuorumOptionProblem[] = [];
 
   constructor(
     private readonly values: Values,
@@ -156,7 +156,10 @@ class QuorumOptionReader {
     if (text === undefined) return undefined;
     const value = /^\d+$/.test(text.trim()) ? Number(text) : parseDuration(text);
     if (value !== undefined && value > 0 && value <= MAX_WINDOW_MS) return value;
-    this.refuse("last_man_standing_window", `is "${text}", but must be a duration of at most one day, such as 10000 (ms) or 10s`);
+    this.refuse(
+      "last_man_standing_window",
+      `is "${text}", but must be a duration of at most one day, such as 10000 (ms) or 10s`,
+    );
     return undefined;
   }
 
@@ -225,7 +228,7 @@ class QuorumOptionReader {
   }
 
   private refuse(option: string, reason: string, hint?: string): void {
-    this.complaints.push({ option, message: `${option} ${reason}`, ...(hint === undefined ? {} : { hint }) });
+    this.problems.push({ option, message: `${option} ${reason}`, ...(hint === undefined ? {} : { hint }) });
   }
 }
 

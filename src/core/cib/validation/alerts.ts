@@ -12,7 +12,10 @@ export function checkAlert(issues: Issues, alert: Alert): void {
   checkId(issues, path, "alert", alert.id);
   const isValidText = checkText(issues, [...path, "path"], "path", program);
   if (isValidText && !program.startsWith("/"))
-    issues.error([...path, "path"], `path is ${quoteInput(program)}, but must be an absolute path, such as /srv/alert.sh`);
+    issues.error(
+      [...path, "path"],
+      `path is ${quoteInput(program)}, but must be an absolute path, such as /srv/alert.sh`,
+    );
   if (selectAttributes.length > 0 && !select?.includes("attributes"))
     issues.error([...path, "select"], "attribute names are listed, but the alert does not select attributes");
   for (const name of selectAttributes) checkText(issues, [...path, "select"], "the name of an attribute", name);

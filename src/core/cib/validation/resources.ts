@@ -122,7 +122,10 @@ function checkTracing(issues: Issues, path: Path, meta: Values, agent: AgentName
   const problem = runs === undefined ? undefined : traceError(runs);
   if (problem) issues.error([...path, TRACE], `${TRACE} is ${quoteInput(runs ?? "")}, but ${problem}`);
   if (directory !== undefined && !directory.startsWith("/"))
-    issues.error([...path, TRACE_DIRECTORY], `${TRACE_DIRECTORY} is ${quoteInput(directory)}, but must be an absolute path`);
+    issues.error(
+      [...path, TRACE_DIRECTORY],
+      `${TRACE_DIRECTORY} is ${quoteInput(directory)}, but must be an absolute path`,
+    );
 }
 
 /** The error messages for agent classes that cannot be traced. */
@@ -224,7 +227,8 @@ function checkDelay(issues: Issues, path: Path, param: string, text: string, nod
   if (text.includes(":") && !checkHostMap(issues, path, param, text, nodes)) return;
   const entries = text.includes(":") ? text.split(/[;\s]+/).filter((entry) => entry !== "") : [text];
   const invalid = entries.find((entry) => parseDuration(entry.slice(entry.indexOf(":") + 1)) === undefined);
-  if (invalid !== undefined) issues.error(path, `${param} is ${quoteInput(invalid)}, but must be a duration, such as 5s`);
+  if (invalid !== undefined)
+    issues.error(path, `${param} is ${quoteInput(invalid)}, but must be a duration, such as 5s`);
 }
 
 // ---- operations ----

@@ -39,7 +39,7 @@ export function moveResource(context: StepContext, queued: QueuedRequest, reques
   context.emit({
     kind: "run-scheduler",
     correlationId: ticket,
-    job: { kind: "judge-move", input: scheduleInput(context), wish },
+    job: { kind: "check-move", input: scheduleInput(context), move: wish },
   });
 }
 

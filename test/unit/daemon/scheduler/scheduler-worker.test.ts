@@ -49,7 +49,7 @@ for (const [name, fault, error] of [
     const source = `import { parentPort } from "node:worker_threads";
       parentPort.on("message", ({ input }) => {
         if (input.configuration.resources.length === 1) { ${fault} }
-        parentPort.postMessage({ answer: { kind: "move-judged" } });
+        parentPort.postMessage({ answer: { kind: "move-checked" } });
       });`;
     const script = new URL(`data:text/javascript,${encodeURIComponent(source)}`);
     const worker = new SchedulerWorker(logger, { script, heapMiB: 32 });
@@ -59,6 +59,6 @@ for (const [name, fault, error] of [
     const [bad, good] = [worker.submit(job(1)), worker.submit(job(0))];
     if (name === "hangs") t.mock.timers.tick(30_000);
     assert.match(JSON.stringify(await bad), error);
-    assert.deepEqual(await good, { kind: "move-judged" });
+    assert.deepEqual(await good, { kind: "move-checked" });
   });
 }

@@ -14,7 +14,7 @@ import { membershipConfig } from "../../quorum/membership-configs.js";
 const { nodes } = membershipConfig("a b c d");
 const read = (values: Record<string, string>) => readQuorumOptions(values, nodes);
 const options = (values: Record<string, string>) => {
-  const { options, complaints } = read(values);
+  const { options, problems: complaints } = read(values);
   assert.deepEqual(complaints, []);
   return options;
 };
@@ -67,7 +67,7 @@ describe("quorum options", () => {
     [{ twonode: "1" }, "twonode is not a quorum option"],
   ] as const) {
     it(`refuses ${JSON.stringify(values)}`, () => {
-      const [first, ...more] = read(values).complaints;
+      const [first, ...more] = read(values).problems;
       assert.deepEqual(more, []);
       if (typeof complaint === "string") assert.equal(first?.message, complaint);
       else assert.match(first?.message ?? "", complaint);
@@ -99,7 +99,7 @@ describe("quorum options", () => {
     const name = fc.oneof(fc.constantFrom(...QUORUM_OPTION_NAMES), fc.string({ unit: "binary" }));
     fc.assert(
       fc.property(fc.dictionary(name, fc.string({ unit: "binary" })), (values) => {
-        for (const { option, message } of read(values).complaints) assert.ok(message.startsWith(option));
+        for (const { option, message } of read(values).problems) assert.ok(message.startsWith(option));
       }),
     );
   });

@@ -65,5 +65,5 @@ test("invalid options, operations and resources are removed, along with their co
 
 test("a valid configuration is unchanged", () => {
   const original = { ...EMPTY_CONFIGURATION, resources: [primitive("a")] };
-  assert.deepEqual(pruneInvalid(original, CONTEXT), { configuration: original, leftOut: [] });
+  assert.deepEqual(pruneInvalid(original, CONTEXT), { configuration: original, removed: [] });
 });

@@ -337,7 +337,11 @@ describe("constraints", () => {
     ],
     ["a group before its member", [order("o", "g", "m2")], /constraints\.o: ordering constraints form a cycle: .*/],
     ["members against their group's order", [order("o", "m2", "m1")], /constraints\.o: .*m1 -> m2/],
-    ["a clone through its child", [order("o1", "c", "a"), order("o2", "a", "k")], /constraints\.o2: ordering constraints form a cycle/],
+    [
+      "a clone through its child",
+      [order("o1", "c", "a"), order("o2", "a", "k")],
+      /constraints\.o2: ordering constraints form a cycle/,
+    ],
     [
       "a stop ordered in the same direction as the start",
       [order("o1", "a", "b"), order("o2", "a", "b", { firstAction: "stop", thenAction: "stop" })],
