@@ -40,7 +40,15 @@ function cluster(stored = BASE) {
   const story = new Story({ ...productionCore, step }, false);
   story.found({ seed: 1, nodes: ["a", "b"], tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: 5000 }, []);
   story.preload(stored);
-  const run = (ms: number) => story.runFor(ms).join("\n");
+  /** Returns the messages logged during the run. */
+  const run = (ms: number) => {
+    const from = story.world.trace.length;
+    story.runFor(ms);
+    return story.world.trace
+      .slice(from)
+      .map(({ text }) => text)
+      .join("\n");
+  };
   run(10_000);
   const ask = (request: Request) => {
     story.world.request("b", "request", request);
