@@ -21,7 +21,7 @@ export interface FuzzVariety {
 }
 
 /** Clusters with a single device use the first. */
-export const FUZZ_DEVICES: readonly string[] = ["shooter", "switch"];
+export const FUZZ_DEVICES: readonly string[] = ["stonith-device", "switch"];
 export const PROMOTABLE = "store";
 /** `vip` migrates only if it is leased. */
 export const MIGRATABLE: readonly string[] = ["db", "vip"];

@@ -153,7 +153,7 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   tcp: (story, args) => setLinks(story, args, args.bare[1], { tcp: oneOf(TCP_CONDITIONS, word(args.bare, 0)) }),
   hang: (story, { bare }) => silently(() => gateOf(story, bare).hang()),
   release: (story, { bare }) => silently(() => gateOf(story, bare).release()),
-  shown: (story, { bare }) => shown(story, word(bare, 0)),
+  reported: (story, { bare }) => shown(story, word(bare, 0)),
   "link-down": (story, { bare }) =>
     silently(() => story.world.setInterface(word(bare, 0), Number(word(bare, 1)), "down")),
   "link-up": (story, { bare }) => silently(() => story.world.setInterface(word(bare, 0), Number(word(bare, 1)), "up")),
@@ -177,7 +177,7 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   watchdog: (story, { bare }) => silently(() => breakWatchdog(story, word(bare, 0), word(bare, 1))),
   crm: (story, { bare }) => crm(story, bare),
   join: (story, { bare }) => join(story, word(bare, 0), word(bare, 1)),
-  joined: (story) => joined(story),
+  "finish-join": (story) => joined(story),
   attribute: (story, { bare, named }) => {
     const [node, name, value] = [word(bare, 0), word(bare, 1), word(bare, 2)];
     const delayMs = named.get("delay");
@@ -192,11 +192,11 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     story.world.clientsRetry = true;
     return [];
   },
-  mark: (story, { bare, named }) => silently(() => story.world.mark(typedOn(story, named.get("via")), word(bare, 0))),
+  write: (story, { bare, named }) => silently(() => story.world.mark(typedOn(story, named.get("via")), word(bare, 0))),
   status: (story) => status(story),
   history: (story, { bare }) => history(story, word(bare, 0)),
   journal: (story, { bare }) => journal(story, word(bare, 0)),
-  notified: (story, { bare }) => [...story.world.machine(word(bare, 0)).resources.takeNotifications()],
+  notifications: (story, { bare }) => [...story.world.machine(word(bare, 0)).resources.takeNotifications()],
   fencing: (story, { bare }) => fencing(story, word(bare, 0)),
   holders: (story, { bare }) => {
     const resource = word(bare, 0);
@@ -219,7 +219,7 @@ function foundCluster<State>(story: Story<State>, { bare, named }: Arguments): u
     quorum: storyQuorum(bare, named, nodes),
     links: Number(named.get("links") ?? 1),
     ...(named.has("watchdog") ? { watchdogMs: duration(need(named, "watchdog")) } : {}),
-    unguarded: named.get("unguarded")?.split(",") ?? [],
+    unguarded: named.get("no_watchdog")?.split(",") ?? [],
     bootMs: boot === "never" ? Number.POSITIVE_INFINITY : duration(boot),
   };
   story.found(options, [...(named.get("off")?.split(",") ?? []), ...later]);
@@ -277,7 +277,7 @@ function joined<State>(story: Story<State>): readonly string[] {
   const set = dc && quorumForSize(dc.layout);
   if (!set) return ["quorum options unchanged"];
   const edits = [{ kind: "quorum", set, remove: [] }] as const;
-  story.world.request(dc.self, "joined", { kind: "change-membership", edits, force: false, comment: "joined" });
+  story.world.request(dc.self, "finish-join", { kind: "change-membership", edits, force: false, comment: "finish-join" });
   return [];
 }
 

@@ -1,4 +1,4 @@
-/** Stories with a fault or two more: `npm run sim -- test/scenario/*.scn --disturbed 100` looks for what nobody has found yet. */
+/** Scenarios with extra faults. To search for new bugs, run `npm run sim -- test/scenario --extra-faults 100`. */
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,19 +9,19 @@ import { coreNamed } from "../../../src/sim/mutants.js";
 
 const FOLDER = join(process.env.QUORATE_ROOT ?? process.cwd(), "test", "scenario");
 const SEEDS = [1, 2, 3];
-/** These broke a promise once. */
+/** Regression seeds, which once violated an invariant. */
 const FOUND: Readonly<Record<string, readonly number[]>> = {
-  "migration-arrives-late.scn": [36, 196],
-  "migration-source-leaves.scn": [95],
-  "migration-source-stays.scn": [161],
+  "migration/arrives-late.scn": [36, 196],
+  "migration/source-leaves.scn": [95],
+  "migration/source-stays.scn": [161],
 };
 
 function story(file: string): string {
   return readFileSync(join(FOLDER, file), "utf8");
 }
 
-for (const file of readdirSync(FOLDER).filter((name) => name.startsWith("migration"))) {
-  test(`${file}: no fault more breaks a promise`, () => {
+for (const file of readdirSync(join(FOLDER, "migration")).map((name) => `migration/${name}`)) {
+  test(`${file}: extra faults violate no invariant`, () => {
     const disturb = disturbing(story(file), productionCore);
     for (const seed of [...SEEDS, ...(FOUND[file] ?? [])]) {
       assert.equal(disturb(seed).violation, undefined, `seed ${seed}`);
@@ -29,14 +29,14 @@ for (const file of readdirSync(FOLDER).filter((name) => name.startsWith("migrati
   });
 }
 
-test("the same seed disturbs a story in the same way", () => {
-  const [first, second] = [1, 2].map(() => disturbing(story("migration.scn"), productionCore)(7));
+test("the same seed injects the same extra faults", () => {
+  const [first, second] = [1, 2].map(() => disturbing(story("migration/basic.scn"), productionCore)(7));
   assert.deepEqual(first?.faults, second?.faults);
   assert.deepEqual(first?.trace(), second?.trace());
 });
 
 test("a broken core is caught", () => {
-  const disturb = disturbing(story("on-fail.scn"), coreNamed("recover-before-fencing"));
+  const disturb = disturbing(story("resources/on-fail.scn"), coreNamed("recover-before-fencing"));
   const seeds = Array.from({ length: 30 }, (_, index) => index + 1);
   assert.ok(seeds.some((seed) => disturb(seed).violation?.rule.startsWith("S1")));
 });

@@ -1,4 +1,4 @@
-/** The same seed gives the same trace, byte for byte, wherever it runs; and many of them the same findings. */
+/** The simulator is deterministic: a seed gives the same trace on any thread. */
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { fuzz } from "../../../src/sim/fuzz.js";
@@ -9,7 +9,7 @@ import { runSeeds } from "../../../src/sim/seed-pool.js";
 const KIND = { nodes: 3, minutes: 1 };
 
 describe("one seed", () => {
-  it("gives the same trace twice, and another gives another", () => {
+  it("gives the same trace twice, and another seed gives a different one", () => {
     const options: FuzzOptions = { ...KIND, seed: 42, forgetful: true };
     const trace = fuzz(options, productionCore).trace();
     assert.ok(trace.length > 100);
@@ -27,7 +27,7 @@ describe("many seeds", () => {
     assert.equal(new Set(here.map(({ digest }) => digest)).size, range.count);
   });
 
-  it("end with the first one that breaks a promise, whichever is found first", async () => {
+  it("end with the lowest failing seed, whichever finishes first", async () => {
     const range = { from: 1, count: 12 };
     const here = await runSeeds(range, KIND, { workers: 1, core: "acknowledge-alone" });
     const spread = await runSeeds(range, KIND, { workers: 3, core: "acknowledge-alone" });
@@ -36,8 +36,8 @@ describe("many seeds", () => {
     assert.match(here.at(-1)?.broken ?? "", /^S2: /);
   });
 
-  it("say so when a core is not known", async () => {
+  it("reject an unknown core", async () => {
     const answer = runSeeds({ from: 1, count: 2 }, KIND, { workers: 2, core: "nonsense" });
-    await assert.rejects(answer, /no core is called nonsense/);
+    await assert.rejects(answer, /unknown core nonsense/);
   });
 });

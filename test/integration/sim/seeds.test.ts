@@ -12,7 +12,7 @@ describe("seeds", () => {
     [5, 10],
   ];
   for (const [nodes, seeds] of runs) {
-    it(`${seeds} seeds of ${nodes} nodes break no promise`, () => {
+    it(`${seeds} seeds of ${nodes} nodes violate no invariant`, () => {
       for (let seed = 1; seed <= seeds; seed++) {
         const { violation } = fuzz({ seed, nodes, minutes: 2 }, productionCore);
         assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --nodes ${nodes} --minutes 2`);

@@ -1,6 +1,6 @@
 /**
- * The fence race of two nodes, a hundred times each: the cable between them is cut, the card of one goes down, or one loses its
- * power, and no delay is configured. One shot falls, it hits a node that could not serve, and nobody shoots again.
+ * The two-node fencing race without a configured delay, 100 times for each of: a partition, a lost carrier, a power
+ * cut. Exactly one node is fenced, once, and never the only one that can serve.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -15,11 +15,11 @@ const NODES = ["alpha", "beta"] as const;
 interface Race {
   readonly services: readonly string[];
   readonly shot: readonly string[];
-  /** Where each service is afterwards. */
+  /** The node that runs each service afterwards. */
   readonly holders: readonly string[];
 }
 
-/** Some services here, some there, on a network that is slow now and then; `trouble`: story steps. */
+/** Places services at random on a network with random jitter, then runs the scenario step `trouble`. */
 function race(seed: number, trouble: string, boot = "10s"): Race {
   const random = new Random(seed, "race");
   const services = Array.from({ length: 1 + random.integer(4) }, (_, index) => `db${index}`);
@@ -42,7 +42,7 @@ function race(seed: number, trouble: string, boot = "10s"): Race {
 
 const seeds = Array.from({ length: RACES }, (_, index) => index + 1);
 
-test("the cable is cut: one wins, and has all services", () => {
+test("after a partition, one node wins and runs all services", () => {
   const winners = seeds.map((seed) => {
     const { shot, holders, services } = race(seed, "partition alpha | beta");
     assert.equal(shot.length, 1, `seed ${seed}: ${shot}`);
@@ -54,12 +54,12 @@ test("the cable is cut: one wins, and has all services", () => {
     );
     return winner;
   });
-  assert.deepEqual([...new Set(winners)].sort(), NODES, "each wins at times");
+  assert.deepEqual([...new Set(winners)].sort(), NODES, "each node wins for some seeds");
 });
 
 for (const [trouble, step, boot] of [
-  ["its card goes down", "link-down VICTIM 0", "10s"],
-  ["it loses its power", "crash VICTIM", "never"],
+  ["a node loses its carrier", "link-down VICTIM 0", "10s"],
+  ["a node loses power", "crash VICTIM", "never"],
 ] as const) {
   test(`${trouble}: the other one wins`, () => {
     for (const seed of seeds) {

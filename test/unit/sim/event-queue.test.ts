@@ -5,7 +5,7 @@ import { EventQueue, onGrid } from "../../../src/sim/event-queue.js";
 import { Random } from "../../../src/sim/random.js";
 
 describe("the event queue", () => {
-  it("turns in the order of time, and of scheduling within one moment", () => {
+  it("runs events in time order, and simultaneous ones in insertion order", () => {
     fc.assert(
       fc.property(fc.array(fc.nat(50)), (times) => {
         const queue = new EventQueue();
@@ -21,7 +21,7 @@ describe("the event queue", () => {
     );
   });
 
-  it("takes what is scheduled while it turns, and never goes back", () => {
+  it("accepts events from a running event, and never moves the clock back", () => {
     const queue = new EventQueue();
     const happened: number[] = [];
     queue.at(10, () => {
@@ -38,7 +38,7 @@ describe("the event queue", () => {
     }, RangeError);
   });
 
-  it("has only times whose sums and differences are exact", () => {
+  it("rounds times so that sums and differences are exact", () => {
     fc.assert(
       fc.property(fc.double({ min: 0, max: 1e9, noNaN: true }), fc.nat(60_000), (time, span) => {
         const from = onGrid(time);
@@ -49,8 +49,8 @@ describe("the event queue", () => {
   });
 });
 
-describe("chance", () => {
-  it("comes from the seed and the label alone, and is spread evenly", () => {
+describe("the random number generator", () => {
+  it("depends only on the seed and the label, and is uniform", () => {
     const draw = (seed: number, label: string) => {
       const random = new Random(seed, label);
       return Array.from({ length: 1000 }, () => random.next());

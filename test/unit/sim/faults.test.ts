@@ -17,11 +17,11 @@ function cuts(world: ReturnType<typeof faultyWorld>["world"]): string {
   return pairs.flatMap(([from, to]) => (world.network.link(from, to).cut ? [`${from}${to}`] : [])).join(" ");
 }
 
-describe("faults of the network", () => {
+describe("network faults", () => {
   const partition: Fault = { kind: "partition", groups: [["a"], ["b", "c"]] };
   const torn: Fault = { kind: "torn-network", broken: [["b", "c"]] };
 
-  it("add up, and the end of one mends nothing that another broke", () => {
+  it("overlap, and ending one does not repair links that another has cut", () => {
     const { world, faults } = faultyWorld();
     faults.begin(partition);
     faults.begin(torn);
@@ -32,7 +32,7 @@ describe("faults of the network", () => {
     assert.equal(cuts(world), "");
   });
 
-  it("take one link of several, or all", () => {
+  it("affect one link or all links", () => {
     const { world, faults } = faultyWorld(2);
     faults.begin({ kind: "bad-link", from: "a", to: "b", number: 1, link: { cut: true } });
     assert.deepEqual(
@@ -64,7 +64,7 @@ describe("faults of the network", () => {
 });
 
 describe("a power cut", () => {
-  it("of all machines ends for all of them", () => {
+  it("of all machines is followed by a boot of all", () => {
     const { world, faults } = faultyWorld();
     faults.begin({ kind: "blackout" });
     assert.deepEqual(
@@ -75,7 +75,7 @@ describe("a power cut", () => {
     assert.ok(world.machines.every(({ daemon }) => daemon));
   });
 
-  it("may take what was on the disk, and the time", () => {
+  it("may wipe the disk and reset the clock", () => {
     const { world, faults } = faultyWorld();
     world.machine("a").disk.preload({ epoch: 7, revisions: [] });
     faults.begin({ kind: "power-cut", node: "a", disk: { kind: "lost" }, clockReset: true });
@@ -88,7 +88,7 @@ describe("a power cut", () => {
   });
 });
 
-it("clocks drift and are right again", () => {
+it("clock drift ends with its fault", () => {
   const { world, faults } = faultyWorld();
   const before = world.machine("a").clocks().mono;
   faults.begin({ kind: "clock-drift", node: "a", rate: 1.01 });

@@ -8,7 +8,7 @@ import { Invariants, MARK_PREFIX } from "../../../src/sim/invariants.js";
 const AGENT = { class: "ocf", provider: "test", type: "Dummy" } as const;
 const DB = { kind: "primitive", id: "db", agent: AGENT, params: {}, meta: {}, operations: [] } as const;
 
-/** A world of which a test says what is true. */
+/** A fake world whose true state the test sets directly. */
 class World {
   readonly running = new Map<string, Set<string>>();
   readonly promoted = new Map<string, Set<string>>();
@@ -74,7 +74,7 @@ describe("S1", () => {
     assert.throws(() => world.start("b"), rule(/^S1: active on two nodes/));
   });
 
-  it("what ran on a dead node is not started elsewhere before it was shot or came back", () => {
+  it("a dead node's resource does not start elsewhere until the node is fenced or boots", () => {
     const world = new World();
     world.start("a");
     world.cutPower("a");
@@ -84,7 +84,7 @@ describe("S1", () => {
     world.start("b");
   });
 
-  it("one copy of a promotable clone is promoted, or as many as are wanted", () => {
+  it("at most promoted-max instances of a clone are promoted", () => {
     const clone = { kind: "clone", id: "dbs", child: DB, meta: { promotable: "true" } } as const;
     const one = new World(false, { ...EMPTY_CONFIGURATION, resources: [clone] });
     one.promote("a");
@@ -98,7 +98,7 @@ describe("S1", () => {
     two.promote("b");
   });
 
-  it("copies of a clone may be anywhere, and so may everything where fencing is off", () => {
+  it("clone instances may run on several nodes, and so may any resource without fencing", () => {
     const clone = { kind: "clone", id: "dbs", child: DB, meta: {} } as const;
     const cloned = new World(false, { ...EMPTY_CONFIGURATION, resources: [clone] });
     cloned.start("a");
@@ -129,10 +129,10 @@ describe("S2", () => {
     assert.throws(() => world.invariants.acknowledges("a", `${MARK_PREFIX}w`), rule(/^S2: confirmed before/));
     world.disks.set("b", [revision]);
     world.invariants.acknowledges("a", `${MARK_PREFIX}w`);
-    assert.throws(() => world.invariants.acknowledges("a", `${MARK_PREFIX}v`), rule(/^S2: confirmed what nobody/));
+    assert.throws(() => world.invariants.acknowledges("a", `${MARK_PREFIX}v`), rule(/^S2: confirmed a write that was never/));
   });
 
-  it("later revisions contain what was confirmed", () => {
+  it("later revisions contain every confirmed write", () => {
     const world = new World();
     world.install("a", 1, "a", true);
     world.disks.set("a", [world.write("a", 1, 1, "w")]);
@@ -149,7 +149,7 @@ describe("S3", () => {
     assert.throws(() => world.install("b", 1, "abc", true), rule(/^S3: one view id/));
   });
 
-  it("a node never goes back to an older view, also after it was restarted", () => {
+  it("a node never goes back to an older view, even after a restart", () => {
     const world = new World();
     world.install("a", 2, "ab", true);
     world.invariants.daemonEnded("a");
@@ -166,7 +166,7 @@ describe("S3", () => {
     two.install("b", 1, "b", true, "b");
   });
 
-  it("who promised a newer epoch acknowledges nothing of an older one", () => {
+  it("a node that promised a newer epoch acknowledges nothing in an older one", () => {
     const world = new World();
     const old = { epoch: 1, node: "a", incarnation: 1 };
     world.invariants.sends("b", { kind: "acknowledge", view: old, number: 1, error: "" });
@@ -178,9 +178,9 @@ describe("S3", () => {
   });
 });
 
-it("nobody takes leave with something running", () => {
+it("a node leaves only with nothing running", () => {
   const world = new World();
   world.invariants.sends("a", { kind: "leave" });
   world.start("a");
-  assert.throws(() => world.invariants.sends("a", { kind: "leave" }), rule(/^a node takes leave/));
+  assert.throws(() => world.invariants.sends("a", { kind: "leave" }), rule(/^a node leaves/));
 });

@@ -1,6 +1,4 @@
-/**
- * A core of a few lines, to test the world with: it remembers what it was handed and answers what the test wants.
- */
+/** A stub core for testing the simulator: it records its inputs and returns the effects that the test chooses. */
 import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
 import type { Now } from "../../../src/core/model/step.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../../src/core/protocol/host-io.js";
@@ -14,7 +12,7 @@ export interface Puppet {
   deadline: number;
 }
 
-/** What a puppet does when something is handed to it; `undefined`: when it is created. */
+/** Returns the stub's effects for an input. The input is undefined when the daemon starts. */
 export type Manners = (puppet: Puppet, input: NodeInput | undefined, now: Now) => readonly NodeEffect[];
 
 export function puppets(manners: Manners): NodeCore<Puppet> {
@@ -73,7 +71,7 @@ export function puppetWorld(manners: Manners, options: Partial<WorldOptions> = {
   return world;
 }
 
-/** What the daemon on that node was handed, as short words. */
+/** The kinds of the inputs that the node's daemon has received. */
 export function heardBy(world: World<Puppet>, node: string): readonly string[] {
   return (world.machine(node).daemon?.state.heard ?? []).map(({ input }) =>
     input.kind === "message" ? `${input.from}#${input.incarnation}: ${input.message.kind}` : input.kind,

@@ -4,7 +4,7 @@ import { parseScenario, ScenarioError, withOutput } from "../../../src/sim/scena
 import { playScenario } from "../../../src/sim/scenario-run.js";
 import { puppets } from "./puppet.js";
 
-const TEXT = `# a story
+const TEXT = `# a scenario
 cluster a b token=1s
 
 config
@@ -37,8 +37,8 @@ const play = (text: string) =>
     () => EMPTY,
   );
 
-describe("the text of a story", () => {
-  it("is steps with words, bodies and expected output", () => {
+describe("scenario syntax", () => {
+  it("consists of steps with arguments, bodies and expected output", () => {
     const steps = parseScenario(TEXT);
     assert.deepEqual(
       steps.map(({ line, verb, words }) => [line, verb, ...words]),
@@ -53,32 +53,32 @@ describe("the text of a story", () => {
     assert.deepEqual(steps[2]?.expected, ["old line", "another"]);
   });
 
-  it("with the output that it has is the same text", () => {
+  it("is unchanged when rewritten with its own output", () => {
     const steps = parseScenario(TEXT);
     const outputs = steps.map((step) => step.expected);
     assert.equal(withOutput(TEXT, steps, outputs), TEXT);
   });
 
-  it("gets new output where the old one was, and nothing else changes", () => {
+  it("changes only in its output when rewritten", () => {
     const steps = parseScenario(TEXT);
-    const fresh = withOutput(TEXT, steps, [[], ["fine"], [], ["db: nobody"]]);
+    const fresh = withOutput(TEXT, steps, [[], ["fine"], [], ["db: none"]]);
     const expected = TEXT.replace("| old line\n| another\n", "")
       .replace("x=y\n", "x=y\n| fine\n")
-      .replace("holders db\n", "holders db\n| db: nobody\n");
+      .replace("holders db\n", "holders db\n| db: none\n");
     assert.equal(fresh, expected);
   });
 
-  it("with output or a body below nothing is an error that names the line", () => {
-    assert.throws(() => parseScenario("\n| stray"), new ScenarioError(2, "output that belongs to no step"));
+  it("rejects output or a body without a step, with the line number", () => {
+    assert.throws(() => parseScenario("\n| stray"), new ScenarioError(2, "expected output must directly follow a step"));
     assert.throws(() => parseScenario("run\n\n  body"), /line 3/);
   });
 });
 
-describe("playing a story", () => {
-  it("shows what the nodes say, folded where they say the same", () => {
+describe("running a scenario", () => {
+  it("prints the trace, with identical events of several nodes folded", () => {
     const { text, differing } = play(TEXT);
     assert.match(text, /run for=1s\n\| \+0\.0s {2}a node\.started \[also b\]\n\n/);
-    assert.match(text, /holders db\n\| db: nobody\n/);
+    assert.match(text, /holders db\n\| db: none\n/);
     assert.deepEqual(
       differing.map((step) => step.verb),
       ["run", "holders"],
@@ -86,14 +86,14 @@ describe("playing a story", () => {
     assert.deepEqual(play(text).differing, []);
   });
 
-  it("names the line of a step that makes no sense", () => {
-    assert.throws(() => play("cluster a b\n\nfly a"), /line 3: fly: no such verb/);
+  it("reports the line of an invalid step", () => {
+    assert.throws(() => play("cluster a b\n\nfly a"), /line 3: fly: unknown verb/);
     assert.throws(() => play("cluster a b\ncrash c"), /line 2: crash: no node c/);
     assert.throws(() => play("crash a"), /line 1: crash: there is no cluster yet/);
-    assert.throws(() => play("cluster a b\npartition a"), /line 2: partition: on which side is b/);
-    assert.throws(() => play("cluster a b\nloss many"), /line 2: loss: many is no share/);
-    assert.throws(() => play("cluster a b\nrun for=soon"), /line 2: run: soon is no duration/);
+    assert.throws(() => play("cluster a b\npartition a"), /line 2: partition: every node must be in a partition; missing: b/);
+    assert.throws(() => play("cluster a b\nloss many"), /line 2: loss: invalid percentage "many"/);
+    assert.throws(() => play("cluster a b\nrun for=soon"), /line 2: run: invalid duration "soon"/);
     assert.throws(() => play("cluster a b\nboot a\nboot a"), /line 3: boot: a has power already/);
-    assert.throws(() => play("cluster a b\nboot a\ncrm node juggle a"), /line 3: crm: stories know: node standby/);
+    assert.throws(() => play("cluster a b\nboot a\ncrm node juggle a"), /line 3: crm: unsupported command "node juggle a"; use one of: node standby/);
   });
 });

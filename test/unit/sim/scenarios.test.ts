@@ -9,7 +9,7 @@ import { playScenario } from "../../../src/sim/scenario-run.js";
 
 const FOLDER = join(process.env.QUORATE_ROOT ?? process.cwd(), "test", "scenario");
 
-describe("stories", () => {
+describe("scenarios", () => {
   for (const file of readdirSync(FOLDER, { recursive: true, encoding: "utf8" }).filter((name) =>
     name.endsWith(".scn"),
   )) {

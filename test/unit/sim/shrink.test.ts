@@ -12,11 +12,11 @@ const OPTIONS = {
   links: 2,
   forgetful: true,
   witness: true,
-  devices: ["shooter"],
+  devices: ["stonith-device"],
 };
 
-describe("a plan of faults", () => {
-  it("is the same for the same seed, and another for another", () => {
+describe("a fault plan", () => {
+  it("depends only on the seed", () => {
     assert.deepEqual(planFaults(OPTIONS), planFaults(OPTIONS));
     assert.notDeepEqual(planFaults(OPTIONS), planFaults({ ...OPTIONS, seed: 8 }));
   });
@@ -35,7 +35,7 @@ describe("shrinking", () => {
     (left: readonly PlannedFault[]) =>
       numbers.every((number) => left.some((fault) => fault.number === number)) ? "S1" : undefined;
 
-  it("keeps only the faults that break the promise", () => {
+  it("keeps only the faults that cause the violation", () => {
     const left = shrink(plan, needs(3, 17), "S1", 1000);
     assert.deepEqual(
       left.map((fault) => fault.number),
@@ -43,12 +43,12 @@ describe("shrinking", () => {
     );
   });
 
-  it("does not settle for another broken promise", () => {
+  it("does not accept a violation of another invariant", () => {
     const broken = (left: readonly PlannedFault[]) => (left.length === plan.length ? "S1" : "S2");
     assert.deepEqual(shrink(plan, broken, "S1", 1000), plan);
   });
 
-  it("stops after as many tries as it may make", () => {
+  it("stops at the maximum number of runs", () => {
     let asked = 0;
     const broken = (left: readonly PlannedFault[]) => {
       asked++;

@@ -18,7 +18,7 @@ const COUNTED: readonly PeerMessage[] = Array.from({ length: 50 }, (_, number) =
   error: "",
 }));
 
-/** Shutting a puppet down is how a test tells it to do something now. */
+/** Tests use the shutdown input to make a stub core emit its effects. */
 function told(world: World<Puppet>, node: string): void {
   world.shutdown(node);
   world.runFor(0);
@@ -36,7 +36,7 @@ const sendsAll = (puppet: Puppet, input: NodeInput | undefined): readonly NodeEf
     : [];
 
 describe("sessions", () => {
-  it("arrive in order, however the link is", () => {
+  it("deliver in order despite loss, jitter and duplication", () => {
     const world = puppetWorld(sendsAll);
     Object.assign(world.network.link("a", "b"), { loss: 0.4, jitterMs: 500, duplication: 0.5 });
     told(world, "a");
@@ -47,7 +47,7 @@ describe("sessions", () => {
     );
   });
 
-  it("wait while one direction is cut and go on after the heal", () => {
+  it("wait while one direction is cut, and resume when it is repaired", () => {
     const world = puppetWorld(sendsAll);
     world.network.link("b", "a").cut = true;
     told(world, "a");
@@ -58,7 +58,7 @@ describe("sessions", () => {
     assert.equal(numbersHeard(world, "b").length, COUNTED.length);
   });
 
-  it("are lost when the receiver's daemon ends", () => {
+  it("are lost when the receiving daemon dies", () => {
     const world = puppetWorld(sendsAll);
     world.network.link("a", "b").cut = true;
     told(world, "a");
@@ -69,7 +69,7 @@ describe("sessions", () => {
     assert.deepEqual(heardBy(world, "b"), []);
   });
 
-  it("deliver all that a daemon said before it ended by itself, and a beginning of what a killed one said", () => {
+  it("deliver all messages after a clean exit, and a prefix after a kill", () => {
     const world = puppetWorld((puppet, input) => {
       const effects = sendsAll(puppet, input);
       return effects.length > 0 ? [...effects, { kind: "exit", code: "shutdown", reason: "told to" }] : [];
@@ -118,7 +118,7 @@ describe("datagrams", () => {
       input.kind === "heartbeat" ? [input.heartbeat.epoch] : [],
     );
 
-  it("get lost, doubled and overtaken as the link says", () => {
+  it("are lost, duplicated and reordered as the link is configured", () => {
     const world = puppetWorld(beats);
     Object.assign(world.network.link("a", "b"), { loss: 0.3, duplication: 0.1, jitterMs: 100 });
     told(world, "a");
@@ -126,7 +126,7 @@ describe("datagrams", () => {
     const heard = epochs(world);
     const different = new Set(heard).size;
     assert.ok(different > 600 && different < 800, `${different} of 1000`);
-    assert.ok(heard.length - different > 30, "some came twice");
+    assert.ok(heard.length - different > 30, "some are duplicated");
     assert.notDeepEqual(
       heard,
       heard.toSorted((a, b) => a - b),
@@ -143,7 +143,7 @@ describe("datagrams", () => {
     assert.deepEqual(heardBy(world, "a"), ["shutdown"]);
   });
 
-  it("a frozen daemon gets the first of them late, and loses what its socket cannot hold", () => {
+  it("a frozen daemon receives them late, up to the size of its socket buffer", () => {
     const world = puppetWorld(beats);
     world.freeze("b");
     told(world, "a");
@@ -155,7 +155,7 @@ describe("datagrams", () => {
 });
 
 describe("time", () => {
-  it("rings each node at its deadline, on its own clock", () => {
+  it("fires each node's timer at its deadline, by its own clock", () => {
     const world = puppetWorld((puppet, input, now) => {
       if (input === undefined || input.kind === "time") puppet.deadline = now.mono + 250;
       return [];
@@ -171,7 +171,7 @@ describe("time", () => {
     }
   });
 
-  it("a clock that runs fast rings more often", () => {
+  it("a fast clock fires the timer more often", () => {
     const world = puppetWorld((puppet, input, now) => {
       if (input === undefined || input.kind === "time") puppet.deadline = now.mono + 100;
       return [];
@@ -181,7 +181,7 @@ describe("time", () => {
     assert.ok(Math.abs(heardBy(world, "b").length - 150) <= 1);
   });
 
-  it("a core whose deadline never moves is caught, not waited for", () => {
+  it("a core whose deadline never advances fails the run", () => {
     const world = puppetWorld((puppet) => {
       puppet.deadline = 0;
       return [];
@@ -227,7 +227,7 @@ describe("disks", () => {
         ]
       : [];
 
-  it("keep over a power cut what was synced", () => {
+  it("keep synced writes across a power cut", () => {
     const world = puppetWorld(writes);
     told(world, "a");
     world.runFor(100);
@@ -238,7 +238,7 @@ describe("disks", () => {
     assert.deepEqual([epoch, revisions], [7, [REVISION]]);
   });
 
-  it("lose, over some power cuts, what was not synced, and never the earlier without the later", () => {
+  it("keep a random prefix of the unsynced writes across a power cut", () => {
     const found = new Set<string>();
     for (let seed = 1; seed <= 30; seed++) {
       const world = puppetWorld(writes, { seed });
@@ -250,7 +250,7 @@ describe("disks", () => {
     assert.deepEqual([...found].sort(), ["0 0", "7 0", "7 1"]);
   });
 
-  it("refuse when they are full, and keep what they have", () => {
+  it("reject writes when full, and keep their content", () => {
     const world = puppetWorld(writes);
     world.machine("a").disk.full = true;
     told(world, "a");
@@ -261,7 +261,7 @@ describe("disks", () => {
     assert.deepEqual([epoch, revisions], [0, []]);
   });
 
-  it("come back empty, or as they once were, or with a damaged file", () => {
+  it("can be wiped, restored from a backup, or damaged", () => {
     const found = (spoil: (disk: Disk) => void) => {
       const world = puppetWorld(writes);
       world.runFor(1000);
@@ -298,7 +298,7 @@ describe("disks", () => {
     );
   });
 
-  it("are not spoilt under a running daemon", () => {
+  it("cannot be corrupted under a running daemon", () => {
     const world = puppetWorld(writes);
     assert.throws(() => world.spoilDisk("a", (disk) => disk.loseEverything()), /a daemon runs on a/);
   });
@@ -309,7 +309,7 @@ function operation(name: string, timeoutMs = 20_000): OperationSpec {
   return { resource: "db", agent, operation: name, interval: 0, timeoutMs, params: {} };
 }
 
-/** On each shutdown the next of these operations. */
+/** A stub that runs the next of these operations on each trigger. */
 function operating(...names: readonly string[]) {
   const next = new Map<string, number>();
   return (puppet: Puppet, input: NodeInput | undefined): readonly NodeEffect[] => {
@@ -327,7 +327,7 @@ function results(world: World<Puppet>, node: string): readonly string[] {
 }
 
 describe("agents", () => {
-  it("start, look and stop", () => {
+  it("start, monitor and stop resources", () => {
     const world = puppetWorld(operating("monitor", "start", "monitor", "stop"));
     for (let step = 0; step < 4; step++) told(world, "a");
     world.runFor(10_000);
@@ -335,7 +335,7 @@ describe("agents", () => {
     assert.deepEqual(world.holders("db"), []);
   });
 
-  it("fail, hang and lie when told to", () => {
+  it("fail, hang and misreport when configured to", () => {
     const world = puppetWorld(operating("start", "stop", "start", "monitor"));
     const common = { resource: "db", times: 1 };
     world.misbehaviours.push(
@@ -349,7 +349,7 @@ describe("agents", () => {
     assert.deepEqual(world.holders("db"), ["a"]);
   });
 
-  it("end their work when the daemon dies, and with the machine", () => {
+  it("may have taken effect when the daemon is killed; a power cut stops the resource", () => {
     const world = puppetWorld(operating("start"));
     told(world, "a");
     world.killDaemon("a");
@@ -359,14 +359,14 @@ describe("agents", () => {
     assert.deepEqual(world.holders("db"), []);
   });
 
-  it("that run on two nodes are a violation, even while one still starts", () => {
+  it("that start a resource on two nodes violate S1, even before the first start ends", () => {
     const world = puppetWorld(operating("start"));
     told(world, "a");
     world.shutdown("b");
     assert.throws(() => world.runFor(0), { rule: "S1: active on two nodes" });
   });
 
-  it("may not be started while a dead machine could still run them; after a shot they may", () => {
+  it("may start a dead machine's resource only after it is fenced", () => {
     const world = puppetWorld(operating("start"));
     told(world, "a");
     world.crash("a");
@@ -389,7 +389,7 @@ describe("agents", () => {
     assert.ok(fenced.machine("a").daemon, "a reboot brings the machine back");
   });
 
-  it("a process that dies is reported, unless it dies in silence", () => {
+  it("a process exit is reported to the daemon, unless it is silent", () => {
     const world = puppetWorld(operating("start", "start"));
     told(world, "a");
     world.runFor(1000);
@@ -402,7 +402,7 @@ describe("agents", () => {
 
 function shootsA(_: Puppet, input: NodeInput | undefined): readonly NodeEffect[] {
   if (input?.kind !== "shutdown") return [];
-  const run = { device: "shooter", agent: "fence_sim", action: "reboot", timeoutMs: 10_000, params: { plug: "a" } };
+  const run = { device: "stonith-device", agent: "fence_sim", action: "reboot", timeoutMs: 10_000, params: { plug: "a" } };
   return [{ kind: "run-fence-agent", correlationId: 1, run }];
 }
 
@@ -413,13 +413,13 @@ describe("fence devices", () => {
     );
   const shot = (manner: "works" | "fails" | "hangs" | "late") => {
     const world = puppetWorld(shootsA, { bootMs: Number.POSITIVE_INFINITY });
-    Object.assign(world.devices.manner("shooter"), { manner, lateMs: 30_000 });
+    Object.assign(world.devices.manner("stonith-device"), { manner, lateMs: 30_000 });
     told(world, "b");
     world.runFor(20_000);
     return world;
   };
 
-  it("cut the power, or not, and say so", () => {
+  it("cut the power or fail, and report the result", () => {
     const outcome = (manner: "works" | "fails" | "hangs" | "late") => {
       const world = shot(manner);
       return [fenceResult(world).join(), world.machine("a").powered];
@@ -430,13 +430,13 @@ describe("fence devices", () => {
     assert.deepEqual(outcome("late"), ["timed-out 1", true]);
   });
 
-  it("shoot late after all", () => {
+  it("can fence long after their timeout", () => {
     const world = shot("late");
     world.runFor(20_000);
     assert.equal(world.machine("a").powered, false);
   });
 
-  it("say nothing when the machine that asked has lost its own power", () => {
+  it("do not fence when the agent's machine has lost power", () => {
     const world = puppetWorld(shootsA, { bootMs: Number.POSITIVE_INFINITY });
     told(world, "b");
     world.crash("b");
@@ -444,14 +444,14 @@ describe("fence devices", () => {
     assert.equal(world.machine("a").powered, true);
   });
 
-  it("are not for shooting oneself", () => {
+  it("must not be used by a node against itself", () => {
     const world = puppetWorld(shootsA);
     world.shutdown("a");
-    assert.throws(() => world.runFor(0), { rule: "a node never shoots itself" });
+    assert.throws(() => world.runFor(0), { rule: "a node never fences itself" });
   });
 });
 
-describe("a slow loop", () => {
+describe("a slow event loop", () => {
   const ticks = (puppet: Puppet, input: NodeInput | undefined, now: Now): readonly NodeEffect[] => {
     if (input === undefined || input.kind === "time") puppet.deadline = now.mono + 100;
     return sendsAll(puppet, input);
@@ -459,7 +459,7 @@ describe("a slow loop", () => {
   const times = (world: World<Puppet>, kind: NodeInput["kind"]) =>
     (world.machine("b").daemon?.state.heard ?? []).flatMap(({ input, mono }) => (input.kind === kind ? [mono] : []));
 
-  it("takes one thing after another, its timer in between, and is quick again afterwards", () => {
+  it("processes inputs one by one, with its timer in between, and recovers afterwards", () => {
     const world = puppetWorld(ticks);
     world.slowDown("b", 40);
     told(world, "a");
@@ -469,7 +469,7 @@ describe("a slow loop", () => {
       gaps.slice(1).every((gap) => gap >= 40),
       `${gaps}`,
     );
-    assert.ok(times(world, "time").length >= 5, "its timer rings late, but it rings");
+    assert.ok(times(world, "time").length >= 5, "the timer still fires");
     world.slowDown("b", 0);
     world.runFor(10);
     assert.equal(numbersHeard(world, "b").length, COUNTED.length);
@@ -477,7 +477,7 @@ describe("a slow loop", () => {
 });
 
 describe("daemons", () => {
-  it("that end without being asked to are started again by their supervisor, under a new incarnation", () => {
+  it("that exit unexpectedly are restarted with a new incarnation", () => {
     const started: number[] = [];
     const world = puppetWorld((puppet, input) => {
       const { self, incarnation } = puppet.settings;

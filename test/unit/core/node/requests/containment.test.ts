@@ -37,7 +37,7 @@ function cluster(stored = BASE) {
     return scheduler.broken ? { ...input, result: { kind: "failed", error: "boom" } } : input;
   };
   const step: typeof productionCore.step = (state, input, now) => productionCore.step(state, intercept(input), now);
-  const story = new Story({ ...productionCore, step }, false);
+  const story = new Story({ ...productionCore, step }, true);
   story.found({ seed: 1, nodes: ["a", "b"], tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: 5000 }, []);
   story.preload(stored);
   /** Returns the messages logged during the run. */
