@@ -277,7 +277,12 @@ function joined<State>(story: Story<State>): readonly string[] {
   const set = dc && quorumForSize(dc.layout);
   if (!set) return ["quorum options unchanged"];
   const edits = [{ kind: "quorum", set, remove: [] }] as const;
-  story.world.request(dc.self, "finish-join", { kind: "change-membership", edits, force: false, comment: "finish-join" });
+  story.world.request(dc.self, "finish-join", {
+    kind: "change-membership",
+    edits,
+    force: false,
+    comment: "finish-join",
+  });
   return [];
 }
 

@@ -20,7 +20,7 @@
  * Never: a node is taken for fenced that had not told the cluster, from a quorate view, that its device is running; a part without
  * quorum, or one that is quorate only by `two_node` (both halves are), counts on a watchdog. A daemon that has told that it
  * is guarded keeps to it until it has taken leave, or the option is turned off and every member knows that nobody counts on it (node/watchdog.ts).
- * Source of the option: Pacemaker Explained, "Cluster Options", stonith-watchdog-timeout. Stories: test/scenario/watchdog-*.scn
+ * Source of the option: Pacemaker Explained, "Cluster Options", stonith-watchdog-timeout. Scenarios: test/scenario/watchdog/
  */
 
 import type { Configuration } from "../cib/configuration.js";

@@ -129,7 +129,10 @@ describe("S2", () => {
     assert.throws(() => world.invariants.acknowledges("a", `${MARK_PREFIX}w`), rule(/^S2: confirmed before/));
     world.disks.set("b", [revision]);
     world.invariants.acknowledges("a", `${MARK_PREFIX}w`);
-    assert.throws(() => world.invariants.acknowledges("a", `${MARK_PREFIX}v`), rule(/^S2: confirmed a write that was never/));
+    assert.throws(
+      () => world.invariants.acknowledges("a", `${MARK_PREFIX}v`),
+      rule(/^S2: confirmed a write that was never/),
+    );
   });
 
   it("later revisions contain every confirmed write", () => {

@@ -69,7 +69,10 @@ describe("scenario syntax", () => {
   });
 
   it("rejects output or a body without a step, with the line number", () => {
-    assert.throws(() => parseScenario("\n| stray"), new ScenarioError(2, "expected output must directly follow a step"));
+    assert.throws(
+      () => parseScenario("\n| stray"),
+      new ScenarioError(2, "expected output must directly follow a step"),
+    );
     assert.throws(() => parseScenario("run\n\n  body"), /line 3/);
   });
 });
@@ -90,10 +93,16 @@ describe("running a scenario", () => {
     assert.throws(() => play("cluster a b\n\nfly a"), /line 3: fly: unknown verb/);
     assert.throws(() => play("cluster a b\ncrash c"), /line 2: crash: no node c/);
     assert.throws(() => play("crash a"), /line 1: crash: there is no cluster yet/);
-    assert.throws(() => play("cluster a b\npartition a"), /line 2: partition: every node must be in a partition; missing: b/);
+    assert.throws(
+      () => play("cluster a b\npartition a"),
+      /line 2: partition: every node must be in a partition; missing: b/,
+    );
     assert.throws(() => play("cluster a b\nloss many"), /line 2: loss: invalid percentage "many"/);
     assert.throws(() => play("cluster a b\nrun for=soon"), /line 2: run: invalid duration "soon"/);
     assert.throws(() => play("cluster a b\nboot a\nboot a"), /line 3: boot: a has power already/);
-    assert.throws(() => play("cluster a b\nboot a\ncrm node juggle a"), /line 3: crm: unsupported command "node juggle a"; use one of: node standby/);
+    assert.throws(
+      () => play("cluster a b\nboot a\ncrm node juggle a"),
+      /line 3: crm: unsupported command "node juggle a"; use one of: node standby/,
+    );
   });
 });

@@ -402,7 +402,13 @@ describe("agents", () => {
 
 function shootsA(_: Puppet, input: NodeInput | undefined): readonly NodeEffect[] {
   if (input?.kind !== "shutdown") return [];
-  const run = { device: "stonith-device", agent: "fence_sim", action: "reboot", timeoutMs: 10_000, params: { plug: "a" } };
+  const run = {
+    device: "stonith-device",
+    agent: "fence_sim",
+    action: "reboot",
+    timeoutMs: 10_000,
+    params: { plug: "a" },
+  };
   return [{ kind: "run-fence-agent", correlationId: 1, run }];
 }
 

@@ -15,7 +15,7 @@
  *   one ran cannot be recovered while something else is unclean. So it is when an administrator asks for the shot.
  * Never: anything is safe because of an ending. It delays a shot and a recovery and does nothing else, so whoever could
  * forge one gains a delay, and not even that while heartbeats go on.
- * Stories: test/scenario/restart-*.scn
+ * Scenarios: test/scenario/restart/
  */
 
 import type { NodeStatus, RestartGrace } from "../../cib/status.js";

@@ -6,7 +6,7 @@
  *
  * In: the layout that the view was made with, the newest one, the tables of the parts.   Out: whether to wait.
  * Never: longer than one token after the view was installed; who has not been heard by then is lost like any other.
- * Stories: test/scenario/quorum-add-node-apart.scn
+ * Scenarios: test/scenario/reconfiguration/add-node-during-partition.scn
  */
 import type { ClusterStatus } from "../../cib/status.js";
 import { memberNames } from "../../membership/view.js";

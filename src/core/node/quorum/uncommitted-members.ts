@@ -6,7 +6,7 @@
  * - Who is being removed and was started again: somebody who is not here may have the last step of the removal on disk.
  * - Who was added and has no vote that counts yet: its vote counts when every member has written that it is there
  *   (config/reconfiguration.ts). Before, a member with a slow disk may know of it from the others only.
- * Stories: test/scenario/quorum-remove-node-back-and-forgotten.scn, quorum-add-node-forgotten.scn
+ * Scenarios: test/scenario/reconfiguration/remove-node-returns-uncommitted.scn, add-node-uncommitted.scn
  */
 
 import { findRevision } from "../../cib/history.js";
