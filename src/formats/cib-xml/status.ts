@@ -12,7 +12,7 @@ import { optionalInteger } from "./attribute-values.js";
 /** Resource histories by the `<lrm_resources>` element that contained them. */
 export type Histories = Map<XmlElement | undefined, ResourceHistory[]>;
 
-/** Converts histories while the XML is being parsed. They are most of a CIB, and their elements are not needed again. */
+/** Converts histories during parsing. They are most of a CIB, and their elements are not needed again. */
 export function historyCollector(histories: Histories): ElementConsumer {
   return (element, ancestors) => {
     if (element.tag !== "lrm_resource" || ancestors[1]?.tag !== "status") return false;

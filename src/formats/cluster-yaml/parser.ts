@@ -9,7 +9,7 @@
  *     constraints:
  *       l-web: { location: web, node: lb1, score: 100 }
  *
- * This folder checks the syntax, and core/cib/validation/validate.ts checks the meaning. Both kinds of errors are reported in
+ * This folder checks the syntax, and core/cib/validation checks the meaning. Both kinds are reported in
  * one run. An object with an error is kept as far as it was parsed, so that references to it cause no further errors.
  */
 import {

@@ -5,7 +5,7 @@
  *     group web vip haproxy
  *     location l-web web 100: lb1
  *
- * This folder checks the syntax, and core/cib/validation/validate.ts checks the meaning. Both kinds of errors are reported in
+ * This folder checks the syntax, and core/cib/validation checks the meaning. Both kinds are reported in
  * one run.
  *
  * The text replaces the current configuration or, with `context.merge`, is merged into it. When merging, groups and

@@ -39,9 +39,9 @@ const REFERENCES: Readonly<Record<string, string>> = {
   "\r": "&#13;",
 };
 
-/** Escapes the text content of an XML or HTML element. Unlike in attributes, line breaks can stay. */
+/** Escapes the text content of an XML or HTML element. Unlike in attributes, line breaks and tabs can stay. */
 export function escapeText(text: string): string {
-  return text.split("\n").map(escapeAttribute).join("\n");
+  return text.replace(/[^\t\n]+/g, escapeAttribute);
 }
 
 /** Control characters that XML cannot represent become U+FFFD. */
