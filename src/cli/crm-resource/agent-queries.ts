@@ -4,7 +4,7 @@ import { readMetadataText } from "../../agents/metadata-run.js";
 import { parseAgent, type Values } from "../../core/cib/configuration.js";
 import { element, textElement } from "../../formats/xml/element.js";
 import { CommandError, noSuchObject, notSupported, usageError } from "../common/command-error.js";
-import type { CommandOutput } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { nameList } from "./queries.js";
 

@@ -3,7 +3,7 @@ import { allResources, type Resource } from "../../core/cib/configuration.js";
 import { usageError } from "../common/command-error.js";
 import { runCrmCommand } from "../crm/main.js";
 import { requireResource } from "../operations/object-names.js";
-import type { ResourceInvocation } from "./tasks.js";
+import type { ResourceInvocation } from "./invocation.js";
 
 /** The CIB element names. `master` is the older name of a promotable clone. */
 const KINDS: Readonly<Record<string, Resource["kind"]>> = {

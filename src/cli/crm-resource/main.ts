@@ -2,9 +2,10 @@
 
 import { usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-output.js";
 import type { Session } from "../operations/session.js";
 import { runTool } from "../operations/tool.js";
+import { ResourceInvocation } from "./invocation.js";
 import { COMMAND_NAMES, CRM_RESOURCE, ONLY_WITH } from "./options.js";
 
 /** Returns the exit code. */
@@ -14,9 +15,9 @@ export function crmResource(argv: readonly string[]): Promise<number> {
 }
 
 async function run(options: ParsedOptions, session: Session, line: string): Promise<CommandOutput | number> {
-  const task = selectCommand(options, COMMAND_NAMES) ?? "list";
-  for (const [name, tasks] of Object.entries(ONLY_WITH))
-    if (options.has(name) && !tasks.includes(task)) throw usageError(`--${name} means nothing to --${task}`);
-  const { ResourceInvocation, TASKS } = await import("./tasks.js");
-  return TASKS[task](new ResourceInvocation(options, session, line));
+  const command = selectCommand(options, COMMAND_NAMES) ?? "list";
+  for (const [name, commands] of Object.entries(ONLY_WITH))
+    if (options.has(name) && !commands.includes(command)) throw usageError(`--${name} means nothing to --${command}`);
+  const { COMMANDS } = await import("./commands.js");
+  return COMMANDS[command](new ResourceInvocation(options, session, line));
 }

@@ -12,7 +12,7 @@ import { plainText } from "../../status/text/lines.js";
 import { findResource, resourceLines, resourceTree } from "../../status/text/resource-lines.js";
 import { resourcesXml } from "../../status/xml/resource-xml.js";
 import { notSupported } from "../common/command-error.js";
-import type { CommandOutput } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-output.js";
 import { requireResource } from "../operations/object-names.js";
 import { locationLines } from "../operations/resource-location.js";
 

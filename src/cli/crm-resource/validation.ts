@@ -4,7 +4,7 @@ import { plainOptions } from "../../core/cib/options/plain-values.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { notSupported, usageError } from "../common/command-error.js";
 import { requirePrimitive } from "../operations/forced-operations.js";
-import type { ResourceInvocation } from "./tasks.js";
+import type { ResourceInvocation } from "./invocation.js";
 
 export async function validate(invocation: ResourceInvocation): Promise<number> {
   const { session, options, line } = invocation;

@@ -34,8 +34,8 @@ async function run(options: SimulateOptions): Promise<number> {
     const { profile } = await import("./profile.js");
     return profile(options.profile, options.repeat, (line) => write(1, `${line}\n`));
   }
-  const { simulateCluster: simulation } = await import("../operations/simulation/simulation.js");
-  const { errorLines: complaints, lines, exitCode } = await simulation(options);
+  const { simulateCluster } = await import("../operations/simulation/simulation.js");
+  const { errorLines: complaints, lines, exitCode } = await simulateCluster(options);
   if (complaints.length > 0) write(2, `${complaints.join("\n")}\n`);
   if (lines.length > 0) write(1, `${lines.join("\n")}\n`);
   return exitCode;

@@ -27,8 +27,8 @@ async function action({ args, session }: Invocation): Promise<number> {
     const hint = nearest === undefined ? `: ${ACTIONS.join(", ")}` : `, nearest: ${nearest}`;
     throw usageError(`unknown action '${operation}'${hint}`);
   }
-  const { runForcedOperation: runByHand } = await import("../operations/forced-operations.js");
-  const { lines, exitCode = ExitCode.ok } = await runByHand(session, { resource, operation });
+  const { runForcedOperation } = await import("../operations/forced-operations.js");
+  const { lines, exitCode = ExitCode.ok } = await runForcedOperation(session, { resource, operation });
   session.print(lines);
   return transport === undefined
     ? exitCode
@@ -37,21 +37,15 @@ async function action({ args, session }: Invocation): Promise<number> {
 
 /** Runs the action on each of the other nodes in turn, over SSH. */
 async function runActionOnOtherNodes(resource: string, operation: string, session: Session): Promise<number> {
-  const {
-    splitLines: linesOf,
-    resolveTargetNodes: meantNodes,
-    forEachNode: onEach,
-    shellQuote: quoted,
-    runOnNode: runOn,
-  } = await import("./cluster/ssh.js");
+  const { splitLines, resolveTargetNodes, forEachNode, shellQuote, runOnNode } = await import("./cluster/ssh.js");
   const force = session.options.force ? "--force " : "";
-  const { others } = await meantNodes(session, []);
-  return onEach(session, others, async (other) => {
-    const { code, stdout, stderr } = await runOn(
+  const { others } = await resolveTargetNodes(session, []);
+  return forEachNode(session, others, async (other) => {
+    const { code, stdout, stderr } = await runOnNode(
       other,
-      `crm ${force}maintenance action ${quoted(resource)} ${operation}`,
+      `crm ${force}maintenance action ${shellQuote(resource)} ${operation}`,
     );
-    session.print([...linesOf(stdout.toString()), ...linesOf(stderr)].map((line) => `${other.node}: ${line}`));
+    session.print([...splitLines(stdout.toString()), ...splitLines(stderr)].map((line) => `${other.node}: ${line}`));
     return code === ExitCode.ok;
   });
 }

@@ -86,8 +86,8 @@ async function handleRequest(url: string, response: ServerResponse, getStatus: S
     response.writeHead(404, { "content-type": "text/plain" }).end("metrics are at /metrics\n");
     return;
   }
-  const { renderMetrics: metricsText } = await import("./metrics.js");
-  const text = await metricsText(await getStatus());
+  const { renderMetrics } = await import("./metrics.js");
+  const text = await renderMetrics(await getStatus());
   response.writeHead(200, { "content-type": "text/plain; version=0.0.4; charset=utf-8" }).end(text);
 }
 

@@ -155,7 +155,7 @@ const METRICS: readonly Metric[] = [
   },
 ];
 
-/** Renders the metrics. `picture` is undefined if the daemon is unreachable; only `quorate_up 0` is reported then. */
+/** Renders the metrics. `status` is undefined if the daemon is unreachable; only `quorate_up 0` is reported then. */
 export async function renderMetrics(status: StatusModel | undefined): Promise<string> {
   const registry = new Registry();
   const up = gauge(registry, "up", "Whether the cluster daemon of this node answers", []);

@@ -27,6 +27,6 @@ export function changedResources(configuration: Configuration, base: Configurati
 export async function findAgentIssues(configuration: Configuration, whole = configuration): Promise<readonly Issue[]> {
   if (configuration.resources.length === 0) return [];
   const { checkAgainstAgents, lookUpAgents } = await import("../../agents/agent-checks.js");
-  const { cachedAgentMetadata: agentKnowledge } = await import("../../agents/metadata-cache.js");
-  return checkAgainstAgents(configuration, await lookUpAgents(configuration, agentKnowledge), whole);
+  const { cachedAgentMetadata } = await import("../../agents/metadata-cache.js");
+  return checkAgainstAgents(configuration, await lookUpAgents(configuration, cachedAgentMetadata), whole);
 }

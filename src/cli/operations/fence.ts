@@ -17,10 +17,10 @@ export interface FenceOptions {
   readonly tag?: string;
 }
 
-/** Returns the record of the finished action. Throws CommandError (exit code 124) after `limitMs`. */
+/** Returns the record of the finished action. Throws CommandError (exit code 124) after `timeoutMs`. */
 export async function fenceNode(
   session: Session,
-  { node, action, timeoutMs: limitMs, tag }: FenceOptions,
+  { node, action, timeoutMs, tag }: FenceOptions,
 ): Promise<FencingRecord> {
   const finishedIds = (await session.state()).status.fencing
     .filter(({ state }) => state !== "pending")
@@ -28,7 +28,7 @@ export async function fenceNode(
   const states = session.states();
   await session.request({ kind: "fence", node, ...(action && { action }), ...(tag && { tag }) });
   let lastProgress = "";
-  const record = await waitForState(states, limitMs, `${node} is not fenced yet`, ({ status, dc }) => {
+  const record = await waitForState(states, timeoutMs, `${node} is not fenced yet`, ({ status, dc }) => {
     const latest = status.fencing.findLast(({ id, target }) => target === node && !finishedIds.includes(id));
     if (latest?.progress && latest.progress !== lastProgress && latest.state === "pending")
       session.info(`${node}: ${latest.progress}`);
@@ -44,18 +44,19 @@ function isInProgress({ state, origin }: FencingRecord, dc: NodeName | undefined
   return state === "pending" || (state === "failed" && isFromFormerDc);
 }
 
-/** Returns the first result of `find` that is not undefined. After `limitMs`, throws an error that ends with `what`. */
+/** Returns the first result of `find` that is not undefined. After `timeoutMs`, throws an error that ends with `description`. */
 export async function waitForState<T>(
   states: AsyncIterable<ClusterState>,
-  limitMs: Millis,
-  what: string,
+  timeoutMs: Millis,
+  description: string,
   find: (state: ClusterState) => T | undefined,
 ): Promise<T> {
-  const deadline = performance.now() + limitMs;
+  const deadline = performance.now() + timeoutMs;
   const iterator = states[Symbol.asyncIterator]();
   for (;;) {
     const next = await withTimeout(iterator.next(), deadline - performance.now());
-    if (next === "late") throw new CommandError(ExitCode.timeout, `gave up waiting after ${limitMs / 1000}s: ${what}`);
+    if (next === "late")
+      throw new CommandError(ExitCode.timeout, `gave up waiting after ${timeoutMs / 1000}s: ${description}`);
     if (next.done) throw new CommandError(ExitCode.disconnected, "the connection to the daemon ended while waiting");
     const found = find(next.value);
     if (found !== undefined) return found;

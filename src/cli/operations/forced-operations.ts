@@ -9,7 +9,7 @@ import { describeExitCode } from "../../core/model/ocf.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
 import { CommandError, usageError } from "../common/command-error.js";
-import type { CommandOutput } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { requireResource } from "./object-names.js";
 import { activeNodesOf } from "./resource-location.js";

@@ -8,7 +8,7 @@ import { makeXmlId } from "../../formats/cib-xml/ids.js";
 import { element, textElement } from "../../formats/xml/element.js";
 import { takePicture } from "../../status/model.js";
 import { noSuchObject } from "../common/command-error.js";
-import type { CommandOutput } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-output.js";
 import { requireResource } from "./object-names.js";
 import type { Session } from "./session.js";
 

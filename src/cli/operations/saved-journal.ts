@@ -1,4 +1,4 @@
-/** The journal in a report that `crm report` made, for `crm -H REPORT history ...`: the past, looked at elsewhere. */
+/** Reads the journal saved by `crm report`, for `crm -H REPORT history`. */
 import { spawnSync } from "node:child_process";
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";

@@ -16,7 +16,7 @@ import {
   refuseUnsupportedOptions,
   VERSION_OPTION,
 } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";

@@ -27,9 +27,9 @@ export type AdminTask =
   | { readonly kind: "history"; readonly node: string; readonly all: boolean }
   | { readonly kind: "last"; readonly node: string }
   | { readonly kind: "validate"; readonly agent: string; readonly params: Readonly<Record<string, string>> }
-  | { readonly kind: "shoot"; readonly node: string; readonly action: FencingAction; readonly how: FencingOptions }
+  | { readonly kind: "fence"; readonly node: string; readonly action: FencingAction; readonly fencing: FencingOptions }
   /** `node` is `*` for all nodes. */
-  | { readonly kind: "tidy"; readonly node: string }
+  | { readonly kind: "clear-history"; readonly node: string }
   | {
       readonly kind: "register";
       readonly device: string;
@@ -120,7 +120,7 @@ export function readAdminOptions(argv: readonly string[]): AdminOptions {
 
 function readTask(options: ParsedOptions): AdminTask {
   const tag = options.get("tag");
-  const how: FencingOptions = {
+  const fencing: FencingOptions = {
     toleranceMs: readSeconds(options, "tolerance", 0),
     delayMs: readSeconds(options, "delay", 0),
     ...(tag === undefined ? {} : { tag }),
@@ -135,12 +135,12 @@ function readTask(options: ParsedOptions): AdminTask {
     "list-targets": (device) => ({ kind: "targets-of", device }),
     metadata: () => ({ kind: "metadata", agent: readAgent(options) }),
     query: (device) => ({ kind: "query", device }),
-    history: (node) => (options.has("cleanup") ? { kind: "tidy", node } : { kind: "history", node, all }),
+    history: (node) => (options.has("cleanup") ? { kind: "clear-history", node } : { kind: "history", node, all }),
     last: (node) => ({ kind: "last", node }),
     validate: () => ({ kind: "validate", agent: readAgent(options), params: readParams(options) }),
-    fence: (node) => ({ kind: "shoot", node, action: "off", how }),
-    reboot: (node) => ({ kind: "shoot", node, action: "reboot", how }),
-    unfence: (node) => ({ kind: "shoot", node, action: "on", how }),
+    fence: (node) => ({ kind: "fence", node, action: "off", fencing }),
+    reboot: (node) => ({ kind: "fence", node, action: "reboot", fencing }),
+    unfence: (node) => ({ kind: "fence", node, action: "on", fencing }),
     confirm: (node) => ({ kind: "confirm", node }),
     register: (device) => ({ kind: "register", device, agent: readAgent(options), params: readParams(options) }),
     deregister: (device) => ({ kind: "deregister", device }),

@@ -15,13 +15,8 @@ export async function register(
   agent: string,
   params: Readonly<Record<string, string>>,
 ): Promise<number> {
-  const words = Object.entries(params).map(([name, value]) => `${name}=${value}`);
-  return configure(session, [
-    "primitive",
-    device,
-    `stonith:${agent}`,
-    ...(words.length > 0 ? ["params", ...words] : []),
-  ]);
+  const args = Object.entries(params).map(([name, value]) => `${name}=${value}`);
+  return configure(session, ["primitive", device, `stonith:${agent}`, ...(args.length > 0 ? ["params", ...args] : [])]);
 }
 
 export async function deregister(session: Session, device: string): Promise<number> {
@@ -29,8 +24,8 @@ export async function deregister(session: Session, device: string): Promise<numb
   return configure(session, ["delete", device]);
 }
 
-async function configure(session: Session, words: readonly string[]): Promise<number> {
-  return runCrmLine(["configure", ...words], session);
+async function configure(session: Session, args: readonly string[]): Promise<number> {
+  return runCrmLine(["configure", ...args], session);
 }
 
 /** Adds or replaces a fencing level, or removes it if `task.devices` is empty. */

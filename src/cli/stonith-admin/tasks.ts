@@ -51,9 +51,9 @@ export async function runTask(session: Session, { task, timeoutMs, quiet }: Admi
       return last(session, task.node, quiet);
     case "validate":
       return validate(session, task.agent, task.params, quiet);
-    case "shoot":
+    case "fence":
       return fence(session, task, timeoutMs);
-    case "tidy": {
+    case "clear-history": {
       const node = task.node === "*" ? undefined : requireNode(await session.state(), task.node);
       session.info(await session.request({ kind: "clear-fencing-history", ...(node === undefined ? {} : { node }) }));
       return ExitCode.ok;
@@ -184,14 +184,14 @@ async function last(session: Session, name: string, quiet: boolean): Promise<num
 
 // ---- fencing ----
 
-type FenceTask = Extract<AdminTask, { kind: "shoot" }>;
+type FenceTask = Extract<AdminTask, { kind: "fence" }>;
 
 /** Fences without asking for confirmation, as Pacemaker's stonith_admin does. */
 async function fence(session: Session, task: FenceTask, limitMs: number): Promise<number> {
   const state = await session.state();
   const node = requireNode(state, task.node);
   const recent = lastProof(state.status.fencing, node);
-  const { toleranceMs, delayMs, tag } = task.how;
+  const { toleranceMs, delayMs, tag } = task.fencing;
   if (task.action !== "on" && recent && Date.now() - recent.time < toleranceMs) return ExitCode.ok;
   await setTimeout(delayMs);
   const record = await fenceNode(session, {

@@ -4,7 +4,7 @@ import { sortedKeys } from "../../core/model/names.js";
 import { element } from "../../formats/xml/element.js";
 import { noSuchObject, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
 import { type Caller, runTool, type Tool, targetNode } from "../operations/tool.js";

@@ -15,7 +15,7 @@ import { printXml } from "../../formats/xml/printer.js";
 import { formatDate } from "../../status/text/date.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
 import { runTool, type Tool } from "../operations/tool.js";

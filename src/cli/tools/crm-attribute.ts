@@ -12,7 +12,7 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
 import { noSuchObject, notSupported, usageError } from "../common/command-error.js";
 import { ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Environment, Session } from "../operations/session.js";
 import { type Caller, runTool, type Tool, targetNode } from "../operations/tool.js";
@@ -219,7 +219,7 @@ async function change(
       return;
     }
     case "default": {
-      const { applyOptionChanges: changedOptions } = await import("../operations/cluster-options.js");
+      const { applyOptionChanges } = await import("../operations/cluster-options.js");
       const { validateAndStage } = await import("../operations/staging.js");
       const state = await session.pendingChanges.state();
       // As in `crm configure`, an empty value restores the default.
@@ -227,7 +227,7 @@ async function change(
       await validateAndStage(
         { session, line: comment },
         state,
-        changedOptions(state.revision.configuration, target.section, changes),
+        applyOptionChanges(state.revision.configuration, target.section, changes),
       );
       return;
     }

@@ -5,7 +5,7 @@ import { readCib } from "../../formats/cib-xml/reader.js";
 import { formatProblem } from "../../formats/common/problem.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import type { ParsedOptions } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { readText } from "../operations/configuration-text.js";
 import { runTool, type Tool } from "../operations/tool.js";

@@ -3,7 +3,7 @@ import { getSystemErrorMap } from "node:util";
 import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
 import type { ParsedOptions } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-output.js";
 import { exitCodeName, exitCodeText, KNOWN_EXIT_CODES } from "../common/exit-codes.js";
 import { runTool, type Tool } from "../operations/tool.js";
 import { RETURN_CODES } from "./crm-error-codes.js";

@@ -2,7 +2,7 @@
 import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { failCount, failureOperationKey, resolveFailCountResource } from "../operations/fail-counts.js";
 import { requireNode } from "../operations/object-names.js";

@@ -7,7 +7,7 @@
 import { spawnSync } from "node:child_process";
 import { CommandError, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { runCrmLine } from "../crm/main.js";
 import type { Session } from "../operations/session.js";
@@ -86,8 +86,8 @@ function textOutput(lines: readonly string[]): CommandOutput {
   return { lines, xml: [] };
 }
 
-async function crm(session: Session, ...words: readonly string[]): Promise<number> {
-  return runCrmLine(words, session);
+async function crm(session: Session, ...args: readonly string[]): Promise<number> {
+  return runCrmLine(args, session);
 }
 
 function activateShadow(name: string, options: ParsedOptions, { terminal }: Session): number {

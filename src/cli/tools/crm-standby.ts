@@ -3,7 +3,7 @@ import { parseBoolean } from "../../core/model/boolean.js";
 import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { removeAttributeRequests, standbyRequest } from "../operations/node-attributes.js";
 import { requireNode } from "../operations/object-names.js";

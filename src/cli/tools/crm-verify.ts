@@ -4,7 +4,7 @@ import type { ConfigurationResult } from "../../formats/common/configuration-res
 import { formatProblem, sortedProblems } from "../../formats/common/problem.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { findIssues, formatIssue } from "../operations/configuration-issues.js";
 import { readText } from "../operations/configuration-text.js";

@@ -4,7 +4,7 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { requireNode } from "../operations/object-names.js";
 import { runTool, type Tool } from "../operations/tool.js";

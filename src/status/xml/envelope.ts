@@ -1,7 +1,7 @@
 /** What a tool answers to programs, or why it has no answer: the envelope of the field's tools (`--output-as xml`). */
 
 import type { CommandError } from "../../cli/common/command-error.js";
-import type { CommandOutput } from "../../cli/common/command-result.js";
+import type { CommandOutput } from "../../cli/common/command-output.js";
 import { exitCodeText } from "../../cli/common/exit-codes.js";
 import { element, textElement, type XmlElement } from "../../formats/xml/element.js";
 import { printXml } from "../../formats/xml/printer.js";

@@ -28,9 +28,9 @@ export async function showGraph(reference: string, call: Invocation): Promise<nu
 }
 
 export async function showStatus(reference: string, call: Invocation): Promise<number> {
-  const { simulateCluster: simulation } = await import("../../operations/simulation/simulation.js");
+  const { simulateCluster } = await import("../../operations/simulation/simulation.js");
   const { readSimulateOptions } = await import("../../operations/simulation/options.js");
-  const { lines } = await simulation(readSimulateOptions([]), {
+  const { lines } = await simulateCluster(readSimulateOptions([]), {
     input: await loadSchedulerInput(reference, call),
     document: undefined,
   });

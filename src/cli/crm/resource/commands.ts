@@ -122,8 +122,8 @@ export const RESOURCE: Commands = {
     arguments: "<rsc>",
     summary: "Show the location and colocation constraints of a resource.",
     run: async ({ args, session }) => {
-      const { listConstraints: constraintsAnswer } = await import("../../operations/resource-constraints.js");
-      const { lines } = constraintsAnswer(await session.state(), args[0] ?? "", false);
+      const { listConstraints } = await import("../../operations/resource-constraints.js");
+      const { lines } = listConstraints(await session.state(), args[0] ?? "", false);
       if (lines.length === 0) session.info(`${args[0]} has no constraints`);
       session.print(lines);
       return ExitCode.ok;
@@ -133,8 +133,8 @@ export const RESOURCE: Commands = {
     arguments: "[rsc] [node]",
     summary: "Show the start and monitor operations of active resources.",
     run: async ({ args: [resource, node], session }) => {
-      const { listOperations: operationsAnswer } = await import("../../operations/resource-operations.js");
-      session.print(operationsAnswer(await session.state(), { resource, node, all: false }).lines);
+      const { listOperations } = await import("../../operations/resource-operations.js");
+      session.print(listOperations(await session.state(), { resource, node, all: false }).lines);
       return ExitCode.ok;
     },
   },

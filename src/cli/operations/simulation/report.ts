@@ -22,14 +22,14 @@ export function bullet(text: string): string {
 }
 
 export function statusLines(view: ClusterView, { attributes, failCounts }: SimulateOptions): readonly string[] {
-  const picture = { view };
+  const status = { view };
   const sections = [
-    nodeLines(picture, DISPLAY),
-    resourceLines(picture, DISPLAY),
-    attributes ? attributeLines(picture, DISPLAY) : [],
-    failCounts ? historyLines(picture, DISPLAY) : [],
+    nodeLines(status, DISPLAY),
+    resourceLines(status, DISPLAY),
+    attributes ? attributeLines(status, DISPLAY) : [],
+    failCounts ? historyLines(status, DISPLAY) : [],
   ];
-  return joinSections([maintenanceLines(picture, DISPLAY), ...sections.map(asListItem)]).map(plainText);
+  return joinSections([maintenanceLines(status, DISPLAY), ...sections.map(asListItem)]).map(plainText);
 }
 
 function asListItem(section: readonly Line[]): readonly Line[] {

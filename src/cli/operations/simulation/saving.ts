@@ -46,9 +46,9 @@ function pathOf(source: SimulationSource): string | undefined {
 }
 
 async function cibText({ document }: LoadedCluster, input: ScheduleInput): Promise<string> {
-  const { printSchedulerInput: printQuestion } = await import("../../../formats/cib-xml/print-status.js");
+  const { printSchedulerInput } = await import("../../../formats/cib-xml/print-status.js");
   const configuration = withWatchdog(input.configuration, input.haveWatchdog);
-  return printQuestion({ ...input, configuration }, document?.attributes ?? {});
+  return printSchedulerInput({ ...input, configuration }, document?.attributes ?? {});
 }
 
 /** Stores `haveWatchdog` as the cluster property `have-watchdog`, which is how a CIB records it. */

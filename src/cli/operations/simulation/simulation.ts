@@ -22,10 +22,10 @@ export interface SimulationOutput {
   readonly exitCode: number;
 }
 
-/** `given` replaces the source that the options name. Throws CommandError. */
-export async function simulateCluster(options: SimulateOptions, given?: LoadedCluster): Promise<SimulationOutput> {
+/** `loaded` replaces the source that the options name. Throws CommandError. */
+export async function simulateCluster(options: SimulateOptions, loaded?: LoadedCluster): Promise<SimulationOutput> {
   const savesCib = options.inPlace || options.saveInput !== undefined || options.saveOutput !== undefined;
-  const source = given ?? (await readSource(options.source, savesCib));
+  const source = loaded ?? (await readSource(options.source, savesCib));
   checkSaving(options, source);
   const { now = source.input.now, notice } = chooseTime(options.time, source.document?.executionDate);
   const original = { ...source.input, now };

@@ -45,7 +45,7 @@ function isXml(text: string): boolean {
 }
 
 async function readXmlSource(text: string, name: string, notes: boolean): Promise<LoadedCluster> {
-  const { readCib, toSchedulerInput: schedulingOf } = await import("../../../formats/cib-xml/reader.js");
+  const { readCib, toSchedulerInput } = await import("../../../formats/cib-xml/reader.js");
   const document = readCib(text, name, { notes });
   if (document.problems.length > 0) {
     throw problemsError(
@@ -53,7 +53,7 @@ async function readXmlSource(text: string, name: string, notes: boolean): Promis
       document.problemKind === "data" ? ExitCode.data : ExitCode.invalidConfiguration,
     );
   }
-  const input = schedulingOf(document, document.executionDate ?? Date.now());
+  const input = toSchedulerInput(document, document.executionDate ?? Date.now());
   return { input, document };
 }
 

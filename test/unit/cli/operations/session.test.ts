@@ -5,16 +5,16 @@ import type { Terminal } from "../../../../src/cli/common/terminal.js";
 import { type CommonOptions, Session } from "../../../../src/cli/operations/session.js";
 
 /** A terminal that supplies these answers and then reaches the end of input. */
-function scriptedTerminal(...answers: readonly string[]): Terminal & { readonly heard: string[] } {
+function scriptedTerminal(...answers: readonly string[]): Terminal & { readonly output: string[] } {
   const remaining = [...answers];
-  const heard: string[] = [];
+  const output: string[] = [];
   return {
-    heard,
+    output,
     isTty: true,
-    print: (line) => heard.push(line),
-    printError: (line) => heard.push(line),
+    print: (line) => output.push(line),
+    printError: (line) => output.push(line),
     prompt: async (question) => {
-      heard.push(question);
+      output.push(question);
       return remaining.shift();
     },
   };
@@ -28,7 +28,7 @@ test("the prompt is repeated until the answer is yes or no", async () => {
   const terminal = scriptedTerminal("", "perhaps", " Yes ");
   assert.equal(await session(terminal).confirm("Do you want to fence lb1", ["It stops at once."]), true);
   const question = "Do you want to fence lb1 (y/n)? ";
-  assert.deepEqual(terminal.heard, ["It stops at once.", question, question, question]);
+  assert.deepEqual(terminal.output, ["It stops at once.", question, question, question]);
   assert.equal(await session(scriptedTerminal("n")).confirm("Sure"), false);
   assert.equal(await session(scriptedTerminal()).confirm("Sure"), false);
 });
@@ -37,7 +37,7 @@ test("--yes, --force and --no skip the prompt", async () => {
   for (const options of [{ yes: true }, { force: true }]) {
     const terminal = scriptedTerminal();
     assert.equal(await session(terminal, options).confirm("Sure", ["notice"]), true);
-    assert.deepEqual(terminal.heard, []);
+    assert.deepEqual(terminal.output, []);
   }
   assert.equal(await session(scriptedTerminal("y"), { no: true, force: true }).confirm("Sure"), false);
 });

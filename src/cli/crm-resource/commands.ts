@@ -1,51 +1,18 @@
 /** The commands of `crm_resource`. */
 
 import { usageError } from "../common/command-error.js";
-import type { ParsedOptions } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-result.js";
+import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { cleanupRequest, failureOperationKey } from "../operations/fail-counts.js";
 import { requireNode, requireResource } from "../operations/object-names.js";
 import type { ValueKind } from "../operations/resource-values.js";
-import type { Session } from "../operations/session.js";
+import type { ResourceInvocation } from "./invocation.js";
 import type { CommandName } from "./options.js";
 import * as queries from "./queries.js";
 
-/** One invocation of `crm_resource`. */
-export class ResourceInvocation {
-  constructor(
-    readonly options: ParsedOptions,
-    readonly session: Session,
-    /** The command line, recorded in the configuration history. */
-    readonly line: string,
-  ) {}
+type Handler = (invocation: ResourceInvocation) => Promise<CommandOutput | number>;
 
-  text(name: string): string | undefined {
-    return this.options.get(name);
-  }
-
-  get resource(): string {
-    const id = this.options.get("resource");
-    if (id) return id;
-    throw usageError("which resource? add --resource ID");
-  }
-
-  /** Runs `crm resource NAME` with these arguments and options. */
-  async runCrm(
-    name: "move" | "ban" | "clear" | "restart",
-    words: readonly (string | undefined)[],
-    options: Readonly<Record<string, unknown>> = {},
-  ): Promise<number> {
-    const { session, line } = this;
-    const args = words.filter((word) => word !== undefined);
-    const { runCrmCommand } = await import("../crm/main.js");
-    return runCrmCommand("resource", name, { args: args, options, session, line });
-  }
-}
-
-type Task = (invocation: ResourceInvocation) => Promise<CommandOutput | number>;
-
-export const TASKS: Readonly<Record<CommandName, Task>> = {
+export const COMMANDS: Readonly<Record<CommandName, Handler>> = {
   list: async ({ session }) => queries.listResources(await session.state()),
   "list-raw": async ({ session }) => queries.listInstances(await session.state()),
   "list-operations": (invocation) => operations(invocation, false),
@@ -63,8 +30,8 @@ export const TASKS: Readonly<Record<CommandName, Task>> = {
   "query-xml-raw": async (invocation) =>
     queries.showResourceXml(await invocation.session.state(), invocation.resource, true),
   "get-parameter": async (invocation) => {
-    const { queryValue: valueAnswer } = await import("../operations/resource-values.js");
-    return valueAnswer(
+    const { queryValue } = await import("../operations/resource-values.js");
+    return queryValue(
       await invocation.session.state(),
       valueKind(invocation),
       invocation.resource,
@@ -76,8 +43,8 @@ export const TASKS: Readonly<Record<CommandName, Task>> = {
   constraints: (invocation) => constraints(invocation, invocation.options.has("recursive")),
   stack: (invocation) => constraints(invocation, true),
   why: async (invocation) => {
-    const { explainResources: whyAnswer } = await import("../operations/explanation.js");
-    return whyAnswer(await invocation.session.state(), invocation.text("resource"), invocation.text("node"));
+    const { explainResources } = await import("../operations/explanation.js");
+    return explainResources(await invocation.session.state(), invocation.text("resource"), invocation.text("node"));
   },
   cleanup: (invocation) => clearHistory(invocation, "cleanup"),
   refresh: (invocation) => clearHistory(invocation, "refresh"),
@@ -123,8 +90,8 @@ async function forceOperation(
   operation: string,
   level?: string,
 ): Promise<CommandOutput> {
-  const { runForcedOperation: runByHand } = await import("../operations/forced-operations.js");
-  return runByHand(invocation.session, {
+  const { runForcedOperation } = await import("../operations/forced-operations.js");
+  return runForcedOperation(invocation.session, {
     resource: invocation.resource,
     operation,
     level,
@@ -133,8 +100,8 @@ async function forceOperation(
 }
 
 async function operations(invocation: ResourceInvocation, all: boolean): Promise<CommandOutput> {
-  const { listOperations: operationsAnswer } = await import("../operations/resource-operations.js");
-  return operationsAnswer(await invocation.session.state(), {
+  const { listOperations } = await import("../operations/resource-operations.js");
+  return listOperations(await invocation.session.state(), {
     resource: invocation.text("resource"),
     node: invocation.text("node"),
     all,
@@ -142,8 +109,8 @@ async function operations(invocation: ResourceInvocation, all: boolean): Promise
 }
 
 async function constraints(invocation: ResourceInvocation, recursive: boolean): Promise<CommandOutput> {
-  const { listConstraints: constraintsAnswer } = await import("../operations/resource-constraints.js");
-  return constraintsAnswer(await invocation.session.state(), invocation.resource, recursive);
+  const { listConstraints } = await import("../operations/resource-constraints.js");
+  return listConstraints(await invocation.session.state(), invocation.resource, recursive);
 }
 
 async function clearHistory({ options, session }: ResourceInvocation, kind: "cleanup" | "refresh"): Promise<number> {

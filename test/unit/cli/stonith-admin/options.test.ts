@@ -4,7 +4,7 @@ import { readAdminOptions } from "../../../../src/cli/stonith-admin/options.js";
 
 test("Pacemaker's options select one command", () => {
   assert.deepEqual(readAdminOptions(["-F", "lb1", "-t", "30", "--tolerance", "5"]), {
-    task: { kind: "shoot", node: "lb1", action: "off", how: { toleranceMs: 5000, delayMs: 0 } },
+    task: { kind: "fence", node: "lb1", action: "off", fencing: { toleranceMs: 5000, delayMs: 0 } },
     timeoutMs: 30_000,
     quiet: false,
   });
@@ -33,7 +33,7 @@ test("an invalid command line is refused with the reason", () => {
     [["-r", "lb1"], /which level/],
     [["-r", "lb1", "-i", "1"], /with which devices/],
     [["-r", "lb1", "-i", "10", "-v", "x"], /--index 10: 1 to 9/],
-    [["--shoot"], /unknown option/],
+    [["--bogus"], /unknown option/],
   ] as const)
     assert.throws(() => readAdminOptions(argv), expected);
 });

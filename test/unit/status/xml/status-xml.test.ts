@@ -1,12 +1,12 @@
 /** The status as XML: what agents look for in it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { childOf, childrenOf, type XmlElement } from "../../../src/formats/xml/element.js";
-import { readXml } from "../../../src/formats/xml/reader.js";
-import { FULL_DISPLAY } from "../../../src/status/display-options.js";
-import { takePicture } from "../../../src/status/model.js";
-import { statusXml } from "../../../src/status/xml/status-xml.js";
-import { clusterState, member, NOW } from "../tui/cluster-states.js";
+import { childOf, childrenOf, type XmlElement } from "../../../../src/formats/xml/element.js";
+import { readXml } from "../../../../src/formats/xml/reader.js";
+import { FULL_DISPLAY } from "../../../../src/status/display-options.js";
+import { takePicture } from "../../../../src/status/model.js";
+import { statusXml } from "../../../../src/status/xml/status-xml.js";
+import { clusterState, member, NOW } from "../../tui/cluster-states.js";
 
 function read(...changes: Parameters<typeof clusterState>): XmlElement {
   const result = readXml(statusXml(takePicture(clusterState(...changes), NOW), FULL_DISPLAY));

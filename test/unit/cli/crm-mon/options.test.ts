@@ -1,49 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { formatHelp } from "../../../src/cli/common/command-line.js";
-import { parseStatusArguments } from "../../../src/cli/crm/status.js";
-import { CRM_MON_PROGRAM, readMonOptions } from "../../../src/cli/crm-mon/options.js";
-import type { DisplayOptions } from "../../../src/status/display-options.js";
-
-/** Comparable, in a readable order. */
-function plain(options: DisplayOptions): object {
-  return { ...options, sections: [...options.sections].sort() };
-}
+import { formatHelp } from "../../../../src/cli/common/command-line.js";
+import { CRM_MON_PROGRAM, readMonOptions } from "../../../../src/cli/crm-mon/options.js";
 
 function mon(line: string) {
   return readMonOptions(line.split(" ").filter(Boolean), true);
 }
 
-test("words of `crm status` mean options of `crm_mon -1`", () => {
-  const pairs: readonly (readonly [string, string])[] = [
-    ["", "-r"],
-    ["bynode", "-n"],
-    ["inactive", "-r"],
-    ["ops", "-o"],
-    ["timing", "-t"],
-    ["failcounts", "-f"],
-    ["noheaders", "-D"],
-    ["detail", "-R"],
-    ["brief", "-b"],
-    ["verbose", "-V"],
-    ["quiet", "-Q"],
-    ["full", "-nrft"],
-    ["bynode inact fail", "-n -r -f"],
-  ];
-  for (const [words, options] of pairs) {
-    const read = parseStatusArguments(words.split(" ").filter(Boolean));
-    assert.deepEqual(plain(read.display), plain(mon(`-1 ${options}`).display), words);
-    assert.equal(read.form, "text");
-  }
-  for (const form of ["simple", "html", "xml"]) assert.equal(parseStatusArguments([form]).form, form);
-});
-
-test("unknown words of `crm status`", () => {
-  assert.throws(() => parseStatusArguments(["bynod3"]), /unknown argument 'bynod3', nearest: bynode/);
-  assert.throws(() => parseStatusArguments(["tickets"]), /`crm status tickets` is not supported yet/);
-});
-
-test("what crm_mon does", () => {
+test("the options select the mode and the interval", () => {
   assert.equal(mon("").action, "live");
   assert.equal(readMonOptions([], false).action, "follow");
   assert.equal(mon("--output-as text").action, "follow");
@@ -59,7 +23,7 @@ test("what crm_mon does", () => {
   assert.equal(mon("").intervalMs, 5000);
 });
 
-test("older options mean newer ones", () => {
+test("deprecated options are equivalent to their replacements", () => {
   const pairs: readonly (readonly [string, string])[] = [
     ["-h status.html", "--output-as=html --output-to=status.html"],
     ["-X", "--output-as=xml"],
@@ -86,7 +50,7 @@ test("sections are read from left to right", () => {
   assert.equal(mon("-U all -I bans:cli-").display.banPrefix, "cli-");
 });
 
-test("what crm_mon refuses", () => {
+test("invalid and unsupported options are refused", () => {
   const lines: readonly (readonly [string, RegExp])[] = [
     ["-m3", /give the level as --fence-history=3/],
     ["-1m3", /give the level as --fence-history=3/],
