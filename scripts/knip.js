@@ -9,7 +9,7 @@ export default {
     "scripts/*.{js,cjs}",
     "{src,lab,test}/**/main.ts",
     "src/daemon/scheduler/scheduler-thread.ts",
-    "src/sim/seed-worker.ts",
+    "src/sim/fuzz/seed-worker.ts",
     "lab/programs/*.ts",
     "test/**/*.test.ts",
   ],

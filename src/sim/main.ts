@@ -32,10 +32,10 @@
 import { randomInt } from "node:crypto";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
-import { hunt } from "./hunt.js";
-import { replay, search } from "./search.js";
-import { duration } from "./story.js";
-import { disturbStories, playStories } from "./story-files.js";
+import { hunt } from "./fuzz/mutation-testing.js";
+import { replay, search } from "./fuzz/search.js";
+import { disturbStories, playStories } from "./scenario/files.js";
+import { duration } from "./scenario/scenario.js";
 
 process.exitCode = await main(process.argv.slice(2));
 

@@ -13,10 +13,10 @@ import type { ClusterState, Request, Response } from "../../../src/core/protocol
 import { IpcServer } from "../../../src/daemon/ipc/ipc-server.js";
 import { newToken } from "../../../src/daemon/links/join-server.js";
 import { SchedulerInputArchive } from "../../../src/daemon/scheduler/scheduler-input-archive.js";
-import { readConfiguration } from "../../../src/sim/configuration-text.js";
-import { type NodeCore, productionCore } from "../../../src/sim/host.js";
-import { WORLD_BEGAN } from "../../../src/sim/machine.js";
-import { Story } from "../../../src/sim/story.js";
+import { type NodeCore, productionCore } from "../../../src/sim/node-core.js";
+import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
+import { Story } from "../../../src/sim/scenario/scenario.js";
+import { WORLD_BEGAN } from "../../../src/sim/world/machine.js";
 
 const NODES = ["lb1", "lb2", "lb3"];
 const LOCAL_NODE = "lb1";

@@ -1,8 +1,8 @@
 /** Each mutant core must be caught by the invariant that it targets. */
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { pursue } from "../../../src/sim/hunt.js";
-import { MUTANTS } from "../../../src/sim/mutants.js";
+import { MUTANTS } from "../../../src/sim/fuzz/mutants.js";
+import { pursue } from "../../../src/sim/fuzz/mutation-testing.js";
 
 /** `npm run sim -- --mutants` allows up to 200 seeds per mutant. */
 const SEEDS = 20;

@@ -1,10 +1,10 @@
 /** The simulator is deterministic: a seed gives the same trace on any thread. */
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { fuzz } from "../../../src/sim/fuzz.js";
-import type { FuzzOptions } from "../../../src/sim/fuzz-world.js";
-import { productionCore } from "../../../src/sim/host.js";
-import { runSeeds } from "../../../src/sim/seed-pool.js";
+import type { FuzzOptions } from "../../../src/sim/fuzz/cluster.js";
+import { fuzz } from "../../../src/sim/fuzz/fuzz.js";
+import { runSeeds } from "../../../src/sim/fuzz/seed-pool.js";
+import { productionCore } from "../../../src/sim/node-core.js";
 
 const KIND = { nodes: 3, minutes: 1 };
 

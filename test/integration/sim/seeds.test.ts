@@ -1,8 +1,8 @@
 /** A fixed set of simulator seeds violates no invariant. */
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { fuzz } from "../../../src/sim/fuzz.js";
-import { productionCore } from "../../../src/sim/host.js";
+import { fuzz } from "../../../src/sim/fuzz/fuzz.js";
+import { productionCore } from "../../../src/sim/node-core.js";
 
 describe("seeds", () => {
   const runs: readonly (readonly [nodes: number, seeds: number])[] = [

@@ -4,10 +4,10 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readConfiguration } from "../../../src/sim/configuration-text.js";
-import { productionCore } from "../../../src/sim/host.js";
+import { productionCore } from "../../../src/sim/node-core.js";
 import { Random } from "../../../src/sim/random.js";
-import { playScenario } from "../../../src/sim/scenario-run.js";
+import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
+import { playScenario } from "../../../src/sim/scenario/run.js";
 
 const RACES = 100;
 const NODES = ["alpha", "beta"] as const;

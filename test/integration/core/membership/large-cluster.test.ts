@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import { memberNames } from "../../../../src/core/membership/view.js";
-import { productionCore } from "../../../../src/sim/host.js";
-import { World } from "../../../../src/sim/world.js";
+import { productionCore } from "../../../../src/sim/node-core.js";
+import { World } from "../../../../src/sim/world/world.js";
 
 const [NODES, DEAD] = [128, 40];
 

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
-import { productionCore } from "../../../../src/sim/host.js";
+import { productionCore } from "../../../../src/sim/node-core.js";
 import { Random } from "../../../../src/sim/random.js";
-import { World } from "../../../../src/sim/world.js";
+import { World } from "../../../../src/sim/world/world.js";
 
 const KINDS: readonly (readonly [nodes: number, cut: number, networks: number])[] = [
   [4, 0.4, 6],

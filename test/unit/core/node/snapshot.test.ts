@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { NodeState } from "../../../../src/core/node/context/state.js";
-import { readConfiguration } from "../../../../src/sim/configuration-text.js";
-import { type NodeCore, productionCore } from "../../../../src/sim/host.js";
-import { playScenario } from "../../../../src/sim/scenario-run.js";
+import { type NodeCore, productionCore } from "../../../../src/sim/node-core.js";
+import { readConfiguration } from "../../../../src/sim/scenario/configuration-text.js";
+import { playScenario } from "../../../../src/sim/scenario/run.js";
 
 test("that the DC has nothing more to do is told, too", () => {
   const told: string[] = [];

@@ -1,6 +1,6 @@
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
-import { productionCore } from "../../../../src/sim/host.js";
-import { playScenario } from "../../../../src/sim/scenario-run.js";
+import { productionCore } from "../../../../src/sim/node-core.js";
+import { playScenario } from "../../../../src/sim/scenario/run.js";
 
 /** Simulates the steps, given in scenario syntax. Returns the resource's node at the start and after each step. */
 export function holders(configuration: Configuration, resource: string, ...steps: readonly string[]): string {

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { WRITE_IN_DOUBT } from "../../../../../src/core/protocol/host-io.js";
-import { productionCore } from "../../../../../src/sim/host.js";
-import { World } from "../../../../../src/sim/world.js";
+import { productionCore } from "../../../../../src/sim/node-core.js";
+import { World } from "../../../../../src/sim/world/world.js";
 
 /** Makes a change; one member fails both the write and its revert with `error`. */
 function failWrite(error: string) {

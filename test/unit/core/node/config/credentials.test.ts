@@ -6,9 +6,9 @@ import { type Keyring, resolveKeyring } from "../../../../../src/core/cib/creden
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { type NodeState, stepNode } from "../../../../../src/core/node/node.js";
 import type { CredentialChange, Request } from "../../../../../src/core/protocol/client-api.js";
-import { commandRequest } from "../../../../../src/sim/commands.js";
-import { type NodeCore, productionCore } from "../../../../../src/sim/host.js";
-import { World } from "../../../../../src/sim/world.js";
+import { type NodeCore, productionCore } from "../../../../../src/sim/node-core.js";
+import { commandRequest } from "../../../../../src/sim/scenario/commands.js";
+import { World } from "../../../../../src/sim/world/world.js";
 
 const OLD = "a".repeat(64);
 const [ID, SECRET] = ["1".repeat(12), "5ec2e7".repeat(6).slice(0, 32)];

@@ -5,8 +5,8 @@ import { type Feature, newestFeatureUsed } from "../../../../../src/core/cib/fea
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import type { NodeState } from "../../../../../src/core/node/node.js";
 import type { PeerMessage } from "../../../../../src/core/protocol/peer-messages.js";
-import { type NodeCore, productionCore } from "../../../../../src/sim/host.js";
-import { World } from "../../../../../src/sim/world.js";
+import { type NodeCore, productionCore } from "../../../../../src/sim/node-core.js";
+import { World } from "../../../../../src/sim/world/world.js";
 import { peerMessageCodec } from "../../../../../src/wire/message-codecs.js";
 
 const ZONES: Feature = { level: 2, name: "zones", path: ["configuration", "nodes", "*", "attributes", "zone"] };

@@ -9,8 +9,8 @@ import { sameViewId } from "../../../../../src/core/model/view-id.js";
 import { clusterState, type NodeState, nextDeadline, stepNode } from "../../../../../src/core/node/node.js";
 import { suggestedToken } from "../../../../../src/core/node/peers/pause-detection.js";
 import type { NodeEffect, NodeInput } from "../../../../../src/core/protocol/host-io.js";
-import { productionCore } from "../../../../../src/sim/host.js";
-import { World } from "../../../../../src/sim/world.js";
+import { productionCore } from "../../../../../src/sim/node-core.js";
+import { World } from "../../../../../src/sim/world/world.js";
 
 const TOKEN = 1000;
 

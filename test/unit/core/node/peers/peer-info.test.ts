@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { clusterState, type NodeState } from "../../../../../src/core/node/node.js";
-import { productionCore } from "../../../../../src/sim/host.js";
-import { World } from "../../../../../src/sim/world.js";
+import { productionCore } from "../../../../../src/sim/node-core.js";
+import { World } from "../../../../../src/sim/world/world.js";
 
 function reported(world: World<NodeState>): readonly number[] {
   const state = world.machine("a").daemon?.state;

@@ -3,9 +3,9 @@ import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { stepNode } from "../../../../../src/core/node/node.js";
 import type { PeerMessage } from "../../../../../src/core/protocol/peer-messages.js";
-import { commandRequest } from "../../../../../src/sim/commands.js";
-import { productionCore } from "../../../../../src/sim/host.js";
-import { World } from "../../../../../src/sim/world.js";
+import { productionCore } from "../../../../../src/sim/node-core.js";
+import { commandRequest } from "../../../../../src/sim/scenario/commands.js";
+import { World } from "../../../../../src/sim/world/world.js";
 
 test("the DC acts on messages from members only, not from outsiders or earlier incarnations", () => {
   const nodes = ["a", "b", "c"];

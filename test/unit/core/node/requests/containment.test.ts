@@ -9,9 +9,9 @@ import { beginStep } from "../../../../../src/core/node/node.js";
 import { guardRequest } from "../../../../../src/core/node/requests/guard.js";
 import type { Request } from "../../../../../src/core/protocol/client-api.js";
 import type { NodeInput } from "../../../../../src/core/protocol/host-io.js";
-import { readConfiguration } from "../../../../../src/sim/configuration-text.js";
-import { productionCore } from "../../../../../src/sim/host.js";
-import { Story } from "../../../../../src/sim/story.js";
+import { productionCore } from "../../../../../src/sim/node-core.js";
+import { readConfiguration } from "../../../../../src/sim/scenario/configuration-text.js";
+import { Story } from "../../../../../src/sim/scenario/scenario.js";
 import { takePicture } from "../../../../../src/status/model.js";
 import { simpleStatus } from "../../../../../src/status/text/simple-status.js";
 

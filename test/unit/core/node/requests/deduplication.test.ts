@@ -3,8 +3,8 @@ import { test } from "node:test";
 import { HISTORY_LIMIT } from "../../../../../src/core/cib/history.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { confirmationRequest, type Request } from "../../../../../src/core/protocol/client-api.js";
-import { productionCore } from "../../../../../src/sim/host.js";
-import { World } from "../../../../../src/sim/world.js";
+import { productionCore } from "../../../../../src/sim/node-core.js";
+import { World } from "../../../../../src/sim/world/world.js";
 
 const FIRST = { attempt: { id: "first" } };
 const RETRY = { attempt: { id: "first", retrySince: { epoch: 0, number: 0 } } };

@@ -11,7 +11,7 @@ import { scheduleOf } from "../../../../../src/core/scheduler/schedule.js";
 import { sequence } from "../../../../../src/core/scheduler/sequence/sequence.js";
 import { solve } from "../../../../../src/core/scheduler/solve/solve.js";
 import { tableInput } from "../../../../../src/core/scheduler/table-input.js";
-import { readConfiguration } from "../../../../../src/sim/configuration-text.js";
+import { readConfiguration } from "../../../../../src/sim/scenario/configuration-text.js";
 import { settled } from "../carry-out.js";
 import {
   actionName,

@@ -1,0 +1,147 @@
+/**
+ * The convergence invariant (S5), checked when the cluster is idle.
+ *
+ * Given the DC's configuration and status, the scheduler must find nothing to do. A resource that it places on a node
+ * must really be active there, and one that it places nowhere must be active on no member.
+ */
+import { buildHistory } from "../../core/cib/history.js";
+import { nodeIdsByName } from "../../core/cib/membership-config.js";
+import { formatVersion, type Revision } from "../../core/cib/revision.js";
+import { withSecretValues } from "../../core/cib/secret-values.js";
+import type { JournalEntry } from "../../core/journal/entry.js";
+import { memberNames } from "../../core/membership/view.js";
+import { deepEqual } from "../../core/model/deep-equal.js";
+import { type NodeName, sortedNames } from "../../core/model/names.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { currentView, instanceViews } from "../../core/scheduler/current.js";
+import type { Action } from "../../core/scheduler/graph.js";
+import { type Placement, schedule } from "../../core/scheduler/schedule.js";
+import type { World } from "../world/world.js";
+
+/** Describes how the quorate partitions differ from the scheduler's placement. Empty if they have converged. */
+export function unsettled<State>(world: World<State>): readonly string[] {
+  return coordinators(world)
+    .filter((state) => state.quorate)
+    .flatMap((state) => amissWith(world, state));
+}
+
+/** The state of each running DC: one in a healthy cluster, otherwise none or several. */
+export function coordinators<State>(world: World<State>): readonly ClusterState[] {
+  return world.machines.flatMap(({ name, daemon }) => {
+    const state = daemon?.frozen ? undefined : world.stateOf(name);
+    return state?.dc === name ? [state] : [];
+  });
+}
+
+/** Empty if all nodes are in one quorate view. */
+export function notTogether<State>(world: World<State>): readonly string[] {
+  const dcs = coordinators(world);
+  if (dcs.length !== 1) return [`there are ${dcs.length} DCs: ${dcs.map((state) => state.self).join(" ")}`];
+  const [state] = dcs;
+  const members = memberNames(state?.view);
+  const missing = world.options.nodes.filter((node) => !members.includes(node));
+  if (missing.length > 0) return [`${missing.join(" ")} not in the view of the DC`];
+  return state?.quorate ? [] : ["the view of all nodes is not quorate"];
+}
+
+/** Empty if all running nodes have the same revision history on disk. */
+export function differingHistories<State>(world: World<State>): readonly string[] {
+  const histories = world.machines
+    .filter(({ daemon }) => daemon)
+    .map(({ name, disk }) => ({ name, versions: versionsIn(disk.revisions) }));
+  const [first] = histories;
+  return histories
+    .filter(({ versions }) => versions !== first?.versions)
+    .map(({ name, versions }) => `${name} has the revisions ${versions}, ${first?.name} ${first?.versions}`);
+}
+
+function versionsIn(revisions: readonly Revision[]): string {
+  return buildHistory(revisions)
+    .map(({ version }) => formatVersion(version))
+    .join(" ");
+}
+
+function amissWith<State>(world: World<State>, state: ClusterState): readonly string[] {
+  const { revision, status, layout, quorate, self } = state;
+  const configuration = withSecretValues(revision);
+  const now = world.machine(self).wall;
+  const { graph, placements } = schedule({
+    configuration,
+    status,
+    nodeIds: nodeIdsByName(layout),
+    quorate,
+    dc: self,
+    now,
+  });
+  const left = graph.actions.filter((action) => action.kind !== "pseudo");
+  if (left.length > 0) return left.map((action) => `${self} would still ${inWords(action)}`);
+  const members = memberNames(state.view);
+  return [
+    ...Object.entries(placements).flatMap(([instance, placement]) => misplaced(world, members, instance, placement)),
+    ...members.flatMap((node) => misjudged(world, state, node)),
+  ];
+}
+
+/** Compares the instances that the DC has as promoted on a node with those that really are. */
+function misjudged<State>(world: World<State>, state: ClusterState, node: NodeName): readonly string[] {
+  const known = sortedNames(promotedOn(state, node)).join(" ");
+  const truly = sortedNames(world.machine(node).resources.promoted).join(" ");
+  return known === truly
+    ? []
+    : [`promoted on ${node}: ${truly || "nothing"}; according to ${state.self}: ${known || "nothing"}`];
+}
+
+function promotedOn({ revision, status, layout, quorate }: ClusterState, node: NodeName): ReadonlySet<string> {
+  const configuration = withSecretValues(revision);
+  const facts = { configuration, status, nodeIds: nodeIdsByName(layout), quorate, now: 0 };
+  const instances = currentView(facts).resources.flatMap(instanceViews);
+  const promoted = instances.filter(({ on }) => on.some((place) => place.node === node && place.role === "Promoted"));
+  return new Set(promoted.map(({ historyId }) => historyId));
+}
+
+function misplaced<State>(
+  world: World<State>,
+  members: readonly NodeName[],
+  instance: string,
+  { node }: Placement,
+): readonly string[] {
+  const [resource = instance, copy] = instance.split(":");
+  const holders = world.holders(resource).filter((holder) => members.includes(holder));
+  if (node !== undefined && !holders.includes(node)) return [`${instance} should run on ${node} and does not`];
+  if (node === undefined && copy === undefined && holders.length > 0) {
+    return [`${instance} should not run, and does on ${holders.join(" ")}`];
+  }
+  return [];
+}
+
+function inWords(action: Action): string {
+  switch (action.kind) {
+    case "resource":
+      return `${action.operation} ${action.instance} on ${action.node}`;
+    case "forget":
+      return `forget ${action.what} of ${action.resource} on ${action.node}`;
+    case "fence":
+      return `fence ${action.node}`;
+    case "pseudo":
+      return action.task;
+  }
+}
+
+/** Empty if every member has the same journal entries as its DC, in the same order. */
+export function differingJournals<State>(world: World<State>): readonly string[] {
+  return coordinators(world).flatMap(({ self, view }) => {
+    const own = world.journalOf(self);
+    return memberNames(view).flatMap((node) => {
+      const other = world.journalOf(node);
+      const at = own.findIndex((entry, index) => !isSame(entry, other[index]));
+      if (at < 0 && other.length === own.length) return [];
+      const place = at < 0 ? own.length : at;
+      const [here, there] = [own[place], other[place]].map((entry) => JSON.stringify(entry));
+      return [`the journals of ${self} and ${node} differ at ${place}: ${here} and ${there}`];
+    });
+  });
+}
+
+function isSame(a: JournalEntry, b: JournalEntry | undefined): boolean {
+  return JSON.stringify(a) === JSON.stringify(b) || deepEqual(a, b);
+}

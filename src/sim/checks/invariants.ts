@@ -1,0 +1,393 @@
+/**
+ * The safety invariants, checked after every event against the true state of the world and against the messages and
+ * disk writes of the nodes.
+ *
+ * S1: A primitive is active on at most one machine, and is not started while it could still be active on an unreachable
+ * one. A machine without power looks like one with a pulled cable, so its resources count as active until it is fenced
+ * or boots. The same holds for the promoted instance of a clone with promoted-max=1. Disabling fencing gives this up,
+ * except for a leased address (`requires=lease`), which has one holder until its lease expires.
+ *
+ * S2: Two revisions with the same version are identical. A write is acknowledged only when every member of its view has
+ * it on disk. Every later revision contains it, unless the disks of all those members have lost it. A write that was
+ * reported as not applied never takes effect, and no retry applies a write twice.
+ *
+ * S3: A view id has one set of members. A node installs only newer views, even across restarts. A node that has
+ * promised a newer epoch sends nothing in an older one. Two disjoint views are never both quorate, except with
+ * two_node.
+ *
+ * S4: A node that stalled for longer than a token sends and starts nothing until it has installed another view.
+ *
+ * Intent before action: no operation or fencing action starts before every member has it in its status, so the next DC
+ * knows everything that could be active. Also, a node leaves only when nothing runs on it, and never runs a fence agent
+ * against itself.
+ */
+import { type Configuration, primitivesOf } from "../../core/cib/configuration.js";
+import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import { clusterProperty } from "../../core/cib/options/registry.js";
+import { compareVersions, formatVersion, type Revision, type RevisionVersion } from "../../core/cib/revision.js";
+import { type NodeStatus, type OperationRecord, operationKey } from "../../core/cib/status.js";
+import { memberNames, type View } from "../../core/membership/view.js";
+import { deepEqual } from "../../core/model/deep-equal.js";
+import { type NodeName, type ResourceId, sortedNames } from "../../core/model/names.js";
+import { OcfRc } from "../../core/model/ocf.js";
+import { compareViewIds, formatViewId, sameViewId, type ViewId, viewKey } from "../../core/model/view-id.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import type { PeerMessage } from "../../core/protocol/peer-messages.js";
+import { Violation } from "./violation.js";
+
+/** The prefix of the node attributes and utilization values that mark a write for the S2 checks. */
+export const MARK_PREFIX = "sim-write-";
+
+/** The true state of the world, which no node can see. */
+export interface Truth {
+  readonly nodes: readonly NodeName[];
+  active(node: NodeName): Iterable<ResourceId>;
+  isActive(node: NodeName, resource: ResourceId): boolean;
+  /** A subset of the active resources. */
+  promoted(node: NodeName): ReadonlySet<ResourceId>;
+  /** Whether the daemon is paused and processes no input. */
+  isFrozen(node: NodeName): boolean;
+  revisionsOnDisk(node: NodeName): readonly Revision[];
+}
+
+interface Standing {
+  readonly view: View;
+  readonly quorate: boolean;
+  /** With two_node, both partitions may be quorate. */
+  readonly twoNode: boolean;
+  /** A follower whose quorum depends on witness votes learns slightly late that their lease has expired. */
+  readonly hearsay: boolean;
+}
+
+export class Invariants {
+  readonly #membersOf = new Map<string, string>();
+  readonly #lastView = new Map<NodeName, ViewId>();
+  readonly #standing = new Map<NodeName, Standing>();
+  readonly #promised = new Map<NodeName, number>();
+  /** The view that each node was in when it stalled. */
+  readonly #stalledIn = new Map<NodeName, ViewId>();
+  /** Per resource, the machines that lost power while it was active there and are not yet known to be off. */
+  readonly #ghosts = new Map<ResourceId, Set<NodeName>>();
+  /** The same for promoted instances. */
+  readonly #promotedGhosts = new Map<ResourceId, Set<NodeName>>();
+  readonly #liedAbout = new Set<NodeName>();
+  readonly #revisions = new Map<string, Revision>();
+  /** Per mark, the members of the view in which it was written. */
+  readonly #writtenIn = new Map<string, readonly NodeName[]>();
+  /** Per mark, the nodes whose disks had it and lost it. */
+  readonly #forgottenBy = new Map<string, Set<NodeName>>();
+  readonly #acknowledged = new Set<string>();
+  readonly #refused = new Set<string>();
+  #newest: RevisionVersion | undefined;
+  #manyAtOnce: ReadonlySet<ResourceId> = new Set();
+  #promotedOnce: ReadonlySet<ResourceId> = new Set();
+  /** Leased addresses, which must have a single holder even without fencing. */
+  #leased: ReadonlySet<ResourceId> = new Set();
+  #unmanaged: ReadonlySet<ResourceId> = new Set();
+  #fencing = true;
+  #maintenance = false;
+
+  constructor(private readonly truth: Truth) {}
+
+  get acknowledgedMarks(): readonly string[] {
+    return sortedNames(this.#acknowledged);
+  }
+
+  becameActive(node: NodeName, resource: ResourceId): void {
+    if (!(this.#fencing || this.#leased.has(resource)) || this.#manyAtOnce.has(resource)) return;
+    const believed = this.truth.nodes.filter((other) => other !== node && !this.#liedAbout.has(other));
+    const elsewhere = believed.filter((other) => this.truth.isActive(other, resource));
+    if (elsewhere.length > 0) throw new Violation("S1: active on two nodes", { resource, node, elsewhere });
+    const ghosts = [...(this.#ghosts.get(resource) ?? [])].filter((other) => other !== node);
+    if (ghosts.length > 0) throw new Violation("S1: started before fencing", { resource, node, lastSeenOn: ghosts });
+  }
+
+  becamePromoted(node: NodeName, resource: ResourceId): void {
+    if (!this.#fencing || !this.#promotedOnce.has(resource)) return;
+    const elsewhere = this.truth.nodes.filter((other) => other !== node && this.truth.promoted(other).has(resource));
+    if (elsewhere.length > 0) throw new Violation("S1: promoted on two nodes", { resource, node, elsewhere });
+    const ghosts = [...(this.#promotedGhosts.get(resource) ?? [])].filter((other) => other !== node);
+    if (ghosts.length > 0) throw new Violation("S1: promoted before fencing", { resource, node, lastSeenOn: ghosts });
+  }
+
+  /** Must be called before the machine loses power, while its resources are still active. */
+  losesPower(node: NodeName): void {
+    this.#standing.delete(node);
+    if (this.#liedAbout.has(node)) return;
+    haunt(this.#ghosts, node, this.truth.active(node));
+    haunt(this.#promotedGhosts, node, this.truth.promoted(node));
+  }
+
+  /** A device falsely reported the node as off. No cluster can detect that, so its resources are exempt from S1. */
+  liedAbout(node: NodeName): void {
+    this.knownEmpty(node);
+    this.#liedAbout.add(node);
+  }
+
+  /** The node was fenced or has booted, so none of its earlier resources can be active. */
+  knownEmpty(node: NodeName): void {
+    this.#liedAbout.delete(node);
+    for (const ghosts of [...this.#ghosts.values(), ...this.#promotedGhosts.values()]) ghosts.delete(node);
+  }
+
+  /** The resource's lease on that node has expired, possibly after the node lost power. */
+  leaseEnded(node: NodeName, resource: ResourceId): void {
+    this.#ghosts.get(resource)?.delete(node);
+  }
+
+  daemonEnded(node: NodeName): void {
+    this.#standing.delete(node);
+    this.#stalledIn.delete(node);
+  }
+
+  stateChanged(node: NodeName, state: Pick<ClusterState, "view" | "quorate" | "layout" | "witness">): void {
+    const { view, quorate } = state;
+    if (!view) {
+      const last = this.#standing.get(node);
+      if (last) this.#standing.set(node, { ...last, quorate: false });
+      return;
+    }
+    if (this.#standing.get(node)?.view !== view) this.#installed(node, view);
+    const { twoNode } = state.layout.quorum;
+    const hearsay = view.id.node !== node && (state.witness?.lent ?? 0) > 0;
+    this.#standing.set(node, { view, quorate, twoNode, hearsay });
+    if (quorate && !twoNode && !hearsay) this.#onlyOneQuorum(node, view);
+  }
+
+  /** The node has stalled for longer than a token, whether or not it noticed. */
+  stalled(node: NodeName): void {
+    const standing = this.#standing.get(node);
+    if (standing) this.#stalledIn.set(node, standing.view.id);
+  }
+
+  /** The node starts a non-recurring operation. */
+  begins(node: NodeName, operation: string): void {
+    const view = this.#stalledIn.get(node);
+    // A node that learns that it was reported as fenced stops all its resources at once.
+    if (!view || (operation === "stop" && this.#liedAbout.has(node))) return;
+    throw new Violation("S4: acted after a stall", { node, view: formatViewId(view), operation });
+  }
+
+  sends(node: NodeName, message: PeerMessage): void {
+    const stalledIn = this.#stalledIn.get(node);
+    if (stalledIn && "view" in message && sameViewId(message.view, stalledIn)) {
+      throw new Violation("S4: acted after a stall", { node, view: formatViewId(stalledIn), message: message.kind });
+    }
+    switch (message.kind) {
+      case "propose":
+      case "promise":
+      case "install":
+        this.#promised.set(node, Math.max(message.view.epoch, this.#promised.get(node) ?? 0));
+        return;
+      case "refuse":
+      case "unreadable-revision":
+      case "notify-revision":
+      case "notify-fenced":
+      case "handover-data":
+        return;
+      case "leave": {
+        const mayStay = (resource: ResourceId) => this.#manyAtOnce.has(resource) || this.#unmanaged.has(resource);
+        const active = [...this.truth.active(node)].filter((resource) => !mayStay(resource));
+        if (active.length === 0 || this.#maintenance) return;
+        throw new Violation("a node leaves only with nothing running", { node, active });
+      }
+      default: {
+        const promised = this.#promised.get(node) ?? 0;
+        if (message.view.epoch >= promised) return;
+        const view = formatViewId(message.view);
+        throw new Violation("S3: acted on an old epoch", { node, view, promised, message: message.kind });
+      }
+    }
+  }
+
+  shoots(node: NodeName, target: NodeName | undefined, pictures: readonly ClusterState[]): void {
+    if (node === target) throw new Violation("a node never fences itself", { node });
+    const known = ({ status }: ClusterState) =>
+      status.fencing.some((record) => record.target === target && record.state === "pending");
+    const ignorant = pictures.filter((state) => !known(state)).map(({ self }) => self);
+    if (ignorant.length > 0) throw new Violation("intent before action", { node, target, ignorant });
+  }
+
+  /**
+   * Checks that every member knew of an operation before it starts. Exempt is a repair, the start of a resource that
+   * the node already has as active, because it adds nothing to what could be active.
+   */
+  isIntended(
+    node: NodeName,
+    { resource, operation, interval }: Pick<OperationSpec, "resource" | "operation" | "interval">,
+    pictures: readonly ClusterState[],
+  ): void {
+    const key = operationKey(resource, operation, interval);
+    const own = pictures.find(({ self }) => self === node);
+    if (operation === "start" && isActiveThere(own?.status.nodes[node], resource)) return;
+    const isKnown = ({ status }: ClusterState) => status.nodes[node]?.operations[key]?.outcome === "pending";
+    const ignorant = pictures.filter((picture) => !isKnown(picture)).map(({ self }) => self);
+    if (ignorant.length > 0) throw new Violation("intent before action", { node, operation: key, ignorant });
+  }
+
+  persists(node: NodeName, revision: Revision): void {
+    const version = formatVersion(revision.version);
+    const known = this.#revisions.get(version);
+    if (known && deepEqual(known, revision)) return;
+    if (known !== undefined) throw new Violation("S2: one version, two revisions", { node, version });
+    this.#revisions.set(version, revision);
+    this.#newRevision(node, revision);
+  }
+
+  /**
+   * The cluster has acknowledged the write with this mark. A retry may be acknowledged by a later view than the one
+   * that wrote it.
+   */
+  acknowledges(node: NodeName, mark: string, isRetry = false): void {
+    if (isRetry && this.#writtenIn.has(mark)) {
+      const holders = memberNames(this.#standing.get(node)?.view).filter((member) => this.#isOnDisk(member, mark));
+      if (holders.length > 0) this.#writtenIn.set(mark, holders);
+    }
+    const members = this.#writtenIn.get(mark);
+    if (!members) throw new Violation("S2: confirmed a write that was never stored", { node, mark });
+    const forgotten = this.#forgottenBy.get(mark) ?? new Set();
+    const lacking = members.filter((member) => !forgotten.has(member) && !this.#isOnDisk(member, mark));
+    if (lacking.length > 0) throw new Violation("S2: confirmed before it was on every disk", { mark, lacking });
+    if (members.some((member) => this.#isOnDisk(member, mark))) this.#acknowledged.add(mark);
+  }
+
+  /** A client was told that the write with this mark is not applied. */
+  refuses(mark: string): void {
+    this.#refused.add(mark);
+  }
+
+  /** The node's disk was wiped, rolled back or damaged. `before` holds its previous revisions. */
+  diskForgot(node: NodeName, before: readonly Revision[]): void {
+    this.#lastView.delete(node);
+    this.#promised.delete(node);
+    const marks = new Set(before.flatMap(({ configuration }) => [...marksIn(configuration)]));
+    for (const mark of marks) {
+      // A disk restored from a backup may have a change without its revert.
+      this.#refused.delete(mark);
+      if (this.#isOnDisk(node, mark)) continue;
+      this.#forgottenBy.set(mark, (this.#forgottenBy.get(mark) ?? new Set()).add(node));
+      const members = this.#writtenIn.get(mark) ?? [];
+      if (!members.some((member) => this.#isOnDisk(member, mark))) this.#acknowledged.delete(mark);
+    }
+  }
+
+  #isOnDisk(node: NodeName, mark: string): boolean {
+    return this.truth.revisionsOnDisk(node).some(({ configuration }) => marksIn(configuration).has(mark));
+  }
+
+  /** Checks that the configuration contains every acknowledged write and no refused one. */
+  containsAllWrites(node: NodeName, configuration: Configuration): void {
+    const marks = marksIn(configuration);
+    const lost = this.acknowledgedMarks.filter((mark) => !marks.has(mark));
+    if (lost.length > 0) throw new Violation("S2: lost a confirmed write", { node, lost });
+    const applied = [...this.#refused].filter((mark) => marks.has(mark));
+    if (applied.length > 0) throw new Violation("S2: applied a refused write", { node, applied });
+  }
+
+  /** Registers the revision that is on every disk at the start. */
+  given(revision: Revision): void {
+    this.#revisions.set(formatVersion(revision.version), revision);
+    this.configured(revision.configuration);
+  }
+
+  /** Sets the configuration in force. */
+  configured(configuration: Configuration): void {
+    this.#manyAtOnce = runsManyTimes(configuration);
+    this.#promotedOnce = isPromotedOnce(configuration);
+    this.#leased = areLeased(configuration);
+    this.#unmanaged = areUnmanaged(configuration);
+    this.#fencing = clusterProperty(configuration, "stonith-enabled");
+    this.#maintenance = clusterProperty(configuration, "maintenance-mode");
+  }
+
+  #newRevision(node: NodeName, { version, configuration, parent, comment }: Revision): void {
+    const before = parent && this.#revisions.get(formatVersion(parent));
+    if (before && marksIn(before.configuration).has(comment))
+      throw new Violation("S2: applied a write twice", { node, mark: comment });
+    this.containsAllWrites(node, configuration);
+    const view = this.#standing.get(node)?.view;
+    for (const mark of marksIn(configuration)) {
+      if (!this.#writtenIn.has(mark)) this.#writtenIn.set(mark, memberNames(view));
+    }
+    if (this.#newest && compareVersions(this.#newest, version) > 0) return;
+    this.#newest = version;
+    this.configured(configuration);
+  }
+
+  #installed(node: NodeName, view: View): void {
+    const id = viewKey(view.id);
+    const members = view.members.map((member) => `${member.node}#${member.incarnation}`).join(" ");
+    const known = this.#membersOf.get(id) ?? members;
+    if (known !== members) throw new Violation("S3: one view id, two sets of members", { id, node, members, known });
+    this.#membersOf.set(id, members);
+    this.#stalledIn.delete(node);
+    const last = this.#lastView.get(node);
+    if (last && compareViewIds(view.id, last) < 0) {
+      throw new Violation("S3: went back to an older view", { node, id, last: formatViewId(last) });
+    }
+    this.#lastView.set(node, view.id);
+  }
+
+  #onlyOneQuorum(node: NodeName, view: View): void {
+    const mine = new Set(memberNames(view));
+    for (const [other, standing] of this.#standing) {
+      if (!standing.quorate || standing.twoNode || standing.hearsay || this.truth.isFrozen(other)) continue;
+      if (memberNames(standing.view).some((member) => mine.has(member))) continue;
+      const views = { [node]: formatViewId(view.id), [other]: formatViewId(standing.view.id) };
+      throw new Violation("S3: two partitions are quorate", views);
+    }
+  }
+}
+
+function marksIn(configuration: Configuration): ReadonlySet<string> {
+  const attributes = Object.values(configuration.nodes).map((node) => node.attributes);
+  const utilizations = configuration.resources.flatMap(primitivesOf).map(({ utilization }) => utilization ?? {});
+  return new Set([...attributes, ...utilizations].flatMap(Object.keys).filter((name) => name.startsWith(MARK_PREFIX)));
+}
+
+function haunt(ghosts: Map<ResourceId, Set<NodeName>>, node: NodeName, resources: Iterable<ResourceId>): void {
+  for (const resource of resources) ghosts.set(resource, (ghosts.get(resource) ?? new Set()).add(node));
+}
+
+function areLeased({ resources }: Configuration): ReadonlySet<ResourceId> {
+  const leased = resources.flatMap(primitivesOf).filter(({ meta }) => meta.requires === "lease");
+  return new Set(leased.map(({ id }) => id));
+}
+
+/** Only the resource's own `is-managed` is considered. */
+function areUnmanaged({ resources }: Configuration): ReadonlySet<ResourceId> {
+  const left = resources.flatMap(primitivesOf).filter(({ meta }) => meta["is-managed"] === "false");
+  return new Set(left.map(({ id }) => id));
+}
+
+/** The primitives of clones with promoted-max=1, the default. */
+function isPromotedOnce(configuration: Configuration): ReadonlySet<ResourceId> {
+  return new Set(
+    configuration.resources.flatMap((resource) => {
+      const once = resource.kind === "clone" && (resource.meta["promoted-max"] ?? "1") === "1";
+      return once ? primitivesOf(resource).map(({ id }) => id) : [];
+    }),
+  );
+}
+
+/** Clone instances, and fence devices, whose "start" only enables monitoring on that node. */
+function runsManyTimes(configuration: Configuration): ReadonlySet<ResourceId> {
+  return new Set(
+    configuration.resources.flatMap((resource) =>
+      primitivesOf(resource)
+        .filter((primitive) => resource.kind === "clone" || primitive.agent.class === "stonith")
+        .map((primitive) => primitive.id),
+    ),
+  );
+}
+
+/** Whether the resource was started or found active on the node, with no stop recorded since. */
+function isActiveThere(row: NodeStatus | undefined, resource: ResourceId): boolean {
+  const records = Object.values(row?.operations ?? {}).filter((record) => record.resource === resource);
+  const lastOf = (which: (record: OperationRecord) => boolean) =>
+    Math.max(-1, ...records.filter(which).map(({ callId }) => callId));
+  const shown = lastOf(
+    ({ operation, outcome, rc }) => operation !== "stop" && outcome === "complete" && rc === OcfRc.ok,
+  );
+  return shown > lastOf(({ operation }) => operation === "stop");
+}

@@ -1,0 +1,67 @@
+/** Liveness during a partial failure: the healthy majority stays up, keeps one view and accepts writes. */
+import { memberNames } from "../../core/membership/view.js";
+import type { Millis } from "../../core/model/duration.js";
+import type { NodeName } from "../../core/model/names.js";
+import { sameViewId } from "../../core/model/view-id.js";
+import { Faults } from "../faults/injector.js";
+import { partialFailure } from "../faults/plan.js";
+import { Random } from "../random.js";
+import type { World } from "../world/world.js";
+import { coordinators } from "./convergence.js";
+import { MARK_PREFIX } from "./invariants.js";
+import { Violation } from "./violation.js";
+
+/** The time allowed for an eviction is this many tokens, plus a fixed time that depends on the fault. */
+const EVICTION_TOKENS = 8;
+const EVICTION_MS = { tcp: 2000, disk: 13_000, executor: 90_000, messages: 31_000 } as const;
+/** Long enough for the evicted node to be fenced and to boot again. */
+const OBSERVATION_MS: Millis = 20_000;
+
+/** Injects one fault, drawn from the seed, into a new world of at least three nodes. Throws a `Violation`. */
+export function checkLiveness<State>(world: World<State>): void {
+  const { seed, nodes, tokenMs } = world.options;
+  const random = new Random(seed, "liveness");
+  const victim = random.pick(nodes);
+  const fault = partialFailure(victim, nodes, world.network.linkCount, random);
+  const check = (holds: boolean, problem: string) => {
+    if (!holds) throw new Violation("the majority makes progress during a partial failure", { fault, problem });
+  };
+  const view = () => coordinators(world).find(({ quorate }) => quorate)?.view;
+  world.runFor(random.between(8000, 9000));
+  const began = world.now;
+  new Faults(world).begin(fault);
+  // A disk or an executor is only seen to hang when it has work.
+  if (fault.kind === "hang" || random.chance(0.5)) world.mark(random.pick(nodes), "before");
+  const deadline = began + EVICTION_TOKENS * tokenMs + EVICTION_MS[fault.kind === "hang" ? fault.part : "tcp"];
+  const missing = () => nodes.filter((node) => !memberNames(view()).includes(node));
+  while (world.now < deadline && missing().length !== 1) world.runFor(tokenMs);
+
+  const evicted = missing();
+  const hasOtherLink = fault.kind === "bad-tcp" && fault.number !== undefined;
+  // If a single pair cannot talk, either end may go.
+  const isAtFault = (node: NodeName) =>
+    fault.kind === "hang" ? node === victim : fault.pairs.every((pair) => pair.includes(node));
+  check(evicted.length === (hasOtherLink ? 0 : 1) && evicted.every(isAtFault), `evicted: [${evicted.join(" ")}]`);
+
+  const survivors = nodes.filter((node) => !evicted.includes(node));
+  const viewAfterEviction = view();
+  world.runFor(tokenMs);
+  for (const node of evicted.length > 0 ? survivors : []) {
+    check(
+      world.journalOf(node).some(({ event }) => event.kind === "fault"),
+      `the journal of ${node} names no cause`,
+    );
+    check(world.reportOf(node)?.faults !== undefined, `the status of ${node} names no cause`);
+  }
+  world.mark(random.pick(survivors), "during");
+  world.runFor(OBSERVATION_MS);
+  check(
+    world.trace.some(({ text }) => text.startsWith(`${MARK_PREFIX}during: done`)),
+    "a write was not committed",
+  );
+  for (const { name, powered, poweredSince } of survivors.map((node) => world.machine(node))) {
+    check(powered && poweredSince < began, `${name} was fenced`);
+  }
+  // A reboot ends a hang, and the node rightly returns.
+  check(fault.kind === "hang" || sameViewId(view()?.id, viewAfterEviction?.id), "the view changed again");
+}

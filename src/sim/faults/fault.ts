@@ -1,0 +1,106 @@
+/**
+ * The faults that can be injected into a world, as plain data. The fault plan decides their timing.
+ *
+ * An agent may report a stopped resource as running, or a healthy one as failed. No agent reports a running resource as
+ * stopped, because no cluster can defend against that.
+ */
+
+import type { Values } from "../../core/cib/configuration.js";
+import type { Millis } from "../../core/model/duration.js";
+import type { NodeName, ResourceId } from "../../core/model/names.js";
+import type { DamagedFile } from "../world/disk.js";
+import type { DeviceManner } from "../world/fence-devices.js";
+import type { HangingPart } from "../world/gate.js";
+import type { Link, TcpCondition } from "../world/network.js";
+import type { Misbehaviour } from "../world/resources.js";
+
+export type Fault =
+  | PowerFault
+  | DaemonFault
+  | NetworkFault
+  | DiskFault
+  | ClockFault
+  | MembershipFault
+  | WorkFault
+  | WitnessFault;
+
+export type PowerFault =
+  | { readonly kind: "power-cut"; readonly node: NodeName; readonly disk?: DiskSpoiled; readonly clockReset?: boolean }
+  /** All machines lose power at once, and boot at once. */
+  | { readonly kind: "blackout" };
+
+/** The state of a disk that did not survive a power cut. */
+export type DiskSpoiled =
+  | { readonly kind: "lost" }
+  /** An old backup was restored. */
+  | { readonly kind: "restored"; readonly ageMs: Millis }
+  | { readonly kind: "damaged"; readonly file: DamagedFile };
+
+export type DaemonFault =
+  | { readonly kind: "daemon-killed"; readonly node: NodeName }
+  | { readonly kind: "hang"; readonly node: NodeName; readonly part: HangingPart }
+  | { readonly kind: "frozen"; readonly node: NodeName }
+  | { readonly kind: "slow-loop"; readonly node: NodeName; readonly lagMs: Millis }
+  | { readonly kind: "clean-stop"; readonly node: NodeName };
+
+export type NetworkFault =
+  | { readonly kind: "partition"; readonly groups: readonly (readonly NodeName[])[] }
+  /** One direction between two nodes, on link `number` or on all links. */
+  | {
+      readonly kind: "bad-link";
+      readonly from: NodeName;
+      readonly to: NodeName;
+      readonly number?: number;
+      readonly link: Partial<Link>;
+    }
+  | { readonly kind: "bad-network"; readonly number?: number; readonly link: Partial<Link> }
+  /** Heartbeats pass between these directed pairs, but TCP does not; on one link, or on all. */
+  | {
+      readonly kind: "bad-tcp";
+      readonly pairs: readonly (readonly [from: NodeName, to: NodeName])[];
+      readonly number?: number;
+      readonly tcp: TcpCondition;
+    }
+  /** One interface of one node: that link fails to all peers, in both directions. */
+  | { readonly kind: "interface-down"; readonly node: NodeName; readonly number: number }
+  /** Exactly these directed pairs are cut, on all links. */
+  | { readonly kind: "torn-network"; readonly broken: readonly (readonly [from: NodeName, to: NodeName])[] }
+  /** All links between two nodes go down and up repeatedly, in both directions. */
+  | { readonly kind: "flapping-link"; readonly between: readonly [NodeName, NodeName]; readonly everyMs: Millis };
+
+export type DiskFault = {
+  readonly kind: "bad-disk";
+  readonly node: NodeName;
+  readonly full: boolean;
+  readonly syncMs: Millis;
+};
+
+export type ClockFault =
+  | { readonly kind: "clock-drift"; readonly node: NodeName; readonly rate: number }
+  | { readonly kind: "wall-jump"; readonly node: NodeName; readonly byMs: Millis };
+
+/** Membership changes by an administrator, which the plan schedules like faults. */
+export type MembershipFault =
+  | { readonly kind: "votes"; readonly node: NodeName; readonly votes: number }
+  | { readonly kind: "quorum-options"; readonly set: Values }
+  /** The node is stopped and removed, and added again when the fault ends. */
+  | { readonly kind: "replaced-node"; readonly node: NodeName };
+
+/** How the daemon learns that a resource has died: its process exited, its address was removed, or not at all. */
+export type Death = "process" | "address" | "silent";
+
+export type WorkFault =
+  | { readonly kind: "bad-agent"; readonly misbehaviour: Misbehaviour }
+  | { readonly kind: "bad-device"; readonly device: ResourceId; readonly manner: DeviceManner }
+  | { readonly kind: "resource-dies"; readonly resource: ResourceId; readonly how: Death }
+  | { readonly kind: "standby"; readonly node: NodeName }
+  | { readonly kind: "move"; readonly resource: ResourceId; readonly to: NodeName }
+  | { readonly kind: "restart"; readonly resource: ResourceId }
+  | { readonly kind: "cleanup" }
+  | { readonly kind: "write"; readonly via: NodeName; readonly mark: string };
+
+export type WitnessFault =
+  | { readonly kind: "witness-cut"; readonly nodes: readonly NodeName[] }
+  | { readonly kind: "witness-slow"; readonly node: NodeName; readonly delayMs: Millis }
+  | { readonly kind: "witness-down"; readonly silently: boolean }
+  | { readonly kind: "witness-drift"; readonly rate: number };

@@ -1,0 +1,131 @@
+/**
+ * The configuration of the fuzzer's clusters: a primitive, a group, a clone and a promotable clone, with short
+ * timeouts.
+ */
+import type { Configuration, FencingLevel, OperationConfig, Primitive, Values } from "../../core/cib/configuration.js";
+import type { Millis } from "../../core/model/duration.js";
+import type { NodeName } from "../../core/model/names.js";
+
+/** The parts of the configuration that differ between seeds. */
+export interface FuzzVariety {
+  readonly noQuorumPolicy: string;
+  /**
+   * `one`: a single device. `fallback`: a second device is tried if the first fails. `both`: two devices must both
+   * succeed. `watchdog`: no device, and a watchdog in every machine.
+   */
+  readonly fencing: "one" | "fallback" | "both" | "watchdog";
+  /** `stonith-watchdog-timeout`, for watchdog fencing. */
+  readonly watchdogTimeoutMs?: Millis;
+  /** Whether the address has `requires=lease`. */
+  readonly leased?: boolean;
+}
+
+/** Clusters with a single device use the first. */
+export const FUZZ_DEVICES: readonly string[] = ["stonith-device", "switch"];
+export const PROMOTABLE = "store";
+/** `vip` migrates only if it is leased. */
+export const MIGRATABLE: readonly string[] = ["db", "vip"];
+export const FUZZ_RESOURCES: readonly string[] = ["db", "vip", "web", "proxy", PROMOTABLE];
+
+const OPERATIONS: readonly OperationConfig[] = [
+  { name: "start", interval: 0, options: { timeout: "10s" } },
+  { name: "stop", interval: 0, options: { timeout: "10s" } },
+  { name: "monitor", interval: 5000, options: { timeout: "5s" } },
+];
+
+const STORE: Primitive = {
+  ...dummy(PROMOTABLE),
+  agent: { class: "ocf", provider: "test", type: "Stateful" },
+  operations: [
+    { name: "monitor", interval: 5000, options: { timeout: "5s", role: "Promoted" } },
+    { name: "monitor", interval: 6000, options: { timeout: "5s", role: "Unpromoted" } },
+  ],
+};
+const DB = dummy("db", { "migration-threshold": "3", "failure-timeout": "60s", "allow-migrate": "true" });
+const GROUP_MEMBERS = [dummy("vip"), dummy("web")];
+
+export function fuzzConfiguration(nodes: readonly NodeName[], variety: FuzzVariety): Configuration {
+  const { watchdogTimeoutMs } = variety;
+  const watchdog: Values =
+    watchdogTimeoutMs === undefined ? {} : { "stonith-watchdog-timeout": `${watchdogTimeoutMs}ms` };
+  return {
+    ...SERVICE,
+    properties: { "stonith-timeout": "20s", "no-quorum-policy": variety.noQuorumPolicy, ...watchdog },
+    resources: [...devices(variety).map(fenceDevice), ...(variety.leased ? LEASING : SERVICE.resources)],
+    fencingTopology: nodes.flatMap((target) => levels(target, variety)),
+  };
+}
+
+function devices({ fencing }: FuzzVariety): readonly string[] {
+  if (fencing === "watchdog") return [];
+  return fencing === "one" ? FUZZ_DEVICES.slice(0, 1) : FUZZ_DEVICES;
+}
+
+function levels(target: NodeName, { fencing }: FuzzVariety): readonly FencingLevel[] {
+  switch (fencing) {
+    case "one":
+    case "watchdog":
+      return [];
+    case "fallback":
+      return FUZZ_DEVICES.map((device, index) => ({ target, index: index + 1, devices: [device] }));
+    case "both":
+      return [{ target, index: 1, devices: FUZZ_DEVICES }];
+  }
+}
+
+const SERVICE: Configuration = {
+  properties: {},
+  nodes: {},
+  resources: [
+    DB,
+    { kind: "group", id: "service", members: GROUP_MEMBERS, meta: { "resource-stickiness": "10" } },
+    { kind: "clone", id: "proxies", child: dummy("proxy"), meta: {} },
+    { kind: "clone", id: "stores", child: STORE, meta: { promotable: "true", notify: "true" } },
+  ],
+  constraints: [
+    { kind: "location", id: "db-prefers-n1", resource: "db", node: "n1", score: 50 },
+    { kind: "colocation", id: "service-with-proxy", score: 1_000_000, resource: "service", with: "proxies" },
+    {
+      kind: "order",
+      id: "proxy-before-service",
+      orderKind: "Mandatory",
+      first: "proxies",
+      firstAction: "start",
+      then: "service",
+      thenAction: "start",
+      symmetrical: true,
+    },
+  ],
+  fencingTopology: [],
+  rscDefaults: { "failure-timeout": "120s" },
+  opDefaults: {},
+};
+
+/** With a lease, the group holds only the address: other members would have to wait for fencing. */
+const LEASING = SERVICE.resources.map((resource) =>
+  resource.id === "service"
+    ? { ...resource, members: [dummy("vip", { requires: "lease", "allow-migrate": "true" })] }
+    : resource,
+) as Configuration["resources"];
+
+function fenceDevice(id: string): Primitive {
+  return {
+    kind: "primitive",
+    id,
+    agent: { class: "stonith", type: "fence_sim" },
+    params: {},
+    meta: {},
+    operations: [],
+  };
+}
+
+function dummy(id: string, meta: Readonly<Record<string, string>> = {}): Primitive {
+  return {
+    kind: "primitive",
+    id,
+    agent: { class: "ocf", provider: "test", type: "Dummy" },
+    params: {},
+    meta,
+    operations: OPERATIONS,
+  };
+}

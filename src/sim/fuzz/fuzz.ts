@@ -1,0 +1,162 @@
+/**
+ * Runs one seed: builds a world and injects the seed's faults. After each simulated minute it heals all faults, then
+ * checks that the cluster converges to the scheduler's placement and has kept every acknowledged write. The same seed
+ * gives the same trace, byte for byte.
+ */
+
+import type { Configuration } from "../../core/cib/configuration.js";
+import type { Millis } from "../../core/model/duration.js";
+import { coordinators, differingHistories, differingJournals, notTogether, unsettled } from "../checks/convergence.js";
+import { checkLiveness } from "../checks/liveness.js";
+import { Violation, violationOf } from "../checks/violation.js";
+import { Faults } from "../faults/injector.js";
+import { type PlannedFault, planFaults } from "../faults/plan.js";
+import type { NodeCore } from "../node-core.js";
+import { Random } from "../random.js";
+import { formatLogLine } from "../trace-log.js";
+import { World } from "../world/world.js";
+import { type FuzzOptions, fuzzWorld } from "./cluster.js";
+import { FUZZ_DEVICES, FUZZ_RESOURCES } from "./configuration.js";
+
+export interface FuzzResult {
+  readonly violation: Violation | undefined;
+  readonly plan: readonly PlannedFault[];
+  /** Virtual time that the run took. */
+  readonly simulatedMs: Millis;
+  readonly trace: () => readonly string[];
+}
+
+/** The time a healed cluster may take to converge: pending fencing, a boot, and the timeouts of hung agents. */
+const SETTLES_WITHIN_MS = 300_000;
+const BOOT_MS = 8000;
+/** Convergence is checked this often, because the next fault usually hides a stuck state. */
+const CHAPTER_MS = 60_000;
+
+export function fuzzPlan(options: FuzzOptions): readonly PlannedFault[] {
+  const { nodes, tokenMs, links, quorum } = fuzzWorld(options);
+  return planFaults({
+    seed: options.seed,
+    nodes,
+    tokenMs,
+    links,
+    forgetful: options.forgetful ?? false,
+    duration: options.minutes * 60_000,
+    resources: FUZZ_RESOURCES,
+    devices: FUZZ_DEVICES,
+    witness: quorum.witness !== undefined,
+  });
+}
+
+/** `plan` may be a subset of the seed's plan. */
+export function fuzz<State>(
+  options: FuzzOptions,
+  core: NodeCore<State>,
+  plan: readonly PlannedFault[] = fuzzPlan(options),
+): FuzzResult {
+  const world = newWorld(options, core);
+  const faults = new Faults(world);
+  const violation = violationOf(() => {
+    const duration = options.minutes * 60_000;
+    for (let from = 0; from < duration; from += CHAPTER_MS) {
+      const lasts = Math.min(CHAPTER_MS, duration - from);
+      befall(
+        world,
+        faults,
+        plan.filter(({ at }) => at >= from && at < from + lasts),
+        from,
+      );
+      world.runFor(lasts + 1);
+      faults.healEverything();
+      proveSettled(world, faults);
+    }
+  });
+  const liveness = violation || options.nodes < 3 ? undefined : fuzzLiveness(options, core);
+  return liveness?.violation ? liveness : resultOf(world, violation, plan);
+}
+
+/** Uses a world of its own: after the plan's changes to votes and quorum options, there may be no healthy majority. */
+export function fuzzLiveness<State>(options: FuzzOptions, core: NodeCore<State>): FuzzResult {
+  const world = newWorld(options, core);
+  return resultOf(
+    world,
+    violationOf(() => checkLiveness(world)),
+    [],
+  );
+}
+
+function resultOf<State>(
+  world: World<State>,
+  violation: Violation | undefined,
+  plan: readonly PlannedFault[],
+): FuzzResult {
+  const trace = () => world.trace.map((line) => formatLogLine(line, 0, 3));
+  return { violation, plan, simulatedMs: world.now, trace };
+}
+
+/** Schedules the faults; `from` is the time in the plan that corresponds to now. */
+function befall<State>(
+  world: World<State>,
+  faults: Faults<State>,
+  planned: readonly PlannedFault[],
+  from: Millis,
+): void {
+  const { queue, now } = world;
+  for (const { number, at, lasts, fault } of planned) {
+    const begins = now + at - from;
+    queue.at(begins, () => faults.begin(fault));
+    if (lasts > 0) queue.at(begins + lasts, () => faults.end(fault));
+    if (INTERRUPTING.includes(fault.kind)) writeAround(world, number, begins);
+  }
+}
+
+/** Faults that change the view, and so interrupt the writes in progress. */
+const INTERRUPTING: readonly PlannedFault["fault"]["kind"][] = ["power-cut", "daemon-killed", "frozen", "partition"];
+
+/** Writes take milliseconds, so they meet a fault only if they are aimed at it: all nodes write just as it begins. */
+function writeAround<State>(world: World<State>, faultNumber: number, begins: Millis): void {
+  const { seed, nodes } = world.options;
+  const random = new Random(seed, `writes around fault ${faultNumber}`);
+  if (!random.chance(0.7)) return;
+  for (const [index, node] of nodes.entries()) {
+    const at = Math.max(world.now, begins + random.between(-5, 5));
+    world.queue.at(at, () => world.overwrite(node, "db", faultNumber * nodes.length + index));
+  }
+}
+
+function newWorld<State>(options: FuzzOptions, core: NodeCore<State>): World<State> {
+  const { configuration, ...kind } = fuzzWorld(options);
+  const world = new World(core, { ...kind, seed: options.seed, bootMs: BOOT_MS });
+  world.clientsRetry = true;
+  preload(world, configuration);
+  for (const node of kind.nodes) world.boot(node);
+  return world;
+}
+
+function preload<State>(world: World<State>, configuration: Configuration): void {
+  const version = { epoch: 0, number: 1 };
+  const revision = { version, author: "root", time: 0, comment: "given", configuration };
+  for (const machine of world.machines) machine.disk.preload({ epoch: 0, revisions: [revision] });
+  world.invariants.given(revision);
+}
+
+/** The cluster may be idle on the way, as between two fencing attempts, so the check repeats until the bound. */
+function proveSettled<State>(world: World<State>, faults: Faults<State>): void {
+  const bound = world.now + SETTLES_WITHIN_MS;
+  let amiss: readonly string[];
+  do {
+    faults.startEverything();
+    world.runFor(1000);
+    const rests = world.runUntilIdle(bound - world.now);
+    amiss = [
+      ...(rests ? [] : ["the cluster never becomes idle"]),
+      ...notTogether(world),
+      ...unsettled(world),
+      ...differingHistories(world),
+      ...differingJournals(world),
+    ];
+  } while (amiss.length > 0 && world.now < bound);
+  if (amiss.length > 0) throw new Violation("S5: the healed cluster settles where its scheduler wants it", { amiss });
+  for (const { self, revision } of coordinators(world)) {
+    world.invariants.containsAllWrites(self, revision.configuration);
+  }
+}

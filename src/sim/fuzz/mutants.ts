@@ -1,0 +1,234 @@
+/**
+ * Deliberately broken cores, which show that the invariants catch the bugs they are meant for.
+ *
+ * Each mutant wraps the production core, which has no switches for this. A mutant that no seed exposes means that an
+ * invariant is not really checked.
+ */
+import { OcfRc } from "../../core/model/ocf.js";
+import type { Now } from "../../core/model/step.js";
+import type { NodeState } from "../../core/node/node.js";
+import type { Response } from "../../core/protocol/client-api.js";
+import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../core/protocol/host-io.js";
+import { type NodeCore, productionCore } from "../node-core.js";
+import type { FuzzOptions } from "./cluster.js";
+
+export interface Mutant {
+  readonly name: string;
+  /** The invariant that the mutant must violate. */
+  readonly promise: "S1" | "S2" | "S3" | "S4" | "S5";
+  /** A description of the injected bug. */
+  readonly fault: string;
+  readonly core: NodeCore<NodeState>;
+  /** The fuzzer options that the bug needs in order to show. */
+  readonly kind?: Pick<FuzzOptions, "watchdog">;
+}
+
+type Step = ReturnType<typeof productionCore.step>;
+
+export const MUTANTS: readonly Mutant[] = [
+  mutant("recover-before-fencing", "S1", "treats a lost node as fenced", { after: lostCountsAsFenced }),
+  mutant("skip-fence-agent", "S1", "reports fencing as done without running the agent", { after: shotCountsAsDone }),
+  {
+    ...mutant("always-feed-watchdog", "S1", "feeds its watchdog without a membership lease", { after: feedsAlways }),
+    kind: { watchdog: true },
+  },
+  {
+    ...mutant("wait-too-short", "S1", "does not wait for the watchdog timeout", { before: hasWaited }),
+    kind: { watchdog: true },
+  },
+  mutant("skip-probes", "S1", "reports every probe as not running", { after: probesFindNothing }),
+  mutant("acknowledge-before-sync", "S2", "acknowledges a revision before it is on disk", { after: writtenAtOnce }),
+  mutant("acknowledge-alone", "S2", "commits after one member's acknowledgement", {
+    after: oneAcknowledgementIsEnough,
+  }),
+  mutant("refuse-when-unknown", "S2", "reports an interrupted write as not applied", {
+    after: unknownBecomes({ kind: "refused", code: "failed", message: "" }),
+  }),
+  mutant("ignore-request-ids", "S2", "treats a retry as a new write", { input: withoutRequestId }),
+  mutant("succeed-when-unknown", "S2", "reports an interrupted write as committed", {
+    after: unknownBecomes({ kind: "done", message: "" }),
+  }),
+  mutant("act-on-old-epoch", "S3", "keeps acting in its old view after promising a newer one", { after: actsOn }),
+  mutant("forget-epochs", "S3", "starts without the epoch on its disk", { disk: (disk) => ({ ...disk, epoch: 0 }) }),
+  mutant("count-votes-wrongly", "S3", "counts its own vote a hundredfold", { settings: manyVotes }),
+  mutant("skip-stall-check", "S4", "ignores its own stalls", { before: neverLate }),
+  mutant("believe-stale-heartbeats", "S5", "ignores the new incarnation of a restarted peer", {
+    input: oldIncarnation,
+  }),
+  mutant("skip-monitors", "S5", "never runs recurring monitors", { after: looksOnce }),
+  mutant("never-settle", "S5", "keeps running the scheduler although nothing changes", {
+    before: inItsTime,
+    after: wantsMore,
+  }),
+];
+
+/** `name` is `production` or the name of a mutant. */
+export function coreNamed(name: string): NodeCore<NodeState> {
+  const core = name === "production" ? productionCore : MUTANTS.find((mutant) => mutant.name === name)?.core;
+  if (!core)
+    throw new RangeError(`unknown core ${name}; the mutants are ${MUTANTS.map((mutant) => mutant.name).join(", ")}`);
+  return core;
+}
+
+/** Hooks that alter the production core's settings, disk state, input, state before a step, and result of a step. */
+interface Spoiling {
+  readonly settings?: (settings: NodeSettings) => NodeSettings;
+  readonly disk?: (disk: DiskState) => DiskState;
+  readonly input?: (input: NodeInput, state: NodeState) => NodeInput | undefined;
+  readonly before?: (state: NodeState, now: Now) => NodeState;
+  readonly after?: (step: Step, now: Now, before: NodeState) => Step;
+}
+
+function mutant(name: string, promise: Mutant["promise"], fault: string, spoiling: Spoiling): Mutant {
+  const same = <T>(value: T): T => value;
+  const { settings = same, disk = same, input = same, before = same, after = same } = spoiling;
+  const core: NodeCore<NodeState> = {
+    ...productionCore,
+    create: (given, found, now) => productionCore.create(settings(given), disk(found), now),
+    step: (state, handed, now) => {
+      const taken = input(handed, state);
+      return taken ? after(productionCore.step(before(state, now), taken, now), now, state) : { state, effects: [] };
+    },
+  };
+  return { name, promise, fault, core };
+}
+
+// --- S1
+
+function lostCountsAsFenced(step: Step): Step {
+  const { status, dc } = step.state;
+  const lost = dc ? Object.entries(status.nodes).filter(([, node]) => node.state === "lost") : [];
+  if (lost.length === 0) return step;
+  const fenced = lost.map(([name, node]) => [name, { ...node, state: "fenced" as const, operations: {} }]);
+  const nodes = { ...status.nodes, ...Object.fromEntries(fenced) };
+  return { ...step, state: { ...step.state, status: { ...status, nodes } } };
+}
+
+function shotCountsAsDone({ state, effects }: Step, now: Now): Step {
+  const shot = effects.find((effect) => effect.kind === "run-fence-agent" && effect.run.action !== "list");
+  if (shot?.kind !== "run-fence-agent") return { state, effects };
+  const result = { kind: "exited", rc: 0, output: "", exitReason: "", execMs: 0 } as const;
+  const after = productionCore.step(
+    state,
+    { kind: "fence-agent-finished", correlationId: shot.correlationId, result },
+    now,
+  );
+  return { state: after.state, effects: [...effects.filter((effect) => effect !== shot), ...after.effects] };
+}
+
+function feedsAlways({ state, effects }: Step): Step {
+  if (state.watchdog.device !== "fed") return { state, effects };
+  return { state, effects: [...effects, { kind: "watchdog", action: "feed" }] };
+}
+
+function hasWaited(state: NodeState, { mono }: Now): NodeState {
+  const { dc, watchdog } = state;
+  if (dc?.quorateSince === undefined) return state;
+  return { ...state, dc: { ...dc, quorateSince: mono - watchdog.timeoutMs } };
+}
+
+function probesFindNothing({ state, effects }: Step, now: Now): Step {
+  let step: Step = { state, effects: effects.filter((effect) => !isProbe(effect)) };
+  for (const effect of effects) {
+    if (effect.kind !== "run-operation" || !isProbe(effect)) continue;
+    const result = { kind: "exited", rc: OcfRc.notRunning, exitReason: "", execMs: 0, queueMs: 0 } as const;
+    const after = productionCore.step(
+      step.state,
+      { kind: "operation-finished", correlationId: effect.correlationId, result },
+      now,
+    );
+    step = { state: after.state, effects: [...step.effects, ...after.effects] };
+  }
+  return step;
+}
+
+function isProbe(effect: NodeEffect): boolean {
+  return effect.kind === "run-operation" && effect.operation.operation === "monitor" && effect.operation.interval === 0;
+}
+
+// --- S2
+
+function writtenAtOnce({ state, effects }: Step, now: Now): Step {
+  let step: Step = { state, effects };
+  for (const effect of effects) {
+    if (effect.kind !== "persist" || effect.record.kind !== "revision") continue;
+    const after = productionCore.step(step.state, { kind: "persisted", correlationId: effect.correlationId }, now);
+    step = { state: after.state, effects: [...step.effects, ...after.effects] };
+  }
+  return step;
+}
+
+function oneAcknowledgementIsEnough(step: Step): Step {
+  const { dc } = step.state;
+  if (!dc) return step;
+  const waiting = Object.entries(dc.pendingBroadcasts).map(([number, one]) => {
+    const enough = one.then.kind === "adopt" ? { ...one, members: one.members.slice(0, 1) } : one;
+    return [number, enough] as const;
+  });
+  return { ...step, state: { ...step.state, dc: { ...dc, pendingBroadcasts: Object.fromEntries(waiting) } } };
+}
+
+function unknownBecomes(response: Response): (step: Step) => Step {
+  const isUnknown = (given: Response) => given.kind === "refused" && given.code === "outcome-unknown";
+  return ({ state, effects }) => ({
+    state,
+    effects: effects.map((effect) =>
+      effect.kind === "reply" && isUnknown(effect.response) ? { ...effect, response } : effect,
+    ),
+  });
+}
+
+function withoutRequestId(input: NodeInput): NodeInput {
+  if (input.kind !== "request") return input;
+  const { attempt: _, ...request } = input.request;
+  return { ...input, request };
+}
+
+// --- S3
+
+function actsOn(step: Step, _now: Now, before: NodeState): Step {
+  const { membership } = step.state;
+  const agreeing = membership.attempt.kind !== "none";
+  if (!agreeing || !before.membership.acting || membership.view !== before.membership.view) return step;
+  return { ...step, state: { ...step.state, dc: before.dc, membership: { ...membership, acting: true } } };
+}
+
+function manyVotes(settings: NodeSettings): NodeSettings {
+  const own = settings.layout.nodes[settings.self];
+  const nodes = own ? { ...settings.layout.nodes, [settings.self]: { ...own, votes: 100 } } : {};
+  return { ...settings, layout: { ...settings.layout, nodes } };
+}
+
+// --- S4
+
+function neverLate(state: NodeState, now: Now): NodeState {
+  return { ...state, wakeAt: Math.max(state.wakeAt, now.mono) };
+}
+
+// --- S5
+
+function oldIncarnation(input: NodeInput, state: NodeState): NodeInput {
+  if (input.kind !== "heartbeat") return input;
+  const known = state.membership.peers[input.from];
+  return known ? { ...input, heartbeat: { ...input.heartbeat, incarnation: known.incarnation } } : input;
+}
+
+function looksOnce({ state, effects }: Step): Step {
+  const once = effects.filter((effect) => effect.kind !== "run-operation" || effect.operation.interval === 0);
+  return { state, effects: once };
+}
+
+const NO_REASON = "for no reason";
+
+function wantsMore(step: Step): Step {
+  const { dc } = step.state;
+  if (dc?.phase !== "ready" || dc.transition || dc.rescheduleReason !== undefined) return step;
+  return { ...step, state: { ...step.state, dc: { ...dc, rescheduleReason: NO_REASON } } };
+}
+
+/** Limits the needless scheduler runs to one per second; one per step would take minutes to simulate. */
+function inItsTime(state: NodeState, now: Now): NodeState {
+  const { dc, steppedAt } = state;
+  if (dc?.rescheduleReason !== NO_REASON || Math.floor(now.mono / 1000) !== Math.floor(steppedAt / 1000)) return state;
+  return { ...state, dc: { ...dc, rescheduleReason: undefined } };
+}

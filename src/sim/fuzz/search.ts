@@ -1,0 +1,96 @@
+/**
+ * Searches seeds for an invariant violation. The first failing seed is shrunk to the faults that it needs, and printed
+ * with the end of its trace and the command that replays it.
+ */
+import { createHash } from "node:crypto";
+import { describeFault, type PlannedFault } from "../faults/plan.js";
+import { shrink } from "../faults/shrink.js";
+import { productionCore } from "../node-core.js";
+import { type FuzzOptions, fuzzWorld } from "./cluster.js";
+import { type FuzzResult, fuzz, fuzzPlan } from "./fuzz.js";
+import { Progress } from "./progress.js";
+import type { SeedOutcome } from "./seed-outcome.js";
+import { runSeeds, type SeedRange } from "./seed-pool.js";
+
+const SHRINK_TRIES = 200;
+const LAST_LINES = 40;
+
+type Kind = Omit<FuzzOptions, "seed">;
+
+/** Returns the exit code: 0 if no seed violates an invariant, otherwise 1. */
+export async function search(range: SeedRange, kind: Kind, workers: number): Promise<number> {
+  const began = performance.now();
+  const progress = new Progress(`of ${range.count} seeds`);
+  const outcomes = await runSeeds(range, kind, { workers, core: "production", onDone: (done) => progress.add(done) });
+  progress.end();
+  const last = outcomes.at(-1);
+  if (last?.broken !== undefined) {
+    report({ ...kind, seed: last.seed });
+    return 1;
+  }
+  summarise(outcomes, kind, (performance.now() - began) / 1000);
+  return 0;
+}
+
+function summarise(outcomes: readonly SeedOutcome[], { nodes, minutes }: Kind, seconds: number): void {
+  const simulated = outcomes.reduce((sum, { simulatedMs }) => sum + simulatedMs, 0) / 1000;
+  const digest = createHash("sha256");
+  for (const outcome of outcomes) digest.update(outcome.digest);
+  console.log(`${outcomes.length} seeds, ${nodes} nodes, ${minutes} min of faults each: no invariant violated`);
+  const speed = Math.round(simulated / seconds);
+  console.log(`${Math.round(simulated)} simulated seconds in ${seconds.toFixed(1)} s: ${speed} per second`);
+  console.log(`digest of all traces: ${digest.digest("hex").slice(0, 16)}`);
+}
+
+function report(options: FuzzOptions): void {
+  const whole = fuzz(options, productionCore);
+  const smallest = shrunk(options, whole);
+  console.log(`seed ${options.seed}: ${smallest.violation?.message}`);
+  if (smallest.violation?.facts.stack) console.log(smallest.violation.facts.stack);
+  describeWorld(options);
+  console.log(
+    `${smallest.plan.length} of its ${whole.plan.length} faults are enough (times exclude the healing phases):`,
+  );
+  for (const fault of smallest.plan) console.log(`  ${describeFault(fault)}`);
+  for (const line of smallest.trace().slice(-LAST_LINES)) console.log(line);
+  console.log(`replay: npm run sim -- ${replayArguments(options, smallest.plan)} --trace`);
+}
+
+function shrunk(options: FuzzOptions, whole: FuzzResult): FuzzResult {
+  const rule = whole.violation?.rule ?? "";
+  const broken = (plan: readonly PlannedFault[]) => fuzz(options, productionCore, plan).violation?.rule;
+  const begun = whole.plan.filter(({ at }) => at <= whole.simulatedMs);
+  return fuzz(options, productionCore, shrink(begun, broken, rule, SHRINK_TRIES));
+}
+
+function describeWorld(options: FuzzOptions): void {
+  const { tokenMs, links, configuration } = fuzzWorld(options);
+  const { "no-quorum-policy": policy } = configuration.properties;
+  const levels = configuration.fencingTopology.length > 0 ? ", a fencing topology" : "";
+  console.log(`${options.nodes} nodes, token ${tokenMs} ms, links ${links}, no-quorum-policy ${policy}${levels}`);
+}
+
+function replayArguments(options: FuzzOptions, plan: readonly PlannedFault[]): string {
+  const { seed, nodes, minutes, tokenMs, links, quorum, forgetful, watchdog, leased } = options;
+  const only = plan.map((fault) => fault.number).join(",");
+  const pinned = [
+    ...(tokenMs === undefined ? [] : [`--token ${tokenMs}ms`]),
+    ...(links === undefined ? [] : [`--links ${links}`]),
+    ...(quorum === undefined ? [] : [`--quorum "${quorum}"`]),
+    ...(forgetful ? ["--forgetful"] : []),
+    ...(watchdog ? ["--watchdog"] : []),
+    ...(leased ? ["--leased"] : []),
+  ];
+  return [`--seed ${seed} --nodes ${nodes} --minutes ${minutes}`, ...pinned, `--only ${only || "none"}`].join(" ");
+}
+
+/** Runs one seed, optionally with only some of its faults. Returns the exit code: 1 for a violation, otherwise 0. */
+export function replay(options: FuzzOptions, only: readonly number[] | undefined, trace: boolean): number {
+  const plan = fuzzPlan(options).filter((fault) => only === undefined || only.includes(fault.number));
+  const result = fuzz(options, productionCore, plan);
+  describeWorld(options);
+  for (const fault of plan) console.log(describeFault(fault));
+  if (trace) for (const line of result.trace()) console.log(line);
+  console.log(`seed ${options.seed}: ${result.violation?.message ?? "no invariant violated"}`);
+  return result.violation ? 1 : 0;
+}

@@ -1,0 +1,97 @@
+/**
+ * Runs many seeds on worker threads.
+ *
+ * The result does not depend on the number of workers: outcomes are returned in seed order, and end with the first seed
+ * that violates an invariant.
+ */
+import { Worker } from "node:worker_threads";
+import type { FuzzOptions } from "./cluster.js";
+import { coreNamed } from "./mutants.js";
+import { type SeedOutcome, seedOutcome } from "./seed-outcome.js";
+
+export interface SeedRange {
+  readonly from: number;
+  readonly count: number;
+}
+
+export interface PoolOptions {
+  readonly workers: number;
+  /** `production`, or the name of a mutant. */
+  readonly core: string;
+  /** Only a violated rule with this prefix ends the search. By default any rule does. */
+  readonly rule?: string;
+  /** Called for each finished seed, in any order. */
+  readonly onDone?: (outcome: SeedOutcome) => void;
+}
+
+type Kind = Omit<FuzzOptions, "seed">;
+
+/** Returns the outcomes in seed order, up to and including the first matching violation. */
+export async function runSeeds(range: SeedRange, kind: Kind, options: PoolOptions): Promise<readonly SeedOutcome[]> {
+  const queue = new SeedQueue(range, options.rule ?? "");
+  const take = (outcome: SeedOutcome) => {
+    queue.done(outcome);
+    options.onDone?.(outcome);
+  };
+  coreNamed(options.core);
+  const threads = Math.min(options.workers, range.count);
+  if (threads <= 1) runHere(queue, kind, options.core, take);
+  else await Promise.all(Array.from({ length: threads }, () => runInThread(queue, kind, options.core, take)));
+  return queue.outcomes();
+}
+
+function runHere(queue: SeedQueue, kind: Kind, core: string, take: (outcome: SeedOutcome) => void): void {
+  for (let seed = queue.next(); seed !== undefined; seed = queue.next()) {
+    take(seedOutcome({ ...kind, seed }, coreNamed(core)));
+  }
+}
+
+function runInThread(
+  queue: SeedQueue,
+  kind: Kind,
+  core: string,
+  take: (outcome: SeedOutcome) => void,
+): Promise<unknown> {
+  const worker = new Worker(new URL("./seed-worker.js", import.meta.url), { workerData: { core } });
+  return new Promise((resolve, reject) => {
+    const goOn = () => {
+      const seed = queue.next();
+      if (seed === undefined) worker.terminate().then(resolve, reject);
+      else worker.postMessage({ ...kind, seed });
+    };
+    worker.on("error", reject);
+    worker.on("message", (outcome: SeedOutcome) => {
+      take(outcome);
+      goOn();
+    });
+    goOn();
+  });
+}
+
+/** Hands out seeds, but none above a seed that has failed. */
+class SeedQueue {
+  readonly #outcomes: SeedOutcome[] = [];
+  #next: number;
+  #last: number;
+
+  constructor(
+    { from, count }: SeedRange,
+    private readonly rule: string,
+  ) {
+    this.#next = from;
+    this.#last = from + count - 1;
+  }
+
+  next(): number | undefined {
+    return this.#next <= this.#last ? this.#next++ : undefined;
+  }
+
+  done(outcome: SeedOutcome): void {
+    this.#outcomes.push(outcome);
+    if (outcome.broken?.startsWith(this.rule)) this.#last = Math.min(this.#last, outcome.seed);
+  }
+
+  outcomes(): readonly SeedOutcome[] {
+    return this.#outcomes.filter(({ seed }) => seed <= this.#last).sort((a, b) => a.seed - b.seed);
+  }
+}

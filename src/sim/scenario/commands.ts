@@ -1,0 +1,87 @@
+/**
+ * Translates the few `crm` commands that scenarios use into requests. Unlike the real tools, it validates nothing
+ * against the cluster.
+ */
+import { SECRET_CHANGES } from "../../core/cib/secret-values.js";
+import type { Request } from "../../core/protocol/client-api.js";
+import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
+
+export function commandRequest(words: readonly string[]): Request {
+  const [level = "", command = "", first = "", second] = words;
+  const request = REQUESTS[`${level} ${command}`]?.(first, second, words.slice(2));
+  if (!request)
+    throw new RangeError(`unsupported command "${words.join(" ")}"; use one of: ${Object.keys(REQUESTS).join(", ")}`);
+  return request;
+}
+
+type Translate = (first: string, second: string | undefined, rest: readonly string[]) => Request;
+
+const REQUESTS: Readonly<Record<string, Translate>> = {
+  "node standby": (node) => nodeAttribute(node, { standby: "on" }),
+  "node online": (node) => nodeAttribute(node, { standby: "off" }),
+  "node fence": (node) => ({ kind: "fence", node }),
+  "node clearstate": (node) => ({ kind: "confirm-fenced", node }),
+  "fence tidy": (node) => ({ kind: "clear-fencing-history", ...(node && { node }) }),
+  "resource start": (resource) => targetRole(resource, "Started"),
+  "resource stop": (resource) => targetRole(resource, "Stopped"),
+  "resource promote": (resource) => targetRole(resource, "Promoted"),
+  "resource demote": (resource) => targetRole(resource, "Unpromoted"),
+  "resource restart": (resource) => ({ kind: "restart", resource }),
+  "resource move": (resource, to) => ({ kind: "move", resource, ...(to === undefined ? {} : { to }) }),
+  "resource secret": (resource, change, [, , name = "", value]) => changeSecret(resource, change, name, value),
+  "resource cleanup": (resource, node) => ({ kind: "cleanup", ...narrowed(resource, node) }),
+  "resource refresh": (resource, node) => ({ kind: "refresh", ...narrowed(resource, node) }),
+  "resource fail": (resource, node = "") => ({ kind: "fail", resource, node }),
+  "resource check": (resource) => ({ kind: "force-operation", resource, operation: "monitor" }),
+  "node votes": (node, votes) => changeLayout([{ kind: "node-votes", node, votes: Number(votes) }], `votes of ${node}`),
+  "node delete": (node, force) => changeLayout([{ kind: "remove-node", node }], `delete ${node}`, force === "-F"),
+  "cluster add": (node, addresses = "") =>
+    changeLayout([{ kind: "add-node", node, addresses: addresses.split(",") }], `add ${node}`),
+  "cluster quorum": (verb, _name, [, ...options]) => {
+    const isUnset = verb === "unset";
+    const [set, remove] = isUnset ? [{}, options] : [Object.fromEntries(options.map(assignment)), []];
+    return changeLayout([{ kind: "quorum", set, remove }], `quorum ${isUnset ? "without " : ""}${options.join(" ")}`);
+  },
+  "cluster rotate-key": (option) => ({
+    kind: "change-credentials",
+    change: { kind: "rotate-key", excludeOffline: option === "--exclude-offline" },
+    comment: "rotate the cluster key",
+  }),
+  "cluster cancel-wait": () => ({ kind: "cancel-wait-for-all" }),
+  "configure property": (_first, _second, rest) => ({
+    kind: "edit",
+    edit: { kind: "property", set: Object.fromEntries(rest.map(assignment)), remove: [] },
+    comment: `property ${rest.join(" ")}`,
+  }),
+};
+
+function changeLayout(edits: readonly MembershipEdit[], comment: string, force = false): Request {
+  return { kind: "change-membership", edits, force, comment };
+}
+
+function nodeAttribute(node: string, set: Readonly<Record<string, string>>): Request {
+  const comment = `node ${node} ${JSON.stringify(set)}`;
+  return { kind: "edit", edit: { kind: "node-attribute", node, set, remove: [] }, comment };
+}
+
+function targetRole(resource: string, role: string): Request {
+  const edit = { kind: "resource-meta", resource, set: { "target-role": role }, remove: [] } as const;
+  return { kind: "edit", edit, comment: `${resource} target-role ${role}` };
+}
+
+function changeSecret(resource: string, change: string | undefined, name: string, value?: string): Request {
+  const found = SECRET_CHANGES.find((each) => each === change);
+  if (!found) throw new RangeError(`secret: ${SECRET_CHANGES.join(", ")}`);
+  const comment = `${found} secret ${name} of ${resource}`;
+  return { kind: "change-secret", resource, name, change: found, comment, ...(value === undefined ? {} : { value }) };
+}
+
+function narrowed(resource: string, node: string | undefined): { readonly resource?: string; readonly node?: string } {
+  return { ...(resource === "" ? {} : { resource }), ...(node === undefined ? {} : { node }) };
+}
+
+function assignment(word: string): readonly [string, string] {
+  const at = word.indexOf("=");
+  if (at < 1) throw new RangeError(`${word}: NAME=VALUE`);
+  return [word.slice(0, at), word.slice(at + 1)];
+}

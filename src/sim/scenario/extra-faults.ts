@@ -1,0 +1,103 @@
+/**
+ * Replays a scenario with one or two extra faults, injected at moments when something happens in it. The output is
+ * ignored; only the invariants are checked.
+ *
+ * Scenarios reach corner cases that random faults hit once in many hours. This explores their neighbourhood.
+ */
+import type { Millis } from "../../core/model/duration.js";
+import type { NodeName } from "../../core/model/names.js";
+import { Violation, violationOf } from "../checks/violation.js";
+import type { Fault } from "../faults/fault.js";
+import { Faults } from "../faults/injector.js";
+import { type PlannedFault, splitAtRandom } from "../faults/plan.js";
+import type { NodeCore } from "../node-core.js";
+import { Random } from "../random.js";
+import { formatLogLine } from "../trace-log.js";
+import type { World } from "../world/world.js";
+import { readConfiguration } from "./configuration-text.js";
+import { Story } from "./scenario.js";
+import { parseScenario, type ScenarioStep } from "./syntax.js";
+import { runVerb } from "./verbs.js";
+
+export interface DisturbedStory {
+  readonly violation: Violation | undefined;
+  readonly faults: readonly PlannedFault[];
+  readonly trace: () => readonly string[];
+}
+
+/** How long the healed cluster keeps running: enough for pending fencing, boots and hung agents. */
+const WATCHED_MS: Millis = 120_000;
+const NODE_WIDTH = 8;
+
+/**
+ * Returns a function that runs the scenario with the extra faults of a seed, deterministically. Throws a Violation if
+ * the scenario violates an invariant without extra faults.
+ */
+export function disturbing<State>(text: string, core: NodeCore<State>): (seed: number) => DisturbedStory {
+  const steps = parseScenario(text);
+  const { world } = play(steps, new Story(core, true), []);
+  return (seed) => {
+    const faults = drawFaults(world, new Random(seed, "disturbed"));
+    const story = new Story(core, true);
+    const violation = violationOf(() => play(steps, story, faults));
+    return { violation, faults, trace: () => story.world.trace.map((line) => formatLogLine(line, 0, NODE_WIDTH)) };
+  };
+}
+
+function play<State>(
+  steps: readonly ScenarioStep[],
+  story: Story<State>,
+  planned: readonly PlannedFault[],
+): Story<State> {
+  let faults: Faults<State> | undefined;
+  for (const { verb, words, body } of steps) {
+    unlessImpossible(() => runVerb(story, verb, words, body, readConfiguration));
+    faults ??= begin(story.world, planned);
+  }
+  if (!faults || planned.length === 0) return story;
+  faults.healEverything();
+  faults.startEverything();
+  story.world.runFor(WATCHED_MS);
+  return story;
+}
+
+function begin<State>(world: World<State>, planned: readonly PlannedFault[]): Faults<State> {
+  const faults = new Faults(world);
+  for (const { at, lasts, fault } of planned) {
+    world.queue.at(at, () => faults.begin(fault));
+    world.queue.at(at + lasts, () => faults.end(fault));
+  }
+  return faults;
+}
+
+/** With extra faults, a step may be impossible, or the cluster may not become idle in time. Neither is a bug. */
+function unlessImpossible(step: () => void): void {
+  try {
+    step();
+  } catch (error) {
+    const isLate = error instanceof Violation && error.rule.startsWith("S5");
+    if (!isLate && !(error instanceof RangeError)) throw error;
+  }
+}
+
+function drawFaults<State>({ trace, options }: World<State>, random: Random): readonly PlannedFault[] {
+  const moments = [...new Set(trace.map(({ at }) => at))];
+  return Array.from({ length: 1 + random.integer(2) }, (_, number) => ({
+    number,
+    at: random.pick(moments) + random.between(0, random.chance(0.5) ? 10 : 300),
+    lasts: random.between(0.3, random.chance(0.5) ? 2 : 10) * options.tokenMs,
+    fault: drawFault(options.nodes, random),
+  }));
+}
+
+/** Mostly partitions, which interrupt the scenario's operation and leave the two sides with different knowledge. */
+function drawFault(nodes: readonly NodeName[], random: Random): Fault {
+  const node = random.pick(nodes);
+  const others: readonly Fault[] = [
+    { kind: "daemon-killed", node },
+    { kind: "frozen", node },
+    { kind: "power-cut", node },
+    { kind: "clean-stop", node },
+  ];
+  return random.chance(0.6) ? { kind: "partition", groups: splitAtRandom(nodes, random) } : random.pick(others);
+}

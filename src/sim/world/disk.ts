@@ -1,0 +1,194 @@
+/**
+ * A simulated disk. Synced writes are durable; a crash keeps a random prefix of the writes in flight.
+ *
+ * Writes are serialized, except journal writes, which delay no others. `wipe`, `restore` and `damage` produce the state
+ * that the real store would read from an empty disk, a restored backup or a damaged file.
+ */
+
+import type { Revision } from "../../core/cib/revision.js";
+import { KEPT_ENTRIES, newEntries, withEntries } from "../../core/journal/entries.js";
+import type { JournalEntry } from "../../core/journal/entry.js";
+import type { Millis } from "../../core/model/duration.js";
+import { assertNever } from "../../core/model/invariant.js";
+import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
+import type { EventQueue } from "../event-queue.js";
+import type { Random } from "../random.js";
+
+type QueuedRecord = Exclude<DiskRecord, { kind: "journal" }>;
+
+interface Write {
+  readonly record: QueuedRecord;
+  readonly done: (error?: string) => void;
+}
+
+interface JournalWrite {
+  readonly entries: readonly JournalEntry[];
+  /** When the write became durable. */
+  readonly at: Millis;
+}
+
+interface Snapshot {
+  readonly at: Millis;
+  readonly state: DiskState;
+}
+
+/** The promised epoch, or the revision history from some revision on. */
+export type DamagedFile = "epoch" | "history";
+
+const SYNC_MS = 2;
+const EMPTY: DiskState = { epoch: 0, storageHealth: "empty", revisions: [] };
+
+export class Disk {
+  #state: DiskState = EMPTY;
+  /** All earlier states, for `restore`. */
+  #past: Snapshot[] = [{ at: 0, state: EMPTY }];
+  #incarnation = 0;
+  #writes: Write[] = [];
+  #journal: JournalWrite[] = [];
+  /** The number of journal writes in flight. A crash discards them. */
+  #journalWrites = 0;
+  #crashes = 0;
+  full = false;
+  /** The duration of one sync. */
+  syncMs: Millis = SYNC_MS;
+
+  constructor(
+    private readonly queue: EventQueue,
+    private readonly random: Random,
+  ) {}
+
+  /** The state that a daemon reads at startup. */
+  get state(): DiskState {
+    const written = this.#journal.flatMap(({ entries }) => entries);
+    const journal = withEntries([], newEntries([], written));
+    return journal.length === 0 ? this.#state : { ...this.#state, journal };
+  }
+
+  get revisions(): readonly Revision[] {
+    return this.#state.revisions;
+  }
+
+  get busy(): boolean {
+    return this.#writes.length > 0 || this.#journalWrites > 0;
+  }
+
+  mend(): void {
+    this.full = false;
+    this.syncMs = SYNC_MS;
+  }
+
+  /** Sets the initial state, with no earlier one to restore. */
+  preload(state: DiskState): void {
+    this.#past = [];
+    this.#become(state);
+  }
+
+  /** The incarnation of a daemon that starts now: above every earlier one on this disk, and at least the wall time. */
+  nextIncarnation(wallMs: Millis): number {
+    this.#incarnation = Math.max(this.#incarnation + 1, wallMs);
+    return this.#incarnation;
+  }
+
+  persist(record: DiskRecord, done: (error?: string) => void): void {
+    if (record.kind === "journal") {
+      this.#appendToJournal(record.entries, done);
+      return;
+    }
+    this.#writes.push({ record, done });
+    if (this.#writes.length === 1) this.#sync();
+  }
+
+  /** The writer has died. A random prefix of its pending writes becomes durable, and no callback runs. */
+  crash(): void {
+    const kept = this.full ? 0 : this.random.integer(this.#writes.length + 1);
+    for (const write of this.#writes.slice(0, kept)) this.#apply(write.record);
+    this.#writes = [];
+    this.#journalWrites = 0;
+    this.#crashes++;
+  }
+
+  // --- faults, injected while no daemon runs
+
+  loseEverything(): void {
+    this.#incarnation = 0;
+    this.#journal = [];
+    this.#become(EMPTY);
+  }
+
+  /** Restores a backup of the given age. */
+  restore(ageMs: Millis): void {
+    const then = this.queue.now - ageMs;
+    this.#incarnation = 0;
+    this.#journal = this.#journal.filter(({ at }) => at <= then);
+    this.#become((this.#past.findLast(({ at }) => at <= then) ?? this.#past[0])?.state ?? EMPTY);
+  }
+
+  /** A damaged epoch falls back to the newest epoch in the history. Revisions after a damaged one are lost. */
+  damage(file: DamagedFile): void {
+    const { epoch, revisions } = this.#state;
+    const memory = this.#state.storageHealth === "empty" ? ("empty" as const) : ("damaged" as const);
+    const damaged = { storageHealth: memory, damage: [`${file} is damaged`] };
+    switch (file) {
+      case "epoch":
+        this.#become({ ...damaged, epoch: Math.max(0, ...revisions.map(({ version }) => version.epoch)), revisions });
+        return;
+      case "history":
+        this.#become({ ...damaged, epoch, revisions: revisions.slice(0, this.random.integer(revisions.length)) });
+        return;
+      default:
+        assertNever(file);
+    }
+  }
+
+  #appendToJournal(entries: readonly JournalEntry[], done: (error?: string) => void): void {
+    const crashes = this.#crashes;
+    this.#journalWrites++;
+    this.queue.after(this.syncMs, () => {
+      if (crashes !== this.#crashes) return;
+      this.#journalWrites--;
+      if (this.full) return done("no space left on device");
+      this.#journal.push({ entries, at: this.queue.now });
+      if (this.#journal.length > KEPT_ENTRIES) this.#journal.shift();
+      done();
+    });
+  }
+
+  #sync(): void {
+    const write = this.#writes[0];
+    if (!write) return;
+    this.queue.after(this.syncMs, () => {
+      if (this.#writes[0] !== write) return;
+      this.#writes.shift();
+      this.#sync();
+      if (this.full) return write.done("no space left on device");
+      this.#apply(write.record);
+      write.done();
+    });
+  }
+
+  #apply(record: QueuedRecord): void {
+    const { epoch, revisions } = this.#state;
+    const { damage: _, ...sound } = this.#state;
+    switch (record.kind) {
+      case "epoch":
+        this.#become({ ...this.#state, epoch: Math.max(epoch, record.epoch) });
+        return;
+      case "incarnation":
+        this.#incarnation = Math.max(this.#incarnation, record.incarnation);
+        return;
+      case "revision":
+        this.#become({ ...this.#state, revisions: [...revisions, record.revision] });
+        return;
+      case "recovered":
+        this.#become({ ...sound, storageHealth: "intact" });
+        return;
+      default:
+        assertNever(record);
+    }
+  }
+
+  #become(state: DiskState): void {
+    this.#state = state;
+    this.#past.push({ at: this.queue.now, state });
+  }
+}

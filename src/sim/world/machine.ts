@@ -1,0 +1,176 @@
+/**
+ * A simulated machine: power, a disk, clocks, resources, and at most one daemon.
+ *
+ * A power cut loses everything but the disk. Killing the daemon leaves the resources running. A frozen daemon receives
+ * its inputs late and in order, up to the size of a socket buffer. A daemon with a slow event loop processes one input
+ * every `lagMs`.
+ */
+
+import type { AttemptResult } from "../../core/client/retry.js";
+import type { Millis } from "../../core/model/duration.js";
+import type { NodeName } from "../../core/model/names.js";
+import type { Now } from "../../core/model/step.js";
+import type { NodeInput } from "../../core/protocol/host-io.js";
+import { type EventQueue, onGrid } from "../event-queue.js";
+import type { Disk } from "./disk.js";
+import { Gate, type HangingPart } from "./gate.js";
+import type { Endpoint } from "./network.js";
+import type { Resources } from "./resources.js";
+import type { Watchdog } from "./watchdog.js";
+
+/** Some 270 small datagrams fill the 208 KiB that Linux gives a UDP socket; the later ones are dropped. */
+const BUFFERED_HEARTBEATS = 270;
+/** 2025-01-01T00:00:00Z, the wall time at which every simulation starts. */
+export const WORLD_BEGAN = 1_735_689_600_000;
+
+export class Daemon<State> implements Endpoint {
+  fate: Endpoint["fate"] = "running";
+  frozen = false;
+  /** The time that a slow event loop takes per input. */
+  lagMs: Millis = 0;
+  /** Whether the slow event loop is processing an input. */
+  atWork = false;
+  /** The timer has fired, but the slow event loop has not handled it yet. */
+  timerDue = false;
+  /** A shutdown was requested, so the service manager does not restart the daemon. */
+  leaving = false;
+  /** When the timer fires, in world time. */
+  timerAt: Millis = Number.POSITIVE_INFINITY;
+  /** Pending client requests by id. */
+  readonly requests = new Map<number, (result: AttemptResult) => void>();
+  /** Pending requests of resource agents by id. */
+  readonly agentRequests = new Map<number, () => void>();
+  readonly gates: Readonly<Record<HangingPart, Gate>> = {
+    disk: new Gate(),
+    executor: new Gate(),
+    messages: new Gate(),
+  };
+  /** The links to each peer, as last chosen by the core. */
+  readonly routes = new Map<NodeName, readonly number[]>();
+  #waiting: NodeInput[] = [];
+  #bufferedHeartbeats = 0;
+  readonly #everyLink: readonly number[];
+
+  constructor(
+    readonly node: NodeName,
+    readonly incarnation: number,
+    public state: State,
+    linkCount: number,
+  ) {
+    this.#everyLink = Array.from({ length: linkCount }, (_, number) => number);
+  }
+
+  route(peer: NodeName): readonly number[] {
+    return this.routes.get(peer) ?? this.#everyLink;
+  }
+
+  /** Queues an input that the daemon cannot process now. */
+  buffer(input: NodeInput): void {
+    if (input.kind === "time") {
+      this.timerDue = true;
+      return;
+    }
+    if (input.kind === "heartbeat") {
+      if (this.#bufferedHeartbeats >= BUFFERED_HEARTBEATS) return;
+      this.#bufferedHeartbeats++;
+    }
+    this.#waiting.push(input);
+  }
+
+  get isBehind(): boolean {
+    return this.timerDue || this.#waiting.length > 0;
+  }
+
+  /** A due timer comes before other inputs. */
+  takeNext(): NodeInput | undefined {
+    if (this.timerDue) {
+      this.timerDue = false;
+      return { kind: "time" };
+    }
+    const input = this.#waiting.shift();
+    if (input?.kind === "heartbeat") this.#bufferedHeartbeats--;
+    return input;
+  }
+
+  drain(): readonly NodeInput[] {
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    this.#bufferedHeartbeats = 0;
+    this.timerDue = false;
+    return waiting;
+  }
+}
+
+export class Machine<State> {
+  daemon: Daemon<State> | undefined;
+  /** Incremented on every power change, to invalidate the events scheduled before it. */
+  powerCycle = 0;
+  powered = false;
+  poweredSince: Millis = 0;
+  /** The numbers of the links whose interface is down. */
+  noCarrier: readonly number[] = [];
+  /** The machine's wall clock minus the world's. */
+  wallOffsetMs: Millis = 0;
+  watchdog: Watchdog | undefined;
+  /** True if no daemon has run since boot, or the last one exited with no resource running. */
+  emptied = true;
+  #clockRate = 1;
+  /** The monotonic clock showed `#monoThen` at world time `#monoSince`. */
+  #monoSince: Millis = 0;
+  #monoThen: Millis = 0;
+
+  constructor(
+    readonly name: NodeName,
+    private readonly queue: EventQueue,
+    readonly disk: Disk,
+    readonly resources: Resources,
+    /** The monotonic clock at power-on. It differs per machine, to expose code that compares two such clocks. */
+    private readonly monoAtBoot: Millis,
+  ) {}
+
+  switchOn(): void {
+    this.powered = true;
+    this.poweredSince = this.queue.now;
+    this.emptied = true;
+    this.watchdog?.disarm();
+    this.powerCycle++;
+    this.#monoSince = this.queue.now;
+    this.#monoThen = this.monoAtBoot;
+  }
+
+  switchOff(): void {
+    this.powered = false;
+    this.powerCycle++;
+    this.resources.powerCut();
+    this.disk.crash();
+  }
+
+  /** The speed of the monotonic clock from now on; 1 is exact. */
+  set clockRate(rate: number) {
+    this.#monoThen = this.#monoNow();
+    this.#monoSince = this.queue.now;
+    this.#clockRate = rate;
+  }
+
+  clocks(): Now {
+    return { mono: this.#monoNow(), wall: this.wall };
+  }
+
+  get wall(): Millis {
+    return Math.floor(WORLD_BEGAN + this.queue.now + this.wallOffsetMs);
+  }
+
+  /** Resets the wall clock to 1970, as with a dead RTC battery. */
+  resetWallClock(): void {
+    this.wallOffsetMs = -(WORLD_BEGAN + this.queue.now);
+  }
+
+  /** Converts a reading of this machine's monotonic clock to world time. */
+  worldTime(mono: Millis): Millis {
+    return Math.max(this.queue.now, onGrid(this.#monoSince + (mono - this.#monoThen) / this.#clockRate));
+  }
+
+  #monoNow(): Millis {
+    return this.#monoThen + onGrid((this.queue.now - this.#monoSince) * this.#clockRate);
+  }
+}

@@ -1,0 +1,272 @@
+/**
+ * The simulated network: datagrams that can be lost, duplicated and reordered, and ordered sessions (TCP connections).
+ *
+ * Two nodes are joined by one or more links, numbered from 0. Each direction of each link has its own faults. A session
+ * uses the link that the dialing node prefers, and needs both directions. While that link is cut, the session waits
+ * until the link is repaired or the core changes the route. Packet loss only delays a session.
+ *
+ * A session ends with either of its daemons. After a kill, a random prefix of the messages in flight still arrives.
+ * After a clean exit, all of them arrive, as with a closed socket.
+ */
+import type { Millis } from "../../core/model/duration.js";
+import { compareNames, type NodeName } from "../../core/model/names.js";
+import type { EventQueue } from "../event-queue.js";
+import type { Random } from "../random.js";
+
+export const TCP_CONDITIONS = ["open", "drop", "reset", "mtu"] as const;
+export type TcpCondition = (typeof TCP_CONDITIONS)[number];
+
+/** One direction of one link between two nodes. */
+export interface Link {
+  cut: boolean;
+  /** Faults that spare heartbeats. `mtu` drops large packets, which include every hello and keepalive. */
+  tcp: TcpCondition;
+  /** 0 to 1. */
+  loss: number;
+  /** 0 to 1. */
+  duplication: number;
+  delayMs: Millis;
+  /** Each datagram is delayed by a further random time up to this, which reorders datagrams. */
+  jitterMs: Millis;
+}
+
+/** A daemon, as the network sees it. */
+export interface Endpoint {
+  readonly node: NodeName;
+  readonly fate: "running" | "exited" | "killed";
+  /** The links that the session with a peer may use, best first. */
+  route(peer: NodeName): readonly number[];
+}
+
+interface Parcel {
+  readonly readyAt: Millis;
+  readonly deliver: () => void;
+}
+
+/** The messages in flight from one daemon to another. */
+interface Session {
+  readonly from: Endpoint;
+  readonly to: Endpoint;
+  readonly parcels: Parcel[];
+  /** Delivers the close of the connection after the last message, if the sender was killed. */
+  hangUp?: () => void;
+  scheduled: boolean;
+}
+
+/** One direction of the connection between two daemons. */
+interface Stream {
+  keepalives: number;
+  keepaliveAt: Millis;
+  /** Since when TCP has not worked on the preferred link. */
+  brokenSince?: Millis;
+}
+
+/** The daemon replaces a silent connection after this many tokens. */
+const RECONNECT_TOKENS = 3;
+
+/** The delay that a lost segment causes: about Linux's minimum retransmission timeout. */
+const RETRANSMISSION_MS = 200;
+const HEALTHY: Link = { cut: false, tcp: "open", loss: 0, duplication: 0, delayMs: 0.25, jitterMs: 0.25 };
+
+export class Network {
+  /** Indexed by sender, receiver and link number. */
+  readonly #links: ReadonlyMap<NodeName, ReadonlyMap<NodeName, readonly Link[]>>;
+  readonly #sessions = new Map<Endpoint, Map<Endpoint, Session>>();
+  readonly #streams = new WeakMap<Endpoint, WeakMap<Endpoint, Stream>>();
+
+  constructor(
+    private readonly queue: EventQueue,
+    private readonly random: Random,
+    nodes: readonly NodeName[],
+    readonly linkCount = 1,
+    private readonly tokenMs: Millis = 1000,
+  ) {
+    const links = () => Array.from({ length: linkCount }, () => ({ ...HEALTHY }));
+    const others = (from: NodeName) => nodes.filter((to) => to !== from);
+    this.#links = new Map(nodes.map((from) => [from, new Map(others(from).map((to) => [to, links()]))]));
+  }
+
+  /** All links in one direction between two nodes. */
+  links(from: NodeName, to: NodeName): readonly Link[] {
+    const links = this.#links.get(from)?.get(to);
+    if (!links) throw new RangeError(`no link from ${from} to ${to}`);
+    return links;
+  }
+
+  link(from: NodeName, to: NodeName, number = 0): Link {
+    const link = this.links(from, to)[number];
+    if (!link) throw new RangeError(`no link ${number} from ${from} to ${to}: there are 0 to ${this.linkCount - 1}`);
+    return link;
+  }
+
+  /** Both directions of one link between the node and every peer. */
+  interfaceLinks(node: NodeName, number: number): readonly Link[] {
+    const others = [...(this.#links.get(node)?.keys() ?? [])];
+    return others.flatMap((other) => [this.link(node, other, number), this.link(other, node, number)]);
+  }
+
+  /** Cuts every link between two nodes of different groups, both ways, and no other. */
+  partition(groups: readonly (readonly NodeName[])[]): void {
+    const groupOf = new Map(groups.flatMap((group, index) => group.map((node) => [node, index] as const)));
+    for (const [from, peers] of this.#links) {
+      for (const [to, links] of peers) {
+        for (const link of links) link.cut = groupOf.get(from) !== groupOf.get(to);
+      }
+    }
+    this.resume();
+  }
+
+  /** Repairs all links. */
+  heal(): void {
+    this.reset();
+    this.resume();
+  }
+
+  /** Like `heal`, but leaves the sessions waiting. The caller applies new faults and then calls `resume`. */
+  reset(): void {
+    for (const peers of this.#links.values()) {
+      for (const links of peers.values()) for (const link of links) Object.assign(link, HEALTHY);
+    }
+  }
+
+  /** Resumes the waiting sessions. Must be called after a link is repaired or a route changes. */
+  resume(): void {
+    for (const sessions of this.#sessions.values()) {
+      for (const session of sessions.values()) this.#pump(session);
+    }
+  }
+
+  datagram(from: NodeName, to: NodeName, number: number, deliver: () => void): void {
+    const link = this.link(from, to, number);
+    if (link.cut || this.random.chance(link.loss)) return;
+    this.#fly(link, deliver);
+    if (this.random.chance(link.duplication)) this.#fly(link, deliver);
+  }
+
+  /** How many keepalives have arrived, one per token while the connection works. Computed on demand, without events. */
+  keepalives(from: Endpoint, to: Endpoint): number {
+    const stream = this.#stream(from, to);
+    if (this.#carrier(from, to) === undefined || this.queue.now < stream.keepaliveAt) return stream.keepalives;
+    stream.keepaliveAt = this.queue.now + this.tokenMs;
+    return ++stream.keepalives;
+  }
+
+  #stream(from: Endpoint, to: Endpoint): Stream {
+    const known = this.#streams.get(from)?.get(to);
+    if (known) return known;
+    const stream: Stream = { keepalives: 0, keepaliveAt: 0 };
+    this.#streams.set(from, (this.#streams.get(from) ?? new WeakMap()).set(to, stream));
+    return stream;
+  }
+
+  /** Ordered and at most once; `deliver` is called only while the receiver still runs. */
+  message(from: Endpoint, to: Endpoint, deliver: () => void): void {
+    if (to.fate !== "running") return;
+    this.#post(this.#session(from, to), deliver);
+  }
+
+  /**
+   * The kernel closes the connections of a killed daemon. Each reachable peer is notified after the messages already in
+   * flight. Must be called before `end`.
+   */
+  hangUp<Peer extends Endpoint>(endpoint: Endpoint, peers: readonly Peer[], tell: (peer: Peer) => void): void {
+    for (const peer of peers) this.#session(endpoint, peer).hangUp = () => tell(peer);
+  }
+
+  /** Ends the sessions of a daemon that has just exited or was killed. */
+  end(endpoint: Endpoint): void {
+    for (const [from, sessions] of this.#sessions) {
+      for (const [to, session] of sessions) {
+        if (from === endpoint) this.#bequeath(session);
+        if (to === endpoint) session.parcels.length = 0;
+      }
+      sessions.delete(endpoint);
+    }
+    this.#sessions.delete(endpoint);
+  }
+
+  /** Delivers a dead daemon's messages: all of them after a clean exit, a random prefix after a kill. */
+  #bequeath(session: Session): void {
+    if (this.#waits(session)) {
+      session.parcels.length = 0;
+      return;
+    }
+    if (session.from.fate === "killed") session.parcels.length = this.random.integer(session.parcels.length + 1);
+    if (session.hangUp) this.#post(session, session.hangUp);
+  }
+
+  #post(session: Session, deliver: () => void): void {
+    const { from, to } = session;
+    const link = this.link(from.node, to.node, this.#carrier(from, to) ?? 0);
+    const late = this.random.chance(link.loss) ? RETRANSMISSION_MS : 0;
+    session.parcels.push({ readyAt: this.queue.now + this.#transit(link) + late, deliver });
+    this.#pump(session);
+  }
+
+  #session(from: Endpoint, to: Endpoint): Session {
+    const known = this.#sessions.get(from)?.get(to);
+    if (known) return known;
+    const session: Session = { from, to, parcels: [], scheduled: false };
+    const sessions = this.#sessions.get(from) ?? new Map<Endpoint, Session>();
+    this.#sessions.set(from, sessions.set(to, session));
+    return session;
+  }
+
+  #pump(session: Session): void {
+    const head = session.parcels[0];
+    if (!head || session.scheduled || this.#waits(session)) return;
+    session.scheduled = true;
+    this.queue.at(head.readyAt, () => this.#arrive(session));
+  }
+
+  #arrive(session: Session): void {
+    session.scheduled = false;
+    if (session.to.fate !== "running" || this.#waits(session)) return;
+    session.parcels.shift()?.deliver();
+    this.#pump(session);
+  }
+
+  #waits({ from, to }: Session): boolean {
+    return this.#carrier(from, to) === undefined;
+  }
+
+  /**
+   * The link that a session uses: the preferred link of the dialer (the node whose name sorts first), or none while
+   * that link is cut. If only TCP fails on it, the dialer tries the other links.
+   */
+  #carrier(from: Endpoint, to: Endpoint): number | undefined {
+    const [dialer, dialled] = compareNames(from.node, to.node) < 0 ? [from, to] : [to, from];
+    const route = dialer.route(dialled.node);
+    const [best = 0] = route;
+    const ends = (number: number) =>
+      [this.link(from.node, to.node, number), this.link(to.node, from.node, number)] as const;
+    const works = (number: number) => ends(number).every(({ cut, tcp }) => !cut && tcp === "open");
+    const [out, back] = ends(best);
+    if (out.cut || back.cut) return undefined;
+    const stream = this.#stream(from, to);
+    if (out.tcp === "open" && back.tcp === "open") {
+      stream.brokenSince = undefined;
+      return best;
+    }
+    if (out.tcp === "reset" || back.tcp === "reset" || this.#hasTimedOut(stream)) return route.find(works);
+    // TCP's acknowledgements are small, so an established connection still works towards an MTU black hole.
+    return out.tcp === "open" && back.tcp === "mtu" && stream.keepalives > 0 ? best : undefined;
+  }
+
+  #hasTimedOut(stream: Stream): boolean {
+    const timeoutMs = RECONNECT_TOKENS * this.tokenMs;
+    if (stream.brokenSince === undefined) {
+      stream.brokenSince = this.queue.now;
+      this.queue.after(timeoutMs, () => this.resume());
+    }
+    return this.queue.now >= stream.brokenSince + timeoutMs;
+  }
+
+  #fly(link: Link, deliver: () => void): void {
+    this.queue.after(this.#transit(link), deliver);
+  }
+
+  #transit(link: Link): Millis {
+    return link.delayMs + this.random.between(0, link.jitterMs);
+  }
+}

@@ -1,0 +1,339 @@
+/**
+ * The true state of the resources on one machine, and the simulated agents that act on them.
+ *
+ * An instance counts as active from the beginning of its start until a stop succeeds or the power is cut, because an
+ * agent may take its address at any point of the start. Likewise, it counts as promoted from the beginning of a
+ * promotion until a demotion or stop succeeds. The operations of one resource run in sequence, and are killed with
+ * their daemon.
+ *
+ * Agents of type `Reloadable` support reload. Agents of type `Stateful` set a promotion score through their daemon, and
+ * exit when the daemon has answered.
+ *
+ * A migrating resource runs on the target from the end of `migrate_to`, like a virtual machine. A leased address
+ * follows the `vip` agent instead: `migrate_to` releases it and `migrate_from` adds it on the target.
+ */
+
+import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import type { Millis } from "../../core/model/duration.js";
+import type { NodeName, ResourceId } from "../../core/model/names.js";
+import { describeExitCode, type ExitCode, OcfRc } from "../../core/model/ocf.js";
+import type { OperationResult } from "../../core/protocol/host-io.js";
+import type { EventQueue } from "../event-queue.js";
+
+export type Activity = "starting" | "started" | "stopping";
+
+/** An injected fault of a resource agent. */
+export interface Misbehaviour {
+  readonly resource: ResourceId;
+  readonly operation: string;
+  /** By default, all nodes. */
+  readonly node?: NodeName;
+  /** The number of operations that are still affected. */
+  times: number;
+  readonly how:
+    | { readonly kind: "fails"; readonly rc: ExitCode; readonly leavesRunning: boolean }
+    | { readonly kind: "hangs"; readonly leavesRunning: boolean }
+    /** Performs the operation, but returns `rc`. */
+    | { readonly kind: "lies"; readonly rc: ExitCode }
+    | { readonly kind: "slow"; readonly takesMs: Millis };
+}
+
+interface Job {
+  readonly spec: OperationSpec;
+  readonly askedAt: Millis;
+  readonly done: (result: OperationResult) => void;
+  begunAt?: Millis;
+}
+
+/** The duration of each operation without faults. */
+const TAKES_MS: Readonly<Record<string, Millis>> = { start: 100, stop: 50, monitor: 10 };
+const OTHERS_TAKE_MS = 30;
+
+/** Measured: the kernel removes an address with a lifetime of 1 s after 1.01 to 1.04 s. */
+const KERNEL_LATE_MS = 50;
+
+const ONLY_LOOKING: readonly string[] = ["monitor", "notify"];
+
+const STATEFUL = "Stateful";
+/** Can reload all its parameters except `file`. */
+const RELOADABLE = "Reloadable";
+
+/** The callbacks through which agents affect the rest of the world. */
+export interface Surroundings {
+  /** An instance has just become active. */
+  readonly becameActive: (resource: ResourceId) => void;
+  /** A promotion has just begun. */
+  readonly becamePromoted: (resource: ResourceId) => void;
+  /**
+   * The lease of an address has expired. `wasActive` is false if the address was already gone, as after a power cut.
+   */
+  readonly ranOut: (resource: ResourceId, wasHere: boolean) => void;
+  /**
+   * Moves a running instance to `target`. Returns false if the target has been without power at any time after `since`.
+   */
+  readonly handOver: (resource: ResourceId, target: NodeName, since: Millis) => boolean;
+  /** Sets or deletes a node attribute. `answered` is called when the daemon has answered or exited. */
+  readonly setAttribute: (name: string, value: string | undefined, answered: () => void) => void;
+}
+
+export class Resources {
+  readonly #active = new Map<ResourceId, Activity>();
+  readonly #promoted = new Set<ResourceId>();
+  readonly #jobs = new Map<ResourceId, Job[]>();
+  readonly #notifications: string[] = [];
+  /** When the kernel removes each leased address. */
+  readonly #leases = new Map<ResourceId, Millis>();
+
+  constructor(
+    private readonly queue: EventQueue,
+    private readonly node: NodeName,
+    private readonly misbehaviours: Misbehaviour[],
+    private readonly surroundings: Surroundings,
+  ) {}
+
+  get active(): ReadonlyMap<ResourceId, Activity> {
+    return this.#active;
+  }
+
+  /** Returns and clears the clone notifications received, each as `RESOURCE TYPE-OPERATION NAME=VALUE...`. */
+  takeNotifications(): readonly string[] {
+    return this.#notifications.splice(0);
+  }
+
+  get promoted(): ReadonlySet<ResourceId> {
+    return this.#promoted;
+  }
+
+  /** Whether a non-recurring operation is running or queued. */
+  get busy(): boolean {
+    for (const jobs of this.#jobs.values()) if (jobs.some((job) => job.spec.interval === 0)) return true;
+    return false;
+  }
+
+  run(spec: OperationSpec, done: (result: OperationResult) => void): void {
+    const jobs = this.#jobs.get(spec.resource) ?? [];
+    this.#jobs.set(spec.resource, jobs);
+    jobs.push({ spec, askedAt: this.queue.now, done });
+    if (jobs.length === 1) this.#begin(jobs);
+  }
+
+  /** Sets the kernel's lifetime of a leased address: 0 removes it, and Infinity makes it permanent. */
+  lease(resource: ResourceId, seconds: number): void {
+    if (!this.#active.has(resource)) return;
+    const until = this.queue.now + seconds * 1000 + (seconds > 0 ? KERNEL_LATE_MS : 0);
+    this.#leases.set(resource, until);
+    if (Number.isFinite(until)) this.queue.at(until, () => this.#endLease(resource, until));
+  }
+
+  #endLease(resource: ResourceId, until: Millis): void {
+    if (this.#leases.get(resource) !== until) return;
+    this.#leases.delete(resource);
+    this.surroundings.ranOut(resource, this.kill(resource));
+  }
+
+  /** Ends an instance without an operation. Returns false if it was not active. */
+  kill(resource: ResourceId): boolean {
+    this.#promoted.delete(resource);
+    return this.#active.delete(resource);
+  }
+
+  /** Kills the running agents, as when the daemon dies. `hadFinished` decides whether an agent's work took effect. */
+  cutShort(hadDone: () => boolean): void {
+    for (const [job] of [...this.#jobs.values()]) {
+      if (job?.begunAt === undefined || ONLY_LOOKING.includes(job.spec.operation)) continue;
+      if (hadDone()) this.#work(job);
+      else this.#undone(job.spec, false);
+    }
+    this.#jobs.clear();
+  }
+
+  powerCut(): void {
+    for (const [job] of this.#jobs.values())
+      if (job && isLeased(job.spec) && isArrival(job.spec)) this.lease(job.spec.resource, 1);
+    this.#jobs.clear();
+    this.#active.clear();
+    this.#promoted.clear();
+  }
+
+  #begin(jobs: Job[]): void {
+    const job = jobs[0];
+    if (!job) return;
+    job.begunAt = this.queue.now;
+    const { spec } = job;
+    const how = this.#misbehaviour(spec);
+    if (isArrival(spec) && !this.#active.has(spec.resource)) this.#set(spec.resource, "starting");
+    if (spec.operation === "stop" && this.#active.has(spec.resource)) this.#set(spec.resource, "stopping");
+    if (spec.operation === "promote" && this.#active.has(spec.resource)) this.#beginPromotion(spec.resource);
+    const workMs = how?.kind === "slow" ? how.takesMs : (TAKES_MS[spec.operation] ?? OTHERS_TAKE_MS);
+    const killed = how?.kind === "hangs" || workMs > spec.timeoutMs;
+    const beganAt = this.queue.now;
+    this.queue.after(killed ? spec.timeoutMs : workMs, () => {
+      if (this.#jobs.get(spec.resource)?.[0] !== job) return;
+      const answer = killed ? this.#killed(spec, how) : this.#finish(job, how);
+      const end = () => {
+        const mine = this.#jobs.get(spec.resource);
+        if (mine?.[0] !== job) return;
+        mine.shift();
+        this.#begin(mine);
+        const times = { execMs: this.queue.now - beganAt, queueMs: beganAt - job.askedAt };
+        const reloadable = spec.agent.type === RELOADABLE ? { restartNames: ["file"] } : {};
+        job.done({ ...answer, ...times, ...reloadable });
+      };
+      const worth = spec.agent.type === STATEFUL && !killed ? this.#worth(spec) : undefined;
+      if (worth) this.surroundings.setAttribute(`master-${spec.resource}`, worth.score, end);
+      else end();
+    });
+  }
+
+  /**
+   * The promotion score that the agent sets after an operation. A stop deletes it; a probe of a stopped instance leaves
+   * it alone.
+   */
+  #worth({ resource, operation }: OperationSpec): { readonly score: string | undefined } | undefined {
+    if (operation === "stop") return { score: undefined };
+    if (!this.#active.has(resource)) return undefined;
+    return { score: this.#promoted.has(resource) ? "10" : "5" };
+  }
+
+  #killed(spec: OperationSpec, how: Misbehaviour["how"] | undefined): Answer {
+    this.#undone(spec, how?.kind === "hangs" && how.leavesRunning);
+    return { kind: "timed-out", rc: OcfRc.error, exitReason: `killed after ${spec.timeoutMs} ms` };
+  }
+
+  #finish(job: Job, how: Misbehaviour["how"] | undefined): Answer {
+    if (how?.kind === "fails") {
+      this.#undone(job.spec, how.leavesRunning);
+      return exited(how.rc);
+    }
+    const rc = this.#work(job);
+    return exited(how?.kind === "lies" ? how.rc : rc);
+  }
+
+  #undone(spec: OperationSpec, leavesRunning: boolean): void {
+    if (isArrival(spec)) this.#settleStart(spec, leavesRunning);
+    if (spec.operation === "promote") this.#settlePromotion(spec, leavesRunning);
+    if (spec.operation === "stop") this.#stillRuns(spec.resource);
+  }
+
+  #work({ spec, begunAt = this.queue.now }: Job): ExitCode {
+    const { operation, resource } = spec;
+    if (isArrival(spec)) return this.#arrive(spec);
+    switch (operation) {
+      case "stop":
+        this.kill(resource);
+        return OcfRc.ok;
+      case "monitor":
+        return this.#look(resource);
+      case "promote":
+        return this.#active.has(resource) ? OcfRc.ok : OcfRc.notRunning;
+      case "demote":
+        this.#promoted.delete(resource);
+        return this.#active.has(resource) ? OcfRc.ok : OcfRc.notRunning;
+      case "notify":
+        this.#notifications.push(notificationText(spec));
+        return OcfRc.ok;
+      case "migrate_to":
+        return this.#migrate(spec, begunAt);
+      case "migrate_from":
+        return this.#look(resource);
+      case "reload":
+      case "reload-agent":
+        return OcfRc.ok;
+      default:
+        return OcfRc.unimplemented;
+    }
+  }
+
+  #arrive(spec: OperationSpec): ExitCode {
+    this.#set(spec.resource, "started");
+    if (isLeased(spec)) this.lease(spec.resource, 1);
+    return OcfRc.ok;
+  }
+
+  #look(resource: ResourceId): ExitCode {
+    if (!this.#active.has(resource)) return OcfRc.notRunning;
+    return this.#promoted.has(resource) ? OcfRc.promoted : OcfRc.ok;
+  }
+
+  #migrate(spec: OperationSpec, begunAt: Millis): ExitCode {
+    const { resource, params } = spec;
+    if (!this.#active.has(resource)) return OcfRc.notRunning;
+    if (isLeased(spec)) this.kill(resource);
+    else if (!this.surroundings.handOver(resource, params.CRM_meta_migrate_target ?? "", begunAt)) return OcfRc.error;
+    return OcfRc.ok;
+  }
+
+  /** Completes a live migration to this machine. */
+  receive(resource: ResourceId): void {
+    this.#set(resource, "started");
+  }
+
+  #beginPromotion(resource: ResourceId): void {
+    if (this.#promoted.has(resource)) return;
+    this.#promoted.add(resource);
+    this.surroundings.becamePromoted(resource);
+  }
+
+  /** A failed promotion leaves the instance unpromoted, unless `leavesRunning` is set. */
+  #settlePromotion({ resource }: OperationSpec, leavesRunning: boolean): void {
+    if (!leavesRunning) this.#promoted.delete(resource);
+  }
+
+  #settleStart({ resource }: OperationSpec, leavesRunning: boolean): void {
+    if (this.#active.get(resource) !== "starting") return;
+    if (leavesRunning) this.#set(resource, "started");
+    else this.#active.delete(resource);
+  }
+
+  #stillRuns(resource: ResourceId): void {
+    if (this.#active.has(resource)) this.#set(resource, "started");
+  }
+
+  #set(resource: ResourceId, activity: Activity): void {
+    const fresh = !this.#active.has(resource);
+    this.#active.set(resource, activity);
+    if (fresh) this.surroundings.becameActive(resource);
+  }
+
+  #misbehaviour(spec: OperationSpec): Misbehaviour["how"] | undefined {
+    const found = this.misbehaviours.find(
+      ({ resource, operation, node, times }) =>
+        times > 0 &&
+        resource === spec.resource &&
+        operation === spec.operation &&
+        (node === undefined || node === this.node),
+    );
+    if (!found) return undefined;
+    found.times--;
+    return found.how;
+  }
+}
+
+const NOTIFY = "CRM_meta_notify_";
+
+/** Omits empty variables. */
+function notificationText({ resource, params }: OperationSpec): string {
+  const facts = Object.entries(params)
+    .filter(([name, value]) => name.startsWith(NOTIFY) && value.trim() !== "")
+    .map(([name, value]) => [name.slice(NOTIFY.length), value.trim().replace(/\s+/g, "+")] as const)
+    .sort(([one], [other]) => (one < other ? -1 : 1));
+  const told = Object.fromEntries(facts);
+  const rest = facts.filter(([name]) => name !== "type" && name !== "operation");
+  return `${resource} ${told.type}-${told.operation} ${rest.map(([name, value]) => `${name}=${value}`).join(" ")}`;
+}
+
+type Answer = Pick<OperationResult, "kind" | "rc" | "exitReason">;
+
+function exited(rc: ExitCode): Answer {
+  const fine = rc === OcfRc.ok || rc === OcfRc.notRunning || rc === OcfRc.promoted;
+  return { kind: "exited", rc, exitReason: fine ? "" : `simulated: ${describeExitCode(rc)}` };
+}
+
+function isLeased({ params }: OperationSpec): boolean {
+  return params.CRM_meta_requires === "lease";
+}
+
+/** Whether the operation makes the resource active on this machine. */
+function isArrival(spec: OperationSpec): boolean {
+  return spec.operation === "start" || (spec.operation === "migrate_from" && isLeased(spec));
+}

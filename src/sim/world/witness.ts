@@ -1,0 +1,229 @@
+/**
+ * The simulated witness: a separate machine with a link to each node, which runs the production arbiter.
+ *
+ * Requests travel over a TCP-like connection and wait while the link is cut. After a third of the requested lease, the
+ * node times out and drops the connection. Requests in flight on a dropped connection still reach the witness, unless a
+ * newer connection has replaced it, but their answers are lost. A stopped process refuses connections; a machine
+ * without power does not respond. A restarted process keeps only its disk state.
+ */
+
+import type { WitnessOptions } from "../../core/cib/membership-config.js";
+import { memberNames } from "../../core/membership/view.js";
+import type { Millis } from "../../core/model/duration.js";
+import type { NodeName } from "../../core/model/names.js";
+import { type TraceEvent } from "../../core/model/trace.js";
+import { formatViewId } from "../../core/model/view-id.js";
+import type { WitnessQueryOutcome } from "../../core/protocol/host-io.js";
+import {
+  type ArbiterState,
+  createArbiter,
+  holderOf,
+  type OldestRevisions,
+  stepArbiter,
+} from "../../core/witness/arbiter.js";
+import type { WitnessAnswer, WitnessQuestion } from "../../core/witness/question.js";
+import type { EventQueue } from "../event-queue.js";
+import type { Endpoint } from "./network.js";
+
+/** The production default. */
+const LONGEST_LEASE_MS: Millis = 10_000;
+const DELAY_MS: Millis = 0.5;
+const CLUSTER = "sim";
+
+/** Applies to both directions. */
+export interface WitnessLine {
+  cut: boolean;
+  delayMs: Millis;
+}
+
+interface Connection {
+  readonly node: NodeName;
+  /** The number of the witness process that the connection was opened to. */
+  readonly process: number;
+  readonly open: Map<number, (outcome: WitnessQueryOutcome) => void>;
+  ended: boolean;
+}
+
+export class Witness {
+  state: "runs" | "ended" | "no power" = "runs";
+  /** The speed of the witness's clock; 1 is exact. */
+  #clockRate = 1;
+  #clockSince: Millis = 0;
+  #clockThen: Millis = 0;
+  /** Incremented on every start. */
+  #process = 1;
+  /** The first process started long before the simulation. */
+  #startedAt: Millis = Number.NEGATIVE_INFINITY;
+  /** One independent arbiter per address and port. */
+  readonly #arbiters = new Map<string, ArbiterState>();
+  readonly #disk = new Map<string, OldestRevisions>();
+  readonly #lines = new Map<NodeName, WitnessLine>();
+  /** Each daemon's current connection; `#accepted` has the newest one per node that the witness has seen. */
+  readonly #connections = new Map<Endpoint, Connection>();
+  readonly #accepted = new Map<NodeName, Connection>();
+  /** The deliveries that wait at a cut link, in order. */
+  readonly #waiting = new Map<NodeName, (() => void)[]>();
+
+  constructor(
+    private readonly queue: EventQueue,
+    nodes: readonly NodeName[],
+    private readonly trace: (event: TraceEvent) => void,
+  ) {
+    for (const node of nodes) this.#lines.set(node, { cut: false, delayMs: DELAY_MS });
+  }
+
+  line(node: NodeName): WitnessLine {
+    const line = this.#lines.get(node);
+    if (!line) throw new RangeError(`no node ${node}: there are ${[...this.#lines.keys()].join(", ")}`);
+    return line;
+  }
+
+  /** Repairs the link to a node, and resumes the waiting deliveries. */
+  mend(node: NodeName): void {
+    this.line(node).cut = false;
+    const waiting = this.#waiting.get(node) ?? [];
+    this.#waiting.delete(node);
+    for (const arrive of waiting) this.#carry(node, arrive);
+  }
+
+  /** With `silently`, the machine loses power and closes no connections. */
+  stop(silently: boolean): void {
+    if (this.state === "no power") return;
+    this.state = silently ? "no power" : "ended";
+    this.#arbiters.clear();
+    this.#accepted.clear();
+    if (silently) return;
+    for (const connection of this.#connections.values()) {
+      this.#carry(connection.node, () => this.#end(connection, "the other side closed the connection"));
+    }
+  }
+
+  start(): void {
+    if (this.state === "runs") return;
+    this.state = "runs";
+    this.#process++;
+    this.#startedAt = this.#clock();
+  }
+
+  set clockRate(rate: number) {
+    this.#clockThen = this.#clock();
+    this.#clockSince = this.queue.now;
+    this.#clockRate = rate;
+  }
+
+  /** Ends all faults of the witness. */
+  heal(): void {
+    this.start();
+    this.clockRate = 1;
+    this.mendLines();
+  }
+
+  mendLines(): void {
+    for (const [node, line] of this.#lines) {
+      line.delayMs = DELAY_MS;
+      if (line.cut) this.mend(node);
+    }
+  }
+
+  /** One line per arbiter that has received a request: the view that holds its votes. */
+  describe(): readonly string[] {
+    if (this.state !== "runs") return [this.state === "ended" ? "not running" : "powered off"];
+    return [...this.#arbiters].map(([address, arbiter]) => {
+      const view = holderOf(arbiter, CLUSTER, this.#clock());
+      return `${address} granted=${view ? `${formatViewId(view.id)} members=${memberNames(view)}` : "none"}`;
+    });
+  }
+
+  ask(
+    daemon: Endpoint,
+    { address, port }: WitnessOptions,
+    question: WitnessQuestion,
+    settle: (outcome: WitnessQueryOutcome) => void,
+  ): void {
+    const connection = this.#connectionOf(daemon);
+    connection.open.set(question.number, settle);
+    this.queue.after(question.leaseMs / 3, () => {
+      if (connection.open.has(question.number)) this.#giveUp(connection, question);
+    });
+    this.#carry(connection.node, () => this.#arrive(connection, `${address}:${port}`, question));
+  }
+
+  /** Drops the connection of a daemon that has exited. The witness notices only if the machine still has power. */
+  hangUp(daemon: Endpoint, withPower: boolean): void {
+    const connection = this.#connections.get(daemon);
+    if (!connection) return;
+    this.#connections.delete(daemon);
+    connection.ended = true;
+    if (withPower) this.#carry(connection.node, () => this.#closed(connection));
+  }
+
+  #clock(): Millis {
+    return this.#clockThen + (this.queue.now - this.#clockSince) * this.#clockRate;
+  }
+
+  #connectionOf(daemon: Endpoint): Connection {
+    const known = this.#connections.get(daemon);
+    if (known && !known.ended) return known;
+    const connection = { node: daemon.node, process: this.#process, open: new Map(), ended: false };
+    this.#connections.set(daemon, connection);
+    return connection;
+  }
+
+  #carry(node: NodeName, arrive: () => void): void {
+    this.queue.after(this.line(node).delayMs, () => {
+      if (!this.line(node).cut) arrive();
+      else this.#waiting.set(node, [...(this.#waiting.get(node) ?? []), arrive]);
+    });
+  }
+
+  #arrive(connection: Connection, address: string, question: WitnessQuestion): void {
+    if (this.state === "no power") return;
+    if (this.state === "ended" || connection.process !== this.#process) {
+      this.#carry(connection.node, () => this.#end(connection, "connection refused"));
+      return;
+    }
+    const accepted = this.#accepted.get(connection.node);
+    if (accepted !== connection && connection.ended) return;
+    this.#accepted.set(connection.node, connection);
+    const input = { kind: "asked", cluster: CLUSTER, node: connection.node, question } as const;
+    const arbiter =
+      this.#arbiters.get(address) ?? createArbiter(LONGEST_LEASE_MS, this.#disk.get(address) ?? {}, this.#startedAt);
+    const { state, effects } = stepArbiter(arbiter, input, this.#clock());
+    this.#arbiters.set(address, state);
+    for (const effect of effects) {
+      if (effect.kind === "trace") this.trace(effect.event);
+      else if (effect.kind === "remember") this.#disk.set(address, effect.oldest);
+      else this.#carry(connection.node, () => this.#answer(connection, effect.answer));
+    }
+  }
+
+  #answer(connection: Connection, answer: WitnessAnswer): void {
+    const settle = connection.open.get(answer.number);
+    if (connection.ended || !settle) return;
+    connection.open.delete(answer.number);
+    settle({ kind: "answered", answer });
+  }
+
+  #giveUp(connection: Connection, question: WitnessQuestion): void {
+    this.#end(connection, `no answer within ${Math.round(question.leaseMs / 3)} ms`);
+    this.#carry(connection.node, () => this.#closed(connection));
+  }
+
+  #end(connection: Connection, why: string): void {
+    if (connection.ended) return;
+    connection.ended = true;
+    const open = [...connection.open.values()];
+    connection.open.clear();
+    for (const settle of open) settle({ kind: "failed", reason: why });
+  }
+
+  /** The witness sees that the connection was closed. */
+  #closed(connection: Connection): void {
+    if (this.#accepted.get(connection.node) !== connection) return;
+    this.#accepted.delete(connection.node);
+    const input = { kind: "disconnected", cluster: CLUSTER, node: connection.node } as const;
+    for (const [address, arbiter] of this.#arbiters) {
+      this.#arbiters.set(address, stepArbiter(arbiter, input, this.#clock()).state);
+    }
+  }
+}
