@@ -14,8 +14,8 @@ import { membershipConfig } from "../../quorum/membership-configs.js";
 const { nodes } = membershipConfig("a b c d");
 const read = (values: Record<string, string>) => readQuorumOptions(values, nodes);
 const options = (values: Record<string, string>) => {
-  const { options, problems: complaints } = read(values);
-  assert.deepEqual(complaints, []);
+  const { options, problems } = read(values);
+  assert.deepEqual(problems, []);
   return options;
 };
 
@@ -43,7 +43,7 @@ describe("quorum options", () => {
     assert.deepEqual([window("20000"), window("20s"), window("500ms")], [20_000, 20_000, 500]);
   });
 
-  for (const [values, complaint] of [
+  for (const [values, expected] of [
     [{ two_node: "maybe" }, 'two_node is "maybe", but must be true or false'],
     [{ expected_votes: "0" }, 'expected_votes is "0", but must be a whole number from 1 to 1000000'],
     [{ expected_votes: "3.5" }, 'expected_votes is "3.5", but must be a whole number from 1 to 1000000'],
@@ -69,8 +69,8 @@ describe("quorum options", () => {
     it(`refuses ${JSON.stringify(values)}`, () => {
       const [first, ...more] = read(values).problems;
       assert.deepEqual(more, []);
-      if (typeof complaint === "string") assert.equal(first?.message, complaint);
-      else assert.match(first?.message ?? "", complaint);
+      if (typeof expected === "string") assert.equal(first?.message, expected);
+      else assert.match(first?.message ?? "", expected);
     });
   }
 
