@@ -483,7 +483,7 @@ $ crm cluster quorum set two_node
 ! ERROR: cluster.quorum: the value of two_node is missing: set NAME VALUE
 exit 64
 $ crm cluster quorum set allow_downscale 1
-! ERROR: cluster.quorum: allow_downscale is not supported yet: remove nodes that shall no longer count (use \`crm node delete NODE\`)
+! ERROR: cluster.quorum: allow_downscale is not supported yet: remove nodes explicitly with crm node delete NODE
 exit 3
 $ crm cluster quorum unset expected_votes
 > {"kind":"change-membership","edits":[{"kind":"quorum","set":{},"remove":["expected_votes"]}],"force":false,"comment":"crm cluster quorum unset expected_votes"}
