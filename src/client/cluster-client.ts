@@ -1,12 +1,10 @@
 /**
- * How a command talks to the daemon of its node: requests with their answers, and the state as it changes.
+ * The connection from a command to its local daemon. It carries concurrent requests and state subscriptions.
  *
- * One connection carries everything; requests may overlap and watches run beside them. A broken or missing daemon is
- * always `NotConnected`, with a text that says what to do. Who may not open the daemon's socket (mode 0660, group
- * haclient) is given the read-only one beside it: displays work, changes are refused by the daemon with the reason.
+ * Every connection failure is reported as `NotConnected`. A user who may not open the main socket (mode 0660, group
+ * haclient) falls back to the read-only socket, on which the daemon refuses changes.
  *
- * The author of a change is who runs the command: it is shown by a directory that only he can have made
- * (daemon/ipc/peer-credentials.ts).
+ * The client proves its user by creating a directory whose owner the daemon checks (daemon/ipc/peer-credentials.ts).
  */
 import { randomUUID } from "node:crypto";
 import { mkdirSync } from "node:fs";
@@ -21,12 +19,12 @@ import { clientFrameCodec, serverFrameCodec } from "../wire/message-codecs.js";
 export const DEFAULT_SOCKET = "/run/quorate/quorated.sock";
 export const READ_ONLY_SOCKET_NAME = "quorated.ro.sock";
 
-/** Of the daemon that commands talk to: QUORATE_SOCKET of the environment, else that of the standard run directory. */
+/** The path of the daemon's socket: $QUORATE_SOCKET, or the default. */
 export function socketPath(): string {
   return process.env.QUORATE_SOCKET || DEFAULT_SOCKET;
 }
 
-/** There is no daemon to talk to, or no longer. Exit code 102 in the tools. */
+/** The daemon is unreachable or the connection was lost. The tools exit with code 102. */
 export class NotConnected extends Error {
   readonly code = "not-connected";
 
@@ -74,14 +72,14 @@ export class ClusterClient {
     }
   }
 
-  /** Nothing can be asked over it any more: the daemon went away, or it was closed. */
+  /** True once either side has closed the connection. */
   get hasEnded(): boolean {
     return this.ended !== undefined;
   }
 
   /**
-   * One attempt (submit.ts adds retries): the daemon's answer, refusals included. Rejects with NotConnected only. If
-   * `timeoutMs` passes without an answer, the connection is closed.
+   * Makes one attempt (submit.ts adds retries) and resolves with the response, which may be a refusal. Rejects only
+   * with NotConnected. Closes the connection if no response arrives within `timeoutMs`.
    */
   request(request: Request, timeoutMs?: number): Promise<Response> {
     const answer = this.ask((id) => ({ kind: "request", id, request }));
@@ -93,7 +91,7 @@ export class ClusterClient {
     return answer.finally(() => clearTimeout(timer));
   }
 
-  /** Answered `done` with a token for `crm cluster join`. */
+  /** Requests a token for `crm cluster join`, which is the message of the `done` response. */
   invite(): Promise<Response> {
     return this.ask((id) => ({ kind: "generate-token", id }));
   }
@@ -108,8 +106,8 @@ export class ClusterClient {
   }
 
   /**
-   * The state now and then after each change, without end; a reader that is slow sees the newest and not each one.
-   * The iteration throws NotConnected when the daemon goes away, and finishes after `close`.
+   * Yields the current state, and then the state after each change. A slow consumer skips to the newest state. The
+   * iteration throws NotConnected if the connection is lost, and finishes after `close`.
    */
   watch(): AsyncIterable<ClusterState> {
     return {
@@ -179,7 +177,7 @@ export class ClusterClient {
   }
 }
 
-/** One running `watch`: holds the newest state that was not taken yet, and nothing older. */
+/** One subscription. Buffers only the newest state. */
 class Watch implements AsyncIterator<ClusterState> {
   private newest: ClusterState | undefined;
   private failure: NotConnected | undefined;
@@ -259,7 +257,9 @@ function errorCode(error: unknown): string | undefined {
   return error instanceof Error ? (error as NodeJS.ErrnoException).code : undefined;
 }
 
-/** Who may only look needs to show nothing, unless access is controlled. */
+/**
+ * Creates the proof directory and returns its name, or "" on failure. Readers need a proof only if ACLs are enabled.
+ */
 function proofBeside(socket: string): string {
   const proof = randomUUID();
   const isMade = PROOFS_DIRECTORIES.some((directory) => {
@@ -273,7 +273,7 @@ function proofBeside(socket: string): string {
   return isMade ? proof : "";
 }
 
-/** A user without an entry in the password database has a number only. */
+/** Falls back to the uid for a user without a passwd entry. */
 function userName(): string {
   try {
     return userInfo().username;

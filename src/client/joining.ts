@@ -1,9 +1,7 @@
 /**
- * How a machine asks to become a node, with nothing but a token: the other end of daemon/links/join-server.ts, where the whole
- * conversation is argued.
+ * The client side of the join protocol. daemon/links/join-server.ts describes the protocol and its security.
  *
- * The member is tried on each of its links. What it answers, refusals included, is the answer; `NoMember` says that none
- * could be reached. Asked again after an interruption it is told the same.
+ * A join is idempotent: after an interruption, the same request gets the same response.
  */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
@@ -22,13 +20,17 @@ export { readJoinToken } from "../wire/join-token.js";
 export { keyId } from "../wire/psk.js";
 
 const CONNECT_MS = 3000;
-/** The node is written on every disk first. */
+/** The timeout is long because the member responds only after all members have stored the new node. */
 const ANSWER = { sizeBytes: 1024 * 1024, withinMs: 30_000 };
 
 export type JoinAnswer = Exclude<JoinFrame, { kind: "request" }>;
 
 export class NoMember extends Error {}
 
+/**
+ * Tries each address of the member that issued the token, and returns the first response, which may be a refusal.
+ * Throws MemberUnreachable if no connection can be made.
+ */
 export async function askToJoin(token: JoinToken, guest: JoiningNode): Promise<JoinAnswer> {
   const troubles: string[] = [];
   for (const [link, address] of token.addresses.entries()) {
@@ -44,7 +46,7 @@ export async function askToJoin(token: JoinToken, guest: JoiningNode): Promise<J
   throw new NoMember(`cannot join ${token.cluster}: ${troubles.join("; ")}`);
 }
 
-/** This machine's address on the way to each of the member's, as the kernel would choose it. Nothing is sent. */
+/** Returns the source address that the kernel would use for each of the member's addresses. Sends no packets. */
 export function ownAddressesTowards({ addresses, port }: Pick<JoinToken, "addresses" | "port">): Promise<string[]> {
   return Promise.all(addresses.map((address) => ownAddressTowards(address, port)));
 }

@@ -1,4 +1,4 @@
-/** What a node's picture of its cluster asks the scheduler. */
+/** Builds the scheduler's input from a fetched cluster state, including the values of secrets. */
 import { withSecretValues } from "../core/cib/secret-values.js";
 import { factsOf } from "../core/client/table-facts.js";
 import type { ClusterState } from "../core/protocol/client-api.js";

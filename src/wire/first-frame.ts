@@ -1,4 +1,4 @@
-/** For a conversation of one question and one answer: the frame that comes first on a stream. */
+/** Reads a single frame, for protocols with one request and one response. */
 import type { Duplex } from "node:stream";
 import { FrameReader } from "./framing.js";
 
@@ -7,7 +7,7 @@ export interface FrameLimits {
   readonly withinMs: number;
 }
 
-/** Rejects when the stream ends, breaks, sends more than it may, or is silent for too long. */
+/** Rejects if the stream closes or fails, the frame exceeds `maxBytes`, or `timeoutMs` passes. */
 export function firstFrame(stream: Duplex, { sizeBytes, withinMs }: FrameLimits): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const reader = new FrameReader(sizeBytes);

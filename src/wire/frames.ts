@@ -1,13 +1,10 @@
-/**
- * The frames around what is said: those of a connection between two daemons (proto/peer.proto) and those between a
- * command and its daemon (proto/ipc.proto).
- */
+/** The frames of peer connections (proto/peer.proto) and client connections (proto/ipc.proto). */
 import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
 import { bytes, count, name, optional, text, union } from "./codec.js";
 import { request, response } from "./codecs/client-api.js";
 import { clusterState } from "./codecs/cluster-state.js";
 
-/** Of everything here and of the heartbeats. Another major is refused, and a minor further away than one. */
+/** The version of all protocols. Compatible versions have the same major, and minors that differ by at most one. */
 export const PROTOCOL = { major: 1, minor: 0 } as const;
 
 export interface ProtocolVersion {
@@ -15,7 +12,7 @@ export interface ProtocolVersion {
   readonly minor: number;
 }
 
-/** Undefined when the two can talk, else why not. */
+/** Returns an error message if the peer's version is incompatible, and undefined otherwise. */
 export function versionRefusal(theirs: ProtocolVersion): string | undefined {
   const fits = theirs.major === PROTOCOL.major && Math.abs(theirs.minor - PROTOCOL.minor) <= 1;
   if (fits) return undefined;
@@ -26,9 +23,9 @@ export interface PeerHello extends ProtocolVersion {
   readonly cluster: string;
   readonly node: string;
   readonly incarnation: number;
-  /** The number of the sender's outgoing stream: it begins anew after a buffer was dropped. */
+  /** Identifies the sender's outgoing stream. A new stream starts when the send buffer is discarded. */
   readonly stream: number;
-  /** Which stream of which incarnation of the reader the sender has seen, and up to which message. Zeros: none. */
+  /** The incarnation, stream and number of the last message that the sender received from this peer. All 0 if none. */
   readonly peerIncarnation: number;
   readonly peerStream: number;
   readonly received: number;
@@ -40,14 +37,17 @@ export type PeerFrame =
   | { readonly kind: "received"; readonly number: number; readonly padding?: Uint8Array }
   | { readonly kind: "goodbye"; readonly reason: string };
 
-/** Beside the sockets: where a client shows who it is (daemon/ipc/peer-credentials.ts), in the first that it may write to. */
+/**
+ * Subdirectories of the run directory. A client creates its proof of identity in the first one that it may write to
+ * (daemon/ipc/peer-credentials.ts).
+ */
 export const PROOFS_DIRECTORIES = ["clients", "readers"] as const;
 
-/** Beside the sockets, too: what the daemon of this node has decided on (daemon/scheduler/scheduler-input-archive.ts). */
+/** The subdirectory with the saved scheduler inputs (daemon/scheduler/scheduler-input-archive.ts). */
 export const DECISIONS_DIRECTORY = "decisions";
 
 export type ClientFrame =
-  /** `proof`: the name of the directory that it has made; empty when it could not. */
+  /** `proof` is the name of the directory that the client created, or empty if it could not create one. */
   | ({ readonly kind: "hello"; readonly user: string; readonly proof: string } & ProtocolVersion)
   | { readonly kind: "request"; readonly id: number; readonly request: Request }
   | { readonly kind: "watch"; readonly id: number }

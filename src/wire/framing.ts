@@ -1,8 +1,8 @@
 /**
- * Frames on a stream: four bytes of length (big-endian), then that many bytes.
+ * Length-prefixed framing: a 4-byte big-endian length, followed by the payload.
  *
- * The reader takes pieces as they come and holds no more than one unfinished frame. It refuses a length above its limit
- * before it has read (or made room for) a byte of it: the stream is then of no use and its owner closes it.
+ * The reader rejects a length above its limit before it allocates space for the payload. The stream is then unusable,
+ * and the caller must close it.
  */
 export const MAX_FRAME_BYTES = 64 * 1024 * 1024;
 
@@ -31,7 +31,7 @@ export class FrameReader {
 
   constructor(private limitBytes: number = MAX_FRAME_BYTES) {}
 
-  /** A stranger may send less than a peer that has introduced itself. */
+  /** Used to raise the limit once the other side has identified itself. */
   setLimit(limitBytes: number): void {
     this.limitBytes = limitBytes;
   }
@@ -45,7 +45,7 @@ export class FrameReader {
     this.heldBytes += piece.length;
   }
 
-  /** The next whole frame, or undefined until more has come. Throws FrameTooLarge. */
+  /** Returns the next complete frame, or undefined if more data is needed. Throws FrameTooLarge. */
   next(): Buffer | undefined {
     if (this.heldBytes < LENGTH_BYTES) return undefined;
     const size = this.head(LENGTH_BYTES).readUInt32BE(0);

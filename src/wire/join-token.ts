@@ -1,6 +1,6 @@
 /**
- * A token as it is printed and typed: one word that a double click selects, with a sum by which a word that was not
- * copied whole is told from one that is refused.
+ * The text form of a join token: base64url, so that a double click selects it. A checksum distinguishes a token that
+ * was copied incompletely from one that the cluster rejects.
  */
 import { createHash } from "node:crypto";
 import type { JoinToken } from "./codecs/join.js";
@@ -10,11 +10,11 @@ const SUM_BYTES = 3;
 
 export function printJoinToken(token: JoinToken): string {
   const content = joinTokenCodec.encode(token);
-  // The sum last: content never begins with what would make a dash of the first letter, and an option of the word.
+  // The checksum goes last. At the front it could encode as a leading "-", which would be parsed as an option.
   return Buffer.concat([content, sumOf(content)]).toString("base64url");
 }
 
-/** Undefined when it is none, or not all of one. */
+/** Returns undefined if the text is not a complete token. */
 export function readJoinToken(text: string): JoinToken | undefined {
   if (!/^[\w-]+$/.test(text)) return undefined;
   const whole = Buffer.from(text, "base64url");

@@ -1,6 +1,6 @@
 /**
- * Bytes and back, for each kind of thing that travels. Writing is exact: reading what was written gives an equal value.
- * Reading never throws: it gives the value or the reason for its refusal, and the caller says where it came from.
+ * Converts each top-level message to bytes and back. Decoding an encoded value gives an equal value. Invalid input
+ * never throws: `decode` returns the reason, and the caller reports it together with the sender.
  */
 import protobuf from "protobufjs/minimal.js";
 import { quorate } from "#messages";
@@ -34,7 +34,7 @@ export const witnessFrameCodec: MessageCodec<WitnessFrame> = messageCodec(quorat
 export const joinFrameCodec: MessageCodec<JoinFrame> = messageCodec(quorate.JoinFrame, joinFrame);
 export const joinTokenCodec: MessageCodec<JoinToken> = messageCodec(quorate.JoinToken, joinToken);
 
-/** The generated code of one message type; its argument types say less than the codec does. */
+/** A generated protobufjs message class. The codec does the type checking. */
 interface Generated {
   encode(message: object): { finish(): Uint8Array };
   decode(bytes: Uint8Array): object;
@@ -50,7 +50,7 @@ function messageCodec<T>(generated: Generated, codec: Codec<T>): MessageCodec<T>
   };
 }
 
-/** Whatever the generated reader throws (a RangeError at the end, an invalid UTF-8 text) is about these bytes. */
+/** Any exception of the generated decoder, such as for truncated input or invalid UTF-8, means malformed input. */
 function parse(generated: Generated, bytes: Uint8Array): Decoded<object> {
   try {
     return { ok: true, value: generated.decode(bytes) };

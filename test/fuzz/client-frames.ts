@@ -1,6 +1,6 @@
 /**
- * Frames of a command at a real IpcClient: requests in order and out of it, too many at once, on the socket for looking
- * only, before a hello; and every kind of nonsense. What may be asked is asked, once each; nothing else is.
+ * Fuzzes a real IpcClient with valid requests, duplicate ids, too many requests, writes on the read-only socket,
+ * requests before the hello, and malformed frames. Each permitted request must be forwarded once, and no other.
  */
 import assert from "node:assert/strict";
 import fc from "fast-check";
@@ -73,15 +73,15 @@ export class ClientFrameFuzz {
     }
     if (this.random.chance(0.1)) {
       this.harmful(
-        "a hello of another version",
+        "a hello with another version",
         frameOf({ kind: "hello", major: 99, minor: 0, user: "root", proof: "" }),
       );
       return;
     }
     this.arrive(frameOf({ kind: "hello", ...PROTOCOL, user: "root", proof: "" }));
-    assert.ok(this.client, "a good hello is taken");
+    assert.ok(this.client, "a valid hello is accepted");
     this.greeted = true;
-    this.tally.count("hello: taken");
+    this.tally.count("hello: accepted");
   }
 
   private ask(): void {
@@ -92,17 +92,17 @@ export class ClientFrameFuzz {
     this.arrive(frameOf({ kind: "request", id, request }));
     assert.deepEqual(this.asked, expected ? [id] : [], `request ${id} (${request.kind})`);
     if (expected) this.open.add(id);
-    this.tally.count(`a request: ${expected ? "asked" : "refused"}`);
+    this.tally.count(`a request: ${expected ? "forwarded" : "refused"}`);
   }
 
   private answer(): void {
     const [id] = this.open;
     if (id !== undefined) this.client?.answer(id, { kind: "done", message: "" });
     if (id !== undefined) this.open.delete(id);
-    this.tally.count("an answer");
+    this.tally.count("a response");
   }
 
-  /** It may well be another request that can be understood; then it is one, and no more. */
+  /** A mutated frame may still be a valid request, but never more than one. */
   private doubtful(): void {
     const content: ClientFrame = {
       kind: "request",
@@ -112,7 +112,7 @@ export class ClientFrameFuzz {
     const bend = this.random.pick([flipped, truncated, extended]);
     this.arrive(frame(bend(this.random, Buffer.from(clientFrameCodec.encode(content)))));
     assert.ok(this.asked.length <= 1);
-    this.tally.count(`a frame that was bent: ${this.client ? "taken or refused" : "hung up"}`);
+    this.tally.count(`a mutated frame: ${this.client ? "connection kept" : "disconnected"}`);
     this.hangUp();
   }
 
@@ -127,7 +127,7 @@ export class ClientFrameFuzz {
   private harmful(what: string, bytes: Buffer, mayBeRead = false): void {
     this.arrive(bytes);
     if (!mayBeRead) assert.deepEqual([this.asked, this.client], [[], undefined], `${what} ends the connection`);
-    this.tally.count(`${what}: hung up`);
+    this.tally.count(`${what}: disconnected`);
     this.hangUp();
   }
 
@@ -138,7 +138,7 @@ export class ClientFrameFuzz {
   }
 
   private hangUp(): void {
-    this.client?.disconnect("the fuzzer hung up");
+    this.client?.disconnect("closed by the fuzzer");
     this.client = undefined;
   }
 

@@ -1,8 +1,8 @@
 /**
- * Datagrams at a real HeartbeatLink, one after another, and of each the outcome that it must have.
+ * Fuzzes a real HeartbeatLink with datagrams, and checks the outcome of each.
  *
- * What is authentic and fresh is known from a model of its own: for each sender the newest incarnation and the counters
- * that were heard of it. Everything else has been bent in some way and must be dropped.
+ * An independent model of the replay window tracks each sender's newest incarnation and received counters, and decides
+ * which authentic datagrams must be delivered. Forged and mutated datagrams must be dropped.
  */
 import assert from "node:assert/strict";
 import { Writable } from "node:stream";
@@ -22,7 +22,7 @@ const LINK = 0;
 const WINDOW = 64;
 const MOST_LINES_A_SECOND = 20;
 const KEPT = 500;
-/** Longer on the way than a window of counters: some come too late. */
+/** Enough delayed datagrams that some arrive after the replay window has passed them. */
 const MOST_DELAYED = 10;
 const BIGGEST_DATAGRAM = 65_507;
 
@@ -31,11 +31,11 @@ interface Sealed {
   readonly incarnation: number;
   readonly counter: number;
   readonly bytes: Buffer;
-  /** `bad`: sealed as it should be, but nobody can read it. */
+  /** `bad`: the datagram is authentic, but its payload is invalid. */
   readonly said: Heartbeat | "bad";
 }
 
-/** A node that sends, and what a careful receiver would know of it. */
+/** A sending node, together with the model of the receiver's replay window for it. */
 class Sender {
   private sealer: HeartbeatSealer;
   private counter = 0;
@@ -62,7 +62,7 @@ class Sender {
     return { from, incarnation, counter, bytes: this.sealer.seal(payload), said };
   }
 
-  /** Whether the receiver has to open it, and remembers that it did. */
+  /** Returns whether the receiver must accept the datagram, and records it in the model. */
   opens({ incarnation, counter }: Sealed): boolean {
     if (incarnation < this.newest) return false;
     if (incarnation > this.newest) {
@@ -95,19 +95,19 @@ export class DatagramFuzz {
   private readonly random: Random;
   private readonly heartbeats: readonly Heartbeat[];
   private readonly senders = [new Sender("lb1", 1000), new Sender("lb3", 5000)] as const;
-  /** What a node of the cluster did not seal, or not for this link. */
+  /** Sealers whose datagrams the receiver must reject. */
   private readonly strangers = new Map([
-    ["of a node that is not in the list", sealerOf("lb9", { nodeIds: { lb9: 9 } })],
-    ["of another cluster", sealerOf("lb1", { cluster: "mail" })],
-    ["under a wrong key", sealerOf("lb1", { clusterKey: Buffer.alloc(32, 8) })],
-    ["of the receiver itself", sealerOf("lb2")],
-    ["of another link", sealerOf("lb1", { incarnation: 9000 }, 1)],
+    ["from an unknown node", sealerOf("lb9", { nodeIds: { lb9: 9 } })],
+    ["from another cluster", sealerOf("lb1", { cluster: "mail" })],
+    ["with the wrong key", sealerOf("lb1", { clusterKey: Buffer.alloc(32, 8) })],
+    ["from the receiver itself", sealerOf("lb2")],
+    ["for another link", sealerOf("lb1", { incarnation: 9000 }, 1)],
   ]);
   private readonly link: HeartbeatLink;
   private readonly delivered: Heartbeat[] = [];
-  /** Sealed, and perhaps delivered already. */
+  /** Earlier datagrams, kept for replay and mutation. */
   private readonly recorded: Sealed[] = [];
-  /** On their way, to be overtaken. */
+  /** Datagrams that are held back in order to arrive out of order. */
   private readonly delayed: Sealed[] = [];
   private lines = 0;
 
@@ -130,7 +130,7 @@ export class DatagramFuzz {
     });
   }
 
-  /** One datagram. */
+  /** Sends one datagram. */
   step(): void {
     const choice = this.random.integer(100);
     if (choice < 12) this.authentic(this.fresh(), "fresh");
@@ -143,11 +143,11 @@ export class DatagramFuzz {
     if (this.random.chance(0.0002)) this.random.pick(this.senders).restart();
   }
 
-  /** Nobody who floods this node with nonsense can flood its log. */
+  /** Asserts that the flood of invalid datagrams did not flood the log. */
   checkLog(): string {
     const most = MOST_LINES_A_SECOND * (Math.ceil(this.tally.seconds) + 1);
     assert.ok(this.lines <= most, `${this.lines} lines in ${this.tally.seconds} seconds`);
-    return `  lines in the log about it: ${this.lines}`;
+    return `  log lines: ${this.lines}`;
   }
 
   private newlySealed(): Sealed {
@@ -166,22 +166,22 @@ export class DatagramFuzz {
     return sealed;
   }
 
-  /** A new one sets out, and one that did so earlier arrives. */
+  /** Delays a new datagram, and delivers one that was delayed earlier. */
   private overtaken(): void {
     this.delayed.push(this.fresh());
     if (this.delayed.length < MOST_DELAYED) this.authentic(this.fresh(), "fresh");
-    else this.authentic(this.delayed.splice(this.random.integer(MOST_DELAYED), 1)[0] as Sealed, "overtaken");
+    else this.authentic(this.delayed.splice(this.random.integer(MOST_DELAYED), 1)[0] as Sealed, "reordered");
   }
 
   private replayed(): void {
-    this.authentic(this.anyRecorded(), "recorded");
+    this.authentic(this.anyRecorded(), "replayed");
   }
 
   private anyRecorded(): Sealed {
     return this.recorded.length > 0 ? this.random.pick(this.recorded) : this.fresh();
   }
 
-  /** A node of the cluster that has lost its mind. */
+  /** A faulty member sends an authentic datagram with an invalid payload. */
   private unreadable(): void {
     const sender = this.random.pick(this.senders);
     const said = this.random.pick(this.heartbeats);
@@ -189,7 +189,7 @@ export class DatagramFuzz {
     const payload = this.random.chance(0.5) ? another : noise(this.random, this.random.integer(200));
     const decoded = heartbeatCodec.decode(Buffer.from(payload));
     const readable = decoded.ok && decoded.value.incarnation === sender.incarnation;
-    this.authentic(sender.seal(payload, readable && decoded.ok ? decoded.value : "bad"), "of no use, though sealed");
+    this.authentic(sender.seal(payload, readable && decoded.ok ? decoded.value : "bad"), "authentic with an invalid payload");
   }
 
   private stranger(): void {
@@ -201,10 +201,10 @@ export class DatagramFuzz {
     const { bytes } = this.anyRecorded();
     if (choice < 62) this.refused(flipped(this.random, bytes), "flipped bits");
     else if (choice < 72) this.refused(truncated(this.random, bytes), "truncated");
-    else if (choice < 80) this.refused(extended(this.random, bytes), "longer than it was");
+    else if (choice < 80) this.refused(extended(this.random, bytes), "extended");
     else if (choice < 88) this.refused(this.splicedWithAnother(bytes), "spliced");
     else if (choice < 97) this.refused(noise(this.random, this.random.integer(300)), "noise");
-    else if (choice < 99) this.refused(this.headed(bytes), "noise behind a good header");
+    else if (choice < 99) this.refused(this.headed(bytes), "noise after a valid header");
     else this.refused(this.oversized(), "oversized");
   }
 
@@ -241,7 +241,7 @@ export class DatagramFuzz {
     this.tally.count(`${what}: dropped`);
   }
 
-  /** Addresses can be invented, so every datagram may come from another one. */
+  /** Source addresses can be spoofed, so half of the datagrams come from a random one. */
   private receive(bytes: Buffer): void {
     const host = this.random.chance(0.5) ? 1 : this.random.integer(65_536);
     this.link.receive(bytes, { address: `198.18.${host >> 8}.${host & 255}`, port: 5405 });

@@ -1,4 +1,4 @@
-/** `npm run fuzz -- [--count 10000000] [--seed 1]`: prints what was thrown and what became of it; ends with 1 at the first fault. */
+/** `npm run fuzz -- [--count 10000000] [--seed 1]`. Prints the outcome counts, or exits with 1 at the first failure. */
 import { parseArgs } from "node:util";
 import { fuzz } from "./run.js";
 
@@ -13,6 +13,6 @@ if (!Number.isSafeInteger(count) || count < 1 || !Number.isSafeInteger(seed)) {
 try {
   for (const report of await fuzz(count, seed)) process.stdout.write(`${report}\n`);
 } catch (error) {
-  process.stderr.write(`${(error as Error).stack}\nagain with: npm run fuzz -- --count ${count} --seed ${seed}\n`);
+  process.stderr.write(`${(error as Error).stack}\nto reproduce: npm run fuzz -- --count ${count} --seed ${seed}\n`);
   process.exitCode = 1;
 }

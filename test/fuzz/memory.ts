@@ -1,4 +1,4 @@
-/** How much more memory is used after something than before it; what could be collected does not count. */
+/** Measures memory growth after garbage collection. */
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 

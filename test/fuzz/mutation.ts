@@ -1,4 +1,4 @@
-/** Bytes that are almost right. */
+/** Mutations of valid byte strings. */
 import { Random } from "../../src/sim/random.js";
 
 const POOL_BYTES = 64 * 1024;
@@ -6,13 +6,13 @@ const pool = Buffer.alloc(POOL_BYTES);
 const poolRandom = new Random(1, "noise");
 for (let at = 0; at < POOL_BYTES; at++) pool[at] = poolRandom.integer(256);
 
-/** Any piece of the same 64 KiB: cheaper than chance for every byte. Never longer than 32 KiB. */
+/** Returns a random slice of a fixed pool, which is cheaper than drawing each byte. `length` is at most 32 KiB. */
 export function noise(random: Random, length: number): Buffer {
   const from = random.integer(POOL_BYTES / 2);
   return pool.subarray(from, from + length);
 }
 
-/** Never the same as it was. */
+/** Flips one to three bits. The result always differs from the input. */
 export function flipped(random: Random, bytes: Buffer): Buffer {
   const changed = Buffer.from(bytes);
   for (let flips = 1 + random.integer(3); flips > 0; flips--) {
@@ -30,7 +30,7 @@ export function extended(random: Random, bytes: Buffer): Buffer {
   return Buffer.concat([bytes, noise(random, 1 + random.integer(40))]);
 }
 
-/** The beginning of one and the end of another. */
+/** Joins the start of one buffer to the end of another. */
 export function spliced(random: Random, one: Buffer, other: Buffer): Buffer {
   const at = random.integer(Math.min(one.length, other.length));
   return Buffer.concat([one.subarray(0, at), other.subarray(at)]);

@@ -1,9 +1,8 @@
 /**
- * Frames at a real PeerConnection and its session: of a peer that says what it should, forgets, repeats, jumps ahead, or
- * talks nonsense, over one connection after another.
+ * Fuzzes a real PeerConnection and its session with valid, repeated, skipped and malformed frames, across reconnects.
  *
- * Whatever comes, the messages that are delivered are the peer's next ones, each once; nonsense ends the connection and
- * nothing else, and the next one goes on where the last good message was.
+ * Messages must be delivered in order and once each. An invalid frame must close only the connection, and the next
+ * connection must resume after the last valid message.
  */
 import assert from "node:assert/strict";
 import fc from "fast-check";
@@ -28,7 +27,7 @@ export class PeerFrameFuzz {
   private connection: PeerConnection | undefined;
   private introduced = false;
   private delivered: Uint8Array[] = [];
-  /** By this side; the peer acknowledges it sooner or later. */
+  /** The number of messages that the tested side has sent, which the fuzzer acknowledges. */
   private said = 0;
 
   constructor(
@@ -40,7 +39,7 @@ export class PeerFrameFuzz {
     this.messages = messages.map((message) => Buffer.from(peerMessageCodec.encode(message)));
   }
 
-  /** One frame, or what should have been one. */
+  /** Sends one valid or invalid frame. */
   step(): void {
     if (!this.connection) this.connect();
     const choice = this.random.integer(100);
@@ -102,12 +101,12 @@ export class PeerFrameFuzz {
   private introduce(): void {
     const choice = this.random.integer(20);
     if (choice > 2) this.arrive(frameOf(this.hello()));
-    else if (choice === 2) this.harmful("a hello of a stranger", frameOf(this.hello({ node: "lb7" })));
-    else if (choice === 1) this.harmful("a hello of an older daemon", frameOf(this.hello({ incarnation: 4000 })), true);
+    else if (choice === 2) this.harmful("a hello from an unknown node", frameOf(this.hello({ node: "lb7" })));
+    else if (choice === 1) this.harmful("a hello from an older incarnation", frameOf(this.hello({ incarnation: 4000 })), true);
     else this.harmful("data before the hello", frameOf(this.data(this.session.receivedUpTo + 1)));
     if (choice > 2) {
-      assert.ok(this.introduced, "a good hello is taken");
-      this.tally.count("hello: taken");
+      assert.ok(this.introduced, "a valid hello is accepted");
+      this.tally.count("hello: accepted");
     }
   }
 
@@ -122,36 +121,36 @@ export class PeerFrameFuzz {
 
   private repeated(): void {
     this.arrive(frameOf(this.data(this.random.integer(this.session.receivedUpTo + 1))));
-    assert.deepEqual([this.delivered.length, this.closedNow()], [0, false], "what came before is not heard again");
+    assert.deepEqual([this.delivered.length, this.closedNow()], [0, false], "a repeated message is not delivered");
     this.tally.count("a repeated message: dropped");
   }
 
   private received(): void {
     this.arrive(frameOf({ kind: "received", number: Math.max(0, this.said - this.random.integer(20)) }));
     assert.deepEqual([this.delivered.length, this.closedNow()], [0, false]);
-    this.tally.count("an acknowledgement: taken");
+    this.tally.count("an acknowledgement: accepted");
   }
 
-  /** TLS lets nobody change a byte; a peer out of its mind may still send anything. It cannot skip or repeat a number. */
+  /** TLS prevents tampering, but a faulty peer can send anything. It must not be able to skip or repeat a number. */
   private doubtful(): void {
     const good = Buffer.from(peerFrameCodec.encode(this.data(this.session.receivedUpTo + 1)));
     const bend = this.random.pick([flipped, truncated, extended]);
     const before = this.session.receivedUpTo;
     this.arrive(frame(bend(this.random, good)));
     for (const message of this.delivered) peerMessageCodec.decode(message);
-    assert.equal(this.session.receivedUpTo - before, this.delivered.length, "one number, one message");
+    assert.equal(this.session.receivedUpTo - before, this.delivered.length, "each number delivers one message");
     this.tally.count(
-      `a frame that was bent: ${this.closedNow() ? "hung up" : this.delivered.length === 1 ? "taken" : "dropped"}`,
+      `a mutated frame: ${this.closedNow() ? "disconnected" : this.delivered.length === 1 ? "accepted" : "dropped"}`,
     );
-    // Its hello or its numbers may be anybody's now: what follows is a new peer's.
+    // The mutation may have changed the sequence numbers, so continue on a new connection.
     this.hangUp();
   }
 
   private torn(): void {
-    // Of a stranger no more than a hello is taken.
+    // Before the hello, only a frame as small as a hello is within the size limit.
     const bytes = frameOf(this.introduced ? this.data(this.session.receivedUpTo + 1) : this.hello());
     this.arrive(bytes.subarray(0, bytes.length - 1));
-    assert.deepEqual([this.delivered.length, this.closedNow()], [0, false], "half a frame is nothing yet");
+    assert.deepEqual([this.delivered.length, this.closedNow()], [0, false], "a partial frame has no effect");
     this.tally.count("a torn frame: dropped");
     this.hangUp();
   }
@@ -162,7 +161,7 @@ export class PeerFrameFuzz {
     return length;
   }
 
-  /** `spared`: not before the session has heard of a newer daemon. */
+  /** `needsKnownPeer`: the frame is invalid only after the session has seen the peer's current incarnation. */
   private harmful(what: string, bytes: Buffer, spared = false): void {
     const before = this.session.receivedUpTo;
     if (spared && this.session.peerIncarnation === 0) this.session.observeIncarnation(5000);
@@ -171,12 +170,12 @@ export class PeerFrameFuzz {
       assert.deepEqual([this.delivered.length, this.closedNow()], [0, true], `${what} ends the connection`);
     }
     assert.equal(this.session.receivedUpTo, before + this.delivered.length);
-    this.tally.count(`${what}: hung up`);
+    this.tally.count(`${what}: disconnected`);
     this.hangUp();
   }
 
   private hangUp(): void {
-    this.connection?.close("the fuzzer hung up");
+    this.connection?.close("closed by the fuzzer");
     this.connection = undefined;
     if (this.session.peerIncarnation !== 5000) this.session.observeIncarnation(5000);
     assert.ok(this.session.peerIncarnation >= 5000 || this.session.peerIncarnation === 0);

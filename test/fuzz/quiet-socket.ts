@@ -1,4 +1,4 @@
-/** The near end of a connection whose far end is a fuzzer: what is said here is taken and forgotten. */
+/** A socket that receives the fuzzer's bytes and discards everything written to it. */
 import { Duplex } from "node:stream";
 
 export class QuietSocket extends Duplex {
@@ -10,7 +10,7 @@ export class QuietSocket extends Duplex {
     done();
   }
 
-  /** In pieces as TCP would cut them, whatever the frames are. */
+  /** Emits the bytes in chunks that ignore frame boundaries, as TCP does. */
   arrive(bytes: Buffer, cut: (length: number) => number): void {
     for (let at = 0; at < bytes.length && !this.destroyed; ) {
       const length = Math.max(1, Math.min(bytes.length - at, cut(bytes.length)));

@@ -1,6 +1,6 @@
 /**
- * The fuzz of what comes over the network and from commands: seven tenths datagrams, two tenths frames of peers, one tenth
- * frames of commands. Any outcome that a careful receiver would not have is an AssertionError, and so is memory that grows.
+ * Fuzzes the daemon's inputs: 70% heartbeat datagrams, 20% peer frames and 10% client frames. A wrong outcome or
+ * unbounded memory growth throws an AssertionError.
  */
 import assert from "node:assert/strict";
 import { setTimeout as delay } from "node:timers/promises";
@@ -10,11 +10,11 @@ import { growth, memoryUsed } from "./memory.js";
 import { PeerFrameFuzz } from "./peer-frames.js";
 import { Tally } from "./tally.js";
 
-/** Over what was in use when a tenth was done: what grows with the number of datagrams would be far above it. */
+/** Allowed growth after the warm-up (the first tenth of the inputs). A leak per input would far exceed it. */
 const MOST_HEAP_GROWTH = 16 * 1024 * 1024;
 const MOST_RESIDENT_GROWTH = 128 * 1024 * 1024;
 const BATCH = 1000;
-/** Sockets that were hung up on are given that long for their last words, and held meanwhile. */
+/** How long a closed socket stays in memory while it flushes its goodbye frame. */
 const PEERS_LAST_WORDS_MS = 250;
 const COMMANDS_LAST_WORDS_MS = 1100;
 
@@ -23,10 +23,10 @@ export async function fuzz(count: number, seed: number): Promise<readonly string
   const datagramFuzz = new DatagramFuzz(seed, datagrams);
   const reports = [await run(datagrams, () => datagramFuzz.step(), count * 0.7, 0)];
   reports.push(datagramFuzz.checkLog());
-  const peers = new Tally("frames of peers");
+  const peers = new Tally("peer frames");
   const peerFuzz = new PeerFrameFuzz(seed, peers);
   reports.push(await run(peers, () => peerFuzz.step(), count * 0.2, PEERS_LAST_WORDS_MS));
-  const clients = new Tally("frames of commands");
+  const clients = new Tally("client frames");
   const clientFuzz = new ClientFrameFuzz(seed, clients);
   reports.push(await run(clients, () => clientFuzz.step(), count * 0.1, COMMANDS_LAST_WORDS_MS));
   return reports;
@@ -42,10 +42,10 @@ async function run(tally: Tally, step: () => void, count: number, lastWordsMs: n
   const { heapBytes, residentBytes } = growth(before, memoryUsed());
   assert.ok(heapBytes < MOST_HEAP_GROWTH, `${tally.title}: the heap has grown by ${heapBytes} bytes`);
   assert.ok(residentBytes < MOST_RESIDENT_GROWTH, `${tally.title}: the process has grown by ${residentBytes} bytes`);
-  return `${report}\n  memory after it: heap ${mebibytes(heapBytes)}, resident ${mebibytes(residentBytes)}`;
+  return `${report}\n  memory growth: heap ${mebibytes(heapBytes)}, resident ${mebibytes(residentBytes)}`;
 }
 
-/** Timers and streams get their turn between two batches. */
+/** Yields between batches, so that timers and streams can run. */
 async function times(count: number, step: () => void): Promise<void> {
   for (let done = 0; done < count; done += BATCH) {
     for (let each = 0; each < Math.min(BATCH, count - done); each++) step();

@@ -1,4 +1,4 @@
-/** What became of what a fuzzer threw: how many of each kind, and how long it took. */
+/** Counts a fuzzer's inputs by kind and outcome, and measures their rate. */
 export class Tally {
   private readonly counts = new Map<string, number>();
   private readonly beganMs = performance.now();
@@ -23,6 +23,6 @@ export class Tally {
     const rows = [...this.counts].sort(([, a], [, b]) => b - a);
     const rate = Math.round(this.total / this.seconds).toLocaleString("en");
     const lines = rows.map(([what, count]) => `  ${count.toLocaleString("en").padStart(11)}  ${what}`);
-    return [`${this.title}: ${this.total.toLocaleString("en")}, ${rate} a second`, ...lines].join("\n");
+    return [`${this.title}: ${this.total.toLocaleString("en")}, ${rate} per second`, ...lines].join("\n");
   }
 }

@@ -1,7 +1,7 @@
 /**
- * The client's side of a request, as a pure state machine. The commands (client/submit.ts) and the simulator both run it.
+ * The client's retry logic, as a pure state machine. The commands (client/submit.ts) and the simulator both run it.
  *
- * A write ends in one of three results: `done`, the refusal `outcome-unknown`, or another refusal, which means that no
+ * A write has one of three results: `done`, the refusal `outcome-unknown`, or another refusal, which means that no
  * attempt was or will be applied. After an attempt with an unknown outcome only the first two remain possible.
  */
 import type { RevisionVersion } from "../cib/revision.js";
@@ -23,7 +23,7 @@ export interface Submission {
   readonly since: RevisionVersion;
   /** Monotonic time from which no retry begins. */
   readonly retryUntil: number;
-  /** Why an earlier attempt may have been applied. Absent if none can have been. */
+  /** The error of the first attempt that may have been applied. Absent if none can have been. */
   readonly doubt?: string;
 }
 
@@ -44,14 +44,14 @@ export function nextAttempt({ request, id, since, doubt }: Submission): Request 
   return { ...request, attempt: doubt === undefined ? { id } : { id, retrySince: since } };
 }
 
-/** How long to wait for the answer to one attempt. Undefined for requests that run an agent, which has its own timeout. */
+/** How long to wait for the response to one attempt. Undefined if the request runs an agent, which has a timeout. */
 export function answerTimeout({ kind }: Request): Millis | undefined {
   return kind === "force-operation" || kind === "query-device" ? undefined : ANSWER_TIMEOUT_MS;
 }
 
 type Failure = Extract<AttemptResult, { kind: "refused" | "not-sent" | "no-answer" }>;
 
-/** Decides what follows an attempt. `now` is monotonic time. */
+/** Decides whether to retry after an attempt. `now` is monotonic time. */
 export function afterAttempt(before: Submission, result: AttemptResult, now: number): RetryStep {
   if (result.kind !== "refused" && result.kind !== "not-sent" && result.kind !== "no-answer") {
     return { kind: "finished", response: result };

@@ -4,7 +4,7 @@ import { nodeIdsByName } from "../cib/membership-config.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { leasesSeen, type TableFacts } from "../scheduler/table-input.js";
 
-/** Without the values of secrets. `now`: wall clock. */
+/** The result does not contain the values of secrets. `now` is wall-clock time. */
 export function factsOf({ revision, status, layout, quorate }: ClusterState, now: number): TableFacts {
   const { configuration } = revision;
   return { configuration, status, nodeIds: nodeIdsByName(layout), quorate, ...leasesSeen(status, layout), now };

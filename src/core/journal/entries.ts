@@ -1,14 +1,14 @@
 /**
- * A node's copy of the journal: the newest entries, in their order.
+ * A node's replica of the journal: the newest entries, sorted by id.
  *
- * Never: an entry is changed, or kept twice. Of two copies that took in all that the other has, both are the same, since
- * both keep the newest KEPT_ENTRIES of the same entries.
+ * Never: an entry is changed or stored twice. Two replicas that have received each other's entries are equal, because
+ * both keep the newest KEPT_ENTRIES of the same set.
  */
 import { compareEntryIds, type EntryId, type JournalEntry } from "./entry.js";
 
 export const KEPT_ENTRIES = 1000;
 
-/** Those of `fresh` that are neither known nor older than a full copy reaches back; in order, each once. */
+/** Returns the received entries that belong in the replica and are not yet in it, sorted and without duplicates. */
 export function newEntries(known: readonly JournalEntry[], fresh: readonly JournalEntry[]): readonly JournalEntry[] {
   if (isNews(known, fresh)) return fresh;
   const sorted = [...fresh].sort((a, b) => compareEntryIds(a.id, b.id));
@@ -18,7 +18,7 @@ export function newEntries(known: readonly JournalEntry[], fresh: readonly Journ
   });
 }
 
-/** `added`: from `newEntries`. */
+/** Merges `added`, which must come from `selectNewEntries`, and drops the oldest entries beyond KEPT_ENTRIES. */
 export function withEntries(known: readonly JournalEntry[], added: readonly JournalEntry[]): readonly JournalEntry[] {
   const [first] = added;
   const last = known.at(-1);
@@ -28,7 +28,7 @@ export function withEntries(known: readonly JournalEntry[], added: readonly Jour
   return all.length > KEPT_ENTRIES ? all.slice(-KEPT_ENTRIES) : all;
 }
 
-/** As nearly always: in order, and after all that is known. */
+/** The common case: the received entries are sorted and newer than all known ones. */
 function isNews(known: readonly JournalEntry[], fresh: readonly JournalEntry[]): boolean {
   let last = known.at(-1)?.id;
   for (const { id } of fresh) {
@@ -45,11 +45,11 @@ function isWanted(known: readonly JournalEntry[], id: EntryId): boolean {
   return at > 0 || known.length < KEPT_ENTRIES;
 }
 
-/** The index of the first entry that is not older. */
+/** Binary search for the index of the first entry that is not older than `id`. */
 function placeOf(entries: readonly JournalEntry[], id: EntryId): number {
   let low = 0;
   let high = entries.length;
-  // most are the newest
+  // Fast path: most entries are newer than all known ones.
   const last = entries.at(-1);
   if (last && compareEntryIds(last.id, id) < 0) return high;
   while (low < high) {

@@ -1,8 +1,8 @@
 /**
- * An entry of the journal: one event of a cluster, under an id that is the same on all nodes.
+ * A journal entry records one cluster event under an id that is the same on all nodes.
  *
- * Only the DC of a view writes entries in it, so the id is the view's and a number that counts up. An entry is never
- * changed. Views are ordered by their epochs; so all nodes have the same order, whatever their clocks say.
+ * Only the DC creates entries, so an id consists of the view id and a sequence number. Entries are immutable. Views are
+ * ordered by epoch, so all nodes agree on the order of entries regardless of their clocks.
  */
 
 import type { NodeName } from "../model/names.js";
@@ -11,21 +11,21 @@ import type { JournalEvent } from "./event.js";
 
 export interface EntryId {
   readonly view: ViewId;
-  /** 1 and up within its view, without a gap. */
+  /** Starts at 1 in each view, and has no gaps. */
   readonly number: number;
 }
 
 export interface JournalEntry extends JournalNote {
   readonly id: EntryId;
-  /** What it belongs to: the decision of its transition, the command that led to it... */
+  /** The entry that led to this one, such as the transition's scheduler run or an administrator's command. */
   readonly cause?: EntryId;
 }
 
-/** What happened on a node, before the DC has made an entry of it. */
+/** A local event to which the DC has not yet assigned an id. */
 export interface JournalNote {
-  /** Milliseconds since 1970, by the clock of the node where it happened. */
+  /** Milliseconds since 1970, by the clock of `node`. */
   readonly time: number;
-  /** Where it happened; of a decision the DC. */
+  /** The node on which the event occurred. For a scheduler run, the DC. */
   readonly node: NodeName;
   readonly event: JournalEvent;
 }
@@ -34,12 +34,12 @@ export function compareEntryIds(a: EntryId, b: EntryId): number {
   return compareViewIds(a.view, b.view) || a.number - b.number;
 }
 
-/** Tells any two entries apart. */
+/** Returns a unique string for use as a map key. */
 export function entryKey({ view, number }: EntryId): string {
   return `${viewKey(view)}/${number}`;
 }
 
-/** `7@lb1/12`, for people. */
+/** Formats an id for display, for example `7@lb1/12`. */
 export function formatEntryId({ view, number }: EntryId): string {
   return `${formatViewId(view)}/${number}`;
 }

@@ -1,9 +1,11 @@
 /**
- * What the journal remembers, as data. Sentences are made of it where it is shown.
+ * The events that the journal records. The status layer formats them for display.
  *
- * Events of one transition carry its id as their entry's cause: what was decided, what was ordered, each result, how it
- * ended. Probes and first monitors that found what was expected are counted and not listed: there can be thousands.
- * Texts are for people (what an agent said, why a decision was due) and are never read back.
+ * All events of a transition name its `decided` entry as their cause. Probes and first monitors with the expected
+ * result are only counted, because there can be thousands. Text fields are for display and are never parsed.
+ *
+ * The kinds and field names are stored on disk (see wire/legacy-names.ts) and appear in the JSON output of `crm
+ * history`.
  */
 import type { RevisionVersion } from "../cib/revision.js";
 import type { FencingRecord, OperationOutcome } from "../cib/status.js";
@@ -14,19 +16,21 @@ import type { RefusalCode } from "../model/refusal.js";
 import type { SummaryLine } from "../scheduler/graph.js";
 
 export type JournalEvent =
-  /** A view begins; its id is that of the entry. Compared with the last view of its DC. */
+  /** A new view, whose id is part of the entry's id. The changes are relative to the DC's previous view. */
   | {
       readonly kind: "view";
       readonly members: readonly NodeName[];
       readonly joined: readonly NodeName[];
-      /** Fell silent. */
+      /** The nodes that stopped responding. */
       readonly lost: readonly NodeName[];
-      /** Took leave. */
+      /** The nodes that left cleanly. */
       readonly left: readonly NodeName[];
     }
-  /** `note`: `2 of 3 votes`, and what else counted. */
+  /** `note` explains the result, for example `2 of 3 votes`. */
   | { readonly kind: "quorum"; readonly quorate: boolean; readonly note: string }
-  /** `transition` counts those of the view; `more`: lines of the summary that are not listed. */
+  /**
+   * A scheduler run produced a transition. `transition` counts within the view. `more` counts omitted summary lines.
+   */
   | {
       readonly kind: "decided";
       readonly transition: number;
@@ -36,6 +40,7 @@ export type JournalEvent =
     }
   /** A scheduler run failed. Without `error`: the scheduler works again. */
   | { readonly kind: "scheduler"; readonly error?: string }
+  /** The DC dispatched these actions. */
   | { readonly kind: "ordered"; readonly actions: readonly DispatchedAction[] }
   | {
       readonly kind: "operation";
@@ -50,7 +55,7 @@ export type JournalEvent =
       readonly execMs: Millis;
       readonly queueMs: Millis;
     }
-  /** `why`: what stopped it. `looks`: probes and monitors that found what was expected. */
+  /** `why` is the abort reason. `uneventfulMonitors` counts the probes and monitors with the expected result. */
   | {
       readonly kind: "transition-ended";
       readonly transition: number;
@@ -64,10 +69,10 @@ export type JournalEvent =
       readonly author: string;
       readonly comment: string;
       readonly time: number;
-      /** It was written on the losing side of a split: kept, and not in force. */
+      /** The revision was written on the losing side of a partition. It stays in the history but is not applied. */
       readonly orphaned: boolean;
     }
-  /** Asked for while the record is pending, else how it ended. */
+  /** A fencing action was requested (the record is pending) or has finished. */
   | { readonly kind: "fencing"; readonly record: FencingRecord }
   | {
       readonly kind: "command";
@@ -75,20 +80,20 @@ export type JournalEvent =
       readonly command: CommandSummary;
       readonly refused?: CommandRefusal;
     }
-  /** The node of the entry was not run for that long. */
+  /** The daemon on the entry's node stalled for `lateMs`. */
   | { readonly kind: "stall"; readonly lateMs: Millis; readonly tokenMs: Millis; readonly suggestedTokenMs: Millis }
-  /** Of the node of the entry. `damaged`: found so at its start; `refuses`: takes no more writes; `works`: takes them again. */
+  /** Storage on the entry's node was found `damaged` at start-up, `refuses` writes, or `works` again. */
   | {
       readonly kind: "disk";
       readonly what: DiskComponent;
       readonly condition: "damaged" | "refuses" | "works";
       readonly detail: string;
     }
-  /** Between the node of the entry and a peer. */
+  /** A link between the entry's node and `peer` went up or down. */
   | { readonly kind: "link"; readonly peer: NodeName; readonly link: number; readonly up: boolean }
   /**
-   * Somebody took something away from a resource on the node of the entry. `repaired`: it was put back, after so long; `failed`: that did not
-   * work; `left`: it was not tried. `why` says why not.
+   * An IP address of a resource was removed on the entry's node, as described by `what`. The repair succeeded after
+   * `tookMs` (`repaired`), `failed`, or was not attempted (`left`). `why` gives the reason in the last two cases.
    */
   | {
       readonly kind: "repair";
@@ -98,11 +103,11 @@ export type JournalEvent =
       readonly why: string;
       readonly tookMs: Millis;
     }
-  /** That daemon has ended, and its machine lives: it is given so long to come back before it counts as lost. */
+  /** The daemon of `peer` exited but its machine is up. It has `forMs` to restart before the node counts as lost. */
   | { readonly kind: "awaited"; readonly peer: NodeName; readonly forMs: Millis }
-  /** A partial failure that concerns `peer`, which may be the node of the entry (node/faults.ts). */
+  /** A partial failure that concerns `peer`, which may be the entry's own node (membership/faults.ts). */
   | { readonly kind: "fault"; readonly peer: NodeName; readonly message: string }
-  /** The node of the entry wishes to stop. */
+  /** The entry's node has requested to shut down. */
   | { readonly kind: "stopping" };
 
 export interface CommandRefusal {
@@ -112,7 +117,7 @@ export interface CommandRefusal {
 
 export type DiskComponent = "epoch" | "configuration" | "journal" | "state";
 
-/** An operation of an agent, or the shot at a node: then `resource` is empty. */
+/** A resource operation, or a fencing action if `resource` is empty. */
 export interface DispatchedAction {
   readonly resource: ResourceId;
   readonly operation: string;
@@ -120,17 +125,17 @@ export interface DispatchedAction {
   readonly node: NodeName;
 }
 
-/** What was asked, without values: some are secrets, and what a configuration became is in its revisions. */
+/** Describes a request without its values, which may be secret. The revisions record the resulting configuration. */
 export interface CommandSummary {
   /** The kind of the request (core/protocol/client-api.ts). */
   readonly request: string;
   readonly resource?: ResourceId;
   readonly node?: NodeName;
-  /** Where a resource shall go. */
+  /** The destination of a move. */
   readonly to?: NodeName;
-  /** Away from where. */
+  /** The node that a move leaves. */
   readonly from?: NodeName;
-  /** Options or attributes that are set or taken away. */
+  /** The names of the options or attributes that were set or removed. */
   readonly names: readonly string[];
   readonly comment: string;
 }

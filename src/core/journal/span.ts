@@ -1,7 +1,7 @@
 /**
- * Spans: which entries of which views a node has, in few words; and what one has that another lacks.
+ * Spans are ranges of entry ids. Nodes exchange them to find out which journal entries they lack.
  *
- * A view's entries reach a member in order, so there is one span a view, more only after losses.
+ * The entries of a view reach a member in order, so a replica has one span per view unless entries were lost.
  */
 import { compareViewIds, sameViewId, type ViewId } from "../model/view-id.js";
 import { compareEntryIds, type EntryId, type JournalEntry } from "./entry.js";
@@ -13,7 +13,7 @@ export interface JournalSpan {
   readonly last: number;
 }
 
-/** In the order of the entries. */
+/** Summarises sorted entries as spans, in the same order. */
 export function spansOf(entries: readonly JournalEntry[]): readonly JournalSpan[] {
   const spans: { view: ViewId; first: number; last: number }[] = [];
   for (const { id } of entries) {
@@ -24,7 +24,7 @@ export function spansOf(entries: readonly JournalEntry[]): readonly JournalSpan[
   return spans;
 }
 
-/** What of `offered` is not in `taken`. In whatever order they are, but quick when both are in the order of the entries. */
+/** Returns the parts of `offered` that `known` does not cover. Accepts any order, but is fastest on sorted input. */
 export function withoutSpans(offered: readonly JournalSpan[], taken: readonly JournalSpan[]): readonly JournalSpan[] {
   const left: JournalSpan[] = [];
   let next = 0;
@@ -50,7 +50,7 @@ function cutOut(part: JournalSpan, { first, last }: JournalSpan): JournalSpan[] 
   return [...before, ...after];
 }
 
-/** Without what is older than `oldest`. */
+/** Removes the ids before `oldest` from the spans. */
 export function spansSince(spans: readonly JournalSpan[], oldest: EntryId | undefined): readonly JournalSpan[] {
   if (!oldest) return spans;
   return spans.flatMap((span) => {
@@ -60,7 +60,7 @@ export function spansSince(spans: readonly JournalSpan[], oldest: EntryId | unde
   });
 }
 
-/** The newest of them, together no more than `count` entries; newest first. */
+/** Returns the spans of the newest `count` entries, newest first. */
 export function newestOf(spans: readonly JournalSpan[], count: number): readonly JournalSpan[] {
   const newest: JournalSpan[] = [];
   let room = count;
@@ -77,7 +77,7 @@ function newerFirst(a: JournalSpan, b: JournalSpan): number {
   return compareEntryIds({ view: b.view, number: b.last }, { view: a.view, number: a.last });
 }
 
-/** At most `count` of the entries that lie in the spans. */
+/** Returns at most `count` of the entries that lie in the spans. */
 export function entriesIn(
   entries: readonly JournalEntry[],
   spans: readonly JournalSpan[],

@@ -1,4 +1,4 @@
-/** What a node has of the journal, and how far the exchange of its present view has come. Plain data. */
+/** A node's journal replica, and the progress of its synchronisation in the current view. */
 import type { Member } from "../membership/view.js";
 import type { NodeName } from "../model/names.js";
 import { KEPT_ENTRIES } from "./entries.js";
@@ -6,49 +6,51 @@ import type { EntryId, JournalEntry, JournalNote } from "./entry.js";
 import type { JournalSpan } from "./span.js";
 
 export interface JournalState {
-  /** The newest ones, in order. */
+  /** The newest entries, sorted by id. */
   readonly entries: readonly JournalEntry[];
-  /** What happened here and is in no entry yet, oldest first, bounded. */
+  /** Local events that have not become entries yet, oldest first. Bounded. */
   readonly notes: readonly JournalNote[];
-  /** The members of the last view that this node was in; empty since its start. */
+  /** The members of this node's last view. Empty before its first view. */
   readonly members: readonly Member[];
-  /** As this node saw it last. */
+  /** The quorum state that this node last observed. */
   readonly quorate: boolean;
-  /** Not on the way to the disk yet. */
+  /** The entries whose write to disk has not started. */
   readonly unwritten: readonly JournalEntry[];
   /** Monotonic time of the last write. */
   readonly writtenAt: number;
-  /** Links whose failure is told: their return will be, too. */
+  /** The links whose failure was recorded, so that their recovery is recorded too. */
   readonly downLinks: readonly string[];
-  /** The file takes entries. */
+  /** False while writes to the journal file fail. */
   readonly written: boolean;
   readonly exchange: Exchange;
 }
 
-/** Begins anew with every view. */
+/** Reset at every view change. */
 export interface Exchange {
-  /** What others have: at the DC what each member said, at a member what its DC said. Less what was asked for. */
+  /**
+   * The spans that peers have and this node has not requested yet. The DC tracks all members; a member, only the DC.
+   */
   readonly offers: Readonly<Record<NodeName, readonly JournalSpan[]>>;
-  /** Who was asked and has not answered yet. */
+  /** The peer with an outstanding `fetch-journal` request. */
   readonly asked?: NodeName;
-  /** This node has all that the others had. */
+  /** True once this node has fetched all offered entries. */
   readonly done: boolean;
-  /** How many of the notes the DC was told. */
+  /** The number of notes that were sent to the DC. */
   readonly told: number;
 }
 
-/** What a DC keeps to write its entries. */
+/** The DC's state for creating entries. */
 export interface JournalWriter {
   readonly nextNumber: number;
-  /** Kept here, and not sent to the members yet. */
+  /** The entries that have not been sent to the members yet. */
   readonly unsent: readonly JournalEntry[];
-  /** Monotonic time of the last sending. */
+  /** Monotonic time of the last send. */
   readonly sentAt: number;
-  /** The decision of the transition that is under way. */
+  /** The `decided` entry of the running transition. */
   readonly transition?: EntryId;
-  /** Probes and monitors of it that found what was expected. */
+  /** The number of that transition's probes and monitors with the expected result. */
   readonly looks: number;
-  /** What made the next decision wanted. */
+  /** The entry that triggered the next scheduler run. */
   readonly trigger?: EntryId;
   /** The command whose revision is being written. */
   readonly command?: EntryId;
@@ -72,7 +74,7 @@ export function newJournal(entries: readonly JournalEntry[], notes: readonly Jou
   };
 }
 
-/** For `get-journal`. */
+/** Answers a `get-journal` request. */
 export function newestEntries(
   { entries }: Pick<JournalState, "entries">,
   { since = 0, limit = KEPT_ENTRIES }: { readonly since?: number; readonly limit?: number },

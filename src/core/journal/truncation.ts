@@ -3,9 +3,9 @@ import { mapValues } from "../model/records.js";
 import type { CommandSummary } from "./event.js";
 
 export interface TextLimits {
-  /** Characters in a comment or message. */
+  /** The maximum length of a comment or message. */
   readonly text: number;
-  /** Characters in a name, and the number of names. */
+  /** The maximum length of a name, and the maximum number of names. */
   readonly name: number;
   readonly names: number;
 }

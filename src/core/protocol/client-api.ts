@@ -1,6 +1,6 @@
 /**
- * What commands ask of a cluster. A request is handed to any node; those that change something are carried to the DC
- * and answered when every member has the change, those that look are answered by the node itself from its copy.
+ * The client API: administrator requests and their responses. A request can be sent to any node. The node answers reads
+ * from its own replica. It forwards writes to the DC, which responds once every member has applied the change.
  */
 
 import type { Configuration, Values } from "../cib/configuration.js";
@@ -32,12 +32,12 @@ export interface RequestAttempt {
 }
 
 /**
- * What a request changes, which decides whether it may be repeated after an attempt whose outcome is unknown.
+ * Classifies requests by what they change, which decides whether they may be retried after an unknown outcome.
  *
- * - `read`: changes nothing.
- * - `revision`, `status`: the request id is stored with the change, so the DC recognises a repetition.
- * - `idempotent`: a repetition is harmless.
- * - `once`: never repeated.
+ *   - `read`: changes nothing.
+ *   - `revision`, `status`: the request id is stored with the change, so the DC recognises a duplicate.
+ *   - `idempotent`: a duplicate is harmless.
+ *   - `once`: never retried.
  */
 export const REQUEST_CLASSES: Readonly<
   Record<Request["kind"], "read" | "revision" | "status" | "idempotent" | "once">
@@ -72,12 +72,14 @@ export function confirmationRequest({ revision, view, quorate }: ClusterState): 
 }
 
 export type RequestBody =
-  /** Everything a status display shows. */
+  /** Returns the `ClusterState` that the status tools display. */
   | { readonly kind: "get-state" }
   | { readonly kind: "get-history" }
-  /** The newest entries of this node's journal: since that time (wall clock), and no more than `limit`. */
+  /** Returns the newest `limit` entries of this node's journal that are not older than `since` (wall clock). */
   | { readonly kind: "get-journal"; readonly since?: number; readonly limit?: number }
-  /** A whole configuration in place of the one in force; `base` guards against a change in between. */
+  /**
+   * Replaces the whole configuration. If `base` is given, fails when the configuration has changed since that version.
+   */
   | {
       readonly kind: "replace-configuration";
       readonly configuration: Configuration;
@@ -89,39 +91,39 @@ export type RequestBody =
    * that of the quorate view in which it was read, or 0.
    */
   | { readonly kind: "confirm-configuration"; readonly version: RevisionVersion; readonly epoch: number }
-  /** One change to the configuration in force, worked out by the DC. */
+  /** Applies one edit to the DC's current configuration. */
   | { readonly kind: "edit"; readonly edit: Edit; readonly comment: string }
-  /** Of a parameter whose value is kept out of the configuration, or shall be. */
+  /** Changes a secret parameter, whose value is stored outside the configuration. */
   | ({ readonly kind: "change-secret"; readonly comment: string } & SecretChange)
-  /** Pin-free: goes there (or away from `from`), and nothing of it is left. */
+  /** Moves a resource once, to `to` or away from `from`, without leaving a location constraint. */
   | { readonly kind: "move"; readonly resource: ResourceId; readonly to?: NodeName; readonly from?: NodeName }
   | { readonly kind: "restart"; readonly resource: ResourceId }
-  /** Forget failures (all resources, all nodes, when absent), and look again at what failed. */
+  /** Clears failures and reprobes the failed resources. An absent `resource` or `node` means all of them. */
   | {
       readonly kind: "cleanup";
       readonly resource?: ResourceId;
       readonly node?: NodeName;
-      /** As in `monitor_10000`: only its failures are no longer counted. */
+      /** Clears only the fail count of this operation, for example `monitor_10000`. */
       readonly operation?: string;
     }
-  /** Forget all history and look again. */
+  /** Clears the operation history and reprobes. */
   | { readonly kind: "refresh"; readonly resource?: ResourceId; readonly node?: NodeName }
-  /** By default what `stonith-action` says; `on` gives a node back what fencing took away. */
+  /** Fences a node. `action` defaults to the `stonith-action` property. The action `on` unfences. */
   | {
       readonly kind: "fence";
       readonly node: NodeName;
       readonly action?: FencingAction;
-      /** For the journal: which of those who ask by the same program this is. */
+      /** Recorded in the journal to distinguish callers of the same program (`stonith_admin --tag`). */
       readonly tag?: string;
     }
-  /** What a fence device answers to the node that is asked; `status` is about a node, the others about none. */
+  /** Queries a fence device from the node that receives the request. Only the `status` query uses `node`. */
   | {
       readonly kind: "query-device";
       readonly device: ResourceId;
       readonly query: "monitor" | "list" | "status";
       readonly node?: NodeName;
     }
-  /** An operation of the asked node's agent, past the cluster (core/node/executor/forced-operations.ts). `level`: OCF_CHECK_LEVEL. */
+  /** Runs a resource agent action on the receiving node, bypassing the scheduler. `level` is OCF_CHECK_LEVEL. */
   | {
       readonly kind: "force-operation";
       readonly resource: ResourceId;
@@ -129,22 +131,22 @@ export type RequestBody =
       readonly timeoutMs?: Millis;
       readonly level?: string;
     }
-  /** The resource counts as failed where it is active: it is recovered as if its monitor had said so. */
+  /** Marks the resource as failed, so that it is recovered as after a failed monitor. */
   | { readonly kind: "fail"; readonly resource: ResourceId; readonly node: NodeName }
-  /** What has ended of the fencing of a node, or of all, is shown no longer. */
+  /** Hides the finished fencing actions of one node, or of all nodes, from the status. */
   | { readonly kind: "clear-fencing-history"; readonly node?: NodeName }
-  /** An administrator says that the node is off. */
+  /** The administrator confirms that the node is down, so that it counts as fenced. */
   | { readonly kind: "confirm-fenced"; readonly node: NodeName }
-  /** Attributes that last until the node restarts. */
+  /** Sets transient node attributes, which last until the node restarts. */
   | {
       readonly kind: "set-status-attributes";
       readonly node: NodeName;
       readonly set: Values;
       readonly remove: readonly string[];
-      /** Held back for so long, together with what other nodes say of the same attributes meanwhile. Absent: it counts at once. */
+      /** Dampening: delays the change and batches it with other nodes' changes of the same attributes. */
       readonly delayMs?: Millis;
     }
-  /** All of them at once. `force`: also what is refused as unsafe, where an administrator knows better. */
+  /** Applies all edits atomically. `force` also permits edits that would be refused as unsafe. */
   | {
       readonly kind: "change-membership";
       readonly edits: readonly MembershipEdit[];
@@ -153,7 +155,7 @@ export type RequestBody =
     }
   | { readonly kind: "get-join-tokens" }
   | { readonly kind: "change-credentials"; readonly change: CredentialChange; readonly comment: string }
-  /** An administrator knows that the nodes that were not seen yet are off. */
+  /** Stops `wait_for_all` from waiting. The administrator confirms that the nodes not yet seen are down. */
   | { readonly kind: "cancel-wait-for-all" };
 
 export type CredentialChange =
@@ -166,7 +168,7 @@ export type CredentialChange =
     }
   /** Without an id, revokes all tokens. */
   | { readonly kind: "revoke-token"; readonly id?: string }
-  /** Sent by a daemon on behalf of a machine that has proved the token's secret. */
+  /** Sent by a daemon on behalf of a joining node that has proved the token's secret. */
   | {
       readonly kind: "redeem-token";
       readonly id: string;
@@ -183,69 +185,70 @@ export type Response =
   | { readonly kind: "journal"; readonly entries: readonly JournalEntry[] }
   | { readonly kind: "join-tokens"; readonly tokens: readonly JoinTokenInfo[] }
   | { readonly kind: "operation"; readonly timedOut: boolean; readonly rc: ExitCode; readonly reason: string }
-  | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string }; // 1
+  | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
-/** One node's picture of its cluster. */
+/** The state of the cluster as one node sees it. */
 export interface ClusterState {
   readonly cluster: string;
   readonly self: NodeName;
-  /** Of the program. */
+  /** The Quorate version of this node. */
   readonly version: string;
   readonly layout: MembershipConfig;
   readonly view?: View;
   readonly dc?: NodeName;
   readonly quorate: boolean;
-  /** `2 of 3 votes`, for people. */
+  /** For display, for example `2 of 3 votes`. */
   readonly quorumNote: string;
   readonly revision: Revision;
   readonly status: ClusterStatus;
-  /** What the DC is doing, as in `transition 7: start vip on lb2`; empty when idle. Known on the DC only. */
+  /** The DC's current activity, such as `transition 7: start vip on lb2`. Empty when idle, and on other nodes. */
   readonly activity: string;
-  /** This node's links to its peers, by peer and number. */
+  /** This node's links to its peers, sorted by peer and link number. */
   readonly links: readonly LinkStatus[];
-  /** Absent: the cluster has none. */
+  /** Absent if no witness is configured. */
   readonly witness?: WitnessStatus;
   /** Present until the old cluster key is retired. `waitingFor` lists the offline nodes, or "the witness". */
   readonly keyRotation?: { readonly waitingFor: readonly string[] };
-  /** Nodes that were not run in time in the last minutes, each with the worst of it, by name. */
+  /** The longest recent stall of each node that had one, sorted by node name. */
   readonly stalls: readonly StallReport[];
-  /** Partial failures that this node knows of. Absent if there are none. */
+  /** The partial failures that this node knows of. Absent if there are none. */
   readonly faults?: readonly FaultReport[];
-  /** Of the peers that this node has heard, by name. */
+  /** The peers from which this node has received heartbeats, sorted by name. */
   readonly machines: readonly PeerReport[];
 }
 
 export interface PeerReport {
   readonly node: NodeName;
-  /** Of the program. */
+  /** The peer's Quorate version. */
   readonly version: string;
-  /** Of this node's clock; negative: behind. 0 while they are less than a second apart. */
+  /** How far the peer's clock is ahead of ours; negative if behind. Offsets below one second are reported as 0. */
   readonly clockAheadMs: Millis;
 }
 
 export interface StallReport extends Stall {
   readonly node: NodeName;
   readonly tokenMs: Millis;
-  /** Would bear it. */
+  /** A token timeout that would have tolerated the stall. */
   readonly suggestedTokenMs: Millis;
 }
 
-/** The arbitrator of the cluster, as this node knows it. */
+/** The witness as this node sees it. The field names are part of the JSON status format (status.schema.json). */
 export interface WitnessStatus {
   readonly address: string;
   readonly port: number;
   readonly algorithm: "ffsplit" | "lms";
-  /** Whether this node's last question was answered; `none`: nothing was asked yet. */
+  /** Whether the witness answered this node's last query. `none` before the first query. */
   readonly contact: "none" | "answers" | "silent";
-  /** Votes that count for the view now, and the most that it can lend. */
+  /** The witness votes that count for the current view, and the maximum that the witness can grant. */
   readonly lent: number;
   readonly most: number;
-  /** Why it is silent, or lends nothing; empty when all is well, and where only the DC knows. */
+  /** The reason why the witness is unreachable or grants no votes. Empty if there is none, or only the DC knows it. */
   readonly why: string;
-  /** What was left of the lease when this node was run last. Known on the DC only. */
+  /** The remaining time of the witness lease at this node's last step. Known only on the DC. */
   readonly leaseLeftMs: Millis;
 }
 
+/** Identifies a request by the node that received it and its id on that node. */
 export interface Client {
   readonly node: NodeName;
   readonly id: number;

@@ -1,10 +1,11 @@
 /**
- * The border between a node's core and its world: everything that can happen to a node, and everything it can ask for.
+ * The interface between the pure core of a node and its host: the inputs that the core handles and the effects that it
+ * requests. The daemon implements it with sockets, files and processes, and the simulator with virtual ones.
  *
- * The daemon keeps it with sockets, disks and processes, the simulator with virtual ones. Whoever hosts a node
- * - hands in one input at a time, with the clocks, and carries out the effects of each step in order;
- * - arms one timer for `nextDeadline(state)` and then hands in `time`;
- * - answers every `persist`, `run-operation`, `run-fence-agent` and `think` exactly once, later, with an input of the same ticket.
+ * A host must:
+ *   - deliver one input at a time, with the current clocks, and execute the effects of each step in order;
+ *   - arm one timer for `nextDeadline(state)`, and deliver `time` when it expires;
+ *   - complete every effect that has a `correlationId` exactly once, in a later step, with an input of the same id.
  */
 
 import type { AlertRun } from "../alerts/alert-runs.js";
@@ -27,9 +28,9 @@ import type { Request, Response } from "./client-api.js";
 import type { PeerMessage, StorageHealth } from "./peer-messages.js";
 
 export type NodeInput =
-  /** The deadline has come (or some of it: hosts may call early or late). */
+  /** The timer has expired. Hosts may deliver this early or late. */
   | { readonly kind: "time" }
-  /** An authentic datagram of a peer in the node list. */
+  /** An authenticated heartbeat from a configured peer. */
   | {
       readonly kind: "heartbeat";
       readonly from: NodeName;
@@ -37,94 +38,91 @@ export type NodeInput =
       readonly heartbeat: Heartbeat;
       readonly connection?: ConnectionSample;
     }
-  /** A message of a peer's daemon of that incarnation; in order and at most once within it. */
+  /** A message from a peer. The messages of one incarnation arrive in order and at most once. */
   | { readonly kind: "message"; readonly from: NodeName; readonly incarnation: number; readonly message: PeerMessage }
-  /** The other side has closed the last connection with that daemon, without a goodbye (fencer/restart-grace.ts). */
+  /** The peer closed its last connection without a goodbye frame (node/fencer/restart-grace.ts). */
   | { readonly kind: "connection-closed"; readonly peer: NodeName; readonly incarnation: number }
   /**
-   * The links on which this machine cannot send at all: its own address is gone, or the interface has no carrier. Told when
-   * they are others than before; none at the start.
+   * The links on which this node cannot send, because the local address is missing or the interface has no carrier.
+   * Delivered whenever the set changes. The set is initially empty.
    */
   | { readonly kind: "carrier"; readonly lostOn: readonly number[] }
   | { readonly kind: "persisted"; readonly correlationId: number; readonly error?: string }
   | { readonly kind: "operation-finished"; readonly correlationId: number; readonly result: OperationResult }
   | { readonly kind: "fence-agent-finished"; readonly correlationId: number; readonly result: FenceAgentResult }
   | { readonly kind: "scheduler-finished"; readonly correlationId: number; readonly result: SchedulerResult }
-  /** What came of `watchdog` `open`; `error` says why it could not be opened. */
+  /** Completes the watchdog action `open`. `error` is present if it failed. */
   | { readonly kind: "watchdog-opened"; readonly error?: string }
-  /** What became of that question to the witness. */
+  /** Completes the `query-witness` effect with the same question number. */
   | { readonly kind: "witness-query-finished"; readonly number: number; readonly outcome: WitnessQueryOutcome }
-  /** The main process of a running resource is gone: look at once. */
+  /** The main process of a running resource has exited, so the resource must be monitored immediately. */
   | { readonly kind: "process-exited"; readonly resource: ResourceId }
-  /** Somebody took away an address that a running resource holds; `what` says it to a person. */
+  /** An IP address of a running resource was removed from its interface. `description` is for display. */
   | { readonly kind: "address-removed"; readonly resource: ResourceId; readonly description: string }
-  /** The agent of a running resource leaves something else than before to whoever runs it next. Told before the end of the operation. */
+  /** The agent of a running resource changed its handover data. Delivered before the operation's result. */
   | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
-  /** From a command on this node; answered by exactly one `reply` with the same id, if the client stays. */
+  /** A request from a local client. The core responds with exactly one `reply` of the same id. */
   | { readonly kind: "request"; readonly id: number; readonly author: string; readonly request: Request }
-  /** A client asked for what it may not do, and was told so. */
+  /** The host denied a client's request for lack of permission. The core records this in the journal. */
   | { readonly kind: "refused"; readonly author: string; readonly request: Request; readonly message: string }
-  /** The answer to `generate-key`. */
+  /** Completes `generate-key`. */
   | { readonly kind: "key-generated"; readonly key: ClusterKey }
   | { readonly kind: "witness-key-updated"; readonly correlationId: number; readonly stored: boolean }
-  /** Stop cleanly: move everything away, take leave, then `exit`. */
+  /** Requests a clean shutdown: move all resources away, leave the cluster, then `exit`. */
   | { readonly kind: "shutdown" };
 
 export type NodeEffect =
-  /** One copy over every link. */
+  /** Sends the heartbeat on every link. */
   | { readonly kind: "heartbeat"; readonly to: readonly NodeName[]; readonly heartbeat: Heartbeat }
   | { readonly kind: "send"; readonly to: readonly NodeName[]; readonly message: PeerMessage }
   | { readonly kind: "persist"; readonly correlationId: number; readonly record: DiskRecord }
   | { readonly kind: "run-operation"; readonly correlationId: number; readonly operation: OperationRun }
   | { readonly kind: "run-fence-agent"; readonly correlationId: number; readonly run: FenceAgentSpec }
-  /** Answered with what `think` makes of it: at once, or later and elsewhere. */
+  /** Runs `runSchedulerJob`, on any thread. Completed by `scheduler-finished`. */
   | { readonly kind: "run-scheduler"; readonly correlationId: number; readonly job: SchedulerJob }
   | { readonly kind: "reply"; readonly id: number; readonly response: Response }
-  /** Answered once, by an input `witness` with the question's number; questions may overtake each other. */
+  /** Completed once, by `witness-query-finished`. Queries may complete out of order. */
   | { readonly kind: "query-witness"; readonly witness: WitnessOptions; readonly question: WitnessQuestion }
-  /** The links use these keys from now on, and the key file holds the current one. */
+  /** Switches the links to these keys, and writes the current one to the key file. */
   | { readonly kind: "keyring"; readonly keyring: Keyring }
-  /** Requests a random cluster key. Answered once, by `key-generated`. */
+  /** Requests a random cluster key. Completed once, by `key-generated`. */
   | { readonly kind: "generate-key" }
-  /** Answered once, by `witness-key-updated`. */
+  /** Completed once, by `witness-key-updated`. */
   | { readonly kind: "update-witness-key"; readonly correlationId: number; readonly update: WitnessKeyUpdate }
-  /** From now on these are the nodes and their addresses: the links follow. */
+  /** Reconfigures the links for these nodes and addresses. */
   | { readonly kind: "membership-config"; readonly layout: MembershipConfig }
-  /** The links over which messages to that peer may go, best first: until told otherwise, and while none works, all. */
+  /** Selects the links for messages to `peer`, best first. All links are used initially, and while none works. */
   | { readonly kind: "route"; readonly peer: NodeName; readonly links: readonly number[] }
-  /** The network carries again what it did not: announce all addresses that are here. */
+  /** Connectivity has been restored: announce all local resource addresses again. */
   | { readonly kind: "network-healed" }
   /**
-   * The machine's watchdog: `open` starts it, and is answered by one `watchdog-opened`; `feed` gives it its whole time again;
-   * `disarm` stops it if it runs, before the daemon ends; `empty`: nothing that a daemon has begun here is left running.
+   * Controls the watchdog. `open` arms it and is completed by one `watchdog-opened`. `feed` restarts its timeout.
+   * `disarm` stops it before the daemon exits; `empty` records that no resources are left running on this node.
    */
   | { readonly kind: "watchdog"; readonly action: WatchdogAction; readonly empty?: true }
-  /**
-   * The addresses of that resource are to be gone from this machine after so many seconds, by the kernel's own hand; 0: now; Infinity:
-   * they are leased no more, and stay.
-   */
+  /** Sets the kernel lifetime of the resource's IP addresses. 0 removes them now, and Infinity makes them permanent. */
   | { readonly kind: "lease"; readonly resource: ResourceId; readonly seconds: number }
-  /** Left by an agent elsewhere, for the agent here: in place of what it had. */
+  /** Replaces the local agent's handover data with data from another node. */
   | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
-  /** Reset this machine at once, whatever runs on it. Nobody answers: what comes after it in the step is for the case that it fails. */
+  /** Reboots this machine immediately. Any later effects of the step apply only if the reboot fails. */
   | { readonly kind: "reboot" }
-  /** Not answered: nobody waits for it, and nothing rests on it. Those to one recipient keep their order. */
+  /** Runs an alert agent, without a completion. Alerts to the same recipient run in order. */
   | { readonly kind: "alert"; readonly run: AlertRun }
-  /** What `clusterState` shows has changed: tell those who watch. */
+  /** The result of `clusterState` has changed: notify the subscribers. */
   | { readonly kind: "changed" }
   | { readonly kind: "trace"; readonly event: TraceEvent }
-  /** The daemon ends itself: asked to, or because it must not go on. */
+  /** Exits the daemon, after a shutdown request or because continuing would be unsafe. */
   | {
       readonly kind: "exit";
       readonly code: "shutdown" | "fenced" | "outdated" | "new-incarnation" | "membership-lease-lost";
       readonly reason: string;
-      /** It is not to be started again before somebody has looked. */
+      /** The daemon must not be restarted until an administrator has investigated. */
       readonly final?: true;
     };
 
 /** The state of the message connections with a peer, at the moment when one of its heartbeats arrives. */
 export interface ConnectionSample {
-  /** From the peer's current daemon, without handshakes. Keepalives make it grow at least once per token. */
+  /** Bytes from the peer's current daemon, excluding handshakes. Keepalives increase it at least once per token. */
   readonly receivedBytes: number;
   /** The likely cause if it stops growing. Continues the sentence "heartbeats arrive but ...". */
   readonly diagnosis: string;
@@ -140,88 +138,89 @@ export interface WitnessKeyUpdate {
 
 export type WitnessQueryOutcome =
   | { readonly kind: "answered"; readonly answer: WitnessAnswer }
-  /** No answer, within a third of the lease that was asked for; `why` is for a person. */
+  /** No answer arrived within a third of the requested lease. `reason` is for display. */
   | { readonly kind: "failed"; readonly reason: string };
 
-/** What must be on disk (written and synced) before `persisted` is handed in. */
+/** A record that the host must write and sync before it delivers `persisted`. */
 export type DiskRecord =
-  /** No lower than any epoch that this node has promised or used. */
+  /** At least the highest epoch that this node has promised or used. */
   | { readonly kind: "epoch"; readonly epoch: number }
   /** The next start's incarnation is greater than this one. */
   | { readonly kind: "incarnation"; readonly incarnation: number }
-  /** This node was given everything again: from now on `memory` is `whole`. */
+  /** This node has been resynchronised, so its storage health becomes `intact`. */
   | { readonly kind: "recovered" }
-  /** Into the history; the newest one there is in force. */
+  /** Appended to the revision history. The newest revision there is the current one. */
   | { readonly kind: "revision"; readonly revision: Revision }
   /** Appended to the journal. Nothing waits for it, and it must delay no other record. */
   | { readonly kind: "journal"; readonly entries: readonly JournalEntry[] };
 
-/** What a host found on disk, to start a node with. */
+/** The contents of the state directory at start-up. */
 export interface DiskState {
   readonly epoch: number;
-  /** Default: `whole`. */
+  /** Defaults to `intact`. */
   readonly storageHealth?: StorageHealth;
-  /** What was found to be damaged or gone at this start, for people: a few texts. Default: nothing. */
+  /** Messages that describe the damaged or missing files found at this start. */
   readonly damage?: readonly string[];
-  /** In any order; the newest one is in force. */
+  /** In any order. */
   readonly revisions: readonly Revision[];
-  /** The newest entries of the journal, in order. Absent: none. */
+  /** The newest journal entries, in order. */
   readonly journal?: readonly JournalEntry[];
 }
 
 export interface OperationRun extends OperationSpec {
-  /** Somebody wants a record of this run. */
+  /** Present if the agent's execution is to be traced. */
   readonly trace?: Trace;
 }
 
 export interface OperationResult {
   /**
-   * - `exited`: `rc` is the agent's own
-   * - `timed-out`: it was killed with all its children
-   * - `not-run`: it could not be started at all; `rc` says why (5 not installed, 4 not executable, 1 otherwise)
+   * How the agent finished:
+   *   - `exited`: `rc` is the agent's exit code.
+   *   - `timed-out`: the agent and all its children were killed.
+   *   - `not-run`: the agent could not be started. `rc` is 5 (not installed), 4 (not executable) or 1.
    */
   readonly kind: "exited" | "timed-out" | "not-run";
   readonly rc: ExitCode;
-  /** For a person: what the agent said (`ocf_exit_reason`), or what happened to it. One line, bounded. */
+  /** The agent's `ocf_exit_reason`, or a description of the failure. One line of bounded length. */
   readonly exitReason: string;
   readonly execMs: Millis;
   readonly queueMs: Millis;
   /**
-   * Where the agent can be reloaded: the names of its other parameters, whose change needs a restart. Only of operations after
-   * which it runs with the parameters that it was given.
+   * The parameters whose change requires a restart instead of a reload. Present only if the agent supports reload and
+   * the operation applied the given parameters.
    */
   readonly restartNames?: readonly string[];
 }
 
-/** What does not change while a node runs. */
+/** The settings that are constant while a node runs. */
 export interface NodeSettings {
   readonly cluster: string;
   readonly self: NodeName;
-  /** Of the program, for people. */
+  /** The Quorate version, for display. */
   readonly version: string;
   /** Replaces the features of this build, so that simulations can mix versions. */
   readonly features?: readonly Feature[];
   /** The content of the key file. Absent in hosts without encryption. */
   readonly clusterKey?: ClusterKey;
-  /** That of quorate.yaml, in force until a revision has one. This node is in it. */
+  /** The membership configuration in quorate.yaml, which includes this node. Used until a revision contains one. */
   readonly layout: MembershipConfig;
-  /** Greater than that of any daemon that ran on this node before. */
+  /** Greater than the incarnation of every earlier daemon on this node. */
   readonly incarnation: number;
-  /** A silence this long makes a peer lost. */
+  /** The token timeout: a peer that sends no heartbeat for this long is lost. */
   readonly tokenMs: Millis;
   readonly watchdog?: WatchdogSettings;
-  /** `reboot` resets the machine. */
+  /** The host implements the `reboot` effect. */
   readonly canReboot?: true;
 }
 
 export type WatchdogAction = "open" | "feed" | "disarm";
 
 export interface WatchdogSettings {
-  /** From one feeding to the reset of the machine. */
+  /** The time from the last feed to the reset of the machine. */
   readonly timeoutMs: Millis;
-  /** No daemon ran here since the machine booted, or the last one left nothing running. */
+  /** True if no daemon has run since boot, or the last one left no resources running. */
   readonly emptyAtStart: boolean;
 }
 
-/** A host includes this in the error of a failed write if a restart might find the record on disk all the same. */
+/** A host includes this in the error of a failed write if a restart might nevertheless find the record on disk. */
 export const WRITE_IN_DOUBT = "the write may have reached the disk";

@@ -1,9 +1,8 @@
 /**
- * What the nodes of a cluster say to each other.
+ * The messages between daemons. Heartbeats are defined in membership/heartbeat.ts.
  *
- * Heartbeats may be lost, doubled or late; each one says all that there is to say. Messages between two running daemons
- * arrive in order and at most once; those still under way when one of the two ends are lost. Whatever is sent within a
- * view names it, and a member of another view refuses it by dropping it.
+ * Messages between two running daemons arrive in order and at most once. Messages in flight are lost when either daemon
+ * exits. A message that belongs to a view carries the view's id, and members of other views drop it.
  */
 
 import type { IncomingMigration } from "../cib/migrations.js";
@@ -24,17 +23,17 @@ import type { Request, Response } from "./client-api.js";
 export type PeerMessage =
   | MembershipMessage
 
-  /** To a node outside of the sender's view that follows an older layout: it may know too few nodes to come in. */
+  /** Sent to a non-member with an older membership configuration, which may know too few nodes to join. */
   | { readonly kind: "notify-revision"; readonly revision: Revision }
-  /** To a daemon that counts as fenced, and is heard all the same. */
+  /** Sent to a daemon that is recorded as fenced but still sends heartbeats. */
   | { readonly kind: "notify-fenced"; readonly incarnation: number }
-  /** What the agent of a resource that runs at the sender leaves to whoever runs it next (executor/handover-data.ts). */
+  /** Data that a resource agent passes to the resource's next holder (node/executor/handover-data.ts). */
   | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
-  /** To the DC: from now on the sender is guarded by a watchdog with that timeout, until its daemon has taken leave. */
+  /** Tells the DC that the sender's watchdog is armed with this timeout until the sender leaves the cluster. */
   | { readonly kind: "watchdog-armed"; readonly view: ViewId; readonly watchdogMs: Millis }
 
-  // state: a new view brings everybody to the same configuration and status
-  /** Unasked, to the coordinator, from each member that installed its view. */
+  // Join: a new view synchronises the configuration and status of all members.
+  /** Sent to the coordinator by each member after it has installed the view. */
   | { readonly kind: "report"; readonly view: ViewId; readonly report: MemberReport }
   | { readonly kind: "fetch-revision"; readonly view: ViewId; readonly version: RevisionVersion }
   | { readonly kind: "revision"; readonly view: ViewId; readonly revision: Revision }
@@ -42,7 +41,7 @@ export type PeerMessage =
   | { readonly kind: "status"; readonly view: ViewId; readonly status: ClusterStatus }
   | { readonly kind: "snapshot"; readonly view: ViewId; readonly number: number; readonly status: ClusterStatus }
 
-  // state: changes within a view, numbered by the DC; each is acknowledged
+  // Replication: the DC numbers the changes within a view, and members acknowledge each one.
   | {
       readonly kind: "change-status";
       readonly view: ViewId;
@@ -50,12 +49,12 @@ export type PeerMessage =
       readonly changes: readonly StatusChange[];
     }
   | { readonly kind: "write-revision"; readonly view: ViewId; readonly number: number; readonly revision: Revision }
-  /** In a quorate view: the member has on its disk all that it could ever have acknowledged, and may say so. */
+  /** Sent in a quorate view once the member has stored everything that it could ever have acknowledged. */
   | { readonly kind: "recovered"; readonly view: ViewId; readonly number: number }
-  /** That change is done here (on disk, if it is a revision); a text in `error` says why it could not be. */
+  /** The change was applied, and synced to disk if it is a revision. A non-empty `error` reports a failure. */
   | { readonly kind: "acknowledge"; readonly view: ViewId; readonly number: number; readonly error: string }
 
-  // execution
+  // Execution of resource operations and fencing actions.
   | {
       readonly kind: "execute";
       readonly view: ViewId;
@@ -71,7 +70,7 @@ export type PeerMessage =
       readonly operation: string;
       readonly interval: number;
     }
-  /** A finished operation of the sender, also of one that it repeats by itself. */
+  /** The result of an operation on the sender, including repeats of a recurring monitor. */
   | { readonly kind: "executed"; readonly view: ViewId; readonly record: OperationRecord }
   | {
       readonly kind: "execute-fence";
@@ -97,18 +96,18 @@ export type PeerMessage =
     }
   | { readonly kind: "unreadable-request"; readonly view: ViewId; readonly id: number; readonly reason: string }
 
-  // the journal
+  // Journal replication.
   /** New entries, from the DC to all members. */
   | { readonly kind: "journal"; readonly view: ViewId; readonly entries: readonly JournalEntry[] }
-  /** Which entries the sender has: a member to its DC in a new view, the DC to all when it has theirs, too. */
+  /** The entries that the sender has. Members send it to a new DC, which fetches theirs and then sends its own. */
   | { readonly kind: "journal-spans"; readonly view: ViewId; readonly spans: readonly JournalSpan[] }
-  /** Answered by one `fetched-journal`, with what the other has of it. */
+  /** Answered by one `fetched-journal` with those of the requested entries that the receiver has. */
   | { readonly kind: "fetch-journal"; readonly view: ViewId; readonly spans: readonly JournalSpan[] }
   | { readonly kind: "fetched-journal"; readonly view: ViewId; readonly entries: readonly JournalEntry[] }
-  /** What happened on the sender, for the DC to make entries of. */
+  /** Local events of the sender, which the DC turns into journal entries. */
   | { readonly kind: "journal-notes"; readonly view: ViewId; readonly notes: readonly JournalNote[] }
 
-  // commands, carried to the DC and back; and a node that wishes to stop
+  // Client requests forwarded to the DC, their responses, and shutdown.
   | {
       readonly kind: "request";
       readonly view: ViewId;
@@ -120,45 +119,46 @@ export type PeerMessage =
   | { readonly kind: "request-shutdown"; readonly view: ViewId }
   | { readonly kind: "grant-shutdown"; readonly view: ViewId };
 
-/** What a member brings into a new view. */
+/** The state that a member reports to the DC of a new view. */
 export interface MemberReport {
-  /** The one in force there. */
+  /** The member's current revision. */
   readonly revision: RevisionVersion;
-  /** What its disk has, oldest first; at most a whole history (core/cib/history.ts). */
+  /** The revisions on the member's disk, oldest first. At most HISTORY_LIMIT. */
   readonly versions: readonly RevisionVersion[];
   readonly storageHealth: StorageHealth;
-  /** What it found damaged at its start: a few texts for people. */
+  /** Messages that describe the damage found in the state directory at start-up. */
   readonly damage: readonly string[];
-  /** Its own operations and attributes, at first hand. */
+  /** The member's own operations and attributes. These are authoritative. */
   readonly nodeStatus: NodeStatus;
-  /** The highest number of what is under way there and may not be in `own`; 0 if nothing is. */
+  /** The highest call id of the operations in flight, which `nodeStatus` may lack. 0 if there are none. */
   readonly highestCallId: number;
-  /** Daemons of other nodes that it knows to have ended. */
+  /** The peer daemons that the member knows to have exited. */
   readonly peerExits: readonly PeerExitReport[];
-  /** When it last heard each other node. Empty where there are no leases. */
+  /** When the member last received a heartbeat from each peer. Empty unless leases are in use. */
   readonly lastSeen: readonly LastSeen[];
   readonly incomingMigrations: readonly IncomingMigration[];
-  /** The last quorate view whose table it followed, and up to which change. Absent if it never followed one. */
+  /** The last quorate view whose status the member replicated, if any, and the number of the last applied change. */
   readonly statusView?: ViewId;
   readonly statusNumber: number;
 }
 
 export interface LastSeen {
   readonly node: NodeName;
-  /** Whole milliseconds, when this was said. */
+  /** Whole milliseconds before the report was sent. */
   readonly agoMs: Millis;
 }
 
 export interface PeerExitReport extends Member {
-  /** Whole milliseconds, when this was said. */
+  /** Whole milliseconds before the report was sent. */
   readonly agoMs: Millis;
 }
 
 /**
- * What a disk is worth (replication/state-recovery.ts says what follows):
- * - `whole`: all that this node ever promised or acknowledged is there
- * - `blank`: it has never had anything, or all of it is gone; nobody can tell
- * - `damaged`: something that was there is gone
- * Anything but `whole` stays until a `recovered` is on disk.
+ * Whether a node's state directory can be trusted (see node/replication/state-recovery.ts):
+ *   - `intact`: it holds everything that the node ever promised or acknowledged.
+ *   - `empty`: it is new or was wiped completely. The two cases cannot be told apart.
+ *   - `damaged`: some of its content was lost.
+ *
+ * The health returns to `intact` only when a `recovered` record has been persisted.
  */
 export type StorageHealth = "intact" | "empty" | "damaged";

@@ -1,9 +1,8 @@
 /**
- * A file that only grows: what was appended is on disk (fdatasync) when that is said.
+ * An append-only file. An append resolves only after fdatasync.
  *
- * An append that failed half way (a full disk, a sync that did not succeed) is cut off before anything else is written, so
- * the next one follows the last good byte, and is written and synced itself: nothing rests on pages of which the kernel
- * once said that they could not be written.
+ * A failed append is truncated away before the next one, which is written and synced afresh. No data therefore depends
+ * on pages that the kernel once failed to write.
  */
 
 import { constants } from "node:fs";
@@ -18,7 +17,7 @@ export class AppendedFile {
     private goodBytes: number,
   ) {}
 
-  /** What lies behind `goodBytes` is cut off. The file, made if need be, is on disk with its name when this resolves. */
+  /** Opens or creates the file, truncates it to `validBytes`, and syncs it and its directory. */
   static async open(path: string, goodBytes: number): Promise<AppendedFile> {
     const file = await open(path, constants.O_RDWR | constants.O_CREAT | constants.O_APPEND, 0o600);
     try {
@@ -32,14 +31,15 @@ export class AppendedFile {
     }
   }
 
-  /** One at a time. Rejects when it is not on disk. */
+  /** Rejects if the bytes could not be synced. Calls must not overlap. */
   async append(bytes: Buffer): Promise<void> {
     if ((await this.file.stat()).size !== this.goodBytes) await this.file.truncate(this.goodBytes);
     try {
       await this.file.appendFile(bytes);
       await this.file.datasync();
     } catch (error) {
-      // After a failed sync the record is complete in the file, and a restart would load what was reported as not stored.
+      // After a failed sync the record is complete in the file, so a restart would load a write that was reported as
+      // failed.
       await this.file
         .truncate(this.goodBytes)
         .then(() => this.file.datasync())

@@ -1,8 +1,8 @@
 /**
- * One record a line, in JSON, behind a checksum: `9f86d081884c7d65 {"epoch":7}`.
+ * The line format of the state files: a checksum and one JSON record, as in `9f86d081884c7d65 {"epoch":7}`.
  *
- * A person can read it, a torn or rotten line is told from a whole one, and since JSON escapes line ends no record can
- * contain one.
+ * The format is human-readable and reveals torn or corrupt lines. JSON escapes newlines, so a record never contains
+ * one.
  */
 import { createHash } from "node:crypto";
 
@@ -14,27 +14,27 @@ export function formatLine(record: object): string {
   return `${checksum(json)} ${json}\n`;
 }
 
-/** `line` without its line end. Undefined when it is not what `formatLine` wrote. */
+/** Parses a line without its newline. Returns undefined if the checksum or the JSON is invalid. */
 export function parseLine(line: string): unknown {
   const json = line.slice(CHECKSUM_DIGITS + 1);
   if (json === "" || line.slice(0, CHECKSUM_DIGITS + 1) !== `${checksum(json)} `) return undefined;
   try {
     return JSON.parse(json);
   } catch {
-    return undefined; // nobody's writing has such a checksum by chance; somebody's may on purpose
+        return undefined;
   }
 }
 
 export interface Line {
-  /** Undefined when it is torn or rotten. */
+  /** Undefined if the line is corrupt. */
   readonly record: unknown;
-  /** Its first byte in the file. */
+  /** The offset of the line in the file. */
   readonly at: number;
-  /** With its line end. */
+  /** Includes the newline. */
   readonly bytes: Buffer;
 }
 
-/** Whole lines, good and bad; what follows the last line end was being written when the power went. */
+/** Returns all complete lines, valid or not. `tornBytes` counts the bytes after the last newline. */
 export function splitLines(content: Buffer): { readonly lines: readonly Line[]; readonly tornBytes: number } {
   const lines: Line[] = [];
   let at = 0;

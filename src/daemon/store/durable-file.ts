@@ -1,8 +1,9 @@
-/** Files that are either as they were or as they shall be, whenever the power goes: written beside, synced, renamed. */
+/** File operations that are safe against power failure. */
 import { type FileHandle, open, readFile, rename, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { StateRefused } from "./state-refused.js";
 
+/** Replaces a file atomically: writes and syncs a temporary file, renames it, and syncs the directory. */
 export async function replaceFile(path: string, content: string | Buffer): Promise<void> {
   const beside = join(dirname(path), `.${basename(path)}.new`);
   try {
@@ -18,7 +19,7 @@ export async function replaceFile(path: string, content: string | Buffer): Promi
   await syncDirectory(dirname(path));
 }
 
-/** In place, within what the file holds already: needs no free space on the disk. */
+/** Overwrites existing bytes in place, which needs no free disk space. */
 export async function overwrite(path: string, content: string, position: number): Promise<void> {
   await withFile(path, "r+", async (file) => {
     await file.write(content, position);
@@ -26,14 +27,14 @@ export async function overwrite(path: string, content: string, position: number)
   });
 }
 
-/** A new or renamed file is found after a power cut only when its directory is on disk, too. */
+/** A new or renamed file survives a power failure only if its directory is synced too. */
 export async function syncDirectory(path: string): Promise<void> {
   await withFile(path, "r", (directory) => directory.sync());
 }
 
 /**
- * Undefined when there is no such file; with `damage` when there was something else in its place, which is moved away.
- * Throws StateRefused when it is there and cannot be read: what it says may matter, so nobody goes on without it.
+ * Reads a state file. `content` is absent if the file does not exist. A directory in its place is renamed and reported
+ * as `damage`. Throws StateDirectoryError if the file exists but is unreadable, because its content may matter.
  */
 export async function readOrSetAside(path: string): Promise<{ readonly content?: Buffer; readonly damage?: string }> {
   try {

@@ -1,11 +1,12 @@
 /**
- * The history of the configuration on disk: whose it is, then one checked line a revision, appended as they came.
+ * The revision history on disk: a header that names the owner, then one checksummed line per revision.
  *
- * What was torn by a power cut was never reported, so it is dropped. A line that is whole but does not fit its checksum, or
- * a file without its first line, is a fault of the disk: it is said where, the file is kept aside, and the lines that are
- * good go on in a new one.
- * Bounded: when it holds twice as many revisions as a history keeps (core/cib/history.ts), it is written anew with the
- * newest of them, beside the old one and then in its place: a power cut or a full disk on the way loses nothing.
+ * An incomplete last line is a write torn by a power failure. It was never acknowledged, so it is dropped. A bad
+ * checksum on a complete line, or a missing header, is corruption: the damage is reported, the file is kept as
+ * `*.corrupt`, and the valid lines are copied to a new file.
+ *
+ * At twice HISTORY_LIMIT revisions, the file is compacted to the newest HISTORY_LIMIT. It is replaced atomically, so a
+ * power failure or a full disk during compaction loses nothing.
  */
 
 import { link, readFile } from "node:fs/promises";
@@ -22,7 +23,7 @@ import { checkOwner, type Owner, StateRefused } from "./state-refused.js";
 
 const headerSchema = z.object({ history: z.object({ cluster: z.string(), node: z.string() }) });
 
-/** A kept revision, as it is on disk. */
+/** A revision's line in the file. */
 interface Entry {
   readonly version: RevisionVersion;
   readonly bytes: Buffer;
@@ -35,12 +36,12 @@ interface IndexEntry {
 }
 
 export interface FoundHistory {
-  /** Oldest first, as many as are kept. */
+  /** Oldest first. At most HISTORY_LIMIT. */
   readonly revisions: readonly Revision[];
   readonly missing: boolean;
-  /** What is wrong with it, for people; nothing was changed yet. */
+  /** Messages that describe any corruption. The file has not been repaired yet. */
   readonly damage: readonly string[];
-  /** Makes the file good again and opens it. */
+  /** Repairs the file if necessary, and opens it for appending. */
   readonly open: () => Promise<HistoryFile>;
 }
 
@@ -53,7 +54,7 @@ export class HistoryFile {
     private rewriteAt = 2 * HISTORY_LIMIT,
   ) {}
 
-  /** Throws StateRefused when it cannot be read, or is of another node. */
+  /** Reads the file. Throws StateDirectoryError if it is unreadable, too new, or belongs to another node. */
   static async find(path: string, owner: Owner): Promise<FoundHistory> {
     const { content, damage: replaced } = await readOrSetAside(path);
     const { lines, tornBytes } = splitLines(content ?? Buffer.alloc(0));
@@ -85,19 +86,20 @@ export class HistoryFile {
     return { revisions: kept, missing: content === undefined && !replaced, damage, open };
   }
 
-  /** One call at a time; all of them with one sync. Rejects when they are not on disk. */
+  /** Appends the revisions with one sync, or rejects. Calls must not overlap. */
   async append(revisions: readonly Revision[]): Promise<void> {
     const entries = revisions.map((revision) => ({ version: revision.version, bytes: formatRevision(revision) }));
     await this.file.append(Buffer.concat(entries.map(({ bytes }) => bytes)));
     this.index = [...this.index, ...indexOf(entries)];
   }
 
-  /** Large enough to be written anew? */
   get isLong(): boolean {
     return this.index.length >= this.rewriteAt;
   }
 
-  /** Rejects when that cannot be done now; then everything is as it was, and it is tried again some revisions later. */
+  /**
+   * On failure, rejects and leaves the file unchanged. Compaction is then due again HISTORY_LIMIT / 2 revisions later.
+   */
   async shorten(): Promise<void> {
     this.rewriteAt = this.index.length + HISTORY_LIMIT / 2;
     const content = await readFile(this.path);
@@ -118,7 +120,7 @@ export class HistoryFile {
   }
 }
 
-/** The damaged one keeps its bytes under another name, which needs no space on a full disk. */
+/** Keeps the corrupt file as a hard link, which needs no space on a full disk. */
 async function makeAnew(path: string, content: Buffer, keep: boolean): Promise<void> {
   if (keep) await link(path, `${path}.${Date.now()}.corrupt`);
   await replaceFile(path, content);
@@ -128,7 +130,7 @@ function indexOf(entries: readonly Entry[]): readonly IndexEntry[] {
   return entries.map(({ version, bytes }) => ({ version, length: bytes.length }));
 }
 
-/** Each version once, where it came last; the newest of them. */
+/** Returns the last line of each of the newest HISTORY_LIMIT versions. */
 function newestEntries(lines: Buffer, index: readonly IndexEntry[]): readonly Entry[] {
   const byVersion = new Map<string, Entry>();
   let offset = 0;
@@ -158,7 +160,7 @@ function isRevisionRecord(record: unknown): record is { readonly revision: unkno
   return typeof record === "object" && record !== null && "revision" in record;
 }
 
-/** Shaped as on the wire and checked in the same way: a later version's record is refused, not misread. */
+/** Decodes with the strict wire codec, so that the record of a later version is rejected instead of misread. */
 function readRevision(record: unknown): Revision | undefined {
   if (!isRevisionRecord(record)) return undefined;
   try {

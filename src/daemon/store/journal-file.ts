@@ -1,13 +1,13 @@
 /**
- * The journal on disk: one checked line an entry, in the order in which this node learnt of them.
+ * The journal on disk: one checksummed line per entry, in the order in which this node received them.
  *
- *     STATE/journal     what is appended to
- *     STATE/journal.1   the one before it; an older one is dropped
+ *     STATE/journal     the current file
+ *     STATE/journal.1   the previous file
  *
- * Bounded: at FILE_BYTES the file becomes `journal.1`, so together they hold at least the newest FILE_BYTES and at most
- * twice that. What comes while a write is under way is written together by the next one, and synced: the journal has its
- * own queue and delays nothing else that is written.
- * A torn or rotten line is skipped and told of in the log: peers have its entry, and hand it over in the next view.
+ * The file is rotated at FILE_BYTES, so the two hold between one and two times that size. Appends that arrive during a
+ * write are batched into the next one. The journal has its own queue, so it delays no other record.
+ *
+ * A corrupt line is logged and skipped. The entry is fetched from a peer in the next view.
  */
 import { constants } from "node:fs";
 import { type FileHandle, open, rename } from "node:fs/promises";
@@ -30,7 +30,7 @@ interface Writing {
 }
 
 export interface JournalOptions {
-  /** Default 4 MiB. */
+  /** The size at which the file is rotated. Defaults to 4 MiB. */
   readonly fileBytes?: number;
 }
 
@@ -45,7 +45,7 @@ export class JournalFile {
     private goodBytes: number,
   ) {}
 
-  /** The newest entries that are there, in their order. Rejects with what the file system says. */
+  /** Opens the file and returns the newest entries, sorted by id. Rejects with the file system's error. */
   static async open(
     path: string,
     logger: WorkerLogger,
@@ -60,7 +60,7 @@ export class JournalFile {
     return { file: new JournalFile(path, fileBytes, file, now.goodBytes), entries };
   }
 
-  /** Resolves when they are on disk, rejects when they are not; the file goes on as it was. */
+  /** Resolves when the entries are synced. After a rejection, the file remains usable. */
   append(entries: readonly JournalEntry[]): Promise<void> {
     const done = new Promise<void>((resolve, reject) => this.waiting.push({ entries, resolve, reject }));
     this.draining ??= this.drain();
@@ -136,7 +136,7 @@ async function readEntries(
   return { entries, goodBytes: at };
 }
 
-/** Checked as on the wire: an entry that this version does not understand is left to those that do. */
+/** Returns undefined for an entry that this version cannot decode. */
 function fromJson(json: unknown): JournalEntry | undefined {
   try {
     return json === undefined ? undefined : journalEntry.fromWire(upgradeStoredEntry(json));

@@ -1,9 +1,9 @@
 /**
- * One daemon a state directory. Two on the same files would each believe that what they promised is on disk.
+ * Allows one daemon per state directory. Two daemons would overwrite each other's promises.
  *
- * The lock is a file that names its holder: pid, start time of that process, boot id of the machine. A holder that no
- * longer runs (or whose pid is another process by now, or that ran before the last boot) does not count, so nobody has
- * to remove anything after a crash. Node.js has no flock(2).
+ * Node.js has no flock(2), so the lock is a file with the holder's pid, process start time and boot id. A lock is stale
+ * if that process has exited, its pid was reused, or the machine has rebooted. No manual cleanup is needed after a
+ * crash.
  */
 import { randomUUID } from "node:crypto";
 import { link, readFile, rename, rm, writeFile } from "node:fs/promises";
@@ -27,12 +27,12 @@ export class StateDirectoryInUse extends Error {
 }
 
 export interface StateLock {
-  /** An earlier worker of the same daemon took it. */
+  /** An earlier worker of the same daemon acquired the lock. */
   readonly inherited?: true;
   readonly release: () => Promise<void>;
 }
 
-/** Throws StateDirectoryInUse, or what the file system says. */
+/** Throws StateDirectoryInUse, StateDirectoryError or the file system's error. */
 export async function lockStateDirectory(directory: string, holderPid = process.pid): Promise<StateLock> {
   const path = join(directory, NAME);
   const own = JSON.stringify(await describeProcess(holderPid));
@@ -48,13 +48,13 @@ export async function lockStateDirectory(directory: string, holderPid = process.
   throw new Error(`${path} changes all the time: are several daemons being started at once?`);
 }
 
-/** The daemon that uses it, if one does. */
+/** Returns the pid of the running daemon that holds the lock, if any. */
 export async function holderOf(directory: string): Promise<number | undefined> {
   const holder = await readLock(join(directory, NAME));
   return holder === undefined ? undefined : livePid(holder);
 }
 
-/** Undefined when it is gone by now. */
+/** Returns undefined if the lock file does not exist. */
 async function readLock(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, "utf8");
@@ -66,7 +66,7 @@ async function readLock(path: string): Promise<string | undefined> {
   }
 }
 
-/** Made complete under another name and then linked, so that nobody ever reads half a lock. */
+/** Writes a temporary file and links it into place, so that a partly written lock is never visible. */
 async function create(path: string, own: string): Promise<boolean> {
   const beside = `${path}.${randomUUID()}`;
   await writeFile(beside, own, { mode: 0o600, flag: "wx" });
@@ -81,7 +81,9 @@ async function create(path: string, own: string): Promise<boolean> {
   }
 }
 
-/** Somebody else may have taken over in between: what was moved away is looked at, and put back if it is not the dead one. */
+/**
+ * Another daemon may have taken the lock meanwhile, so the file is renamed, checked, and restored if it has changed.
+ */
 async function removeDead(path: string, dead: string): Promise<void> {
   const aside = `${path}.${randomUUID()}`;
   try {
@@ -103,7 +105,7 @@ async function describeProcess(pid: number): Promise<Holder> {
   return { pid, startTime: processStartTime(pid) ?? "", bootId: await bootId() };
 }
 
-/** What is no lock of ours (an empty file after a power cut) has no holder. */
+/** An unparsable lock, such as an empty file after a power failure, has no holder. */
 async function livePid(text: string): Promise<number | undefined> {
   const holder = parseHolder(text);
   if (!holder || holder.bootId !== (await bootId())) return undefined;

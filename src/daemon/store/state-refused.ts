@@ -1,7 +1,4 @@
-/**
- * The state directory is such that no daemon may start on it. Somebody has to look: what it says names the file, what is
- * wrong with it, and what to do.
- */
+/** The state directory is unusable until an administrator acts. The message names the file, the problem and the fix. */
 export class StateRefused extends Error {
   constructor(message: string) {
     super(message);
@@ -9,13 +6,13 @@ export class StateRefused extends Error {
   }
 }
 
-/** Whose state it is; in every file, because a disk or a directory that was copied looks like one's own. */
+/** The node that owns the state. It is stored in the files in order to detect a copied disk or directory. */
 export interface Owner {
   readonly cluster: string;
   readonly node: string;
 }
 
-/** Throws StateRefused when the record of that file was written by another node, or in another cluster. */
+/** Throws StateDirectoryError if the record was written by another node or in another cluster. */
 export function checkOwner(path: string, owner: Owner, record: Partial<Owner>): void {
   if (record.cluster === owner.cluster && record.node === owner.node) return;
   throw new StateRefused(

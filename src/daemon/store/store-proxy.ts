@@ -9,7 +9,7 @@ import { RestartingWorker } from "../workers/restarting-worker.js";
 import type { WorkerProcess } from "../workers/worker-process.js";
 import type { StoreService, StoreSettings } from "./store-worker.js";
 
-/** Deltas refer to what one particular worker has received. */
+/** The delta encoders for one worker. They are reset when the worker is replaced. */
 class Session {
   readonly revisions = new DeltaEncoder<Revision>();
   readonly questions = new DeltaEncoder<SchedulerJob>();
@@ -51,7 +51,7 @@ export class StoreProxy {
       .catch((error) => `${errorSummary(error)}; ${WRITE_IN_DOUBT}`);
   }
 
-  /** Call once the run directory exists, and before `think`. */
+  /** Call once the run directory exists, and before `runScheduler`. */
   openDecisions(stateDir: string, runDir: string): void {
     this.decisions = [stateDir, runDir];
     void this.worker.use((store) => store.notify("openDecisions", stateDir, runDir));

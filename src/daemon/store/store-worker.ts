@@ -1,4 +1,7 @@
-/** The worker that owns the state directory (see store-proxy.ts). It also hosts the scheduler thread, whose inputs it saves. */
+/**
+ * The worker that owns the state directory (see store-proxy.ts). It also runs the scheduler thread and saves its
+ * inputs.
+ */
 import type { Revision } from "../../core/cib/revision.js";
 import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
 import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
@@ -16,7 +19,7 @@ export interface StoreSettings {
 
 export interface StoreService {
   open(settings: StoreSettings): Promise<{ disk: DiskState; incarnation: number }>;
-  /** For the replacement of a worker that died. The main process already has the contents. */
+  /** Opens the store in a replacement worker. The main process already has the contents. */
   reopen(settings: StoreSettings): Promise<void>;
   openDecisions(stateDir: string, runDir: string): void;
   persist(record: DiskRecord): Promise<string | undefined>;

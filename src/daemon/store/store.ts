@@ -1,22 +1,23 @@
 /**
- * What a node knows after it was switched off: the epoch that it promised, the history of the configuration, and its
- * last incarnation.
+ * The durable state of a node.
  *
- *     STATE/lock         who uses this directory
- *     STATE/epoch        the highest epoch that was promised or used; what this disk is worth; the newest revision
- *     STATE/history      revisions
- *     STATE/incarnation  of the last start; the next one's is greater, whatever the clock says
- *     STATE/journal      what happened (journal-file.ts): written in a queue of its own, which delays nothing else
+ *     STATE/lock         the daemon that uses this directory
+ *     STATE/epoch        the highest epoch promised or used, the storage health, and the newest revision's version
+ *     STATE/history      the revisions
+ *     STATE/incarnation  the incarnation of the last start; the next one is greater even if the clock went back
+ *     STATE/journal      the event journal (journal-file.ts), which has its own write queue
  *
- * `persist` calls are carried out one after another in the order in which they came, each on disk before the next
- * begins; what waits together and is of one kind is written together. One that fails (a full or read-only disk) says so
- * and harms neither what is on disk nor those after it. The daemon runs the store on a worker process (store-worker.ts).
+ * `persist` writes records in order, syncing each before the next. Consecutive queued records of one kind are batched.
+ * A failed write (a full or read-only disk) returns an error, and affects neither stored data nor later writes. The
+ * daemon runs the store in a worker process (store-worker.ts).
  *
- * What is damaged or gone is found at the start (checksums, the other files, the newest revision as the epoch's file has
- * it). A node to which that happened must not lend its vote to others as if it knew what it promised (core/node/replication/state-recovery.ts),
- * also not after another crash: so `memory` is on disk before anything is repaired, and good again only when the core
- * says that the node was given everything. The newest epoch in the history stands in for a damaged one.
- * What no checksum can tell is a directory that was put back from a backup, whole: see core/node/replication/state-recovery.ts.
+ * Damaged or missing data is detected at start-up, from checksums and by comparing the files with each other. A node
+ * that lost data may have forgotten its promises, so its vote must not count, even after another crash. The storage
+ * health is therefore written before any repair, and returns to `intact` only when the core persists `recovered`. If
+ * the epoch file is damaged, the highest epoch in the history replaces it.
+ *
+ * Checksums cannot detect that the whole directory was restored from a backup. See
+ * core/node/replication/state-recovery.ts.
  */
 
 import { randomInt } from "node:crypto";
@@ -35,7 +36,7 @@ import { lockStateDirectory, type StateLock } from "./state-lock.js";
 import { checkOwner, type Owner } from "./state-refused.js";
 import { type FoundRecord, TwoCopyFile } from "./two-copy-file.js";
 
-/** The file stores the storage health under the names that version 0.1 used. */
+/** The epoch file stores the storage health in the field `memory`, with the values that version 0.1 used. */
 const HEALTH_TO_STORED = { intact: "whole", empty: "blank", damaged: "damaged" } as const;
 const STORED_TO_HEALTH = { whole: "intact", blank: "empty", damaged: "damaged" } as const;
 
@@ -47,7 +48,7 @@ const epochRecordSchema = z.object({
 
 const incarnationRecordSchema = z.object({ incarnation: countSchema });
 
-/** Of a disk that takes nothing any more; what comes then is refused at once. */
+/** Bounds the queue when the disk hangs. Further writes fail immediately. */
 const MOST_WAITING = 1000;
 
 interface Write {
@@ -55,11 +56,11 @@ interface Write {
   readonly done: (error?: string) => void;
 }
 
-/** What the epoch's file holds. */
+/** The content of the epoch file. */
 interface Promised {
   readonly epoch: number;
   readonly storageHealth: StorageHealth;
-  /** Of the history: if that ends before, it has lost something. */
+  /** The newest revision in the history. A history that ends earlier has lost data. */
   readonly newest?: RevisionVersion | undefined;
 }
 
@@ -87,7 +88,7 @@ export class Store {
     this.newest = promised.newest;
   }
 
-  /** Throws StateDirectoryInUse, StateRefused, or what the file system says. */
+  /** Throws StateDirectoryInUse, StateDirectoryError or the file system's error. */
   static async open(
     directory: string,
     owner: Owner,
@@ -120,7 +121,7 @@ export class Store {
     const found = await HistoryFile.find(join(directory, "history"), owner);
     const known = judge(directory, epochFile, found, started);
     const incarnation = nextIncarnation(readIncarnation(started.record), wallMs);
-    // first of all what this disk is worth, should the power go while it is repaired
+    // Write the storage health first, in case the power fails during the repair.
     await epochFile.file.write(formatEpochRecord(known.promised, owner));
     const history = await found.open();
     await started.file.write({ incarnation, ...owner });
@@ -131,7 +132,7 @@ export class Store {
     return new Store(owner, files, known.promised, logger, disk, incarnation);
   }
 
-  /** Resolves when it is on disk, or with what went wrong. Never rejects. */
+  /** Resolves with undefined when the record is synced, or with an error message. Never rejects. */
   persist(record: DiskRecord): Promise<string | undefined> {
     if (record.kind === "journal") return this.carriedOut([record]);
     if (this.waiting.length >= MOST_WAITING) {
@@ -143,7 +144,7 @@ export class Store {
     });
   }
 
-  /** After what was asked for is done. Whoever opens the directory next finds all of it. */
+  /** Finishes the queued writes and releases the lock. */
   async close(): Promise<void> {
     await this.draining;
     await this.files.history.close();
@@ -160,7 +161,7 @@ export class Store {
     this.draining = this.waiting.length > 0 ? this.drain() : undefined;
   }
 
-  /** What waits together and is of one kind. */
+  /** Dequeues the leading records of the same kind. */
   private takeBatch(): readonly Write[] {
     const kind = this.waiting[0]?.record.kind;
     const other = this.waiting.findIndex(({ record }) => record.kind !== kind);
@@ -178,7 +179,7 @@ export class Store {
     }
   }
 
-  /** All of one kind. */
+  /** All records must be of the same kind. */
   private async write(records: readonly DiskRecord[]): Promise<void> {
     const [first] = records;
     switch (first?.kind) {
@@ -211,7 +212,7 @@ export class Store {
     this.promised = promised;
   }
 
-  /** What nobody waits for: the epoch's file learns how far the history goes, and a long history is shortened. */
+  /** Records the newest revision in the epoch file, and compacts the history. No caller waits for either. */
   private async tidyUp(): Promise<void> {
     const { history } = this.files;
     if (this.newest !== this.promised.newest) await this.promise({ newest: this.newest }).catch(this.postponed);
@@ -228,7 +229,7 @@ interface Judgement {
   readonly damage: readonly string[];
 }
 
-/** What is left, and what is not. */
+/** Determines the epoch and the storage health from the files that were found. */
 function judge(directory: string, epoch: FoundRecord, history: FoundHistory, started: FoundRecord): Judgement {
   const recorded = readPromised(epoch.record);
   const never = epoch.missing && history.missing && started.missing;

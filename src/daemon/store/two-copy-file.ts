@@ -1,12 +1,12 @@
 /**
- * One small record, overwritten in place, and never both of its two copies at once.
+ * A file with two copies of one small record. Each write overwrites the older copy in place.
  *
- * Each copy fills a block of its own, so no disk tears both; the older one is overwritten. So a full disk, which takes no
- * new file, still takes the next record: without that its node could be in no new view. A write that failed is made anew
- * in the same place: the other copy stays the good one until a newer one is known to be on disk.
+ * Each copy has its own block, so one write cannot damage both. Writing in place works on a full disk; otherwise the
+ * node could not promise an epoch, and so could not join a new view. A failed write is retried in the same slot, so the
+ * other copy stays valid until a newer one is synced.
  *
- * A record is far smaller than a sector and ends where one ends, so a power cut tears none: a copy that does not fit its
- * checksum is a fault of the disk, and may have been the newer one.
+ * A record is much smaller than a sector and ends at a sector boundary, so a power failure cannot tear it. A bad
+ * checksum therefore means corruption, possibly of the newer copy.
  */
 import { rename } from "node:fs/promises";
 import * as z from "zod/mini";
@@ -14,17 +14,17 @@ import { formatLine, parseLine } from "./checked-line.js";
 import { overwrite, readOrSetAside, replaceFile } from "./durable-file.js";
 
 const COPIES = 2;
-/** A block of most file systems. */
+/** The block size of most file systems. */
 const COPY_BYTES = 4096;
 
 const copySchema = z.looseObject({ sequence: z.int() });
 
 export interface FoundRecord {
   readonly file: TwoCopyFile;
-  /** The newest that is left. */
+  /** The newest valid copy. */
   readonly record?: object;
   readonly missing: boolean;
-  /** What is wrong with it, for people. */
+  /** A message that describes the corruption, if any. */
   readonly damage?: string;
 }
 
@@ -37,12 +37,12 @@ export class TwoCopyFile {
   private constructor(
     private readonly path: string,
     private sequence: number,
-    /** The copy to overwrite next; undefined when the file must be made anew. */
+    /** The copy to overwrite next. Undefined if the file must be recreated. */
     private place: number | undefined,
     private damaged = false,
   ) {}
 
-  /** Reads what is there and changes nothing, but that something that is no file is moved out of the way. */
+  /** Reads the file without changing it. A directory in its place is renamed. */
   static async open(path: string): Promise<FoundRecord> {
     const { content, damage } = await readOrSetAside(path);
     if (!content) return { file: new TwoCopyFile(path, 0, undefined), missing: !damage, ...(damage ? { damage } : {}) };
@@ -56,7 +56,7 @@ export class TwoCopyFile {
     return { file, missing: false, ...record, ...(good ? {} : { damage: `${path} is damaged` }) };
   }
 
-  /** One at a time. Rejects when it is not on disk. A damaged file is kept aside, for a person to look at. */
+  /** Rejects if the record could not be synced. Calls must not overlap. A damaged file is kept as `*.corrupt`. */
   async write(record: object): Promise<void> {
     if (this.damaged) await rename(this.path, `${this.path}.${Date.now()}.corrupt`);
     this.damaged = false;

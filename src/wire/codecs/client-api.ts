@@ -90,9 +90,9 @@ export const request = strict<Request>({
   toWire: (value) => ({ ...(requestBody.toWire(value) as object), attempt: attempt.toWire(value.attempt) }),
   fromWire: (wire) => {
     const body = requestBody.fromWire(wire);
-    const given = attempt.fromWire((wire as { attempt?: unknown }).attempt);
-    if (given && given.id.length > MAX_REQUEST_ID_LENGTH) throw new DecodeError("the request id is too long");
-    return given ? { ...body, attempt: given } : body;
+    const requestAttempt = attempt.fromWire((wire as { attempt?: unknown }).attempt);
+    if (requestAttempt && requestAttempt.id.length > MAX_REQUEST_ID_LENGTH) throw new DecodeError("the request id is too long");
+    return requestAttempt ? { ...body, attempt: requestAttempt } : body;
   },
 });
 

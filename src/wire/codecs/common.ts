@@ -8,7 +8,7 @@ import { type Codec, count, dictionary, enumeration, list, name, record, text } 
 
 export const stringMap: Codec<Values> = dictionary(text);
 
-/** A list that may be absent, which protobuf's own lists may not. */
+/** A list of names in a wrapper message, so that it can be optional. */
 export const nameList: Codec<readonly string[]> = {
   toWire: (names) => ({ names }),
   fromWire: (wire) => record<{ names: readonly string[] }>({ names: list(text) }).fromWire(wire).names,

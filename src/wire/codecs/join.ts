@@ -12,7 +12,7 @@ import { membershipConfig } from "./membership-config.js";
 export interface JoinToken {
   readonly cluster: string;
   readonly secret: Uint8Array;
-  /** Of the member that made it, one a link. */
+  /** The addresses of the member that issued the token, one per link. */
   readonly addresses: readonly string[];
   readonly port: number;
 }
@@ -22,10 +22,10 @@ export type JoinFrame =
   | ({ readonly kind: "welcome" } & Welcome)
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
-/** All that the daemon of a new node needs to know. */
+/** The settings that a new node needs to start its daemon. */
 export interface Welcome {
   readonly cluster: string;
-  /** Of the cluster: from here on the machine is a node. */
+  /** The cluster key. */
   readonly key: Uint8Array;
   /** Identifies earlier keys of this cluster, so that an outdated key file can be replaced safely. */
   readonly knownKeyIds: readonly string[];

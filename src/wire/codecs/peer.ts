@@ -124,20 +124,20 @@ export const peerMessage: Codec<PeerMessage> = {
     try {
       return sentMessage.fromWire(wire);
     } catch (error) {
-      if (error instanceof DecodeError) return unreadable(wire, error);
+      if (error instanceof DecodeError) return decodeUnreadable(wire, error);
       throw error;
     }
   },
 };
 
-/** Throws the original refusal if the message has no readable envelope. */
-function unreadable(wire: unknown, refusal: DecodeError): PeerMessage {
+/** Rethrows the original error if the message has no readable envelope. */
+function decodeUnreadable(wire: unknown, error: DecodeError): PeerMessage {
   try {
-    const [message, reason] = [envelope.fromWire(wire), refusal.message];
+    const [message, reason] = [envelope.fromWire(wire), error.message];
     if (message.kind === "request") return { ...message, kind: "unreadable-request", reason };
     const { revision: header, ...rest } = message;
     return { ...rest, kind: "unreadable-revision", version: header.version, reason };
   } catch {
-    throw refusal;
+    throw error;
   }
 }

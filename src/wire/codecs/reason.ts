@@ -8,17 +8,17 @@ const textReason = record<{ requested: { what: string } }>({ requested: record({
 export const reason: Codec<Reason> = {
   toWire: (what) => textReason.toWire({ requested: { what } }),
   fromWire: (wire) => {
-    const [kind, facts] = Object.entries(wire ?? {})[0] ?? [];
-    if (kind === undefined || kind.startsWith("$") || !facts) throw new DecodeError("expected a reason");
-    return kind === "requested" ? textReason.fromWire(wire).requested.what : formatLegacyReason(kind, facts);
+    const [kind, details] = Object.entries(wire ?? {})[0] ?? [];
+    if (kind === undefined || kind.startsWith("$") || !details) throw new DecodeError("expected a reason");
+    return kind === "requested" ? textReason.fromWire(wire).requested.what : formatLegacyReason(kind, details);
   },
 };
 
 /** Renders a structured reason of an earlier version, for example as `highest score (node: lb2, score: 100)`. */
-export function formatLegacyReason(kind: string, facts: object): Reason {
+export function formatLegacyReason(kind: string, details: object): Reason {
   const name = kind.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`).replaceAll("-", " ");
-  const details = Object.entries(facts)
+  const fields = Object.entries(details)
     .filter(([field, value]) => !field.startsWith("$") && String(value) !== "")
     .map(([field, value]) => `${field}: ${value}`);
-  return details.length === 0 ? name : `${name} (${details.join(", ")})`;
+  return fields.length === 0 ? name : `${name} (${fields.join(", ")})`;
 }

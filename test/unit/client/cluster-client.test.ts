@@ -1,4 +1,4 @@
-/** A command and the daemon's sockets: the real client against the real server, around a node that the test plays. */
+/** Tests the real client against the real IPC server, with a fake node behind it. */
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { chmodSync, mkdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
@@ -54,7 +54,7 @@ async function client(context: TestContext, socket: string): Promise<ClusterClie
   return opened;
 }
 
-/** A client that says what a test wants it to say. */
+/** A client that sends arbitrary frames. */
 function stranger(context: TestContext, path: string) {
   const socket = createConnection(path);
   const heard = new Inbox<string>();
@@ -75,7 +75,7 @@ function stranger(context: TestContext, path: string) {
   return { socket, heard, say };
 }
 
-test("answers find their requests, in whatever order they come", async (context) => {
+test("responses are matched to their requests in any order", async (context) => {
   const { server, socket, asked } = await daemon(context);
   const one = await client(context, socket);
   const two = await client(context, socket);
@@ -92,7 +92,7 @@ test("answers find their requests, in whatever order they come", async (context)
   assert.deepEqual(await Promise.all(answers), expected);
 });
 
-test("the author of a request is who runs the command, and not whom it names", async (context) => {
+test("the author of a request is the verified user, not the claimed one", async (context) => {
   const { socket, run, asked } = await daemon(context);
   const proofs = join(run, "clients");
   const authorOf = async (proof: string) => {
@@ -108,7 +108,7 @@ test("the author of a request is who runs the command, and not whom it names", a
   const proof = randomUUID();
   mkdirSync(join(proofs, proof));
   assert.equal(await authorOf(proof), userInfo().username);
-  assert.equal(await authorOf(proof), "ada (unverified)", "a second time");
+  assert.equal(await authorOf(proof), "ada (unverified)", "a proof is valid only once");
   assert.equal(await authorOf(""), "ada (unverified)");
   assert.equal(await authorOf("../clients"), "ada (unverified)");
   const file = randomUUID();
@@ -119,7 +119,7 @@ test("the author of a request is who runs the command, and not whom it names", a
   assert.equal(await authorOf(link), "ada (unverified)");
 });
 
-test("what may only be looked at, and was to be changed, is told to the node, and not for each try", async (context) => {
+test("denied writes are reported to the node, with a rate limit", async (context) => {
   const { readOnly, refused } = await daemon(context);
   const looking = await client(context, readOnly);
   for (let times = 0; times < 15; times++) assert.equal((await looking.request(FENCE)).kind, "refused");
@@ -127,7 +127,7 @@ test("what may only be looked at, and was to be changed, is told to the node, an
   assert.match((await refused.take()).message, /only root and members of the group haclient may fence/);
 });
 
-test("a watcher sees the state at once and the newest one after changes", async (context) => {
+test("a subscriber receives the current state immediately, and the newest one after changes", async (context) => {
   const { socket, change } = await daemon(context);
   const watching = (await client(context, socket)).watch()[Symbol.asyncIterator]();
   assert.equal((await watching.next()).value?.activity, "first");
@@ -137,7 +137,7 @@ test("a watcher sees the state at once and the newest one after changes", async 
   assert.ok(seen.length <= 3, `${seen.length} states were sent for 1000 changes`);
 });
 
-test("a watcher that does not read is sent nothing more, and then the newest state", async (context) => {
+test("a subscriber that does not read skips to the newest state", async (context) => {
   const { socket, shown, change } = await daemon(context);
   const slow = stranger(context, socket);
   const large = "x".repeat(4_000_000);
@@ -158,7 +158,7 @@ test("a watcher that does not read is sent nothing more, and then the newest sta
   assert.ok(seen.length < 5, seen.join(", "));
 });
 
-test("a watch ends with close, and with NotConnected when the daemon goes away", async (context) => {
+test("a subscription finishes on close, and throws NotConnected when the daemon stops", async (context) => {
   const { server, socket } = await daemon(context);
   const one = await client(context, socket);
   const watching = one.watch()[Symbol.asyncIterator]();
@@ -176,7 +176,7 @@ test("a watch ends with close, and with NotConnected when the daemon goes away",
   await assert.rejects(two.request({ kind: "get-state" }), NotConnected);
 });
 
-test("the read-only socket shows, without passwords, and changes nothing", async (context) => {
+test("the read-only socket masks passwords and refuses changes", async (context) => {
   const { server, readOnly, socket, asked } = await daemon(context);
   const looking = await client(context, readOnly);
   const refused = await looking.request({ kind: "fence", node: "lb2" });
@@ -196,7 +196,7 @@ test("the read-only socket shows, without passwords, and changes nothing", async
   assert.equal(statSync(socket).mode & 0o777, 0o660);
 });
 
-test("whoever may not open the daemon's socket is given the read-only one", async (context) => {
+test("a user who may not open the main socket falls back to the read-only one", async (context) => {
   const { run, socket, shown } = await daemon(context);
   chmodSync(run, 0o755);
   chmodSync(socket, 0);
@@ -209,7 +209,7 @@ test("whoever may not open the daemon's socket is given the read-only one", asyn
   assert.equal(await shown.take(), "first");
 });
 
-test("bad frames are answered with a reason and hung up on, and nobody else notices", async (context) => {
+test("an invalid frame closes only that connection, with a reason", async (context) => {
   const { socket, server, asked } = await daemon(context);
   const other = await client(context, socket);
   const hello = frame(clientFrameCodec.encode({ kind: "hello", ...PROTOCOL, user: "root", proof: "" }));
@@ -235,7 +235,7 @@ test("bad frames are answered with a reason and hung up on, and nobody else noti
   assert.deepEqual(await answer, { kind: "history", revisions: [] });
 });
 
-test("one client's flood of requests is refused beyond a number, others are served", async (context) => {
+test("requests beyond the per-client limit are refused, and other clients are served", async (context) => {
   const { socket, asked } = await daemon(context);
   const greedy = await client(context, socket);
   const answers = Array.from({ length: 65 }, () => greedy.request({ kind: "restart", resource: "a" }));
@@ -247,7 +247,7 @@ test("one client's flood of requests is refused beyond a number, others are serv
   assert.equal(JSON.stringify((await asked.take()).request), '{"kind":"restart","resource":"b"}');
 });
 
-test("an answer for a client that has gone is nobody's", async (context) => {
+test("a response for a disconnected client is dropped", async (context) => {
   const { server, socket, asked } = await daemon(context);
   const gone = await client(context, socket);
   gone.request({ kind: "restart", resource: "a" }).catch(() => undefined);
@@ -261,7 +261,7 @@ test("an answer for a client that has gone is nobody's", async (context) => {
   assert.deepEqual(await answer, { kind: "done", message: "mine" });
 });
 
-test("a socket left over from a crash is no obstacle", async (context) => {
+test("a stale socket file is replaced", async (context) => {
   const run = temporaryDirectory(context);
   writeFileSync(join(run, "quorated.sock"), "");
   const server = await IpcServer.open(run, {
@@ -274,7 +274,7 @@ test("a socket left over from a crash is no obstacle", async (context) => {
   await client(context, join(run, "quorated.sock"));
 });
 
-test("a path that is too long for a socket is an error that says so", async (context) => {
+test("a socket path that is too long gives a clear error", async (context) => {
   const run = join(temporaryDirectory(context), "x".repeat(100));
   mkdirSync(run);
   const opening = IpcServer.open(run, {
@@ -286,7 +286,7 @@ test("a path that is too long for a socket is an error that says so", async (con
   await assert.rejects(opening, /limit for socket paths/);
 });
 
-test("no daemon: the error says what to do", async (context) => {
+test("the error for a missing daemon says how to start it", async (context) => {
   const run = temporaryDirectory(context);
   const missing = join(run, "none.sock");
   await assert.rejects(ClusterClient.open({ socket: missing }), (error) => {
@@ -298,7 +298,7 @@ test("no daemon: the error says what to do", async (context) => {
   await assert.rejects(ClusterClient.open({ socket: run }), NotConnected);
 });
 
-test("something else at the socket is told from a daemon", async (context) => {
+test("another program on the socket is detected", async (context) => {
   const path = join(temporaryDirectory(context), "other.sock");
   const sockets: Socket[] = [];
   const other = createServer((socket) => {

@@ -2,7 +2,7 @@ import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 
-/** A cluster with a fence device that has a secret. `activity` tells one state from another. */
+/** A cluster state with a fence device that has a password. Tests use `activity` to tell states apart. */
 export function stateOf(activity: string): ClusterState {
   const device = {
     kind: "primitive" as const,

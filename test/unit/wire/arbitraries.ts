@@ -1,4 +1,4 @@
-/** Any value of each type that travels, for the round-trip tests: one arbitrary a member of every union. */
+/** Generators of every wire type, for the round-trip tests. Each union has one generator per kind. */
 
 import fc from "fast-check";
 import type {
@@ -47,14 +47,14 @@ const text = fc.string({ unit: "binary", maxLength: 12 });
 const name = fc.string({ unit: "grapheme", minLength: 1, maxLength: 8 });
 const count = fc.oneof(fc.nat(9), fc.maxSafeNat());
 const number = fc.oneof(fc.integer(), fc.double({ noNaN: true, noDefaultInfinity: true }));
-const key = text.filter((word) => word !== "__proto__");
+const key = text.filter((candidate) => candidate !== "__proto__");
 
-function table<T>(value: fc.Arbitrary<T>): fc.Arbitrary<Record<string, T>> {
+function dictionary<T>(value: fc.Arbitrary<T>): fc.Arbitrary<Record<string, T>> {
   return fc.dictionary(key, value, { maxKeys: 3, noNullPrototype: true });
 }
 
-/** Some of the optional fields are absent, as the model has them: no key at all. */
-function some<R extends object, O extends object>(
+/** Generates the required fields and a random subset of the optional ones. */
+function withOptional<R extends object, O extends object>(
   required: Optional<R>,
   optional: Optional<O>,
 ): fc.Arbitrary<R & Partial<O>> {
@@ -68,55 +68,55 @@ function oneOf<T extends { kind: string }>(kinds: ByKind<T>): fc.Arbitrary<T> {
   return fc.oneof(...members.map(([kind, body]) => body.map((fields) => ({ kind, ...fields }) as unknown as T)));
 }
 
-const values = table(text);
+const values = dictionary(text);
 const viewId = fc.record({ epoch: count, node: name, incarnation: count });
 const member = fc.record({ node: name, incarnation: count });
 const members = fc.array(member, few);
 const version = fc.record({ epoch: count, number: count });
-const words = <T extends string>(...all: T[]) => fc.constantFrom(...all);
-const agent = some({ class: words("ocf", "stonith", "systemd", "lsb", "service"), type: text }, { provider: text });
-const role = words("Stopped", "Started", "Unpromoted", "Promoted");
-const orderAction = words("start", "stop", "promote", "demote");
-const orderKind = words("Mandatory", "Optional", "Serialize");
+const literals = <T extends string>(...all: T[]) => fc.constantFrom(...all);
+const agent = withOptional({ class: literals("ocf", "stonith", "systemd", "lsb", "service"), type: text }, { provider: text });
+const role = literals("Stopped", "Started", "Unpromoted", "Promoted");
+const orderAction = literals("start", "stop", "promote", "demote");
+const orderKind = literals("Mandatory", "Optional", "Serialize");
 
 const leaf = oneOf<Exclude<Condition, Rule>>({
-  attribute: some(
-    { id: text, attribute: text, operation: words("lt", "gt", "lte", "gte", "eq", "ne", "defined", "not_defined") },
+  attribute: withOptional(
+    { id: text, attribute: text, operation: literals("lt", "gt", "lte", "gte", "eq", "ne", "defined", "not_defined") },
     {
-      type: words("string", "integer", "number", "version"),
+      type: literals("string", "integer", "number", "version"),
       value: text,
-      valueSource: words("literal", "param", "meta"),
+      valueSource: literals("literal", "param", "meta"),
     },
   ),
-  date: some(
-    { id: text, operation: words("gt", "lt", "in_range", "date_spec") },
+  date: withOptional(
+    { id: text, operation: literals("gt", "lt", "in_range", "date_spec") },
     { start: text, end: text, duration: values, spec: values },
   ),
-  resource: some({ id: text }, { class: text, provider: text, type: text }),
-  operation: some({ id: text, name: text }, { interval: number }),
+  resource: withOptional({ id: text }, { class: text, provider: text, type: text }),
+  operation: withOptional({ id: text, name: text }, { interval: number }),
 });
-const ruleOf = (condition: fc.Arbitrary<Condition>): fc.Arbitrary<Rule> =>
-  some(
-    { id: text, boolean: words("and", "or"), conditions: fc.array(condition, few) },
+const ruleWith = (condition: fc.Arbitrary<Condition>): fc.Arbitrary<Rule> =>
+  withOptional(
+    { id: text, boolean: literals("and", "or"), conditions: fc.array(condition, few) },
     { score: number, scoreAttribute: text, role },
   ).map((body) => ({ kind: "rule", ...body }));
-const rule = ruleOf(fc.oneof(leaf, ruleOf(leaf)));
-const attributeSets = fc.array(some({ id: text, score: number, values }, { rule }), few);
+const rule = ruleWith(fc.oneof(leaf, ruleWith(leaf)));
+const attributeSets = fc.array(withOptional({ id: text, score: number, values }, { rule }), few);
 
-const operationConfig = some(
+const operationConfig = withOptional(
   { name: text, interval: number, options: values },
   { id: text, paramSets: attributeSets, metaSets: attributeSets },
 );
 const templateKeys = { id: text, agent, params: values, meta: values, operations: fc.array(operationConfig, few) };
 const sets = { description: text, paramSets: attributeSets, metaSets: attributeSets };
 const utilization = { utilization: values, utilizationSets: attributeSets };
-const template: fc.Arbitrary<Template> = some(templateKeys, { ...sets, ...utilization }).map((body) => ({
+const template: fc.Arbitrary<Template> = withOptional(templateKeys, { ...sets, ...utilization }).map((body) => ({
   kind: "template",
   ...body,
 }));
-const primitiveBody = some(templateKeys, { ...sets, ...utilization, template: text });
+const primitiveBody = withOptional(templateKeys, { ...sets, ...utilization, template: text });
 const primitive: fc.Arbitrary<Primitive> = primitiveBody.map((body) => ({ kind: "primitive", ...body }));
-const groupBody = some({ id: text, members: fc.array(primitive, few), meta: values }, { ...sets, params: values });
+const groupBody = withOptional({ id: text, members: fc.array(primitive, few), meta: values }, { ...sets, params: values });
 const child = fc.oneof(
   primitive,
   groupBody.map((body) => ({ kind: "group" as const, ...body })),
@@ -124,16 +124,16 @@ const child = fc.oneof(
 const resource = oneOf<Resource>({
   primitive: primitiveBody,
   group: groupBody,
-  clone: some({ id: text, child, meta: values }, { ...sets, params: values }),
+  clone: withOptional({ id: text, child, meta: values }, { ...sets, params: values }),
 });
-const discovery = words("always", "never", "exclusive");
+const discovery = literals("always", "never", "exclusive");
 const resourceSets = fc.array(
-  some(
+  withOptional(
     { id: text, members: fc.array(text, few) },
     {
       sequential: fc.boolean(),
       requireAll: fc.boolean(),
-      ordering: words("group", "listed"),
+      ordering: literals("group", "listed"),
       action: orderAction,
       role,
       score: number,
@@ -143,8 +143,8 @@ const resourceSets = fc.array(
   few,
 );
 const constraint = oneOf<Constraint>({
-  location: some({ id: text, resource: text, node: text, score: number }, { role, until: text, discovery }),
-  "location-rule": some(
+  location: withOptional({ id: text, resource: text, node: text, score: number }, { role, until: text, discovery }),
+  "location-rule": withOptional(
     {
       id: text,
       of: oneOf<LocationSubject>({
@@ -156,15 +156,15 @@ const constraint = oneOf<Constraint>({
     },
     { node: text, score: number, role, discovery, lifetime: rule },
   ),
-  colocation: some(
+  colocation: withOptional(
     { id: text, score: number, resource: text, with: text },
     { role, withRole: role, nodeAttribute: text, influence: fc.boolean(), lifetime: rule },
   ),
-  "colocation-set": some(
+  "colocation-set": withOptional(
     { id: text, score: number, sets: resourceSets },
     { nodeAttribute: text, influence: fc.boolean() },
   ),
-  order: some(
+  order: withOptional(
     {
       id: text,
       orderKind,
@@ -177,20 +177,20 @@ const constraint = oneOf<Constraint>({
     { requireAll: fc.boolean() },
   ),
   "order-set": fc.record({ id: text, orderKind, symmetrical: fc.boolean(), sets: resourceSets }),
-  ticket: some(
+  ticket: withOptional(
     { id: text, ticket: text },
-    { resource: text, role, sets: resourceSets, lossPolicy: words("fence", "stop", "freeze", "demote") },
+    { resource: text, role, sets: resourceSets, lossPolicy: literals("fence", "stop", "freeze", "demote") },
   ),
 });
 
-export const configuration: fc.Arbitrary<Configuration> = some(
+export const configuration: fc.Arbitrary<Configuration> = withOptional(
   {
     properties: values,
-    nodes: table(some({ attributes: values }, { ...utilization, attributeSets, type: words("member", "remote") })),
+    nodes: dictionary(withOptional({ attributes: values }, { ...utilization, attributeSets, type: literals("member", "remote") })),
     resources: fc.array(resource, few),
     constraints: fc.array(constraint, few),
     fencingTopology: fc.array(
-      some(
+      withOptional(
         { target: text, index: number, devices: fc.array(text, few) },
         { id: text, targetPattern: text, targetAttribute: fc.record({ name: text, value: text }) },
       ),
@@ -206,11 +206,11 @@ export const configuration: fc.Arbitrary<Configuration> = some(
     templates: fc.array(template, few),
     tags: fc.array(fc.record({ id: text, members: fc.array(text, few) }), few),
     xmlNotes: fc.array(
-      some(
+      withOptional(
         { path: text },
         {
-          attributes: fc.array(some({ name: text }, { ours: text, written: text }), few),
-          children: fc.array(some({ key: text }, { xml: text }), few),
+          attributes: fc.array(withOptional({ name: text }, { ours: text, written: text }), few),
+          children: fc.array(withOptional({ key: text }, { xml: text }), few),
           without: fc.array(fc.record({ key: text, xml: text }), few),
         },
       ),
@@ -225,10 +225,10 @@ const tieBreaker = oneOf<TieBreaker>({
   nodes: fc.record({ nodes: fc.array(text, few) }),
 });
 
-const layout: fc.Arbitrary<MembershipConfig> = some(
+const layout: fc.Arbitrary<MembershipConfig> = withOptional(
   {
-    nodes: table(fc.record({ id: number, addresses: fc.array(text, few), votes: count })),
-    quorum: some(
+    nodes: dictionary(fc.record({ id: number, addresses: fc.array(text, few), votes: count })),
+    quorum: withOptional(
       {
         twoNode: fc.boolean(),
         waitForAll: fc.boolean(),
@@ -247,27 +247,27 @@ const layout: fc.Arbitrary<MembershipConfig> = some(
       },
     ),
   },
-  { standing: some({}, { voters: fc.array(text, few), tieBreaker: text }) },
+  { standing: withOptional({}, { voters: fc.array(text, few), tieBreaker: text }) },
 );
 
 const texts = fc.array(text, few);
 const tokenInfo = { id: text, author: text, expires: number, maxUses: count, usedBy: texts };
-const credentials: fc.Arbitrary<Credentials> = some(
+const credentials: fc.Arbitrary<Credentials> = withOptional(
   {
     tokens: fc.array(fc.record({ ...tokenInfo, secret: text, created: number, pending: texts }), few),
     rotationRequested: fc.boolean(),
     excluded: texts,
   },
-  { keys: some({ current: text, retired: texts }, { next: text, previous: text }) },
+  { keys: withOptional({ current: text, retired: texts }, { next: text, previous: text }) },
 );
 const credentialChange = oneOf<CredentialChange>({
   "create-token": fc.record({ id: text, secret: text, ttlMs: number, maxUses: count }),
-  "revoke-token": some({}, { id: text }),
+  "revoke-token": withOptional({}, { id: text }),
   "redeem-token": fc.record({ id: text, node: text, addresses: texts }),
   "rotate-key": fc.record({ excludeOffline: fc.boolean() }),
 });
 
-const revision: fc.Arbitrary<Revision> = some(
+const revision: fc.Arbitrary<Revision> = withOptional(
   { version, author: text, time: number, comment: text, configuration },
   {
     parent: version,
@@ -296,18 +296,18 @@ const operationRecord: fc.Arbitrary<OperationRecord> = fc.record({
   digest: text,
 });
 
-const nodeStatus: fc.Arbitrary<NodeStatus> = some(
+const nodeStatus: fc.Arbitrary<NodeStatus> = withOptional(
   {
     state: fc.constantFrom<NodeState[]>("unseen", "member", "lost", "fenced", "left"),
     incarnation: count,
     epoch: count,
     attributes: values,
-    operations: table(operationRecord),
+    operations: dictionary(operationRecord),
   },
   { wasQuorate: fc.boolean(), requestIds: fc.array(text, few), awaited: fc.record({ since: number, until: number }) },
 );
 
-const fencingRecord: fc.Arbitrary<FencingRecord> = some(
+const fencingRecord: fc.Arbitrary<FencingRecord> = withOptional(
   {
     id: text,
     target: text,
@@ -323,13 +323,13 @@ const fencingRecord: fc.Arbitrary<FencingRecord> = some(
   { until: number, tookMs: number, seen: fc.boolean() },
 );
 
-const wish = oneOf<OneShotRequest>({
-  move: some({ resource: text }, { to: text, from: text }),
-  restart: fc.record({ resource: text, after: table(count) }),
-  fence: some({ node: text }, { action: fc.constantFrom("reboot", "off") }),
+const oneShotRequest = oneOf<OneShotRequest>({
+  move: withOptional({ resource: text }, { to: text, from: text }),
+  restart: fc.record({ resource: text, after: dictionary(count) }),
+  fence: withOptional({ node: text }, { action: fc.constantFrom("reboot", "off") }),
 });
 
-const quorumWord: fc.Arbitrary<QuorumStatus> = fc.record({
+const quorumStatus: fc.Arbitrary<QuorumStatus> = fc.record({
   view: viewId,
   quorate: fc.boolean(),
   votes: count,
@@ -338,11 +338,11 @@ const quorumWord: fc.Arbitrary<QuorumStatus> = fc.record({
   note: text,
 });
 
-const leaseWord = fc.record({ over: fc.boolean(), until: number });
+const leaseStatus = fc.record({ over: fc.boolean(), until: number });
 
-const clusterStatus: fc.Arbitrary<ClusterStatus> = some(
-  { nodes: table(nodeStatus), fencing: fc.array(fencingRecord, few), oneShotRequests: fc.array(wish, few) },
-  { requestIds: fc.array(text, few), quorum: quorumWord },
+const clusterStatus: fc.Arbitrary<ClusterStatus> = withOptional(
+  { nodes: dictionary(nodeStatus), fencing: fc.array(fencingRecord, few), oneShotRequests: fc.array(oneShotRequest, few) },
+  { requestIds: fc.array(text, few), quorum: quorumStatus },
 );
 
 const changes = { set: values, remove: fc.array(text, few) };
@@ -354,15 +354,15 @@ const edit = oneOf<Edit>({
   "resource-params": fc.record({ resource: text, ...changes }),
   "resource-utilization": fc.record({ resource: text, ...changes }),
   "node-utilization": fc.record({ node: text, ...changes }),
-  "add-location": some(
+  "add-location": withOptional(
     { resource: text, node: text, score: number },
     { until: text, role: fc.constant("Promoted" as const) },
   ),
-  "clear-locations": some({ resource: text }, { node: text, expiredBy: number }),
+  "clear-locations": withOptional({ resource: text }, { node: text, expiredBy: number }),
 });
 
-const layoutEdit = oneOf<MembershipEdit>({
-  "add-node": some({ node: text, addresses: fc.array(text, few) }, { id: number, votes: number }),
+const membershipEdit = oneOf<MembershipEdit>({
+  "add-node": withOptional({ node: text, addresses: fc.array(text, few) }, { id: number, votes: number }),
   "remove-node": fc.record({ node: text }),
   "node-addresses": fc.record({ node: text, addresses: fc.array(text, few) }),
   "node-votes": fc.record({ node: text, votes: number }),
@@ -373,35 +373,35 @@ const requestBody = oneOf<Request>({
   "confirm-configuration": fc.record({ version, epoch: count }),
   "get-state": fc.record({}),
   "get-history": fc.record({}),
-  "get-journal": some({}, { since: number, limit: number }),
-  "replace-configuration": some({ configuration, comment: text }, { base: version }),
+  "get-journal": withOptional({}, { since: number, limit: number }),
+  "replace-configuration": withOptional({ configuration, comment: text }, { base: version }),
   edit: fc.record({ edit, comment: text }),
-  "change-secret": some(
+  "change-secret": withOptional(
     { resource: text, name: text, change: fc.constantFrom("set", "stash", "unstash", "delete"), comment: text },
     { value: text },
   ),
-  move: some({ resource: text }, { to: text, from: text }),
+  move: withOptional({ resource: text }, { to: text, from: text }),
   restart: fc.record({ resource: text }),
-  cleanup: some({}, { resource: text, node: text, operation: text }),
-  refresh: some({}, { resource: text, node: text }),
-  fence: some({ node: text }, { action: fc.constantFrom("reboot", "off", "on"), tag: text }),
-  "clear-fencing-history": some({}, { node: text }),
+  cleanup: withOptional({}, { resource: text, node: text, operation: text }),
+  refresh: withOptional({}, { resource: text, node: text }),
+  fence: withOptional({ node: text }, { action: fc.constantFrom("reboot", "off", "on"), tag: text }),
+  "clear-fencing-history": withOptional({}, { node: text }),
   "confirm-fenced": fc.record({ node: text }),
-  "set-status-attributes": some({ node: text, ...changes }, { delayMs: number }),
-  "change-membership": fc.record({ edits: fc.array(layoutEdit, few), force: fc.boolean(), comment: text }),
+  "set-status-attributes": withOptional({ node: text, ...changes }, { delayMs: number }),
+  "change-membership": fc.record({ edits: fc.array(membershipEdit, few), force: fc.boolean(), comment: text }),
   "get-join-tokens": fc.record({}),
   "change-credentials": fc.record({ change: credentialChange, comment: text }),
   "cancel-wait-for-all": fc.record({}),
-  "query-device": some({ device: text, query: fc.constantFrom("monitor", "list", "status") }, { node: text }),
-  "force-operation": some({ resource: text, operation: text }, { timeoutMs: number, level: text }),
+  "query-device": withOptional({ device: text, query: fc.constantFrom("monitor", "list", "status") }, { node: text }),
+  "force-operation": withOptional({ resource: text, operation: text }, { timeoutMs: number, level: text }),
   fail: fc.record({ resource: text, node: text }),
 });
 
 export const request: fc.Arbitrary<Request> = fc
-  .tuple(requestBody, some({}, { attempt: some({ id: fc.constant("id") }, { retrySince: version }) }))
+  .tuple(requestBody, withOptional({}, { attempt: withOptional({ id: fc.constant("id") }, { retrySince: version }) }))
   .map(([body, attempt]) => ({ ...body, ...attempt }));
 
-export const clusterState: fc.Arbitrary<ClusterState> = some(
+export const clusterState: fc.Arbitrary<ClusterState> = withOptional(
   {
     cluster: text,
     self: text,
@@ -453,7 +453,7 @@ const refusal = {
 
 const on = { resource: text, node: text };
 
-const summaryLine = some(
+const summaryLine = withOptional(
   {
     change: fc.constantFrom(
       "fence" as const,
@@ -497,10 +497,10 @@ const journalEvent = oneOf<JournalEvent>({
   }),
   revision: fc.record({ version, author: text, comment: text, time: number, orphaned: fc.boolean() }),
   fencing: fc.record({ record: fencingRecord }),
-  command: some(
+  command: withOptional(
     {
       author: text,
-      command: some(
+      command: withOptional(
         { request: text, names: nodeList, comment: text },
         { resource: text, node: text, to: text, from: text },
       ),
@@ -515,7 +515,7 @@ const journalEvent = oneOf<JournalEvent>({
   }),
   link: fc.record({ peer: text, link: count, up: fc.boolean() }),
   fault: fc.record({ peer: text, message: text }),
-  scheduler: some({}, { error: text }),
+  scheduler: withOptional({}, { error: text }),
   awaited: fc.record({ peer: text, forMs: number }),
   repair: fc.record({
     resource: text,
@@ -529,7 +529,7 @@ const journalEvent = oneOf<JournalEvent>({
 
 const entryId = fc.record({ view: viewId, number: count });
 const journalNote: fc.Arbitrary<JournalNote> = fc.record({ time: number, node: text, event: journalEvent });
-const journalEntry: fc.Arbitrary<JournalEntry> = some(
+const journalEntry: fc.Arbitrary<JournalEntry> = withOptional(
   { id: entryId, time: number, node: text, event: journalEvent },
   { cause: entryId },
 );
@@ -570,7 +570,7 @@ const fenceAgentResult: fc.Arbitrary<FenceAgentResult> = fc.record({
   execMs: number,
 });
 
-export const heartbeat: fc.Arbitrary<Heartbeat> = some(
+export const heartbeat: fc.Arbitrary<Heartbeat> = withOptional(
   {
     incarnation: count,
     number: count,
@@ -586,7 +586,7 @@ export const heartbeat: fc.Arbitrary<Heartbeat> = some(
   {
     view: viewId,
     stall: fc.record({ lateMs: number, time: number }),
-    acks: some(
+    acks: withOptional(
       { watchdogArmed: fc.boolean(), quorate: fc.boolean(), numbers: fc.array(count, few) },
       { quorateMs: number },
     ),
@@ -600,15 +600,15 @@ const statusChange = oneOf<StatusChange>({
   attributes: fc.record({ node: text, ...changes }),
   node: fc.record({ node: text, status: nodeStatus }),
   fencing: fc.record({ record: fencingRecord }),
-  "request-applied": some({ id: text }, { node: text }),
-  "one-shot-requests": fc.record({ oneShotRequests: fc.array(wish, few) }),
-  quorum: fc.record({ status: quorumWord }),
+  "request-applied": withOptional({ id: text }, { node: text }),
+  "one-shot-requests": fc.record({ oneShotRequests: fc.array(oneShotRequest, few) }),
+  quorum: fc.record({ status: quorumStatus }),
   watchdog: fc.record({ node: text, watchdogMs: number }),
-  scheduler: some({}, { error: text }),
-  leases: some({}, { status: leaseWord }),
+  scheduler: withOptional({}, { error: text }),
+  leases: withOptional({}, { status: leaseStatus }),
 });
 
-const report = some(
+const report = withOptional(
   {
     revision: version,
     versions: fc.array(version, few),
@@ -700,7 +700,7 @@ export const witnessFrame = oneOf<WitnessFrame>({
   "commit-key": witnessKey,
   "key-stored": fc.record({ number: count }),
   hello: fc.record({ major: fc.nat(), minor: fc.nat() }),
-  request: some(
+  request: withOptional(
     {
       number: count,
       incarnation: count,
@@ -708,7 +708,7 @@ export const witnessFrame = oneOf<WitnessFrame>({
       leaseMs: number,
       algorithm: fc.constantFrom("ffsplit" as const, "lms" as const),
       tieBreaker,
-      nodeIds: table(count),
+      nodeIds: dictionary(count),
       revision: version,
       reconfiguring: fc.boolean(),
       holdsLease: fc.boolean(),

@@ -8,7 +8,7 @@ function cut(stream: Buffer, cuts: readonly number[]): Buffer[] {
   return at.slice(1).map((end, index) => stream.subarray(at[index], end));
 }
 
-test("frames come out whole and in order, however the stream was cut", () => {
+test("frames are reassembled in order from any chunking of the stream", () => {
   const payloads = fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 6 });
   fc.assert(
     fc.property(payloads, fc.array(fc.nat(), { maxLength: 12 }), (sent, cuts) => {
@@ -34,7 +34,7 @@ test("a length over the limit is refused before its bytes arrive", () => {
   assert.throws(() => reader.next(), FrameTooLarge);
 });
 
-test("the limit can be raised for a peer that has introduced itself", () => {
+test("the limit can be raised", () => {
   const reader = new FrameReader(10);
   reader.setLimit(20);
   reader.push(frame(new Uint8Array(15)));

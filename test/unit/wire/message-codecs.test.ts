@@ -1,4 +1,3 @@
-/** Whatever is written reads back equal; whatever else arrives is refused with a reason, and never throws. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -19,7 +18,7 @@ import * as any from "./arbitraries.js";
 const runs = { numRuns: 300 };
 
 function roundTrips<T>(what: string, codec: MessageCodec<T>, values: fc.Arbitrary<T>): void {
-  test(`${what}: written and read back is equal`, () => {
+  test(`${what}: encoding and decoding gives an equal value`, () => {
     fc.assert(
       fc.property(values, (value) => {
         const read = codec.decode(codec.encode(value));
@@ -31,7 +30,7 @@ function roundTrips<T>(what: string, codec: MessageCodec<T>, values: fc.Arbitrar
   });
 }
 
-/** A Buffer and a Uint8Array of the same bytes are the same thing here. */
+/** Converts Buffers and Uint8Arrays to arrays, so that they compare as equal. */
 function plain(value: unknown): unknown {
   if (value instanceof Uint8Array) return [...value];
   if (Array.isArray(value)) return value.map(plain);
@@ -45,7 +44,7 @@ function isUnreadable(value: unknown): value is { readonly reason: string } {
 }
 
 function refusesDamage<T>(what: string, codec: MessageCodec<T>, values: fc.Arbitrary<T>): void {
-  test(`${what}: garbage and damaged bytes give a value or a reason, never an exception`, () => {
+  test(`${what}: decoding random or corrupt bytes never throws`, () => {
     const damaged = fc
       .tuple(values, fc.nat(), fc.uint8Array({ minLength: 1, maxLength: 8 }))
       .map(([value, where, bytes]) => {
@@ -90,23 +89,23 @@ function written(message: quorate.IPeerMessage): Uint8Array {
 
 const viewId = { epoch: 3, node: "lb1", incarnation: 1 };
 
-test("what a reader refuses, and how it says so", () => {
+test("invalid messages are rejected with the path of the field", () => {
   const cases: readonly [string, Uint8Array, string][] = [
-    ["nothing", new Uint8Array(), "not-acceptable: unknown kind"],
-    ["a member of a later version", Buffer.from([0xfa, 0x3e, 0x00]), "not-acceptable: unknown kind"],
+    ["an empty message", new Uint8Array(), "not-acceptable: unknown kind"],
+    ["a kind added in a later version", Buffer.from([0xfa, 0x3e, 0x00]), "not-acceptable: unknown kind"],
     ["a missing view", written({ refuse: { promised: 4 } }), "not-acceptable: refuse.view: expected a message"],
     [
-      "a view of nobody",
+      "a view without a node",
       written({ refuse: { view: { epoch: 1 }, promised: 4 } }),
       "not-acceptable: refuse.view.node: expected a name",
     ],
     [
-      "an epoch that is no count",
+      "a negative, fractional epoch",
       written({ refuse: { view: { epoch: -1.5, node: "lb1", incarnation: 1 } } }),
       "not-acceptable: refuse.view.epoch: expected a non-negative integer",
     ],
     [
-      "an unknown word",
+      "an unknown enum value",
       written({ executedFence: { view: viewId, correlationId: 1, result: { kind: 77 as quorate.AgentOutcome } } }),
       "not-acceptable: executedFence.result.kind: expected one of exited, timed-out, not-run",
     ],
@@ -121,20 +120,20 @@ test("what a reader refuses, and how it says so", () => {
   for (const [what, bytes, expected] of cases) assert.equal(refusal(bytes), expected, what);
 });
 
-test("a text that is no UTF-8 is refused", () => {
+test("invalid UTF-8 is rejected", () => {
   const bytes = Buffer.from(written({ refuse: { view: viewId, promised: 4 } }));
   bytes[bytes.indexOf("lb1")] = 0xff;
   assert.match(refusal(bytes), /^not-protobuf: /);
 });
 
-test("every prefix of a message is refused or is a message of its own", () => {
+test("every truncation of a message is rejected", () => {
   const whole = peerMessageCodec.encode({ kind: "refuse", view: viewId, promised: 4 });
   for (let length = 0; length < whole.length; length++) {
     assert.equal(peerMessageCodec.decode(whole.subarray(0, length)).ok, false, `${length} bytes`);
   }
 });
 
-test("one minor version up or down can talk, others are told why not", () => {
+test("only versions within one minor of ours are compatible", () => {
   const { major, minor } = PROTOCOL;
   assert.equal(versionRefusal({ major, minor }), undefined);
   assert.equal(versionRefusal({ major, minor: minor + 1 }), undefined);

@@ -30,14 +30,14 @@ function play(request: Request, results: readonly Result[]) {
 }
 
 const ROWS: readonly [what: string, request: Request, results: readonly Result[], end: Result][] = [
-  ["a request that nobody took is retried", FENCE, ["not-connected", "try-again", "done"], "done"],
+  ["a request that no node accepted is retried", FENCE, ["not-connected", "try-again", "done"], "done"],
   ["a refusal is reported at once", EDIT, ["no-quorum"], "no-quorum"],
   ["a missing daemon is reported at once", EDIT, ["not-sent"], "not-connected"],
-  ["refusals alone stay a refusal", EDIT, ["try-again", "try-again", "try-again"], "try-again"],
+  ["repeated refusals are reported as a refusal", EDIT, ["try-again", "try-again", "try-again"], "try-again"],
   ["a write survives a restart of the daemon", EDIT, ["no-answer", "not-sent", "done"], "done"],
-  ["a lost answer is an unknown outcome", EDIT, ["no-answer", "not-sent", "not-sent"], "outcome-unknown"],
-  ["lost quorum resolves nothing", EDIT, ["outcome-unknown", "no-quorum", "no-quorum"], "outcome-unknown"],
-  ["a conflict resolves nothing", EDIT, ["outcome-unknown", "conflict"], "outcome-unknown"],
+  ["a lost response is an unknown outcome", EDIT, ["no-answer", "not-sent", "not-sent"], "outcome-unknown"],
+  ["no-quorum does not resolve an unknown outcome", EDIT, ["outcome-unknown", "no-quorum", "no-quorum"], "outcome-unknown"],
+  ["a conflict does not resolve an unknown outcome", EDIT, ["outcome-unknown", "conflict"], "outcome-unknown"],
   ["success is not inferred from a refusal", EDIT, ["outcome-unknown", "already-exists"], "outcome-unknown"],
   ["a node is never fenced twice", FENCE, ["no-answer"], "outcome-unknown"],
   ["a read has no unknown outcome", READ, ["outcome-unknown", "no-answer"], "not-connected"],

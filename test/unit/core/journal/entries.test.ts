@@ -1,4 +1,3 @@
-/** A copy of the journal: what it takes in, in which order, and how far it reaches back; and what one lacks of another. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -29,18 +28,18 @@ function spans(list: readonly JournalSpan[]): string {
   return list.map(({ view, first, last }) => `${view.epoch}@${view.node}/${first}-${last}`).join(" ");
 }
 
-test("entries are kept in the order of their views, each once, whenever they come", () => {
+test("entries are sorted by id and deduplicated, in any order of arrival", () => {
   const [first, second, other, later] = [entry(1, "a", 1), entry(1, "a", 2), entry(2, "b", 1), entry(2, "a", 1)];
   assert.equal(names(take([], [other, first, second, first])), "1@a/1 1@a/2 2@b/1");
   assert.equal(names(take([first, other], [second, later, first])), "1@a/1 1@a/2 2@a/1 2@b/1");
 });
 
-test("what is known is not changed by what comes later under its id", () => {
+test("a known entry is not replaced by another with the same id", () => {
   const known = [entry(1, "a", 1)];
   assert.deepEqual(newEntries(known, [{ ...entry(1, "a", 1), time: 99 }]), []);
 });
 
-test("a full copy keeps the newest, and takes nothing older in", () => {
+test("a full replica keeps the newest entries and ignores older ones", () => {
   const full = Array.from({ length: KEPT_ENTRIES }, (_, index) => entry(5, "a", index + 1));
   assert.deepEqual(newEntries(full, [entry(4, "a", 1)]), []);
   const more = take(full, [entry(6, "a", 1)]);
@@ -48,7 +47,7 @@ test("a full copy keeps the newest, and takes nothing older in", () => {
   assert.deepEqual([more[0]?.id.number, more.at(-1)?.id.view.epoch], [2, 6]);
 });
 
-test("spans name what is there, and what is lacking", () => {
+test("spans describe the entries that a replica has and lacks", () => {
   const here = spansOf([entry(1, "a", 1), entry(1, "a", 2), entry(1, "a", 5), entry(2, "b", 1)]);
   assert.equal(spans(here), "1@a/1-2 1@a/5-5 2@b/1-1");
   const offered = [
@@ -75,7 +74,7 @@ const anyEntries = fc.array(
   { maxLength: 40 },
 );
 
-test("two copies that fetch what they lack of each other, by spans, become the same", () => {
+test("two replicas converge by fetching the spans that they lack", () => {
   fc.assert(
     fc.property(anyEntries, anyEntries, fc.integer({ min: 1, max: 7 }), (mine, theirs, batch) => {
       let here = take([], mine);

@@ -1,4 +1,4 @@
-/** Every file of the state directory, and what may befall it: what its node starts with then, and what it says. */
+/** Damages each file of the state directory in each way, and checks the loaded state and the reported damage. */
 
 import assert from "node:assert/strict";
 import {
@@ -33,7 +33,7 @@ async function open(directory: string, owner = OWNER): Promise<Store> {
   return Store.open(directory, owner, logLines().logger, 5);
 }
 
-/** Epoch 12, revisions 1.1 and 10.1, all of it acknowledged; and as it was at epoch 7 with 1.1 alone. */
+/** Writes epoch 12 and revisions 1.1 and 10.1. `older` gets a copy taken at epoch 7, with revision 1.1 only. */
 async function writeState(directory: string, older: string, owner = OWNER): Promise<void> {
   const store = await Store.open(directory, owner, logLines().logger, WALL);
   await store.persist({ kind: "epoch", epoch: 7 });
@@ -64,7 +64,7 @@ const DAMAGES: Readonly<Record<string, (place: Place) => void>> = {
   },
   unreadable: ({ path }) => {
     rmSync(path);
-    symlinkSync(path, path); // a loop: root reads anything else
+    symlinkSync(path, path); // A symlink loop is unreadable even for root.
   },
   "an older copy": ({ path, older }) => cpSync(older, path),
   "of another node": ({ path, foreign }) => cpSync(foreign, path),
@@ -78,7 +78,7 @@ function flip(path: string, where: number): void {
   writeFileSync(path, bytes);
 }
 
-/** `MEMORY EPOCH REVISIONS: what is said`, or the refusal. */
+/** `HEALTH EPOCH REVISIONS: DAMAGE`, or `refused: ERROR`. */
 const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   epoch: {
     "torn at its end": "damaged 12 1.1 10.1: epoch is damaged",
@@ -88,7 +88,7 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     missing: "damaged 10 1.1 10.1: epoch is gone",
     "a directory in its place": "damaged 10 1.1 10.1: epoch was a directory",
     unreadable: "refused: cannot read epoch",
-    // as after a power cut between a revision and the note of it; what is in the history was promised at least
+    // Looks like a power failure between a revision and the update of the epoch file. The history supplies the epoch.
     "an older copy": "intact 10 1.1 10.1:",
     "of another node": "refused: epoch is of node lb2",
     "something else": "damaged 10 1.1 10.1: epoch is damaged",
@@ -120,11 +120,11 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 };
 
 for (const [file, cases] of Object.entries(EXPECTED)) {
-  test(`${file}: what is damaged is found, kept aside and said`, async (context) => {
+  test(`${file}: damage is detected and reported, and the corrupt file is kept`, async (context) => {
     for (const [damage, expected] of Object.entries(cases)) {
       const directory = await damaged(context, file, damage);
       const actual = await outcome(directory);
-      assert.ok(actual.startsWith(expected), `${file} ${damage}: ${actual}, and not ${expected}`);
+      assert.ok(actual.startsWith(expected), `${file} ${damage}: got ${actual}, expected ${expected}`);
       if (actual.startsWith("damaged")) await staysDamaged(directory, damage);
     }
   });
@@ -151,23 +151,23 @@ async function outcome(directory: string): Promise<string> {
   }
 }
 
-/** Found once and repaired, it is not forgotten until the cluster has given everything back. */
+/** The health stays `damaged` after the repair, until `recovered` is persisted. */
 async function staysDamaged(directory: string, damage: string): Promise<void> {
   const again = await open(directory);
   assert.deepEqual([again.disk.storageHealth, again.disk.damage], ["damaged", []], damage);
   await again.persist({ kind: "recovered" });
   await again.close();
-  assert.match(await outcome(directory), /^whole/);
+  assert.match(await outcome(directory), /^intact/);
   const kept = readdirSync(directory).filter((name) => name.endsWith(".corrupt"));
   const nothingToKeep = ["missing", "an older copy", "torn at its end"].includes(damage);
   assert.ok(kept.length === 1 || nothingToKeep, `${damage}: ${kept.join(" ")}`);
 }
 
-test("all of it gone: the node is blank, and says nothing, because it cannot know", async (context) => {
+test("a missing directory is empty storage, without reported damage", async (context) => {
   assert.equal(await outcome(join(temporaryDirectory(context), "never")), "empty 0 : ");
 });
 
-test("all but the incarnation gone: this node ran here before", async (context) => {
+test("a directory with only the incarnation file is damaged", async (context) => {
   const directory = temporaryDirectory(context);
   await writeState(directory, temporaryDirectory(context));
   for (const file of ["epoch", "history"]) rmSync(join(directory, file));

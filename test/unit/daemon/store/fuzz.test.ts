@@ -1,4 +1,6 @@
-/** Whatever is in the files: a start or a clear refusal, and never a revision that nobody wrote. */
+/**
+ * With any file content, the store either opens or fails clearly, and never returns a revision that was not written.
+ */
 import assert from "node:assert/strict";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -60,7 +62,7 @@ async function found(directory: string): Promise<DiskState | undefined> {
   }
 }
 
-/** A node that takes itself for whole has everything. */
+/** Storage that is reported as intact must have everything that was written. */
 function check(disk: DiskState): void {
   for (const revision of disk.revisions) {
     assert.deepEqual(
@@ -72,7 +74,7 @@ function check(disk: DiskState): void {
   if (disk.storageHealth === "intact") assert.deepEqual([disk.epoch, disk.revisions], [EPOCH, WRITTEN]);
 }
 
-test("valid files, damaged at random", async (context) => {
+test("random damage to valid files is detected", async (context) => {
   const good = await written(context);
   const parent = temporaryDirectory(context);
   const damages = fc.array(fc.tuple(fc.constantFrom(...FILES), change), { minLength: 1, maxLength: 3 });
@@ -97,7 +99,7 @@ test("valid files, damaged at random", async (context) => {
   );
 });
 
-test("nothing but noise", async (context) => {
+test("files of random bytes load as damaged and without revisions", async (context) => {
   const parent = temporaryDirectory(context);
   const noise = fc.uint8Array({ maxLength: 9000 });
   await fc.assert(

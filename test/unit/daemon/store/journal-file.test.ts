@@ -25,7 +25,7 @@ async function reread(path: string): Promise<readonly JournalEntry[]> {
   return entries;
 }
 
-test("what was appended is there after a restart, in the order of the journal, each once", async (context) => {
+test("appended entries are loaded after a restart, sorted and deduplicated", async (context) => {
   const path = join(temporaryDirectory(context), "journal");
   const { file, entries } = await open(path);
   assert.deepEqual(entries, []);
@@ -34,7 +34,7 @@ test("what was appended is there after a restart, in the order of the journal, e
   assert.deepEqual(await reread(path), [entry(1), entry(2), entry(1, 2)]);
 });
 
-test("it is bounded: a full file becomes the previous one, and the newest entries are in the two", async (context) => {
+test("a full file is rotated, and the newest entries are kept", async (context) => {
   const path = join(temporaryDirectory(context), "journal");
   const { file } = await open(path, 2000);
   for (let number = 1; number <= 100; number++) await file.append([entry(number)]);
@@ -42,14 +42,14 @@ test("it is bounded: a full file becomes the previous one, and the newest entrie
   for (const part of [path, `${path}.1`]) assert.ok(statSync(part).size <= 2000, part);
   const numbers = (await reread(path)).map(({ id }) => id.number);
   assert.equal(numbers.at(-1), 100);
-  assert.ok(numbers.length >= 8, "at least what fits into one file");
+  assert.ok(numbers.length >= 8, "at least one file's worth of entries is kept");
   assert.deepEqual(
     numbers,
     [...numbers].sort((a, b) => a - b),
   );
 });
 
-test("a node starts with no more than it keeps in memory", async (context) => {
+test("at most KEPT_ENTRIES are loaded", async (context) => {
   const path = join(temporaryDirectory(context), "journal");
   const { file } = await open(path);
   await file.append(Array.from({ length: KEPT_ENTRIES + 10 }, (_, index) => entry(index + 1)));
@@ -58,7 +58,7 @@ test("a node starts with no more than it keeps in memory", async (context) => {
   assert.deepEqual([entries.length, entries[0]?.id.number], [KEPT_ENTRIES, 11]);
 });
 
-test("a torn end is cut off, and the next entry begins a line of its own", async (context) => {
+test("a torn last line is truncated before the next append", async (context) => {
   const path = join(temporaryDirectory(context), "journal");
   const { file } = await open(path);
   await file.append([entry(1)]);
@@ -71,7 +71,7 @@ test("a torn end is cut off, and the next entry begins a line of its own", async
   assert.deepEqual(await reread(path), [entry(1), entry(2)]);
 });
 
-test("a damaged line is skipped, and the log says where", async (context) => {
+test("a corrupt line is skipped, and its offset is logged", async (context) => {
   const path = join(temporaryDirectory(context), "journal");
   const { file } = await open(path);
   await file.append([entry(1), entry(2), entry(3)]);
@@ -85,7 +85,7 @@ test("a damaged line is skipped, and the log says where", async (context) => {
   assert.match(msg, new RegExp(`1 damaged lines, the first at byte ${first.length + 1}$`));
 });
 
-test("an append that fails says so, and harms nothing", async (context) => {
+test("a failed append rejects and leaves the file intact", async (context) => {
   const path = join(temporaryDirectory(context), "journal");
   const { file } = await open(path);
   await file.append([entry(1)]);

@@ -34,7 +34,7 @@ function numbersOf(store: Store): number[] {
   return store.disk.revisions.map((each) => each.version.number);
 }
 
-test("a new directory is empty, and what was written is there after a restart", async (context) => {
+test("a new directory is empty, and persisted records survive a restart", async (context) => {
   const directory = join(temporaryDirectory(context), "state");
   const { store } = await open(directory);
   assert.deepEqual(store.disk, { epoch: 0, storageHealth: "empty", damage: [], revisions: [], journal: [] });
@@ -57,7 +57,7 @@ test("a new directory is empty, and what was written is there after a restart", 
   });
 });
 
-test("the newest revision is in force, in whatever order they were written", async (context) => {
+test("revisions are loaded sorted by version and deduplicated", async (context) => {
   const directory = temporaryDirectory(context);
   const { store } = await open(directory);
   for (const number of [1, 3, 2, 1]) await store.persist({ kind: "revision", revision: revision(number) });
@@ -65,7 +65,7 @@ test("the newest revision is in force, in whatever order they were written", asy
   assert.deepEqual(numbersOf(await reopened(directory)), [1, 2, 3]);
 });
 
-test("until the cluster has given it everything, a disk is blank, however often its node starts", async (context) => {
+test("storage stays empty across restarts until recovered is persisted", async (context) => {
   const directory = temporaryDirectory(context);
   const { store } = await open(directory);
   await store.persist({ kind: "epoch", epoch: 8 });
@@ -78,7 +78,7 @@ test("until the cluster has given it everything, a disk is blank, however often 
   assert.equal((await reopened(directory)).disk.storageHealth, "intact");
 });
 
-test("the file of the history is written anew when it is twice as long as a history may be", async (context) => {
+test("the history file is compacted at twice the history limit", async (context) => {
   const directory = temporaryDirectory(context);
   const { store } = await open(directory);
   const write = (number: number) => store.persist({ kind: "revision", revision: revision(number) });
@@ -87,18 +87,18 @@ test("the file of the history is written anew when it is twice as long as a hist
   for (let number = 1; number < longest; number++) await write(number);
   assert.equal(lines(), longest - 1);
   await write(longest);
-  await write(longest + 1); // by then the shortening is over
+  await write(longest + 1); // This write waits for the compaction.
   assert.equal(lines(), HISTORY_LIMIT + 1);
   await store.close();
   const numbers = numbersOf(await reopened(directory));
   assert.deepEqual([numbers.length, numbers.at(0), numbers.at(-1)], [HISTORY_LIMIT, HISTORY_LIMIT + 2, longest + 1]);
 });
 
-test("a disk that has no room for the shortened history loses nothing and goes on", async (context) => {
+test("a failed compaction loses nothing and does not block writes", async (context) => {
   const directory = temporaryDirectory(context);
   const { store, lines } = await open(directory);
   const longest = 2 * HISTORY_LIMIT;
-  mkdirSync(join(directory, ".history.new")); // in the way of the new file, as a full disk would be
+  mkdirSync(join(directory, ".history.new")); // Blocks the temporary file, like a full disk.
   for (let number = 1; number <= longest + 1; number++) {
     assert.equal(await store.persist({ kind: "revision", revision: revision(number) }), undefined);
   }
@@ -108,7 +108,7 @@ test("a disk that has no room for the shortened history loses nothing and goes o
   assert.equal(numbersOf(await reopened(directory)).at(-1), longest + 1);
 });
 
-test("what a slow disk cannot take is refused, not piled up", async (context) => {
+test("writes beyond the queue limit fail", async (context) => {
   const directory = temporaryDirectory(context);
   const { store } = await open(directory);
   const answers = Array.from({ length: 3000 }, (_, epoch) => store.persist({ kind: "epoch", epoch: epoch + 1 }));
@@ -117,7 +117,7 @@ test("what a slow disk cannot take is refused, not piled up", async (context) =>
   await store.close();
 });
 
-test("each start has a greater incarnation, also when the clock went back", async (context) => {
+test("the incarnation increases with each start, even if the clock went back", async (context) => {
   const directory = temporaryDirectory(context);
   const incarnations: number[] = [];
   for (const wall of [WALL, WALL - 1000, 5]) {
@@ -130,7 +130,7 @@ test("each start has a greater incarnation, also when the clock went back", asyn
   assert.notEqual(third, WALL + 2, "fixed steps would repeat after a restore from backup");
 });
 
-test("a start goes above the incarnation that the cluster knew, when this disk did not", async (context) => {
+test("the next incarnation is greater than a persisted one", async (context) => {
   const directory = temporaryDirectory(context);
   const { store } = await open(directory, 5);
   assert.equal(await store.persist({ kind: "incarnation", incarnation: WALL }), undefined);
@@ -138,10 +138,10 @@ test("a start goes above the incarnation that the cluster knew, when this disk d
   assert.ok((await open(directory, 9)).store.incarnation > WALL);
 });
 
-test("what cannot be written is an answer, and later writes go on", async (context) => {
+test("a failed write returns an error, and later writes succeed", async (context) => {
   const directory = temporaryDirectory(context);
   const { store, lines } = await open(directory);
-  // a directory in its place stands for any disk that refuses
+  // A directory in place of the file simulates a failing disk.
   const path = join(directory, "epoch");
   renameSync(path, `${path}.good`);
   mkdirSync(path);
@@ -154,7 +154,7 @@ test("what cannot be written is an answer, and later writes go on", async (conte
   assert.equal((await reopened(directory)).disk.epoch, 4);
 });
 
-test("half a record left by a failed write is cut off before the next one", async (context) => {
+test("a partial record left by a failed write is truncated before the next one", async (context) => {
   const directory = temporaryDirectory(context);
   const { store } = await open(directory);
   await store.persist({ kind: "revision", revision: revision(1) });
@@ -173,7 +173,7 @@ test("a second daemon on the same directory is refused with the pid of the first
   await reopened(directory);
 });
 
-test("the lock of a process that is gone does not count, nor that of an earlier boot, nor an empty one", async (context) => {
+test("stale and unparsable locks are replaced", async (context) => {
   const directory = temporaryDirectory(context);
   const child = spawn("sleep", ["1000"]);
   const bootId = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
@@ -194,7 +194,7 @@ test("the lock of a process that is gone does not count, nor that of an earlier 
   await reopened(directory);
 });
 
-test("a lock that cannot be read is no lock that may be ignored", async (context) => {
+test("an unreadable lock prevents the start", async (context) => {
   const directory = temporaryDirectory(context);
   mkdirSync(join(directory, "lock"));
   await assert.rejects(open(directory), /cannot read .*lock .*see that none does, and remove it/);
