@@ -20,7 +20,7 @@ export const libraryClient: Client = async (node, { key, value }) => {
   let client: ClusterClient | undefined;
   const connect = async () => {
     if (!node.machine.powered) throw new NotConnected(node.name, `${node.name} is off`);
-    if (!client || client.hasEnded) client = await node.connect();
+    if (!client || client.isClosed) client = await node.connect();
     return client;
   };
   const since = ((await node.state())?.revision ?? NO_REVISION).version;

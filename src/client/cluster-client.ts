@@ -12,7 +12,7 @@ import { createConnection, type Socket } from "node:net";
 import { userInfo } from "node:os";
 import { dirname, join } from "node:path";
 import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
-import { type ClientFrame, PROOFS_DIRECTORIES, PROTOCOL, type ServerFrame } from "../wire/frames.js";
+import { type ClientFrame, PROOF_DIRECTORIES, PROTOCOL, type ServerFrame } from "../wire/frames.js";
 import { FrameReader, frame } from "../wire/framing.js";
 import { clientFrameCodec, serverFrameCodec } from "../wire/message-codecs.js";
 
@@ -30,33 +30,33 @@ export class NotConnected extends Error {
 
   constructor(
     readonly socket: string,
-    why: string,
+    message: string,
   ) {
-    super(why);
+    super(message);
     this.name = "NotConnected";
   }
 }
 
-interface Pending {
+interface PendingRequest {
   readonly resolve: (response: Response) => void;
   readonly reject: (error: NotConnected) => void;
 }
 
 export class ClusterClient {
   private readonly reader = new FrameReader();
-  private readonly pending = new Map<number, Pending>();
-  private readonly watches = new Map<number, Watch>();
+  private readonly pending = new Map<number, PendingRequest>();
+  private readonly watches = new Map<number, Subscription>();
   private lastId = 0;
-  private ended: NotConnected | undefined;
+  private closeError: NotConnected | undefined;
 
   private constructor(
     private readonly path: string,
     private readonly socket: Socket,
   ) {
-    socket.on("data", (piece: Buffer) => this.read(piece));
-    socket.on("error", (error) => this.end(`the connection to the daemon at ${path} broke: ${error.message}`));
-    socket.on("close", () => this.end(`the daemon at ${path} closed the connection: is it stopping?`));
-    this.send({ kind: "hello", ...PROTOCOL, user: userName(), proof: proofBeside(path) });
+    socket.on("data", (chunk: Buffer) => this.read(chunk));
+    socket.on("error", (error) => this.disconnect(`the connection to the daemon at ${path} broke: ${error.message}`));
+    socket.on("close", () => this.disconnect(`the daemon at ${path} closed the connection: is it stopping?`));
+    this.send({ kind: "hello", ...PROTOCOL, user: userName(), proof: createProof(path) });
   }
 
   /** Throws NotConnected. */
@@ -66,15 +66,15 @@ export class ClusterClient {
       return new ClusterClient(path, await connect(path));
     } catch (error) {
       const readOnly = join(dirname(path), READ_ONLY_SOCKET_NAME);
-      if (errorCode(error) !== "EACCES" || readOnly === path) throw notConnected(path, error);
-      const socket = await connect(readOnly).catch(() => Promise.reject(notConnected(path, error)));
+      if (errorCode(error) !== "EACCES" || readOnly === path) throw connectionError(path, error);
+      const socket = await connect(readOnly).catch(() => Promise.reject(connectionError(path, error)));
       return new ClusterClient(readOnly, socket);
     }
   }
 
   /** True once either side has closed the connection. */
-  get hasEnded(): boolean {
-    return this.ended !== undefined;
+  get isClosed(): boolean {
+    return this.closeError !== undefined;
   }
 
   /**
@@ -82,26 +82,26 @@ export class ClusterClient {
    * with NotConnected. Closes the connection if no response arrives within `timeoutMs`.
    */
   request(request: Request, timeoutMs?: number): Promise<Response> {
-    const answer = this.ask((id) => ({ kind: "request", id, request }));
-    if (timeoutMs === undefined) return answer;
+    const response = this.sendAndWait((id) => ({ kind: "request", id, request }));
+    if (timeoutMs === undefined) return response;
     const timer = setTimeout(
-      () => this.end(`the daemon at ${this.path} did not answer within ${timeoutMs} ms`),
+      () => this.disconnect(`the daemon at ${this.path} did not answer within ${timeoutMs} ms`),
       timeoutMs,
     );
-    return answer.finally(() => clearTimeout(timer));
+    return response.finally(() => clearTimeout(timer));
   }
 
   /** Requests a token for `crm cluster join`, which is the message of the `done` response. */
-  invite(): Promise<Response> {
-    return this.ask((id) => ({ kind: "generate-token", id }));
+  generateToken(): Promise<Response> {
+    return this.sendAndWait((id) => ({ kind: "generate-token", id }));
   }
 
-  private ask(frameOf: (id: number) => ClientFrame): Promise<Response> {
-    if (this.ended) return Promise.reject(this.ended);
+  private sendAndWait(buildFrame: (id: number) => ClientFrame): Promise<Response> {
+    if (this.closeError) return Promise.reject(this.closeError);
     const id = this.nextId();
     return new Promise((resolve, reject) => {
       this.pending.set(id, { resolve, reject });
-      this.send(frameOf(id));
+      this.send(buildFrame(id));
     });
   }
 
@@ -113,8 +113,8 @@ export class ClusterClient {
     return {
       [Symbol.asyncIterator]: () => {
         const id = this.nextId();
-        const watch = new Watch(() => this.watches.delete(id));
-        if (this.ended) watch.fail(this.ended);
+        const watch = new Subscription(() => this.watches.delete(id));
+        if (this.closeError) watch.fail(this.closeError);
         else {
           this.watches.set(id, watch);
           this.send({ kind: "watch", id });
@@ -126,7 +126,7 @@ export class ClusterClient {
 
   close(): void {
     for (const watch of this.watches.values()) watch.finish();
-    this.end("closed by this client");
+    this.disconnect("closed by this client");
   }
 
   private nextId(): number {
@@ -138,19 +138,19 @@ export class ClusterClient {
     this.socket.write(frame(clientFrameCodec.encode(message)));
   }
 
-  private read(piece: Buffer): void {
-    this.reader.push(piece);
+  private read(chunk: Buffer): void {
+    this.reader.push(chunk);
     try {
-      for (let bytes = this.reader.next(); bytes && !this.ended; bytes = this.reader.next()) this.receive(bytes);
+      for (let bytes = this.reader.next(); bytes && !this.closeError; bytes = this.reader.next()) this.receive(bytes);
     } catch (error) {
-      this.end(`what answers at ${this.path} is no quorated: ${error instanceof Error ? error.message : error}`);
+      this.disconnect(`what answers at ${this.path} is no quorated: ${error instanceof Error ? error.message : error}`);
     }
   }
 
   private receive(bytes: Buffer): void {
     const decoded = serverFrameCodec.decode(bytes);
     if (decoded.ok) this.dispatch(decoded.value);
-    else this.end(`the daemon at ${this.path} sent what this version cannot read: ${decoded.reason}`);
+    else this.disconnect(`the daemon at ${this.path} sent what this version cannot read: ${decoded.reason}`);
   }
 
   private dispatch(message: ServerFrame): void {
@@ -163,28 +163,28 @@ export class ClusterClient {
         this.watches.get(message.id)?.offer(message.state);
         return;
       case "goodbye":
-        this.end(`the daemon at ${this.path} ended the conversation: ${message.reason}`);
+        this.disconnect(`the daemon at ${this.path} ended the conversation: ${message.reason}`);
     }
   }
 
-  private end(why: string): void {
-    if (this.ended) return;
-    this.ended = new NotConnected(this.path, why);
-    for (const { reject } of this.pending.values()) reject(this.ended);
-    for (const watch of this.watches.values()) watch.fail(this.ended);
+  private disconnect(message: string): void {
+    if (this.closeError) return;
+    this.closeError = new NotConnected(this.path, message);
+    for (const { reject } of this.pending.values()) reject(this.closeError);
+    for (const watch of this.watches.values()) watch.fail(this.closeError);
     this.pending.clear();
     this.socket.destroy();
   }
 }
 
 /** One subscription. Buffers only the newest state. */
-class Watch implements AsyncIterator<ClusterState> {
+class Subscription implements AsyncIterator<ClusterState> {
   private newest: ClusterState | undefined;
   private failure: NotConnected | undefined;
   private finished = false;
   private wake: (() => void) | undefined;
 
-  constructor(private readonly forget: () => void) {}
+  constructor(private readonly unregister: () => void) {}
 
   offer(state: ClusterState): void {
     this.newest = state;
@@ -215,7 +215,7 @@ class Watch implements AsyncIterator<ClusterState> {
   }
 
   async return(): Promise<IteratorResult<ClusterState>> {
-    this.forget();
+    this.unregister();
     this.finish();
     return { done: true, value: undefined };
   }
@@ -232,7 +232,7 @@ function connect(path: string): Promise<Socket> {
   });
 }
 
-function notConnected(path: string, error: unknown): NotConnected {
+function connectionError(path: string, error: unknown): NotConnected {
   switch (errorCode(error)) {
     case "ENOENT":
     case "ECONNREFUSED":
@@ -260,9 +260,9 @@ function errorCode(error: unknown): string | undefined {
 /**
  * Creates the proof directory and returns its name, or "" on failure. Readers need a proof only if ACLs are enabled.
  */
-function proofBeside(socket: string): string {
+function createProof(socket: string): string {
   const proof = randomUUID();
-  const isMade = PROOFS_DIRECTORIES.some((directory) => {
+  const isCreated = PROOF_DIRECTORIES.some((directory) => {
     try {
       mkdirSync(join(dirname(socket), directory, proof), { mode: 0o700 });
       return true;
@@ -270,7 +270,7 @@ function proofBeside(socket: string): string {
       return false;
     }
   });
-  return isMade ? proof : "";
+  return isCreated ? proof : "";
 }
 
 /** Falls back to the uid for a user without a passwd entry. */

@@ -2,7 +2,7 @@
 import { readdir, readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { TableFacts } from "../core/scheduler/table-input.js";
-import { DECISIONS_DIRECTORY } from "../wire/frames.js";
+import { SCHEDULER_INPUT_DIRECTORY } from "../wire/frames.js";
 import { socketPath } from "./cluster-client.js";
 
 /**
@@ -11,7 +11,7 @@ import { socketPath } from "./cluster-client.js";
  * without a `code` if the file is damaged.
  */
 export async function readSavedSchedulerInput(since: number, until: number): Promise<TableFacts | undefined> {
-  const directory = join(dirname(socketPath()), DECISIONS_DIRECTORY);
+  const directory = join(dirname(socketPath()), SCHEDULER_INPUT_DIRECTORY);
   const names = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return [];
     throw error;

@@ -5,10 +5,10 @@ import type { RevisionVersion } from "../core/cib/revision.js";
 import {
   type AttemptResult,
   afterAttempt,
-  answerTimeout,
   nextAttempt,
   RETRY_PAUSE_MS,
   RETRY_WINDOW_MS,
+  responseTimeout,
   type Submission,
 } from "../core/client/retry.js";
 import type { Request, Response } from "../core/protocol/client-api.js";
@@ -36,7 +36,7 @@ async function attempt(connect: Connect, request: Request): Promise<AttemptResul
   let client: ClusterClient | undefined;
   try {
     client = await connect();
-    return await client.request(request, answerTimeout(request));
+    return await client.request(request, responseTimeout(request));
   } catch (error) {
     if (!(error instanceof NotConnected)) throw error;
     return { kind: client ? "no-answer" : "not-sent", message: `Connection to cluster failed: ${error.message}` };

@@ -107,7 +107,7 @@ export class Daemon {
     const lifetimes = new AddressLifetimes();
     this.closers.unshift(() => lifetimes.close());
     const executor = this.startExecutor(loop, lifetimes);
-    store.openDecisions(config.stateDir, config.runDir);
+    store.openArchive(config.stateDir, config.runDir);
     const host: IpcProxyHost = {
       request: (id, author, request) => loop.input({ kind: "request", id, author, request }),
       refused: (author, request, message) => loop.input({ kind: "refused", author, request, message }),
@@ -212,7 +212,7 @@ export class Daemon {
       persist: (record) => store.persist(record),
       runOperation: (operation) => executor.runOperation(operation),
       runFenceAgent: (run) => executor.runFenceAgent(run),
-      runScheduler: (job) => store.think(job),
+      runScheduler: (job) => store.runScheduler(job),
       reply: (id, response) => ipc.reply(id, response),
       askWitness: (options, question) => witness.ask(options, question),
       updateWitnessKey: (update) => witness.updateKey(update),

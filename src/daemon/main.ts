@@ -18,8 +18,8 @@ import {
   runProgram,
   StartupError,
 } from "./program.js";
-import { holderOf, StateDirectoryInUse } from "./store/state-lock.js";
-import { StateRefused } from "./store/state-refused.js";
+import { findLockHolder, StateDirectoryInUse } from "./store/state-lock.js";
+import { StateDirectoryError } from "./store/state-owner.js";
 import { setRealtimePriority } from "./system/priority.js";
 import { witnessKey } from "./witness/tls.js";
 
@@ -55,10 +55,10 @@ export async function quorated(argv: readonly string[]): Promise<number> {
 }
 
 async function stopRunningDaemon({ stateDir }: QuorateConfig, signal: NodeJS.Signals): Promise<void> {
-  const pid = await holderOf(stateDir);
+  const pid = await findLockHolder(stateDir);
   if (pid === undefined) return;
   process.kill(pid, signal);
-  while ((await holderOf(stateDir)) === pid) await delay(STOP_POLL_MS);
+  while ((await findLockHolder(stateDir)) === pid) await delay(STOP_POLL_MS);
 }
 
 function formatWitnessKey({ config, clusterKey }: DaemonSettings): string {
@@ -113,7 +113,7 @@ function toStartupError(config: QuorateConfig, error: Error): StartupError {
   // Errors from the store worker keep their name, but not their class.
   if (error.name === StateDirectoryInUse.name)
     return new StartupError(ExitCode.doNotRespawn, `quorated: ${error.message}`);
-  if (error.name === StateRefused.name)
+  if (error.name === StateDirectoryError.name)
     return new StartupError(ExitCode.system, `quorated: cannot start: ${error.message}`);
   const { code } = error as NodeJS.ErrnoException;
   if (code === undefined && error.name !== "Error") throw error;

@@ -3,23 +3,26 @@ import type { Duplex } from "node:stream";
 import { FrameReader } from "./framing.js";
 
 export interface FrameLimits {
-  readonly sizeBytes: number;
-  readonly withinMs: number;
+  readonly maxBytes: number;
+  readonly timeoutMs: number;
 }
 
 /** Rejects if the stream closes or fails, the frame exceeds `maxBytes`, or `timeoutMs` passes. */
-export function firstFrame(stream: Duplex, { sizeBytes, withinMs }: FrameLimits): Promise<Buffer> {
+export function readFirstFrame(
+  stream: Duplex,
+  { maxBytes: sizeBytes, timeoutMs: withinMs }: FrameLimits,
+): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const reader = new FrameReader(sizeBytes);
     const timeout = setTimeout(() => reject(new Error("no answer in time")), withinMs);
-    stream.on("data", (piece: Buffer) => {
+    stream.on("data", (chunk: Buffer) => {
       try {
-        reader.push(piece);
-        const whole = reader.next();
-        if (!whole) return;
+        reader.push(chunk);
+        const payload = reader.next();
+        if (!payload) return;
         stream.removeAllListeners("data");
         clearTimeout(timeout);
-        resolve(whole);
+        resolve(payload);
       } catch (error) {
         reject(error);
       }

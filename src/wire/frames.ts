@@ -13,10 +13,10 @@ export interface ProtocolVersion {
 }
 
 /** Returns an error message if the peer's version is incompatible, and undefined otherwise. */
-export function versionRefusal(theirs: ProtocolVersion): string | undefined {
-  const fits = theirs.major === PROTOCOL.major && Math.abs(theirs.minor - PROTOCOL.minor) <= 1;
-  if (fits) return undefined;
-  return `protocol ${theirs.major}.${theirs.minor} cannot talk with ${PROTOCOL.major}.${PROTOCOL.minor}: upgrade one minor version at a time`;
+export function checkProtocolVersion(peer: ProtocolVersion): string | undefined {
+  const isCompatible = peer.major === PROTOCOL.major && Math.abs(peer.minor - PROTOCOL.minor) <= 1;
+  if (isCompatible) return undefined;
+  return `protocol ${peer.major}.${peer.minor} cannot talk with ${PROTOCOL.major}.${PROTOCOL.minor}: upgrade one minor version at a time`;
 }
 
 export interface PeerHello extends ProtocolVersion {
@@ -41,10 +41,10 @@ export type PeerFrame =
  * Subdirectories of the run directory. A client creates its proof of identity in the first one that it may write to
  * (daemon/ipc/peer-credentials.ts).
  */
-export const PROOFS_DIRECTORIES = ["clients", "readers"] as const;
+export const PROOF_DIRECTORIES = ["clients", "readers"] as const;
 
 /** The subdirectory with the saved scheduler inputs (daemon/scheduler/scheduler-input-archive.ts). */
-export const DECISIONS_DIRECTORY = "decisions";
+export const SCHEDULER_INPUT_DIRECTORY = "decisions";
 
 export type ClientFrame =
   /** `proof` is the name of the directory that the client created, or empty if it could not create one. */

@@ -26,8 +26,8 @@ export class FrameTooLarge extends Error {
 }
 
 export class FrameReader {
-  private pieces: Buffer[] = [];
-  private heldBytes = 0;
+  private chunks: Buffer[] = [];
+  private totalBytes = 0;
 
   constructor(private limitBytes: number = MAX_FRAME_BYTES) {}
 
@@ -37,34 +37,35 @@ export class FrameReader {
   }
 
   get bufferedBytes(): number {
-    return this.heldBytes;
+    return this.totalBytes;
   }
 
-  push(piece: Buffer): void {
-    if (piece.length > 0) this.pieces.push(piece);
-    this.heldBytes += piece.length;
+  push(chunk: Buffer): void {
+    if (chunk.length > 0) this.chunks.push(chunk);
+    this.totalBytes += chunk.length;
   }
 
   /** Returns the next complete frame, or undefined if more data is needed. Throws FrameTooLarge. */
   next(): Buffer | undefined {
-    if (this.heldBytes < LENGTH_BYTES) return undefined;
-    const size = this.head(LENGTH_BYTES).readUInt32BE(0);
+    if (this.totalBytes < LENGTH_BYTES) return undefined;
+    const size = this.peek(LENGTH_BYTES).readUInt32BE(0);
     if (size > this.limitBytes) throw new FrameTooLarge(size, this.limitBytes);
-    if (this.heldBytes < LENGTH_BYTES + size) return undefined;
-    const whole = this.take(LENGTH_BYTES + size);
-    return whole.subarray(LENGTH_BYTES);
+    if (this.totalBytes < LENGTH_BYTES + size) return undefined;
+    const framed = this.take(LENGTH_BYTES + size);
+    return framed.subarray(LENGTH_BYTES);
   }
 
-  private head(length: number): Buffer {
-    const first = this.pieces[0] as Buffer;
-    return first.length >= length ? first : Buffer.concat(this.pieces.slice(0, length), length);
+  private peek(length: number): Buffer {
+    const first = this.chunks[0] as Buffer;
+    return first.length >= length ? first : Buffer.concat(this.chunks.slice(0, length), length);
   }
 
   private take(length: number): Buffer {
-    const held = this.pieces.length === 1 ? (this.pieces[0] as Buffer) : Buffer.concat(this.pieces, this.heldBytes);
-    const rest = held.subarray(length);
-    this.pieces = rest.length > 0 ? [rest] : [];
-    this.heldBytes = rest.length;
-    return held.subarray(0, length);
+    const buffered =
+      this.chunks.length === 1 ? (this.chunks[0] as Buffer) : Buffer.concat(this.chunks, this.totalBytes);
+    const rest = buffered.subarray(length);
+    this.chunks = rest.length > 0 ? [rest] : [];
+    this.totalBytes = rest.length;
+    return buffered.subarray(0, length);
   }
 }

@@ -35,23 +35,23 @@ export const joinFrameCodec: MessageCodec<JoinFrame> = messageCodec(quorate.Join
 export const joinTokenCodec: MessageCodec<JoinToken> = messageCodec(quorate.JoinToken, joinToken);
 
 /** A generated protobufjs message class. The codec does the type checking. */
-interface Generated {
+interface GeneratedMessage {
   encode(message: object): { finish(): Uint8Array };
   decode(bytes: Uint8Array): object;
 }
 
-function messageCodec<T>(generated: Generated, codec: Codec<T>): MessageCodec<T> {
+function messageCodec<T>(generated: GeneratedMessage, codec: Codec<T>): MessageCodec<T> {
   return {
     encode: (value) => generated.encode(codec.toWire(value) as object).finish(),
     decode: (bytes) => {
       const message = parse(generated, bytes);
-      return message.ok ? check(codec, message.value) : message;
+      return message.ok ? validate(codec, message.value) : message;
     },
   };
 }
 
 /** Any exception of the generated decoder, such as for truncated input or invalid UTF-8, means malformed input. */
-function parse(generated: Generated, bytes: Uint8Array): Decoded<object> {
+function parse(generated: GeneratedMessage, bytes: Uint8Array): Decoded<object> {
   try {
     return { ok: true, value: generated.decode(bytes) };
   } catch (error) {
@@ -59,7 +59,7 @@ function parse(generated: Generated, bytes: Uint8Array): Decoded<object> {
   }
 }
 
-function check<T>(codec: Codec<T>, message: object): Decoded<T> {
+function validate<T>(codec: Codec<T>, message: object): Decoded<T> {
   try {
     return { ok: true, value: codec.fromWire(message) };
   } catch (error) {

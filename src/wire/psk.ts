@@ -30,7 +30,7 @@ export function keyId(key: Uint8Array): string {
 }
 
 /** The name that a joining machine uses in its PSK identity. It is not a valid node name. */
-export const GUEST = "+join";
+export const JOINING_NODE_NAME = "+join";
 
 export interface PskIdentity {
   readonly cluster: string;

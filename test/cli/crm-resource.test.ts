@@ -132,11 +132,11 @@ test("moves, bans, cleanups", async () => {
     { daemon },
     `
 $ crm_resource -M -r vip -N lb2
-! INFO: pin done
+! INFO: add-location done
 ! INFO: Use \`crm resource clear vip\` to remove this constraint
 > {"kind":"edit","edit":{"kind":"add-location","resource":"vip","node":"lb2","score":1000000},"comment":"crm_resource -M -r vip -N lb2"}
 $ crm_resource -M -r vip
-! INFO: pin done
+! INFO: add-location done
 ! INFO: Use \`crm resource clear vip\` to remove this constraint
 > {"kind":"edit","edit":{"kind":"add-location","resource":"vip","node":"lb1","score":-1000000},"comment":"crm_resource -M -r vip"}
 $ crm_resource -M -r vip -N lb9
@@ -146,7 +146,7 @@ $ crm_resource -B -r cl-api
 ! crm_resource: cl-api is running on lb1 lb2; specify one of these nodes
 exit 64
 $ crm_resource -B -r cl-api -N lb2 --promoted
-! INFO: pin done
+! INFO: add-location done
 ! INFO: Use \`crm resource clear cl-api\` to remove this constraint
 > {"kind":"edit","edit":{"kind":"add-location","resource":"cl-api","node":"lb2","score":-1000000,"role":"Promoted"},"comment":"crm_resource -B -r cl-api -N lb2 --promoted"}
 $ crm_resource -U -r vip -N lb2

@@ -10,21 +10,21 @@ import { type ClientFrame, PROTOCOL } from "../../src/wire/frames.js";
 import { frame, MAX_FRAME_BYTES } from "../../src/wire/framing.js";
 import { clientFrameCodec } from "../../src/wire/message-codecs.js";
 import * as arbitraries from "../unit/wire/arbitraries.js";
+import { FakeSocket } from "./fake-socket.js";
 import { extended, flipped, noise, truncated } from "./mutation.js";
-import { QuietSocket } from "./quiet-socket.js";
 import type { Tally } from "./tally.js";
 
 const MAX_OPEN_REQUESTS = 64;
-const FOR_LOOKING = new Set(["get-state", "get-history", "get-journal"]);
+const READ_ONLY_KINDS = new Set(["get-state", "get-history", "get-journal"]);
 
 export class ClientFrameFuzz {
   private readonly random: Random;
   private readonly requests: readonly Extract<ClientFrame, { kind: "request" }>["request"][];
-  private socket = new QuietSocket();
+  private socket = new FakeSocket();
   private client: IpcClient | undefined;
   private greeted = false;
   private open = new Set<number>();
-  private asked: number[] = [];
+  private forwarded: number[] = [];
 
   constructor(
     seed: number,
@@ -38,24 +38,24 @@ export class ClientFrameFuzz {
     if (!this.client) this.connect();
     const choice = this.random.integer(100);
     if (!this.greeted && choice < 90) this.greet();
-    else if (choice < 75) this.ask();
-    else if (choice < 86) this.answer();
-    else if (choice < 92) this.doubtful();
+    else if (choice < 75) this.sendRequest();
+    else if (choice < 86) this.respond();
+    else if (choice < 92) this.sendMutated();
     else if (choice < 94)
-      this.harmful("noise in a frame", frame(noise(this.random, 1 + this.random.integer(60))), true);
-    else if (choice < 96) this.harmful("an oversized frame", this.oversized());
-    else if (choice < 98) this.harmful("an empty frame", frame(new Uint8Array()));
-    else this.torn();
+      this.sendInvalid("noise in a frame", frame(noise(this.random, 1 + this.random.integer(60))), true);
+    else if (choice < 96) this.sendInvalid("an oversized frame", this.oversized());
+    else if (choice < 98) this.sendInvalid("an empty frame", frame(new Uint8Array()));
+    else this.sendPartial();
   }
 
   private connect(): void {
-    this.socket = new QuietSocket();
+    this.socket = new FakeSocket();
     this.greeted = false;
     this.open = new Set();
     this.client = new IpcClient(this.socket, this.random.chance(0.3), {
       authenticate: ({ user }) => ({ name: user, isProven: true }),
       onRefused: () => undefined,
-      onRequest: (_client, id) => this.asked.push(id),
+      onRequest: (_client, id) => this.forwarded.push(id),
       stateFor: () => undefined,
       schedule: (job) => job(),
       onBuffered: () => undefined,
@@ -68,34 +68,37 @@ export class ClientFrameFuzz {
 
   private greet(): void {
     if (this.random.chance(0.1)) {
-      this.harmful("a request before the hello", frameOf({ kind: "request", id: 1, request: { kind: "get-state" } }));
-      return;
-    }
-    if (this.random.chance(0.1)) {
-      this.harmful(
-        "a hello with another version",
-        frameOf({ kind: "hello", major: 99, minor: 0, user: "root", proof: "" }),
+      this.sendInvalid(
+        "a request before the hello",
+        encodeFrame({ kind: "request", id: 1, request: { kind: "get-state" } }),
       );
       return;
     }
-    this.arrive(frameOf({ kind: "hello", ...PROTOCOL, user: "root", proof: "" }));
+    if (this.random.chance(0.1)) {
+      this.sendInvalid(
+        "a hello with another version",
+        encodeFrame({ kind: "hello", major: 99, minor: 0, user: "root", proof: "" }),
+      );
+      return;
+    }
+    this.send(encodeFrame({ kind: "hello", ...PROTOCOL, user: "root", proof: "" }));
     assert.ok(this.client, "a valid hello is accepted");
     this.greeted = true;
     this.tally.count("hello: accepted");
   }
 
-  private ask(): void {
+  private sendRequest(): void {
     const id = this.random.integer(80);
     const request = this.random.pick(this.requests);
-    const allowed = !this.client?.readOnly || FOR_LOOKING.has(request.kind);
+    const allowed = !this.client?.readOnly || READ_ONLY_KINDS.has(request.kind);
     const expected = !this.open.has(id) && this.open.size < MAX_OPEN_REQUESTS && allowed;
-    this.arrive(frameOf({ kind: "request", id, request }));
-    assert.deepEqual(this.asked, expected ? [id] : [], `request ${id} (${request.kind})`);
+    this.send(encodeFrame({ kind: "request", id, request }));
+    assert.deepEqual(this.forwarded, expected ? [id] : [], `request ${id} (${request.kind})`);
     if (expected) this.open.add(id);
     this.tally.count(`a request: ${expected ? "forwarded" : "refused"}`);
   }
 
-  private answer(): void {
+  private respond(): void {
     const [id] = this.open;
     if (id !== undefined) this.client?.answer(id, { kind: "done", message: "" });
     if (id !== undefined) this.open.delete(id);
@@ -103,32 +106,32 @@ export class ClientFrameFuzz {
   }
 
   /** A mutated frame may still be a valid request, but never more than one. */
-  private doubtful(): void {
+  private sendMutated(): void {
     const content: ClientFrame = {
       kind: "request",
       id: this.random.integer(80),
       request: this.random.pick(this.requests),
     };
-    const bend = this.random.pick([flipped, truncated, extended]);
-    this.arrive(frame(bend(this.random, Buffer.from(clientFrameCodec.encode(content)))));
-    assert.ok(this.asked.length <= 1);
+    const mutate = this.random.pick([flipped, truncated, extended]);
+    this.send(frame(mutate(this.random, Buffer.from(clientFrameCodec.encode(content)))));
+    assert.ok(this.forwarded.length <= 1);
     this.tally.count(`a mutated frame: ${this.client ? "connection kept" : "disconnected"}`);
-    this.hangUp();
+    this.disconnect();
   }
 
-  private torn(): void {
-    const bytes = frameOf({ kind: "request", id: 99, request: { kind: "get-state" } });
-    this.arrive(bytes.subarray(0, bytes.length - 1));
-    assert.deepEqual(this.asked, []);
+  private sendPartial(): void {
+    const bytes = encodeFrame({ kind: "request", id: 99, request: { kind: "get-state" } });
+    this.send(bytes.subarray(0, bytes.length - 1));
+    assert.deepEqual(this.forwarded, []);
     this.tally.count("a torn frame: dropped");
-    this.hangUp();
+    this.disconnect();
   }
 
-  private harmful(what: string, bytes: Buffer, mayBeRead = false): void {
-    this.arrive(bytes);
-    if (!mayBeRead) assert.deepEqual([this.asked, this.client], [[], undefined], `${what} ends the connection`);
-    this.tally.count(`${what}: disconnected`);
-    this.hangUp();
+  private sendInvalid(label: string, bytes: Buffer, mayBeValid = false): void {
+    this.send(bytes);
+    if (!mayBeValid) assert.deepEqual([this.forwarded, this.client], [[], undefined], `${label} ends the connection`);
+    this.tally.count(`${label}: disconnected`);
+    this.disconnect();
   }
 
   private oversized(): Buffer {
@@ -137,18 +140,18 @@ export class ClientFrameFuzz {
     return length;
   }
 
-  private hangUp(): void {
+  private disconnect(): void {
     this.client?.disconnect("closed by the fuzzer");
     this.client = undefined;
   }
 
-  private arrive(bytes: Buffer): void {
-    this.asked = [];
-    const whole = this.random.chance(0.8);
-    this.socket.arrive(bytes, (length) => (whole ? length : 1 + this.random.integer(length)));
+  private send(bytes: Buffer): void {
+    this.forwarded = [];
+    const isOneChunk = this.random.chance(0.8);
+    this.socket.receive(bytes, (length) => (isOneChunk ? length : 1 + this.random.integer(length)));
   }
 }
 
-function frameOf(content: ClientFrame): Buffer {
+function encodeFrame(content: ClientFrame): Buffer {
   return frame(clientFrameCodec.encode(content));
 }

@@ -20,11 +20,11 @@ import type { Tally } from "./tally.js";
 
 const LINK = 0;
 const WINDOW = 64;
-const MOST_LINES_A_SECOND = 20;
-const KEPT = 500;
+const MAX_LOG_LINES_PER_SECOND = 20;
+const MAX_RECORDED = 500;
 /** Enough delayed datagrams that some arrive after the replay window has passed them. */
-const MOST_DELAYED = 10;
-const BIGGEST_DATAGRAM = 65_507;
+const MAX_DELAYED = 10;
+const MAX_DATAGRAM_BYTES = 65_507;
 
 interface Sealed {
   readonly from: string;
@@ -32,7 +32,7 @@ interface Sealed {
   readonly counter: number;
   readonly bytes: Buffer;
   /** `bad`: the datagram is authentic, but its payload is invalid. */
-  readonly said: Heartbeat | "bad";
+  readonly heartbeat: Heartbeat | "bad";
 }
 
 /** A sending node, together with the model of the receiver's replay window for it. */
@@ -41,40 +41,40 @@ class Sender {
   private counter = 0;
   private newest = 0;
   private highest = 0;
-  private heard = new Set<number>();
+  private receivedCounters = new Set<number>();
 
   constructor(
     readonly name: string,
     public incarnation: number,
   ) {
-    this.sealer = sealerOf(name, { incarnation });
+    this.sealer = createSealer(name, { incarnation });
   }
 
   restart(): void {
     this.incarnation += 1;
     this.counter = 0;
-    this.sealer = sealerOf(this.name, { incarnation: this.incarnation });
+    this.sealer = createSealer(this.name, { incarnation: this.incarnation });
   }
 
-  seal(payload: Uint8Array, said: Heartbeat | "bad"): Sealed {
+  seal(payload: Uint8Array, heartbeat: Heartbeat | "bad"): Sealed {
     this.counter += 1;
     const { name: from, incarnation, counter } = this;
-    return { from, incarnation, counter, bytes: this.sealer.seal(payload), said };
+    return { from, incarnation, counter, bytes: this.sealer.seal(payload), heartbeat };
   }
 
   /** Returns whether the receiver must accept the datagram, and records it in the model. */
-  opens({ incarnation, counter }: Sealed): boolean {
+  accept({ incarnation, counter }: Sealed): boolean {
     if (incarnation < this.newest) return false;
     if (incarnation > this.newest) {
       this.newest = incarnation;
       this.highest = 0;
-      this.heard = new Set();
+      this.receivedCounters = new Set();
     }
-    if (counter <= this.highest - WINDOW || this.heard.has(counter)) return false;
-    this.heard.add(counter);
+    if (counter <= this.highest - WINDOW || this.receivedCounters.has(counter)) return false;
+    this.receivedCounters.add(counter);
     this.highest = Math.max(this.highest, counter);
-    if (this.heard.size > 4 * WINDOW) {
-      this.heard = new Set([...this.heard].filter((each) => each > this.highest - WINDOW));
+    if (this.receivedCounters.size > 4 * WINDOW) {
+      this.receivedCounters = new Set([...this.receivedCounters].filter((each) => each > this.highest - WINDOW));
     }
     return true;
   }
@@ -83,12 +83,12 @@ class Sender {
 const CLUSTER_KEY = Buffer.alloc(32, 7);
 const NODE_IDS = { lb1: 1, lb2: 2, lb3: 3 };
 
-function settingsOf(self: string, change: Partial<SealSettings> = {}): SealSettings {
+function sealSettings(self: string, change: Partial<SealSettings> = {}): SealSettings {
   return { cluster: "web", clusterKey: CLUSTER_KEY, self, incarnation: 1000, nodeIds: NODE_IDS, ...change };
 }
 
-function sealerOf(self: string, change: Partial<SealSettings> = {}, link = LINK): HeartbeatSealer {
-  return new HeartbeatSealer(settingsOf(self, change), link);
+function createSealer(self: string, change: Partial<SealSettings> = {}, link = LINK): HeartbeatSealer {
+  return new HeartbeatSealer(sealSettings(self, change), link);
 }
 
 export class DatagramFuzz {
@@ -96,12 +96,12 @@ export class DatagramFuzz {
   private readonly heartbeats: readonly Heartbeat[];
   private readonly senders = [new Sender("lb1", 1000), new Sender("lb3", 5000)] as const;
   /** Sealers whose datagrams the receiver must reject. */
-  private readonly strangers = new Map([
-    ["from an unknown node", sealerOf("lb9", { nodeIds: { lb9: 9 } })],
-    ["from another cluster", sealerOf("lb1", { cluster: "mail" })],
-    ["with the wrong key", sealerOf("lb1", { clusterKey: Buffer.alloc(32, 8) })],
-    ["from the receiver itself", sealerOf("lb2")],
-    ["for another link", sealerOf("lb1", { incarnation: 9000 }, 1)],
+  private readonly foreignSealers = new Map([
+    ["from an unknown node", createSealer("lb9", { nodeIds: { lb9: 9 } })],
+    ["from another cluster", createSealer("lb1", { cluster: "mail" })],
+    ["with the wrong key", createSealer("lb1", { clusterKey: Buffer.alloc(32, 8) })],
+    ["from the receiver itself", createSealer("lb2")],
+    ["for another link", createSealer("lb1", { incarnation: 9000 }, 1)],
   ]);
   private readonly link: HeartbeatLink;
   private readonly delivered: Heartbeat[] = [];
@@ -116,7 +116,7 @@ export class DatagramFuzz {
     private readonly tally: Tally,
   ) {
     this.random = new Random(seed, "datagrams");
-    this.heartbeats = fc.sample(arbitraries.heartbeat, { numRuns: 200, seed }).map(asRead);
+    this.heartbeats = fc.sample(arbitraries.heartbeat, { numRuns: 200, seed }).map(roundTrip);
     const sink = new Writable({
       write: (_line, _encoding, done) => {
         this.lines += 1;
@@ -124,7 +124,7 @@ export class DatagramFuzz {
       },
     });
     const logger = createLogger("debug", {}, sink);
-    this.link = new HeartbeatLink(LINK, settingsOf("lb2"), new HeartbeatReader(), logger, (from, heartbeat) => {
+    this.link = new HeartbeatLink(LINK, sealSettings("lb2"), new HeartbeatReader(), logger, (from, heartbeat) => {
       assert.ok(from === "lb1" || from === "lb3", from);
       this.delivered.push(heartbeat);
     });
@@ -133,27 +133,27 @@ export class DatagramFuzz {
   /** Sends one datagram. */
   step(): void {
     const choice = this.random.integer(100);
-    if (choice < 12) this.authentic(this.fresh(), "fresh");
-    else if (choice < 18) this.overtaken();
-    else if (choice < 24) this.authentic(this.fresh(), "fresh");
-    else if (choice < 40) this.replayed();
-    else if (choice < 41) this.unreadable();
-    else if (choice < 44) this.stranger();
-    else this.bent(choice);
+    if (choice < 12) this.sendAuthentic(this.fresh(), "fresh");
+    else if (choice < 18) this.sendReordered();
+    else if (choice < 24) this.sendAuthentic(this.fresh(), "fresh");
+    else if (choice < 40) this.sendReplay();
+    else if (choice < 41) this.sendInvalidPayload();
+    else if (choice < 44) this.sendForeign();
+    else this.sendMutated(choice);
     if (this.random.chance(0.0002)) this.random.pick(this.senders).restart();
   }
 
   /** Asserts that the flood of invalid datagrams did not flood the log. */
   checkLog(): string {
-    const most = MOST_LINES_A_SECOND * (Math.ceil(this.tally.seconds) + 1);
-    assert.ok(this.lines <= most, `${this.lines} lines in ${this.tally.seconds} seconds`);
+    const limit = MAX_LOG_LINES_PER_SECOND * (Math.ceil(this.tally.seconds) + 1);
+    assert.ok(this.lines <= limit, `${this.lines} lines in ${this.tally.seconds} seconds`);
     return `  log lines: ${this.lines}`;
   }
 
   private newlySealed(): Sealed {
     const sender = this.random.pick(this.senders);
-    const said = { ...this.random.pick(this.heartbeats), incarnation: sender.incarnation };
-    return sender.seal(heartbeatCodec.encode(said), said);
+    const heartbeat = { ...this.random.pick(this.heartbeats), incarnation: sender.incarnation };
+    return sender.seal(heartbeatCodec.encode(heartbeat), heartbeat);
   }
 
   private fresh(): Sealed {
@@ -161,20 +161,20 @@ export class DatagramFuzz {
   }
 
   private remember(sealed: Sealed): Sealed {
-    if (this.recorded.length < KEPT) this.recorded.push(sealed);
-    else this.recorded[this.random.integer(KEPT)] = sealed;
+    if (this.recorded.length < MAX_RECORDED) this.recorded.push(sealed);
+    else this.recorded[this.random.integer(MAX_RECORDED)] = sealed;
     return sealed;
   }
 
   /** Delays a new datagram, and delivers one that was delayed earlier. */
-  private overtaken(): void {
+  private sendReordered(): void {
     this.delayed.push(this.fresh());
-    if (this.delayed.length < MOST_DELAYED) this.authentic(this.fresh(), "fresh");
-    else this.authentic(this.delayed.splice(this.random.integer(MOST_DELAYED), 1)[0] as Sealed, "reordered");
+    if (this.delayed.length < MAX_DELAYED) this.sendAuthentic(this.fresh(), "fresh");
+    else this.sendAuthentic(this.delayed.splice(this.random.integer(MAX_DELAYED), 1)[0] as Sealed, "reordered");
   }
 
-  private replayed(): void {
-    this.authentic(this.anyRecorded(), "replayed");
+  private sendReplay(): void {
+    this.sendAuthentic(this.anyRecorded(), "replayed");
   }
 
   private anyRecorded(): Sealed {
@@ -182,30 +182,33 @@ export class DatagramFuzz {
   }
 
   /** A faulty member sends an authentic datagram with an invalid payload. */
-  private unreadable(): void {
+  private sendInvalidPayload(): void {
     const sender = this.random.pick(this.senders);
-    const said = this.random.pick(this.heartbeats);
-    const another = heartbeatCodec.encode({ ...said, incarnation: sender.incarnation + 1 });
+    const heartbeat = this.random.pick(this.heartbeats);
+    const another = heartbeatCodec.encode({ ...heartbeat, incarnation: sender.incarnation + 1 });
     const payload = this.random.chance(0.5) ? another : noise(this.random, this.random.integer(200));
     const decoded = heartbeatCodec.decode(Buffer.from(payload));
     const readable = decoded.ok && decoded.value.incarnation === sender.incarnation;
-    this.authentic(sender.seal(payload, readable && decoded.ok ? decoded.value : "bad"), "authentic with an invalid payload");
+    this.sendAuthentic(
+      sender.seal(payload, readable && decoded.ok ? decoded.value : "bad"),
+      "authentic with an invalid payload",
+    );
   }
 
-  private stranger(): void {
-    const [what, sealer] = this.random.pick([...this.strangers]);
-    this.refused(sealer.seal(heartbeatCodec.encode(this.random.pick(this.heartbeats))), what);
+  private sendForeign(): void {
+    const [label, sealer] = this.random.pick([...this.foreignSealers]);
+    this.expectDropped(sealer.seal(heartbeatCodec.encode(this.random.pick(this.heartbeats))), label);
   }
 
-  private bent(choice: number): void {
+  private sendMutated(choice: number): void {
     const { bytes } = this.anyRecorded();
-    if (choice < 62) this.refused(flipped(this.random, bytes), "flipped bits");
-    else if (choice < 72) this.refused(truncated(this.random, bytes), "truncated");
-    else if (choice < 80) this.refused(extended(this.random, bytes), "extended");
-    else if (choice < 88) this.refused(this.splicedWithAnother(bytes), "spliced");
-    else if (choice < 97) this.refused(noise(this.random, this.random.integer(300)), "noise");
-    else if (choice < 99) this.refused(this.headed(bytes), "noise after a valid header");
-    else this.refused(this.oversized(), "oversized");
+    if (choice < 62) this.expectDropped(flipped(this.random, bytes), "flipped bits");
+    else if (choice < 72) this.expectDropped(truncated(this.random, bytes), "truncated");
+    else if (choice < 80) this.expectDropped(extended(this.random, bytes), "extended");
+    else if (choice < 88) this.expectDropped(this.splicedWithAnother(bytes), "spliced");
+    else if (choice < 97) this.expectDropped(noise(this.random, this.random.integer(300)), "noise");
+    else if (choice < 99) this.expectDropped(this.headerWithNoise(bytes), "noise after a valid header");
+    else this.expectDropped(this.oversized(), "oversized");
   }
 
   private splicedWithAnother(bytes: Buffer): Buffer {
@@ -214,31 +217,35 @@ export class DatagramFuzz {
     return mixed.equals(bytes) || mixed.equals(other) ? flipped(this.random, mixed) : mixed;
   }
 
-  private headed(bytes: Buffer): Buffer {
+  private headerWithNoise(bytes: Buffer): Buffer {
     return Buffer.concat([bytes.subarray(0, 40), noise(this.random, this.random.integer(300))]);
   }
 
   private oversized(): Buffer {
     if (this.random.chance(0.98)) return noise(this.random, 1500 + this.random.integer(500));
-    return Buffer.alloc(BIGGEST_DATAGRAM, this.random.integer(256));
+    return Buffer.alloc(MAX_DATAGRAM_BYTES, this.random.integer(256));
   }
 
-  private authentic(sealed: Sealed, what: string): void {
+  private sendAuthentic(sealed: Sealed, label: string): void {
     const sender = this.senders.find(({ name }) => name === sealed.from);
-    const opens = sender?.opens(sealed) ?? false;
-    const expected = opens && sealed.said !== "bad" ? sealed.said : undefined;
+    const isAccepted = sender?.accept(sealed) ?? false;
+    const expected = isAccepted && sealed.heartbeat !== "bad" ? sealed.heartbeat : undefined;
     this.receive(sealed.bytes);
-    const [heard, ...more] = this.delivered.splice(0);
+    const [received, ...more] = this.delivered.splice(0);
     assert.equal(more.length, 0);
-    assert.equal(heard !== undefined, expected !== undefined, `${what}: counter ${sealed.counter} of ${sealed.from}`);
-    if (expected && this.random.chance(0.01)) assert.deepEqual(heard, expected);
-    this.tally.count(`${what}: ${expected ? "delivered" : "dropped"}`);
+    assert.equal(
+      received !== undefined,
+      expected !== undefined,
+      `${label}: counter ${sealed.counter} of ${sealed.from}`,
+    );
+    if (expected && this.random.chance(0.01)) assert.deepEqual(received, expected);
+    this.tally.count(`${label}: ${expected ? "delivered" : "dropped"}`);
   }
 
-  private refused(bytes: Buffer, what: string): void {
+  private expectDropped(bytes: Buffer, label: string): void {
     this.receive(bytes);
-    assert.equal(this.delivered.length, 0, `${what}: ${bytes.toString("hex").slice(0, 200)}`);
-    this.tally.count(`${what}: dropped`);
+    assert.equal(this.delivered.length, 0, `${label}: ${bytes.toString("hex").slice(0, 200)}`);
+    this.tally.count(`${label}: dropped`);
   }
 
   /** Source addresses can be spoofed, so half of the datagrams come from a random one. */
@@ -248,7 +255,7 @@ export class DatagramFuzz {
   }
 }
 
-function asRead(heartbeat: Heartbeat): Heartbeat {
+function roundTrip(heartbeat: Heartbeat): Heartbeat {
   const read = heartbeatCodec.decode(heartbeatCodec.encode(heartbeat));
   assert.ok(read.ok);
   return read.value;

@@ -13,8 +13,8 @@ import { type PeerFrame, type PeerHello, PROTOCOL } from "../../src/wire/frames.
 import { frame, MAX_FRAME_BYTES } from "../../src/wire/framing.js";
 import { peerFrameCodec, peerMessageCodec } from "../../src/wire/message-codecs.js";
 import * as arbitraries from "../unit/wire/arbitraries.js";
+import { FakeSocket } from "./fake-socket.js";
 import { extended, flipped, noise, truncated } from "./mutation.js";
-import { QuietSocket } from "./quiet-socket.js";
 import type { Tally } from "./tally.js";
 
 const INCARNATION = 1000;
@@ -23,12 +23,12 @@ export class PeerFrameFuzz {
   private readonly random: Random;
   private readonly messages: readonly Buffer[];
   private readonly session = new PeerSession(INCARNATION);
-  private socket = new QuietSocket();
+  private socket = new FakeSocket();
   private connection: PeerConnection | undefined;
-  private introduced = false;
+  private greeted = false;
   private delivered: Uint8Array[] = [];
   /** The number of messages that the tested side has sent, which the fuzzer acknowledges. */
-  private said = 0;
+  private sentCount = 0;
 
   constructor(
     seed: number,
@@ -43,34 +43,34 @@ export class PeerFrameFuzz {
   step(): void {
     if (!this.connection) this.connect();
     const choice = this.random.integer(100);
-    if (!this.introduced && choice < 90) this.introduce();
-    else if (choice < 60) this.next();
-    else if (choice < 80) this.repeated();
-    else if (choice < 88) this.received();
+    if (!this.greeted && choice < 90) this.greet();
+    else if (choice < 60) this.sendNext();
+    else if (choice < 80) this.sendRepeated();
+    else if (choice < 88) this.sendAcknowledgement();
     else if (choice < 89)
-      this.harmful("a gap", frameOf(this.data(this.session.receivedUpTo + 2 + this.random.integer(9))));
-    else if (choice < 90) this.harmful("a second hello", frameOf(this.hello()));
-    else if (choice < 95) this.doubtful();
-    else if (choice < 97) this.harmful("noise in a frame", frame(noise(this.random, this.random.integer(60))));
-    else if (choice < 98) this.harmful("an oversized frame", this.oversized());
-    else if (choice < 99) this.harmful("an empty frame", frame(new Uint8Array()));
-    else this.torn();
-    if (this.random.chance(0.01)) this.say();
+      this.sendInvalid("a gap", encodeFrame(this.data(this.session.receivedUpTo + 2 + this.random.integer(9))));
+    else if (choice < 90) this.sendInvalid("a second hello", encodeFrame(this.hello()));
+    else if (choice < 95) this.sendMutated();
+    else if (choice < 97) this.sendInvalid("noise in a frame", frame(noise(this.random, this.random.integer(60))));
+    else if (choice < 98) this.sendInvalid("an oversized frame", this.oversized());
+    else if (choice < 99) this.sendInvalid("an empty frame", frame(new Uint8Array()));
+    else this.sendPartial();
+    if (this.random.chance(0.01)) this.queueOutgoing();
   }
 
-  private say(): void {
+  private queueOutgoing(): void {
     this.session.outgoing.push(this.random.pick(this.messages));
     this.connection?.pump();
-    this.said += 1;
+    this.sentCount += 1;
   }
 
   private connect(): void {
-    this.socket = new QuietSocket();
-    this.introduced = false;
+    this.socket = new FakeSocket();
+    this.greeted = false;
     this.connection = new PeerConnection(this.socket, {
       onHello: (_connection, hello) => {
         const refused = hello.node === "lb1" ? this.session.resume(hello, this.session.outgoing.stream) : "unknown";
-        this.introduced = refused === undefined;
+        this.greeted = refused === undefined;
         return refused === undefined ? this.session : { refused };
       },
       onMessage: (_connection, message) => this.delivered.push(message),
@@ -81,7 +81,7 @@ export class PeerFrameFuzz {
   }
 
   private hello(change: Partial<PeerHello> = {}): PeerFrame {
-    const memory = { peerIncarnation: INCARNATION, peerStream: this.session.outgoing.stream, received: 0 };
+    const resumePoint = { peerIncarnation: INCARNATION, peerStream: this.session.outgoing.stream, received: 0 };
     return {
       kind: "hello",
       ...PROTOCOL,
@@ -89,7 +89,7 @@ export class PeerFrameFuzz {
       node: "lb1",
       incarnation: 5000,
       stream: 1,
-      ...memory,
+      ...resumePoint,
       ...change,
     };
   }
@@ -98,61 +98,62 @@ export class PeerFrameFuzz {
     return { kind: "data", number, message: this.random.pick(this.messages) };
   }
 
-  private introduce(): void {
+  private greet(): void {
     const choice = this.random.integer(20);
-    if (choice > 2) this.arrive(frameOf(this.hello()));
-    else if (choice === 2) this.harmful("a hello from an unknown node", frameOf(this.hello({ node: "lb7" })));
-    else if (choice === 1) this.harmful("a hello from an older incarnation", frameOf(this.hello({ incarnation: 4000 })), true);
-    else this.harmful("data before the hello", frameOf(this.data(this.session.receivedUpTo + 1)));
+    if (choice > 2) this.send(encodeFrame(this.hello()));
+    else if (choice === 2) this.sendInvalid("a hello from an unknown node", encodeFrame(this.hello({ node: "lb7" })));
+    else if (choice === 1)
+      this.sendInvalid("a hello from an older incarnation", encodeFrame(this.hello({ incarnation: 4000 })), true);
+    else this.sendInvalid("data before the hello", encodeFrame(this.data(this.session.receivedUpTo + 1)));
     if (choice > 2) {
-      assert.ok(this.introduced, "a valid hello is accepted");
+      assert.ok(this.greeted, "a valid hello is accepted");
       this.tally.count("hello: accepted");
     }
   }
 
-  private next(): void {
+  private sendNext(): void {
     const sent = this.data(this.session.receivedUpTo + 1);
-    this.arrive(frameOf(sent));
+    this.send(encodeFrame(sent));
     assert.equal(this.delivered.length, 1, "the next message is delivered");
     assert.ok(sent.kind === "data" && Buffer.from(sent.message).equals(this.delivered[0] as Uint8Array));
     assert.ok(peerMessageCodec.decode(this.delivered[0] as Uint8Array).ok);
     this.tally.count("the next message: delivered");
   }
 
-  private repeated(): void {
-    this.arrive(frameOf(this.data(this.random.integer(this.session.receivedUpTo + 1))));
-    assert.deepEqual([this.delivered.length, this.closedNow()], [0, false], "a repeated message is not delivered");
+  private sendRepeated(): void {
+    this.send(encodeFrame(this.data(this.random.integer(this.session.receivedUpTo + 1))));
+    assert.deepEqual([this.delivered.length, this.isClosed()], [0, false], "a repeated message is not delivered");
     this.tally.count("a repeated message: dropped");
   }
 
-  private received(): void {
-    this.arrive(frameOf({ kind: "received", number: Math.max(0, this.said - this.random.integer(20)) }));
-    assert.deepEqual([this.delivered.length, this.closedNow()], [0, false]);
+  private sendAcknowledgement(): void {
+    this.send(encodeFrame({ kind: "received", number: Math.max(0, this.sentCount - this.random.integer(20)) }));
+    assert.deepEqual([this.delivered.length, this.isClosed()], [0, false]);
     this.tally.count("an acknowledgement: accepted");
   }
 
   /** TLS prevents tampering, but a faulty peer can send anything. It must not be able to skip or repeat a number. */
-  private doubtful(): void {
+  private sendMutated(): void {
     const good = Buffer.from(peerFrameCodec.encode(this.data(this.session.receivedUpTo + 1)));
-    const bend = this.random.pick([flipped, truncated, extended]);
+    const mutate = this.random.pick([flipped, truncated, extended]);
     const before = this.session.receivedUpTo;
-    this.arrive(frame(bend(this.random, good)));
+    this.send(frame(mutate(this.random, good)));
     for (const message of this.delivered) peerMessageCodec.decode(message);
     assert.equal(this.session.receivedUpTo - before, this.delivered.length, "each number delivers one message");
     this.tally.count(
-      `a mutated frame: ${this.closedNow() ? "disconnected" : this.delivered.length === 1 ? "accepted" : "dropped"}`,
+      `a mutated frame: ${this.isClosed() ? "disconnected" : this.delivered.length === 1 ? "accepted" : "dropped"}`,
     );
     // The mutation may have changed the sequence numbers, so continue on a new connection.
-    this.hangUp();
+    this.disconnect();
   }
 
-  private torn(): void {
+  private sendPartial(): void {
     // Before the hello, only a frame as small as a hello is within the size limit.
-    const bytes = frameOf(this.introduced ? this.data(this.session.receivedUpTo + 1) : this.hello());
-    this.arrive(bytes.subarray(0, bytes.length - 1));
-    assert.deepEqual([this.delivered.length, this.closedNow()], [0, false], "a partial frame has no effect");
+    const bytes = encodeFrame(this.greeted ? this.data(this.session.receivedUpTo + 1) : this.hello());
+    this.send(bytes.subarray(0, bytes.length - 1));
+    assert.deepEqual([this.delivered.length, this.isClosed()], [0, false], "a partial frame has no effect");
     this.tally.count("a torn frame: dropped");
-    this.hangUp();
+    this.disconnect();
   }
 
   private oversized(): Buffer {
@@ -162,36 +163,36 @@ export class PeerFrameFuzz {
   }
 
   /** `needsKnownPeer`: the frame is invalid only after the session has seen the peer's current incarnation. */
-  private harmful(what: string, bytes: Buffer, spared = false): void {
+  private sendInvalid(label: string, bytes: Buffer, needsKnownPeer = false): void {
     const before = this.session.receivedUpTo;
-    if (spared && this.session.peerIncarnation === 0) this.session.observeIncarnation(5000);
-    this.arrive(bytes);
-    if (what !== "noise in a frame") {
-      assert.deepEqual([this.delivered.length, this.closedNow()], [0, true], `${what} ends the connection`);
+    if (needsKnownPeer && this.session.peerIncarnation === 0) this.session.observeIncarnation(5000);
+    this.send(bytes);
+    if (label !== "noise in a frame") {
+      assert.deepEqual([this.delivered.length, this.isClosed()], [0, true], `${label} ends the connection`);
     }
     assert.equal(this.session.receivedUpTo, before + this.delivered.length);
-    this.tally.count(`${what}: disconnected`);
-    this.hangUp();
+    this.tally.count(`${label}: disconnected`);
+    this.disconnect();
   }
 
-  private hangUp(): void {
+  private disconnect(): void {
     this.connection?.close("closed by the fuzzer");
     this.connection = undefined;
     if (this.session.peerIncarnation !== 5000) this.session.observeIncarnation(5000);
     assert.ok(this.session.peerIncarnation >= 5000 || this.session.peerIncarnation === 0);
   }
 
-  private closedNow(): boolean {
+  private isClosed(): boolean {
     return this.connection === undefined;
   }
 
-  private arrive(bytes: Buffer): void {
+  private send(bytes: Buffer): void {
     this.delivered = [];
-    const whole = this.random.chance(0.8);
-    this.socket.arrive(bytes, (length) => (whole ? length : 1 + this.random.integer(length)));
+    const isOneChunk = this.random.chance(0.8);
+    this.socket.receive(bytes, (length) => (isOneChunk ? length : 1 + this.random.integer(length)));
   }
 }
 
-function frameOf(content: PeerFrame): Buffer {
+function encodeFrame(content: PeerFrame): Buffer {
   return frame(peerFrameCodec.encode(content));
 }

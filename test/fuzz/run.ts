@@ -11,12 +11,12 @@ import { PeerFrameFuzz } from "./peer-frames.js";
 import { Tally } from "./tally.js";
 
 /** Allowed growth after the warm-up (the first tenth of the inputs). A leak per input would far exceed it. */
-const MOST_HEAP_GROWTH = 16 * 1024 * 1024;
-const MOST_RESIDENT_GROWTH = 128 * 1024 * 1024;
+const MAX_HEAP_GROWTH = 16 * 1024 * 1024;
+const MAX_RESIDENT_GROWTH = 128 * 1024 * 1024;
 const BATCH = 1000;
 /** How long a closed socket stays in memory while it flushes its goodbye frame. */
-const PEERS_LAST_WORDS_MS = 250;
-const COMMANDS_LAST_WORDS_MS = 1100;
+const PEER_LINGER_MS = 250;
+const CLIENT_LINGER_MS = 1100;
 
 export async function fuzz(count: number, seed: number): Promise<readonly string[]> {
   const datagrams = new Tally("datagrams");
@@ -25,34 +25,34 @@ export async function fuzz(count: number, seed: number): Promise<readonly string
   reports.push(datagramFuzz.checkLog());
   const peers = new Tally("peer frames");
   const peerFuzz = new PeerFrameFuzz(seed, peers);
-  reports.push(await run(peers, () => peerFuzz.step(), count * 0.2, PEERS_LAST_WORDS_MS));
+  reports.push(await run(peers, () => peerFuzz.step(), count * 0.2, PEER_LINGER_MS));
   const clients = new Tally("client frames");
   const clientFuzz = new ClientFrameFuzz(seed, clients);
-  reports.push(await run(clients, () => clientFuzz.step(), count * 0.1, COMMANDS_LAST_WORDS_MS));
+  reports.push(await run(clients, () => clientFuzz.step(), count * 0.1, CLIENT_LINGER_MS));
   return reports;
 }
 
-async function run(tally: Tally, step: () => void, count: number, lastWordsMs: number): Promise<string> {
-  await times(count * 0.1, step);
-  await delay(lastWordsMs);
+async function run(tally: Tally, step: () => void, count: number, lingerMs: number): Promise<string> {
+  await repeat(count * 0.1, step);
+  await delay(lingerMs);
   const before = memoryUsed();
-  await times(count * 0.9, step);
+  await repeat(count * 0.9, step);
   const report = tally.report();
-  await delay(lastWordsMs);
+  await delay(lingerMs);
   const { heapBytes, residentBytes } = growth(before, memoryUsed());
-  assert.ok(heapBytes < MOST_HEAP_GROWTH, `${tally.title}: the heap has grown by ${heapBytes} bytes`);
-  assert.ok(residentBytes < MOST_RESIDENT_GROWTH, `${tally.title}: the process has grown by ${residentBytes} bytes`);
-  return `${report}\n  memory growth: heap ${mebibytes(heapBytes)}, resident ${mebibytes(residentBytes)}`;
+  assert.ok(heapBytes < MAX_HEAP_GROWTH, `${tally.title}: the heap has grown by ${heapBytes} bytes`);
+  assert.ok(residentBytes < MAX_RESIDENT_GROWTH, `${tally.title}: the process has grown by ${residentBytes} bytes`);
+  return `${report}\n  memory growth: heap ${formatMebibytes(heapBytes)}, resident ${formatMebibytes(residentBytes)}`;
 }
 
 /** Yields between batches, so that timers and streams can run. */
-async function times(count: number, step: () => void): Promise<void> {
+async function repeat(count: number, step: () => void): Promise<void> {
   for (let done = 0; done < count; done += BATCH) {
     for (let each = 0; each < Math.min(BATCH, count - done); each++) step();
     await new Promise(setImmediate);
   }
 }
 
-function mebibytes(bytes: number): string {
+function formatMebibytes(bytes: number): string {
   return `${bytes < 0 ? "-" : "+"}${(Math.abs(bytes) / 1024 / 1024).toFixed(1)} MiB`;
 }

@@ -182,7 +182,7 @@ export class Session {
 
   /** A random join token that is not yet recorded in the cluster. */
   async invite(): Promise<string> {
-    const response = await this.callClient((client) => client.invite());
+    const response = await this.callClient((client) => client.generateToken());
     return response.kind === "done" ? response.message : "";
   }
 
@@ -251,7 +251,7 @@ export class Session {
     refuseUnsupportedEnvironment(this.environment);
     const { ClusterClient } = await import("../../client/cluster-client.js");
     // An interactive shell can outlive the daemon, so reconnect if necessary.
-    if (this.client?.hasEnded) this.client = undefined;
+    if (this.client?.isClosed) this.client = undefined;
     this.client ??= await ClusterClient.open();
     return this.client;
   }

@@ -13,7 +13,7 @@ import { REQUEST_CLASSES, type Request, type Response } from "../protocol/client
 export const RETRY_WINDOW_MS: Millis = 10_000;
 export const RETRY_PAUSE_MS: Millis = 200;
 /** Longer than the DC takes to abort and revert a write to a hanging disk. */
-const ANSWER_TIMEOUT_MS: Millis = 60_000;
+const RESPONSE_TIMEOUT_MS: Millis = 60_000;
 
 export interface Submission {
   readonly request: Request;
@@ -24,7 +24,7 @@ export interface Submission {
   /** Monotonic time from which no retry begins. */
   readonly retryUntil: number;
   /** The error of the first attempt that may have been applied. Absent if none can have been. */
-  readonly doubt?: string;
+  readonly uncertainError?: string;
 }
 
 export type AttemptResult =
@@ -39,40 +39,40 @@ export type RetryStep =
   /** Send `nextAttempt(submission)` after RETRY_PAUSE_MS. */
   | { readonly kind: "retry"; readonly submission: Submission };
 
-export function nextAttempt({ request, id, since, doubt }: Submission): Request {
+export function nextAttempt({ request, id, since, uncertainError: doubt }: Submission): Request {
   if (!["revision", "status"].includes(REQUEST_CLASSES[request.kind])) return request;
   return { ...request, attempt: doubt === undefined ? { id } : { id, retrySince: since } };
 }
 
 /** How long to wait for the response to one attempt. Undefined if the request runs an agent, which has a timeout. */
-export function answerTimeout({ kind }: Request): Millis | undefined {
-  return kind === "force-operation" || kind === "query-device" ? undefined : ANSWER_TIMEOUT_MS;
+export function responseTimeout({ kind }: Request): Millis | undefined {
+  return kind === "force-operation" || kind === "query-device" ? undefined : RESPONSE_TIMEOUT_MS;
 }
 
 type Failure = Extract<AttemptResult, { kind: "refused" | "not-sent" | "no-answer" }>;
 
 /** Decides whether to retry after an attempt. `now` is monotonic time. */
-export function afterAttempt(before: Submission, result: AttemptResult, now: number): RetryStep {
+export function afterAttempt(previous: Submission, result: AttemptResult, now: number): RetryStep {
   if (result.kind !== "refused" && result.kind !== "not-sent" && result.kind !== "no-answer") {
     return { kind: "finished", response: result };
   }
-  const code = codeOf(before.request, result);
-  const submission = code === "outcome-unknown" ? { doubt: result.message, ...before } : before;
+  const code = classifyFailure(previous.request, result);
+  const submission = code === "outcome-unknown" ? { doubt: result.message, ...previous } : previous;
   if (now < submission.retryUntil && mayRetry(submission, result, code)) return { kind: "retry", submission };
-  const { doubt } = submission;
+  const { uncertainError: doubt } = submission;
   if (doubt === undefined) return { kind: "finished", response: { kind: "refused", code, message: result.message } };
   const message = doubt === result.message ? doubt : `${doubt}; the last retry failed: ${result.message}`;
   return { kind: "finished", response: { kind: "refused", code: "outcome-unknown", message } };
 }
 
-function codeOf(request: Request, failure: Failure): RefusalCode {
+function classifyFailure(request: Request, failure: Failure): RefusalCode {
   const isRead = REQUEST_CLASSES[request.kind] === "read";
   if (failure.kind === "refused") return isRead && failure.code === "outcome-unknown" ? "try-again" : failure.code;
   return failure.kind === "no-answer" && !isRead ? "outcome-unknown" : "not-connected";
 }
 
 /** A missing daemon or quorum is reported at once, unless waiting for it could resolve an unknown outcome. */
-function mayRetry({ request, doubt }: Submission, failure: Failure, code: RefusalCode): boolean {
+function mayRetry({ request, uncertainError: doubt }: Submission, failure: Failure, code: RefusalCode): boolean {
   const isTransient = code === "not-connected" || code === "try-again";
   if (doubt === undefined) return isTransient && failure.kind === "refused";
   return (

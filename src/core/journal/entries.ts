@@ -9,17 +9,20 @@ import { compareEntryIds, type EntryId, type JournalEntry } from "./entry.js";
 export const KEPT_ENTRIES = 1000;
 
 /** Returns the received entries that belong in the replica and are not yet in it, sorted and without duplicates. */
-export function newEntries(known: readonly JournalEntry[], fresh: readonly JournalEntry[]): readonly JournalEntry[] {
-  if (isNews(known, fresh)) return fresh;
-  const sorted = [...fresh].sort((a, b) => compareEntryIds(a.id, b.id));
+export function selectNewEntries(
+  known: readonly JournalEntry[],
+  received: readonly JournalEntry[],
+): readonly JournalEntry[] {
+  if (isSortedAndNewer(known, received)) return received;
+  const sorted = [...received].sort((a, b) => compareEntryIds(a.id, b.id));
   return sorted.filter(({ id }, index) => {
-    const before = sorted[index - 1];
-    return isWanted(known, id) && (!before || compareEntryIds(before.id, id) < 0);
+    const previous = sorted[index - 1];
+    return belongsInReplica(known, id) && (!previous || compareEntryIds(previous.id, id) < 0);
   });
 }
 
 /** Merges `added`, which must come from `selectNewEntries`, and drops the oldest entries beyond KEPT_ENTRIES. */
-export function withEntries(known: readonly JournalEntry[], added: readonly JournalEntry[]): readonly JournalEntry[] {
+export function mergeEntries(known: readonly JournalEntry[], added: readonly JournalEntry[]): readonly JournalEntry[] {
   const [first] = added;
   const last = known.at(-1);
   const inOrder = !first || !last || compareEntryIds(last.id, first.id) < 0;
@@ -29,24 +32,24 @@ export function withEntries(known: readonly JournalEntry[], added: readonly Jour
 }
 
 /** The common case: the received entries are sorted and newer than all known ones. */
-function isNews(known: readonly JournalEntry[], fresh: readonly JournalEntry[]): boolean {
+function isSortedAndNewer(known: readonly JournalEntry[], received: readonly JournalEntry[]): boolean {
   let last = known.at(-1)?.id;
-  for (const { id } of fresh) {
+  for (const { id } of received) {
     if (last && compareEntryIds(last, id) >= 0) return false;
     last = id;
   }
   return true;
 }
 
-function isWanted(known: readonly JournalEntry[], id: EntryId): boolean {
-  const at = placeOf(known, id);
-  const there = known[at];
-  if (there && compareEntryIds(there.id, id) === 0) return false;
-  return at > 0 || known.length < KEPT_ENTRIES;
+function belongsInReplica(known: readonly JournalEntry[], id: EntryId): boolean {
+  const position = findPosition(known, id);
+  const existing = known[position];
+  if (existing && compareEntryIds(existing.id, id) === 0) return false;
+  return position > 0 || known.length < KEPT_ENTRIES;
 }
 
 /** Binary search for the index of the first entry that is not older than `id`. */
-function placeOf(entries: readonly JournalEntry[], id: EntryId): number {
+function findPosition(entries: readonly JournalEntry[], id: EntryId): number {
   let low = 0;
   let high = entries.length;
   // Fast path: most entries are newer than all known ones.

@@ -14,7 +14,7 @@ export interface JournalSpan {
 }
 
 /** Summarises sorted entries as spans, in the same order. */
-export function spansOf(entries: readonly JournalEntry[]): readonly JournalSpan[] {
+export function toSpans(entries: readonly JournalEntry[]): readonly JournalSpan[] {
   const spans: { view: ViewId; first: number; last: number }[] = [];
   for (const { id } of entries) {
     const span = spans.at(-1);
@@ -25,21 +25,27 @@ export function spansOf(entries: readonly JournalEntry[]): readonly JournalSpan[
 }
 
 /** Returns the parts of `offered` that `known` does not cover. Accepts any order, but is fastest on sorted input. */
-export function withoutSpans(offered: readonly JournalSpan[], taken: readonly JournalSpan[]): readonly JournalSpan[] {
-  const left: JournalSpan[] = [];
+export function subtractSpans(offered: readonly JournalSpan[], known: readonly JournalSpan[]): readonly JournalSpan[] {
+  const missing: JournalSpan[] = [];
   let next = 0;
   for (const offer of offered) {
-    let same = taken[next];
-    while (same && compareViewIds(same.view, offer.view) < 0) same = taken[++next];
-    if (same && same.first === offer.first && same.last === offer.last && sameViewId(same.view, offer.view)) next += 1;
-    else left.push(...partsLeft(offer, taken));
+    let candidate = known[next];
+    while (candidate && compareViewIds(candidate.view, offer.view) < 0) candidate = known[++next];
+    if (
+      candidate &&
+      candidate.first === offer.first &&
+      candidate.last === offer.last &&
+      sameViewId(candidate.view, offer.view)
+    )
+      next += 1;
+    else missing.push(...uncoveredParts(offer, known));
   }
-  return left;
+  return missing;
 }
 
-function partsLeft(offer: JournalSpan, taken: readonly JournalSpan[]): readonly JournalSpan[] {
+function uncoveredParts(offer: JournalSpan, known: readonly JournalSpan[]): readonly JournalSpan[] {
   let rest: JournalSpan[] = [offer];
-  for (const span of taken) if (sameViewId(span.view, offer.view)) rest = rest.flatMap((part) => cutOut(part, span));
+  for (const span of known) if (sameViewId(span.view, offer.view)) rest = rest.flatMap((part) => cutOut(part, span));
   return rest;
 }
 
@@ -61,14 +67,14 @@ export function spansSince(spans: readonly JournalSpan[], oldest: EntryId | unde
 }
 
 /** Returns the spans of the newest `count` entries, newest first. */
-export function newestOf(spans: readonly JournalSpan[], count: number): readonly JournalSpan[] {
+export function newestSpans(spans: readonly JournalSpan[], count: number): readonly JournalSpan[] {
   const newest: JournalSpan[] = [];
-  let room = count;
+  let remaining = count;
   for (const span of [...spans].sort(newerFirst)) {
-    if (room <= 0) break;
-    const first = Math.max(span.first, span.last - room + 1);
+    if (remaining <= 0) break;
+    const first = Math.max(span.first, span.last - remaining + 1);
     newest.push({ ...span, first });
-    room -= span.last - first + 1;
+    remaining -= span.last - first + 1;
   }
   return newest;
 }

@@ -21,22 +21,22 @@ export interface JournalState {
   /** The links whose failure was recorded, so that their recovery is recorded too. */
   readonly downLinks: readonly string[];
   /** False while writes to the journal file fail. */
-  readonly written: boolean;
-  readonly exchange: Exchange;
+  readonly writable: boolean;
+  readonly sync: JournalSync;
 }
 
 /** Reset at every view change. */
-export interface Exchange {
+export interface JournalSync {
   /**
    * The spans that peers have and this node has not requested yet. The DC tracks all members; a member, only the DC.
    */
   readonly offers: Readonly<Record<NodeName, readonly JournalSpan[]>>;
   /** The peer with an outstanding `fetch-journal` request. */
-  readonly asked?: NodeName;
+  readonly fetchingFrom?: NodeName;
   /** True once this node has fetched all offered entries. */
   readonly done: boolean;
   /** The number of notes that were sent to the DC. */
-  readonly told: number;
+  readonly sentNotes: number;
 }
 
 /** The DC's state for creating entries. */
@@ -49,16 +49,21 @@ export interface JournalWriter {
   /** The `decided` entry of the running transition. */
   readonly transition?: EntryId;
   /** The number of that transition's probes and monitors with the expected result. */
-  readonly looks: number;
+  readonly uneventfulMonitors: number;
   /** The entry that triggered the next scheduler run. */
   readonly trigger?: EntryId;
   /** The command whose revision is being written. */
   readonly command?: EntryId;
 }
 
-export const NEW_EXCHANGE: Exchange = { offers: {}, done: false, told: 0 };
+export const INITIAL_SYNC: JournalSync = { offers: {}, done: false, sentNotes: 0 };
 
-export const NEW_DESK: JournalWriter = { nextNumber: 1, unsent: [], sentAt: Number.NEGATIVE_INFINITY, looks: 0 };
+export const INITIAL_WRITER: JournalWriter = {
+  nextNumber: 1,
+  unsent: [],
+  sentAt: Number.NEGATIVE_INFINITY,
+  uneventfulMonitors: 0,
+};
 
 export function newJournal(entries: readonly JournalEntry[], notes: readonly JournalNote[]): JournalState {
   return {
@@ -69,8 +74,8 @@ export function newJournal(entries: readonly JournalEntry[], notes: readonly Jou
     quorate: false,
     unwritten: [],
     writtenAt: Number.NEGATIVE_INFINITY,
-    written: true,
-    exchange: NEW_EXCHANGE,
+    writable: true,
+    sync: INITIAL_SYNC,
   };
 }
 

@@ -8,7 +8,7 @@
  */
 import type { Duplex } from "node:stream";
 import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
-import { type ClientFrame, type ServerFrame, versionRefusal } from "../../wire/frames.js";
+import { type ClientFrame, checkProtocolVersion, type ServerFrame } from "../../wire/frames.js";
 import { FrameReader, FrameTooLarge, frame } from "../../wire/framing.js";
 import { clientFrameCodec, serverFrameCodec } from "../../wire/message-codecs.js";
 import type { Caller } from "./peer-credentials.js";
@@ -181,7 +181,7 @@ export class IpcClient {
   }
 
   private handleHello(hello: Extract<ClientFrame, { kind: "hello" }>): void {
-    const rejection = this.identity ? "duplicate hello" : versionRefusal(hello);
+    const rejection = this.identity ? "duplicate hello" : checkProtocolVersion(hello);
     if (rejection) {
       this.disconnect(rejection);
       return;

@@ -11,7 +11,7 @@
 import { lstatSync, rmdirSync } from "node:fs";
 import { chmod, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { PROOFS_DIRECTORIES } from "../../wire/frames.js";
+import { PROOF_DIRECTORIES } from "../../wire/frames.js";
 import { oneLine } from "../executor/exit-reason.js";
 import { userName } from "../system/accounts.js";
 import { ADMINISTRATORS, changeGroup, READERS } from "./ipc-sockets.js";
@@ -20,7 +20,7 @@ const MAX_USER_LENGTH = 64;
 /** The group can create entries, only root can list them, and the sticky bit protects them from other users. */
 const MODE = 0o1730;
 /** The proof directory of each group. */
-const GROUPS = { [ADMINISTRATORS]: PROOFS_DIRECTORIES[0], [READERS]: PROOFS_DIRECTORIES[1] };
+const GROUPS = { [ADMINISTRATORS]: PROOF_DIRECTORIES[0], [READERS]: PROOF_DIRECTORIES[1] };
 
 export interface Caller {
   /** Includes a marker if the name is only claimed. */

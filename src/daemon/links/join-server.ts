@@ -14,24 +14,24 @@ import { unexpiredTokens } from "../../core/joining/tokens.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { Request, Response } from "../../core/protocol/client-api.js";
 import { isNodeName } from "../../core/quorum/membership-validation.js";
-import type { JoinFrame, Welcome } from "../../wire/codecs/join.js";
-import { firstFrame } from "../../wire/first-frame.js";
-import { type ProtocolVersion, versionRefusal } from "../../wire/frames.js";
+import type { JoinFrame, JoinWelcome } from "../../wire/codecs/join.js";
+import { readFirstFrame } from "../../wire/first-frame.js";
+import { checkProtocolVersion, type ProtocolVersion } from "../../wire/frames.js";
 import { frame } from "../../wire/framing.js";
-import { printJoinToken } from "../../wire/join-token.js";
+import { formatJoinToken } from "../../wire/join-token.js";
 import { joinFrameCodec } from "../../wire/message-codecs.js";
 import { keyId, type PskIdentity } from "../../wire/psk.js";
 import { type Logger, RateLimitedLog } from "../log.js";
 import { FailureBudget } from "./failure-budget.js";
 import type { ListenerHost } from "./psk-listener.js";
 
-const REQUEST_LIMITS = { sizeBytes: 1024, withinMs: 10_000 };
+const REQUEST_LIMITS = { maxBytes: 1024, timeoutMs: 10_000 };
 const MAX_CONNECTIONS_PER_TOKEN = 8;
 /** Refusals are journalled, and a used token must not be a way to flood the journal. */
 const MAX_REFUSALS_PER_MINUTE = 10;
 const SECRET_BYTES = 16;
 
-export interface JoinServerSettings extends Pick<Welcome, "cluster" | "tokenMs" | "port" | "linkMode"> {
+export interface JoinServerSettings extends Pick<JoinWelcome, "cluster" | "tokenMs" | "port" | "linkMode"> {
   readonly self: NodeName;
 }
 
@@ -49,7 +49,7 @@ export function newToken(
   { cluster, self, port }: Pick<JoinServerSettings, "cluster" | "self" | "port">,
   { nodes }: MembershipConfig,
 ): string {
-  return printJoinToken({ cluster, secret: randomBytes(SECRET_BYTES), addresses: nodes[self]?.addresses ?? [], port });
+  return formatJoinToken({ cluster, secret: randomBytes(SECRET_BYTES), addresses: nodes[self]?.addresses ?? [], port });
 }
 
 export class JoinServer implements ListenerHost {
@@ -77,7 +77,7 @@ export class JoinServer implements ListenerHost {
     quota.connections += 1;
     try {
       if (quota.connections > MAX_CONNECTIONS_PER_TOKEN) throw new Error(`too many connections with join token ${id}`);
-      const request = joinFrameCodec.decode(await firstFrame(socket, REQUEST_LIMITS));
+      const request = joinFrameCodec.decode(await readFirstFrame(socket, REQUEST_LIMITS));
       if (!request.ok) throw new Error(request.reason);
       if (request.value.kind !== "request") throw new Error(`unexpected ${request.value.kind} frame`);
       const answer: JoinResponse = quota.refusals.isExhausted
@@ -106,7 +106,7 @@ export class JoinServer implements ListenerHost {
   }
 
   private async redeem(id: string, joiner: JoiningNode & ProtocolVersion, from: string): Promise<JoinResponse> {
-    const invalid = versionRefusal(joiner) ?? checkJoiningNode(joiner, from);
+    const invalid = checkProtocolVersion(joiner) ?? checkJoiningNode(joiner, from);
     if (invalid !== undefined) return { kind: "refused", code: "invalid", message: invalid };
     const { node, addresses } = joiner;
     const response = await this.host.request(`${node}@${from}`, {

@@ -14,9 +14,9 @@ import { connect, type TLSSocket } from "node:tls";
 import { compareNames, type NodeName } from "../../core/model/names.js";
 import type { ConnectionSample } from "../../core/protocol/host-io.js";
 import type { PeerMessage } from "../../core/protocol/peer-messages.js";
-import { type PeerHello, PROTOCOL, versionRefusal } from "../../wire/frames.js";
+import { checkProtocolVersion, type PeerHello, PROTOCOL } from "../../wire/frames.js";
 import { peerMessageCodec } from "../../wire/message-codecs.js";
-import { GUEST, type PskIdentity } from "../../wire/psk.js";
+import { JOINING_NODE_NAME, type PskIdentity } from "../../wire/psk.js";
 import type { LinkKeys } from "../config/cluster-key.js";
 import { type Logger, RateLimitedLog } from "../log.js";
 import { Bindings } from "./binding.js";
@@ -297,7 +297,7 @@ export class PeerLinks {
       const host: ListenerHost = {
         keyFor: (identity) => this.keyFor(identity),
         accept: (socket, identity) => {
-          if (identity.name === GUEST) this.settings.joinServer?.accept(socket, identity);
+          if (identity.name === JOINING_NODE_NAME) this.settings.joinServer?.accept(socket, identity);
           else this.accept(socket, link, identity.keyId);
         },
       };
@@ -307,7 +307,7 @@ export class PeerLinks {
 
   private keyFor(identity: PskIdentity): Buffer | undefined {
     if (identity.cluster !== this.settings.cluster) return undefined;
-    if (identity.name === GUEST) return this.settings.joinServer?.keyFor(identity);
+    if (identity.name === JOINING_NODE_NAME) return this.settings.joinServer?.keyFor(identity);
     return Object.hasOwn(this.nodes, identity.name) ? this.accepted.get(identity.keyId) : undefined;
   }
 
@@ -433,7 +433,7 @@ export class PeerLinks {
   private checkHello(hello: PeerHello, peer: Peer | undefined): string | undefined {
     if (hello.cluster !== this.settings.cluster) return `cluster name mismatch: expected ${this.settings.cluster}`;
     if (!peer) return `${hello.node} is not in the node list of ${this.settings.self}`;
-    return versionRefusal(hello);
+    return checkProtocolVersion(hello);
   }
 
   /** Attaches a connection to its peer's session. Returns the reason if the hello is refused. */

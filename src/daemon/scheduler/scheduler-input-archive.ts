@@ -11,7 +11,7 @@ import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Millis } from "../../core/model/duration.js";
 import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
-import { DECISIONS_DIRECTORY } from "../../wire/frames.js";
+import { SCHEDULER_INPUT_DIRECTORY } from "../../wire/frames.js";
 import { replaceFile } from "../store/durable-file.js";
 
 const MAX_FILES = 100;
@@ -34,8 +34,8 @@ export class SchedulerInputArchive {
   ) {}
 
   static open(stateDirectory: string, runDirectory: string, onError: (reason: string) => void): SchedulerInputArchive {
-    const archive = new SchedulerInputArchive(join(stateDirectory, DECISIONS_DIRECTORY), onError);
-    archive.linkFrom(join(runDirectory, DECISIONS_DIRECTORY));
+    const archive = new SchedulerInputArchive(join(stateDirectory, SCHEDULER_INPUT_DIRECTORY), onError);
+    archive.linkFrom(join(runDirectory, SCHEDULER_INPUT_DIRECTORY));
     return archive;
   }
 

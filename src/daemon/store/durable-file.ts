@@ -1,19 +1,19 @@
 /** File operations that are safe against power failure. */
 import { type FileHandle, open, readFile, rename, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { StateRefused } from "./state-refused.js";
+import { StateDirectoryError } from "./state-owner.js";
 
 /** Replaces a file atomically: writes and syncs a temporary file, renames it, and syncs the directory. */
 export async function replaceFile(path: string, content: string | Buffer): Promise<void> {
-  const beside = join(dirname(path), `.${basename(path)}.new`);
+  const temporary = join(dirname(path), `.${basename(path)}.new`);
   try {
-    await withFile(beside, "w", async (file) => {
+    await withFile(temporary, "w", async (file) => {
       await file.writeFile(content);
       await file.sync();
     });
-    await rename(beside, path);
+    await rename(temporary, path);
   } catch (error) {
-    await rm(beside, { force: true });
+    await rm(temporary, { force: true });
     throw error;
   }
   await syncDirectory(dirname(path));
@@ -36,7 +36,7 @@ export async function syncDirectory(path: string): Promise<void> {
  * Reads a state file. `content` is absent if the file does not exist. A directory in its place is renamed and reported
  * as `damage`. Throws StateDirectoryError if the file exists but is unreadable, because its content may matter.
  */
-export async function readOrSetAside(path: string): Promise<{ readonly content?: Buffer; readonly damage?: string }> {
+export async function readStateFile(path: string): Promise<{ readonly content?: Buffer; readonly damage?: string }> {
   try {
     return { content: await readFile(path) };
   } catch (error) {
@@ -44,11 +44,11 @@ export async function readOrSetAside(path: string): Promise<{ readonly content?:
     if (code === "ENOENT") return {};
     if (code !== "EISDIR") {
       const hint = "make it readable; or move it away, and the node is given what was in it by the others";
-      throw new StateRefused(`cannot read ${path} (${message}): ${hint}`);
+      throw new StateDirectoryError(`cannot read ${path} (${message}): ${hint}`);
     }
-    const aside = `${path}.${Date.now()}.corrupt`;
-    await rename(path, aside);
-    return { damage: `${path} was a directory, kept as ${aside}` };
+    const corruptPath = `${path}.${Date.now()}.corrupt`;
+    await rename(path, corruptPath);
+    return { damage: `${path} was a directory, kept as ${corruptPath}` };
   }
 }
 

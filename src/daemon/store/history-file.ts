@@ -16,15 +16,15 @@ import { buildHistory, HISTORY_LIMIT, isEmptyVersion } from "../../core/cib/hist
 import { compareVersions, type Revision, type RevisionVersion } from "../../core/cib/revision.js";
 import { revision as revisionCodec } from "../../wire/codecs/revision.js";
 import { shareStructure } from "../workers/delta.js";
-import { AppendedFile } from "./appended-file.js";
-import { formatLine, type Line, splitLines } from "./checked-line.js";
-import { readOrSetAside, replaceFile } from "./durable-file.js";
-import { checkOwner, type Owner, StateRefused } from "./state-refused.js";
+import { AppendOnlyFile } from "./append-only-file.js";
+import { formatLine, type Line, splitLines } from "./checksummed-line.js";
+import { readStateFile, replaceFile } from "./durable-file.js";
+import { checkOwner, StateDirectoryError, type StateOwner } from "./state-owner.js";
 
 const headerSchema = z.object({ history: z.object({ cluster: z.string(), node: z.string() }) });
 
 /** A revision's line in the file. */
-interface Entry {
+interface StoredRevision {
   readonly version: RevisionVersion;
   readonly bytes: Buffer;
 }
@@ -35,7 +35,7 @@ interface IndexEntry {
   readonly length: number;
 }
 
-export interface FoundHistory {
+export interface LoadedHistory {
   /** Oldest first. At most HISTORY_LIMIT. */
   readonly revisions: readonly Revision[];
   readonly missing: boolean;
@@ -49,19 +49,19 @@ export class HistoryFile {
   private constructor(
     private readonly path: string,
     private readonly header: Buffer,
-    private file: AppendedFile,
+    private file: AppendOnlyFile,
     private index: readonly IndexEntry[],
-    private rewriteAt = 2 * HISTORY_LIMIT,
+    private compactAt = 2 * HISTORY_LIMIT,
   ) {}
 
   /** Reads the file. Throws StateDirectoryError if it is unreadable, too new, or belongs to another node. */
-  static async find(path: string, owner: Owner): Promise<FoundHistory> {
-    const { content, damage: replaced } = await readOrSetAside(path);
+  static async load(path: string, owner: StateOwner): Promise<LoadedHistory> {
+    const { content, damage: replaced } = await readStateFile(path);
     const { lines, tornBytes } = splitLines(content ?? Buffer.alloc(0));
     const header = formatHeader(owner);
-    const begins = readHeader(path, owner, lines);
+    const hasHeader = readHeader(path, owner, lines);
     let previous: Revision | undefined;
-    const entries = lines.slice(begins ? 1 : 0).map((line) => {
+    const entries = lines.slice(hasHeader ? 1 : 0).map((line) => {
       previous = shareStructure(previous, readRevision(line.record));
       return { line, revision: previous };
     });
@@ -69,18 +69,18 @@ export class HistoryFile {
     const revisions = entries.flatMap(({ revision }) => revision ?? []);
     const damage = [
       ...(replaced ? [replaced] : []),
-      ...(content && !begins ? [`${path} does not begin as it was written`] : []),
-      ...entries.filter(({ revision }) => !revision).map(({ line }) => `${path} is damaged at byte ${line.at}`),
+      ...(content && !hasHeader ? [`${path} does not begin as it was written`] : []),
+      ...entries.filter(({ revision }) => !revision).map(({ line }) => `${path} is damaged at byte ${line.offset}`),
     ];
-    const good = entries.flatMap(({ line, revision }) =>
+    const valid = entries.flatMap(({ line, revision }) =>
       revision ? { version: revision.version, bytes: line.bytes } : [],
     );
     const open = async () => {
-      const whole = content && damage.length === 0;
-      const repaired = Buffer.concat([header, ...good.map(({ bytes }) => bytes)]);
-      if (!whole) await makeAnew(path, repaired, content !== undefined);
-      const file = await AppendedFile.open(path, whole ? content.length - tornBytes : repaired.length);
-      return new HistoryFile(path, header, file, indexOf(good));
+      const isIntact = content && damage.length === 0;
+      const repaired = Buffer.concat([header, ...valid.map(({ bytes }) => bytes)]);
+      if (!isIntact) await recreateFile(path, repaired, content !== undefined);
+      const file = await AppendOnlyFile.open(path, isIntact ? content.length - tornBytes : repaired.length);
+      return new HistoryFile(path, header, file, buildIndex(valid));
     };
     const kept = buildHistory(revisions).filter(({ version }) => !isEmptyVersion(version));
     return { revisions: kept, missing: content === undefined && !replaced, damage, open };
@@ -90,29 +90,29 @@ export class HistoryFile {
   async append(revisions: readonly Revision[]): Promise<void> {
     const entries = revisions.map((revision) => ({ version: revision.version, bytes: formatRevision(revision) }));
     await this.file.append(Buffer.concat(entries.map(({ bytes }) => bytes)));
-    this.index = [...this.index, ...indexOf(entries)];
+    this.index = [...this.index, ...buildIndex(entries)];
   }
 
-  get isLong(): boolean {
-    return this.index.length >= this.rewriteAt;
+  get needsCompaction(): boolean {
+    return this.index.length >= this.compactAt;
   }
 
   /**
    * On failure, rejects and leaves the file unchanged. Compaction is then due again HISTORY_LIMIT / 2 revisions later.
    */
-  async shorten(): Promise<void> {
-    this.rewriteAt = this.index.length + HISTORY_LIMIT / 2;
+  async compact(): Promise<void> {
+    this.compactAt = this.index.length + HISTORY_LIMIT / 2;
     const content = await readFile(this.path);
     const expectedBytes = this.index.reduce((sum, { length }) => sum + length, this.header.length);
     if (content.length < expectedBytes) throw new Error(`${this.path} was truncated by another program`);
     const kept = newestEntries(content.subarray(this.header.length), this.index);
-    const shorter = Buffer.concat([this.header, ...kept.map(({ bytes }) => bytes)]);
-    await replaceFile(this.path, shorter);
-    const before = this.file;
-    this.file = await AppendedFile.open(this.path, shorter.length);
-    this.index = indexOf(kept);
-    this.rewriteAt = 2 * HISTORY_LIMIT;
-    await before.close();
+    const compacted = Buffer.concat([this.header, ...kept.map(({ bytes }) => bytes)]);
+    await replaceFile(this.path, compacted);
+    const oldFile = this.file;
+    this.file = await AppendOnlyFile.open(this.path, compacted.length);
+    this.index = buildIndex(kept);
+    this.compactAt = 2 * HISTORY_LIMIT;
+    await oldFile.close();
   }
 
   async close(): Promise<void> {
@@ -121,18 +121,18 @@ export class HistoryFile {
 }
 
 /** Keeps the corrupt file as a hard link, which needs no space on a full disk. */
-async function makeAnew(path: string, content: Buffer, keep: boolean): Promise<void> {
-  if (keep) await link(path, `${path}.${Date.now()}.corrupt`);
+async function recreateFile(path: string, content: Buffer, keepCorrupt: boolean): Promise<void> {
+  if (keepCorrupt) await link(path, `${path}.${Date.now()}.corrupt`);
   await replaceFile(path, content);
 }
 
-function indexOf(entries: readonly Entry[]): readonly IndexEntry[] {
+function buildIndex(entries: readonly StoredRevision[]): readonly IndexEntry[] {
   return entries.map(({ version, bytes }) => ({ version, length: bytes.length }));
 }
 
 /** Returns the last line of each of the newest HISTORY_LIMIT versions. */
-function newestEntries(lines: Buffer, index: readonly IndexEntry[]): readonly Entry[] {
-  const byVersion = new Map<string, Entry>();
+function newestEntries(lines: Buffer, index: readonly IndexEntry[]): readonly StoredRevision[] {
+  const byVersion = new Map<string, StoredRevision>();
   let offset = 0;
   for (const { version, length } of index) {
     byVersion.set(`${version.epoch}.${version.number}`, { version, bytes: lines.subarray(offset, offset + length) });
@@ -141,11 +141,11 @@ function newestEntries(lines: Buffer, index: readonly IndexEntry[]): readonly En
   return [...byVersion.values()].sort((a, b) => compareVersions(a.version, b.version)).slice(-HISTORY_LIMIT);
 }
 
-function formatHeader(owner: Owner): Buffer {
+function formatHeader(owner: StateOwner): Buffer {
   return Buffer.from(formatLine({ history: { cluster: owner.cluster, node: owner.node } }));
 }
 
-function readHeader(path: string, owner: Owner, [first]: readonly Line[]): boolean {
+function readHeader(path: string, owner: StateOwner, [first]: readonly Line[]): boolean {
   const header = headerSchema.safeParse(first?.record).data;
   if (!header) return false;
   checkOwner(path, owner, header.history);
@@ -164,17 +164,17 @@ function isRevisionRecord(record: unknown): record is { readonly revision: unkno
 function readRevision(record: unknown): Revision | undefined {
   if (!isRevisionRecord(record)) return undefined;
   try {
-    const read = revisionCodec.fromWire(record.revision);
-    return (read.featureLevel ?? BASE_FEATURE_LEVEL) <= supportedLevel() ? read : undefined;
+    const revision = revisionCodec.fromWire(record.revision);
+    return (revision.featureLevel ?? BASE_FEATURE_LEVEL) <= supportedLevel() ? revision : undefined;
   } catch {
     return undefined;
   }
 }
 
 /** An unreadable revision with a valid checksum is not damage. Discarding it would lose an acknowledged change. */
-function refuseNewerFormat(path: string, { record, at }: Line): void {
+function refuseNewerFormat(path: string, { record, offset: at }: Line): void {
   if (!isRevisionRecord(record)) return;
-  throw new StateRefused(
+  throw new StateDirectoryError(
     `${path}: the revision at byte ${at} was written by a newer version of Quorate. Install that version again. ` +
       "To downgrade, remove the newer features from the configuration on another node, then move this state " +
       "directory away; the node will fetch the configuration from its peers",

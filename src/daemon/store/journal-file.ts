@@ -12,18 +12,18 @@
 import { constants } from "node:fs";
 import { type FileHandle, open, rename } from "node:fs/promises";
 import { dirname } from "node:path";
-import { KEPT_ENTRIES, newEntries, withEntries } from "../../core/journal/entries.js";
+import { KEPT_ENTRIES, mergeEntries, selectNewEntries } from "../../core/journal/entries.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import { journalEntry } from "../../wire/codecs/journal.js";
 import { upgradeStoredEntry } from "../../wire/legacy-names.js";
 import type { WorkerLogger } from "../log.js";
-import { formatLine, parseLine } from "./checked-line.js";
-import { readOrSetAside, syncDirectory } from "./durable-file.js";
+import { formatLine, parseLine } from "./checksummed-line.js";
+import { readStateFile, syncDirectory } from "./durable-file.js";
 
 const FILE_BYTES = 4 * 1024 * 1024;
-const LINE_END = 0x0a;
+const NEWLINE = 0x0a;
 
-interface Writing {
+interface QueuedAppend {
   readonly entries: readonly JournalEntry[];
   readonly resolve: () => void;
   readonly reject: (error: unknown) => void;
@@ -35,14 +35,14 @@ export interface JournalOptions {
 }
 
 export class JournalFile {
-  private waiting: Writing[] = [];
+  private queue: QueuedAppend[] = [];
   private draining: Promise<void> | undefined;
 
   private constructor(
     private readonly path: string,
     private readonly fileBytes: number,
     private file: FileHandle,
-    private goodBytes: number,
+    private validBytes: number,
   ) {}
 
   /** Opens the file and returns the newest entries, sorted by id. Rejects with the file system's error. */
@@ -51,18 +51,18 @@ export class JournalFile {
     logger: WorkerLogger,
     { fileBytes = FILE_BYTES }: JournalOptions = {},
   ): Promise<{ file: JournalFile; entries: readonly JournalEntry[] }> {
-    const before = await readEntries(previous(path), logger);
-    const now = await readEntries(path, logger);
-    const found = [...before.entries, ...now.entries];
-    const entries = withEntries([], newEntries([], found)).slice(-KEPT_ENTRIES);
+    const rotated = await readEntries(rotatedPath(path), logger);
+    const current = await readEntries(path, logger);
+    const found = [...rotated.entries, ...current.entries];
+    const entries = mergeEntries([], selectNewEntries([], found)).slice(-KEPT_ENTRIES);
     const file = await openToAppend(path);
-    if ((await file.stat()).size > now.goodBytes) await file.truncate(now.goodBytes);
-    return { file: new JournalFile(path, fileBytes, file, now.goodBytes), entries };
+    if ((await file.stat()).size > current.validBytes) await file.truncate(current.validBytes);
+    return { file: new JournalFile(path, fileBytes, file, current.validBytes), entries };
   }
 
   /** Resolves when the entries are synced. After a rejection, the file remains usable. */
   append(entries: readonly JournalEntry[]): Promise<void> {
-    const done = new Promise<void>((resolve, reject) => this.waiting.push({ entries, resolve, reject }));
+    const done = new Promise<void>((resolve, reject) => this.queue.push({ entries, resolve, reject }));
     this.draining ??= this.drain();
     return done;
   }
@@ -73,8 +73,8 @@ export class JournalFile {
   }
 
   private async drain(): Promise<void> {
-    while (this.waiting.length > 0) {
-      const batch = this.waiting.splice(0);
+    while (this.queue.length > 0) {
+      const batch = this.queue.splice(0);
       try {
         await this.write(batch.flatMap(({ entries }) => entries));
         for (const { resolve } of batch) resolve();
@@ -87,23 +87,23 @@ export class JournalFile {
 
   private async write(entries: readonly JournalEntry[]): Promise<void> {
     const lines = Buffer.from(entries.map((entry) => formatLine(journalEntry.toWire(entry) as object)).join(""));
-    if (this.goodBytes > 0 && this.goodBytes + lines.length > this.fileBytes) await this.rotate();
-    if ((await this.file.stat()).size !== this.goodBytes) await this.file.truncate(this.goodBytes);
+    if (this.validBytes > 0 && this.validBytes + lines.length > this.fileBytes) await this.rotate();
+    if ((await this.file.stat()).size !== this.validBytes) await this.file.truncate(this.validBytes);
     await this.file.appendFile(lines);
     await this.file.datasync();
-    this.goodBytes += lines.length;
+    this.validBytes += lines.length;
   }
 
   private async rotate(): Promise<void> {
-    await rename(this.path, previous(this.path));
-    const fresh = await openToAppend(this.path);
+    await rename(this.path, rotatedPath(this.path));
+    const newFile = await openToAppend(this.path);
     await this.file.close();
-    this.file = fresh;
-    this.goodBytes = 0;
+    this.file = newFile;
+    this.validBytes = 0;
   }
 }
 
-function previous(path: string): string {
+function rotatedPath(path: string): string {
   return `${path}.1`;
 }
 
@@ -116,28 +116,28 @@ async function openToAppend(path: string): Promise<FileHandle> {
 async function readEntries(
   path: string,
   logger: WorkerLogger,
-): Promise<{ readonly entries: readonly JournalEntry[]; readonly goodBytes: number }> {
-  const content = (await readOrSetAside(path)).content ?? Buffer.alloc(0);
+): Promise<{ readonly entries: readonly JournalEntry[]; readonly validBytes: number }> {
+  const content = (await readStateFile(path)).content ?? Buffer.alloc(0);
   const entries: JournalEntry[] = [];
-  const rotten: number[] = [];
-  let at = 0;
-  for (let end = content.indexOf(LINE_END); end >= 0; end = content.indexOf(LINE_END, at)) {
-    const entry = fromJson(parseLine(content.toString("utf8", at, end)));
+  const corruptOffsets: number[] = [];
+  let offset = 0;
+  for (let end = content.indexOf(NEWLINE); end >= 0; end = content.indexOf(NEWLINE, offset)) {
+    const entry = decodeEntry(parseLine(content.toString("utf8", offset, end)));
     if (entry) entries.push(entry);
-    else rotten.push(at);
-    at = end + 1;
+    else corruptOffsets.push(offset);
+    offset = end + 1;
   }
-  if (rotten.length > 0) {
+  if (corruptOffsets.length > 0) {
     logger.error(
-      { file: path, offsets: rotten },
-      `${path}: ${rotten.length} damaged lines, the first at byte ${rotten[0]}`,
+      { file: path, offsets: corruptOffsets },
+      `${path}: ${corruptOffsets.length} damaged lines, the first at byte ${corruptOffsets[0]}`,
     );
   }
-  return { entries, goodBytes: at };
+  return { entries, validBytes: offset };
 }
 
 /** Returns undefined for an entry that this version cannot decode. */
-function fromJson(json: unknown): JournalEntry | undefined {
+function decodeEntry(json: unknown): JournalEntry | undefined {
   try {
     return json === undefined ? undefined : journalEntry.fromWire(upgradeStoredEntry(json));
   } catch {

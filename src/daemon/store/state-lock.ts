@@ -10,10 +10,10 @@ import { link, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import * as z from "zod/mini";
 import { processStartTime } from "../system/process-start-time.js";
-import { StateRefused } from "./state-refused.js";
+import { StateDirectoryError } from "./state-owner.js";
 
-const NAME = "lock";
-const TRIES = 5;
+const LOCK_FILE = "lock";
+const MAX_ATTEMPTS = 5;
 
 const holderSchema = z.object({ pid: z.int(), startTime: z.string(), bootId: z.string() });
 
@@ -34,23 +34,24 @@ export interface StateLock {
 
 /** Throws StateDirectoryInUse, StateDirectoryError or the file system's error. */
 export async function lockStateDirectory(directory: string, holderPid = process.pid): Promise<StateLock> {
-  const path = join(directory, NAME);
-  const own = JSON.stringify(await describeProcess(holderPid));
-  for (let tries = 0; tries < TRIES; tries++) {
-    if (await create(path, own)) return { release: () => release(path, own) };
+  const path = join(directory, LOCK_FILE);
+  const content = JSON.stringify(await describeProcess(holderPid));
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+    if (await create(path, content)) return { release: () => release(path, content) };
     const holder = await readLock(path);
     if (holder === undefined) continue;
-    if (holder === own && holderPid !== process.pid) return { inherited: true, release: () => release(path, own) };
+    if (holder === content && holderPid !== process.pid)
+      return { inherited: true, release: () => release(path, content) };
     const pid = await livePid(holder);
     if (pid !== undefined) throw new StateDirectoryInUse(directory, pid);
-    await removeDead(path, holder);
+    await removeStaleLock(path, holder);
   }
   throw new Error(`${path} changes all the time: are several daemons being started at once?`);
 }
 
 /** Returns the pid of the running daemon that holds the lock, if any. */
-export async function holderOf(directory: string): Promise<number | undefined> {
-  const holder = await readLock(join(directory, NAME));
+export async function findLockHolder(directory: string): Promise<number | undefined> {
+  const holder = await readLock(join(directory, LOCK_FILE));
   return holder === undefined ? undefined : livePid(holder);
 }
 
@@ -62,43 +63,43 @@ async function readLock(path: string): Promise<string | undefined> {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "ENOENT") return undefined;
     const hint = "it says whether another quorated uses this directory; see that none does, and remove it";
-    throw new StateRefused(`cannot read ${path} (${message}): ${hint}`);
+    throw new StateDirectoryError(`cannot read ${path} (${message}): ${hint}`);
   }
 }
 
 /** Writes a temporary file and links it into place, so that a partly written lock is never visible. */
-async function create(path: string, own: string): Promise<boolean> {
-  const beside = `${path}.${randomUUID()}`;
-  await writeFile(beside, own, { mode: 0o600, flag: "wx" });
+async function create(path: string, content: string): Promise<boolean> {
+  const temporary = `${path}.${randomUUID()}`;
+  await writeFile(temporary, content, { mode: 0o600, flag: "wx" });
   try {
-    await link(beside, path);
+    await link(temporary, path);
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
     return false;
   } finally {
-    await rm(beside, { force: true });
+    await rm(temporary, { force: true });
   }
 }
 
 /**
  * Another daemon may have taken the lock meanwhile, so the file is renamed, checked, and restored if it has changed.
  */
-async function removeDead(path: string, dead: string): Promise<void> {
-  const aside = `${path}.${randomUUID()}`;
+async function removeStaleLock(path: string, staleContent: string): Promise<void> {
+  const temporary = `${path}.${randomUUID()}`;
   try {
-    await rename(path, aside);
+    await rename(path, temporary);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return;
     throw error;
   }
-  if ((await readFile(aside, "utf8")) !== dead) await link(aside, path);
-  await rm(aside, { force: true });
+  if ((await readFile(temporary, "utf8")) !== staleContent) await link(temporary, path);
+  await rm(temporary, { force: true });
 }
 
-async function release(path: string, own: string): Promise<void> {
+async function release(path: string, content: string): Promise<void> {
   const holder = await readFile(path, "utf8").catch(() => "");
-  if (holder === own) await rm(path, { force: true });
+  if (holder === content) await rm(path, { force: true });
 }
 
 async function describeProcess(pid: number): Promise<Holder> {

@@ -10,14 +10,14 @@ import type { WorkerProcess } from "../workers/worker-process.js";
 import type { StoreService, StoreSettings } from "./store-worker.js";
 
 /** The delta encoders for one worker. They are reset when the worker is replaced. */
-class Session {
+class WorkerEncoders {
   readonly revisions = new DeltaEncoder<Revision>();
-  readonly questions = new DeltaEncoder<SchedulerJob>();
+  readonly jobs = new DeltaEncoder<SchedulerJob>();
 }
 
 export class StoreProxy {
-  private session = new Session();
-  private decisions: [stateDir: string, runDir: string] | undefined;
+  private encoders = new WorkerEncoders();
+  private archiveDirectories: [stateDir: string, runDir: string] | undefined;
 
   private constructor(
     private readonly worker: RestartingWorker<StoreService>,
@@ -45,22 +45,22 @@ export class StoreProxy {
     return this.worker
       .use((store) =>
         record.kind === "revision"
-          ? store.call("persistRevision", this.session.revisions.encode(record.revision))
+          ? store.call("persistRevision", this.encoders.revisions.encode(record.revision))
           : store.call("persist", record),
       )
       .catch((error) => `${errorSummary(error)}; ${WRITE_IN_DOUBT}`);
   }
 
   /** Call once the run directory exists, and before `runScheduler`. */
-  openDecisions(stateDir: string, runDir: string): void {
-    this.decisions = [stateDir, runDir];
-    void this.worker.use((store) => store.notify("openDecisions", stateDir, runDir));
+  openArchive(stateDir: string, runDir: string): void {
+    this.archiveDirectories = [stateDir, runDir];
+    void this.worker.use((store) => store.notify("openArchive", stateDir, runDir));
   }
 
   /** See `SchedulerWorker.submit`. */
-  think(question: SchedulerJob): Promise<SchedulerResult> {
+  runScheduler(job: SchedulerJob): Promise<SchedulerResult> {
     return this.worker
-      .use((store) => store.call("think", this.session.questions.encode(question)))
+      .use((store) => store.call("runScheduler", this.encoders.jobs.encode(job)))
       .catch((error) => ({ kind: "failed", error: errorSummary(error) }));
   }
 
@@ -70,8 +70,8 @@ export class StoreProxy {
   }
 
   private async reopen(store: WorkerProcess<StoreService>, settings: StoreSettings): Promise<void> {
-    this.session = new Session();
+    this.encoders = new WorkerEncoders();
     await store.call("reopen", settings);
-    if (this.decisions) store.notify("openDecisions", ...this.decisions);
+    if (this.archiveDirectories) store.notify("openArchive", ...this.archiveDirectories);
   }
 }

@@ -9,30 +9,30 @@ import { SchedulerInputArchive } from "../scheduler/scheduler-input-archive.js";
 import { SchedulerWorker } from "../scheduler/scheduler-worker.js";
 import { type Delta, DeltaDecoder } from "../workers/delta.js";
 import { connectToMain } from "../workers/worker-process.js";
-import type { Owner } from "./state-refused.js";
+import type { StateOwner } from "./state-owner.js";
 import { Store } from "./store.js";
 
 export interface StoreSettings {
   readonly stateDir: string;
-  readonly owner: Owner;
+  readonly owner: StateOwner;
 }
 
 export interface StoreService {
   open(settings: StoreSettings): Promise<{ disk: DiskState; incarnation: number }>;
   /** Opens the store in a replacement worker. The main process already has the contents. */
   reopen(settings: StoreSettings): Promise<void>;
-  openDecisions(stateDir: string, runDir: string): void;
+  openArchive(stateDir: string, runDir: string): void;
   persist(record: DiskRecord): Promise<string | undefined>;
   persistRevision(revision: Delta): Promise<string | undefined>;
-  think(question: Delta): Promise<SchedulerResult>;
+  runScheduler(job: Delta): Promise<SchedulerResult>;
   close(): Promise<void>;
 }
 
 export function runStoreWorker(): void {
   const revisions = new DeltaDecoder<Revision>();
-  const questions = new DeltaDecoder<SchedulerJob>();
+  const jobs = new DeltaDecoder<SchedulerJob>();
   let store: Store;
-  let decisions: SchedulerInputArchive;
+  let archive: SchedulerInputArchive;
   const service: StoreService = {
     open: async ({ stateDir, owner }) => {
       store = await Store.open(stateDir, owner, logger, Date.now(), process.ppid);
@@ -41,19 +41,19 @@ export function runStoreWorker(): void {
     reopen: async (settings) => {
       await service.open(settings);
     },
-    openDecisions: (stateDir, runDir) => {
-      decisions = SchedulerInputArchive.open(stateDir, runDir, (why) => logger.warn(why));
+    openArchive: (stateDir, runDir) => {
+      archive = SchedulerInputArchive.open(stateDir, runDir, (message) => logger.warn(message));
     },
     persist: (record) => store.persist(record),
     persistRevision: (delta) => store.persist({ kind: "revision", revision: revisions.decode(delta) }),
-    think: async (delta) => {
-      const question = questions.decode(delta);
-      const answer = await thinker.submit(question);
-      decisions.record(question, answer);
-      return answer;
+    runScheduler: async (delta) => {
+      const job = jobs.decode(delta);
+      const result = await scheduler.submit(job);
+      archive.record(job, result);
+      return result;
     },
     close: () => store.close(),
   };
   const { logger } = connectToMain(service);
-  const thinker = new SchedulerWorker(logger);
+  const scheduler = new SchedulerWorker(logger);
 }

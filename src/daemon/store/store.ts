@@ -29,12 +29,12 @@ import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
 import type { StorageHealth } from "../../core/protocol/peer-messages.js";
 import type { WorkerLogger } from "../log.js";
 import { claimDirectory } from "../system/claim-directory.js";
-import { type FoundHistory, HistoryFile } from "./history-file.js";
+import { HistoryFile, type LoadedHistory } from "./history-file.js";
 import { JournalFile } from "./journal-file.js";
 import { countSchema, revisionVersionSchema } from "./schemas.js";
 import { lockStateDirectory, type StateLock } from "./state-lock.js";
-import { checkOwner, type Owner } from "./state-refused.js";
-import { type FoundRecord, TwoCopyFile } from "./two-copy-file.js";
+import { checkOwner, type StateOwner } from "./state-owner.js";
+import { type LoadedRecord, TwoCopyFile } from "./two-copy-file.js";
 
 /** The epoch file stores the storage health in the field `memory`, with the values that version 0.1 used. */
 const HEALTH_TO_STORED = { intact: "whole", empty: "blank", damaged: "damaged" } as const;
@@ -49,15 +49,15 @@ const epochRecordSchema = z.object({
 const incarnationRecordSchema = z.object({ incarnation: countSchema });
 
 /** Bounds the queue when the disk hangs. Further writes fail immediately. */
-const MOST_WAITING = 1000;
+const MAX_QUEUED_WRITES = 1000;
 
-interface Write {
+interface QueuedWrite {
   readonly record: DiskRecord;
   readonly done: (error?: string) => void;
 }
 
 /** The content of the epoch file. */
-interface Promised {
+interface EpochRecord {
   readonly epoch: number;
   readonly storageHealth: StorageHealth;
   /** The newest revision in the history. A history that ends earlier has lost data. */
@@ -66,32 +66,32 @@ interface Promised {
 
 interface Files {
   readonly lock: StateLock;
-  readonly promised: TwoCopyFile;
+  readonly epoch: TwoCopyFile;
   readonly history: HistoryFile;
   readonly incarnation: TwoCopyFile;
   readonly journal: JournalFile;
 }
 
 export class Store {
-  private waiting: Write[] = [];
+  private queue: QueuedWrite[] = [];
   private draining: Promise<void> | undefined;
   private newest: RevisionVersion | undefined;
 
   private constructor(
-    private readonly owner: Owner,
+    private readonly owner: StateOwner,
     private readonly files: Files,
-    private promised: Promised,
+    private epochRecord: EpochRecord,
     private readonly logger: WorkerLogger,
     readonly disk: DiskState,
     readonly incarnation: number,
   ) {
-    this.newest = promised.newest;
+    this.newest = epochRecord.newest;
   }
 
   /** Throws StateDirectoryInUse, StateDirectoryError or the file system's error. */
   static async open(
     directory: string,
-    owner: Owner,
+    owner: StateOwner,
     logger: WorkerLogger,
     wallMs: number,
     daemonPid = process.pid,
@@ -108,38 +108,44 @@ export class Store {
 
   private static async read(
     directory: string,
-    owner: Owner,
+    owner: StateOwner,
     lock: StateLock,
     logger: WorkerLogger,
     wallMs: number,
   ): Promise<Store> {
     const epochFile = await TwoCopyFile.open(join(directory, "epoch"));
-    const started = await TwoCopyFile.open(join(directory, "incarnation"));
-    for (const [name, { record }] of [["epoch", epochFile] as const, ["incarnation", started] as const]) {
+    const incarnationFile = await TwoCopyFile.open(join(directory, "incarnation"));
+    for (const [name, { record }] of [["epoch", epochFile] as const, ["incarnation", incarnationFile] as const]) {
       if (record) checkOwner(join(directory, name), owner, record);
     }
-    const found = await HistoryFile.find(join(directory, "history"), owner);
-    const known = judge(directory, epochFile, found, started);
-    const incarnation = nextIncarnation(readIncarnation(started.record), wallMs);
+    const loadedHistory = await HistoryFile.load(join(directory, "history"), owner);
+    const assessment = assessStorage(directory, epochFile, loadedHistory, incarnationFile);
+    const incarnation = nextIncarnation(parseIncarnation(incarnationFile.record), wallMs);
     // Write the storage health first, in case the power fails during the repair.
-    await epochFile.file.write(formatEpochRecord(known.promised, owner));
-    const history = await found.open();
-    await started.file.write({ incarnation, ...owner });
+    await epochFile.file.write(formatEpochRecord(assessment.epochRecord, owner));
+    const history = await loadedHistory.open();
+    await incarnationFile.file.write({ incarnation, ...owner });
     const journal = await JournalFile.open(join(directory, "journal"), logger);
-    const { epoch, storageHealth } = known.promised;
-    const disk = { epoch, storageHealth, damage: known.damage, revisions: found.revisions, journal: journal.entries };
-    const files = { lock, promised: epochFile.file, history, incarnation: started.file, journal: journal.file };
-    return new Store(owner, files, known.promised, logger, disk, incarnation);
+    const { epoch, storageHealth } = assessment.epochRecord;
+    const disk = {
+      epoch,
+      storageHealth,
+      damage: assessment.damage,
+      revisions: loadedHistory.revisions,
+      journal: journal.entries,
+    };
+    const files = { lock, epoch: epochFile.file, history, incarnation: incarnationFile.file, journal: journal.file };
+    return new Store(owner, files, assessment.epochRecord, logger, disk, incarnation);
   }
 
   /** Resolves with undefined when the record is synced, or with an error message. Never rejects. */
   persist(record: DiskRecord): Promise<string | undefined> {
-    if (record.kind === "journal") return this.carriedOut([record]);
-    if (this.waiting.length >= MOST_WAITING) {
-      return Promise.resolve(`the disk is too slow: ${MOST_WAITING} writes are waiting for it`);
+    if (record.kind === "journal") return this.tryWrite([record]);
+    if (this.queue.length >= MAX_QUEUED_WRITES) {
+      return Promise.resolve(`the disk is too slow: ${MAX_QUEUED_WRITES} writes are waiting for it`);
     }
     return new Promise((done) => {
-      this.waiting.push({ record, done });
+      this.queue.push({ record, done });
       this.draining ??= this.drain();
     });
   }
@@ -154,28 +160,28 @@ export class Store {
 
   private async drain(): Promise<void> {
     for (let batch = this.takeBatch(); batch.length > 0; batch = this.takeBatch()) {
-      const error = await this.carriedOut(batch.map(({ record }) => record));
+      const error = await this.tryWrite(batch.map(({ record }) => record));
       for (const { done } of batch) done(error);
     }
-    await this.tidyUp();
-    this.draining = this.waiting.length > 0 ? this.drain() : undefined;
+    await this.runMaintenance();
+    this.draining = this.queue.length > 0 ? this.drain() : undefined;
   }
 
   /** Dequeues the leading records of the same kind. */
-  private takeBatch(): readonly Write[] {
-    const kind = this.waiting[0]?.record.kind;
-    const other = this.waiting.findIndex(({ record }) => record.kind !== kind);
-    return this.waiting.splice(0, other < 0 ? this.waiting.length : other);
+  private takeBatch(): readonly QueuedWrite[] {
+    const kind = this.queue[0]?.record.kind;
+    const other = this.queue.findIndex(({ record }) => record.kind !== kind);
+    return this.queue.splice(0, other < 0 ? this.queue.length : other);
   }
 
-  private async carriedOut(records: readonly DiskRecord[]): Promise<string | undefined> {
+  private async tryWrite(records: readonly DiskRecord[]): Promise<string | undefined> {
     try {
       await this.write(records);
       return undefined;
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
-      this.logger.error({ record: records[0]?.kind, error: why }, `cannot write to disk: ${why}`);
-      return why;
+      const message = error instanceof Error ? error.message : String(error);
+      this.logger.error({ record: records[0]?.kind, error: message }, `cannot write to disk: ${message}`);
+      return message;
     }
   }
 
@@ -186,61 +192,70 @@ export class Store {
       case undefined:
         return;
       case "epoch":
-        return this.promise({ epoch: Math.max(...only(records, "epoch").map(({ epoch }) => epoch)) });
+        return this.updateEpochRecord({ epoch: Math.max(...filterByKind(records, "epoch").map(({ epoch }) => epoch)) });
       case "recovered":
-        return this.promise({ storageHealth: "intact" });
+        return this.updateEpochRecord({ storageHealth: "intact" });
       case "incarnation": {
-        const incarnation = Math.max(...only(records, "incarnation").map((record) => record.incarnation));
+        const incarnation = Math.max(...filterByKind(records, "incarnation").map((record) => record.incarnation));
         return this.files.incarnation.write({ incarnation, ...this.owner });
       }
       case "revision": {
-        const revisions = only(records, "revision").map(({ revision }) => revision);
+        const revisions = filterByKind(records, "revision").map(({ revision }) => revision);
         await this.files.history.append(revisions);
-        this.newest = newestOf([...(this.newest ? [this.newest] : []), ...revisions.map(({ version }) => version)]);
+        this.newest = newestVersion([
+          ...(this.newest ? [this.newest] : []),
+          ...revisions.map(({ version }) => version),
+        ]);
         return;
       }
       case "journal":
-        return this.files.journal.append(only(records, "journal").flatMap(({ entries }) => entries));
+        return this.files.journal.append(filterByKind(records, "journal").flatMap(({ entries }) => entries));
       default:
         return assertNever(first);
     }
   }
 
-  private async promise(change: Partial<Promised>): Promise<void> {
-    const promised = { ...this.promised, ...change };
-    await this.files.promised.write(formatEpochRecord(promised, this.owner));
-    this.promised = promised;
+  private async updateEpochRecord(change: Partial<EpochRecord>): Promise<void> {
+    const epochRecord = { ...this.epochRecord, ...change };
+    await this.files.epoch.write(formatEpochRecord(epochRecord, this.owner));
+    this.epochRecord = epochRecord;
   }
 
   /** Records the newest revision in the epoch file, and compacts the history. No caller waits for either. */
-  private async tidyUp(): Promise<void> {
+  private async runMaintenance(): Promise<void> {
     const { history } = this.files;
-    if (this.newest !== this.promised.newest) await this.promise({ newest: this.newest }).catch(this.postponed);
-    if (history.isLong) await history.shorten().catch(this.postponed);
+    if (this.newest !== this.epochRecord.newest)
+      await this.updateEpochRecord({ newest: this.newest }).catch(this.logMaintenanceFailure);
+    if (history.needsCompaction) await history.compact().catch(this.logMaintenanceFailure);
   }
 
-  private readonly postponed = (error: Error): void => {
+  private readonly logMaintenanceFailure = (error: Error): void => {
     this.logger.warn({ error: error.message }, `tidying up the state directory is put off: ${error.message}`);
   };
 }
 
-interface Judgement {
-  readonly promised: Promised;
+interface Assessment {
+  readonly epochRecord: EpochRecord;
   readonly damage: readonly string[];
 }
 
 /** Determines the epoch and the storage health from the files that were found. */
-function judge(directory: string, epoch: FoundRecord, history: FoundHistory, started: FoundRecord): Judgement {
-  const recorded = readPromised(epoch.record);
-  const never = epoch.missing && history.missing && started.missing;
-  const fresh = never || (recorded?.epoch === 0 && recorded.storageHealth === "empty");
-  const newest = newestOf(history.revisions.map(({ version }) => version));
-  const gone = (name: string, { missing }: { readonly missing: boolean }) =>
-    missing && !fresh ? [`${join(directory, name)} is gone`] : [];
+function assessStorage(
+  directory: string,
+  epoch: LoadedRecord,
+  history: LoadedHistory,
+  incarnationFile: LoadedRecord,
+): Assessment {
+  const recorded = parseEpochRecord(epoch.record);
+  const isAllMissing = epoch.missing && history.missing && incarnationFile.missing;
+  const isNew = isAllMissing || (recorded?.epoch === 0 && recorded.storageHealth === "empty");
+  const newest = newestVersion(history.revisions.map(({ version }) => version));
+  const reportMissing = (name: string, { missing }: { readonly missing: boolean }) =>
+    missing && !isNew ? [`${join(directory, name)} is gone`] : [];
   const losses = [
-    ...gone("epoch", epoch),
+    ...reportMissing("epoch", epoch),
     ...(epoch.damage ? [epoch.damage] : []),
-    ...gone("history", history),
+    ...reportMissing("history", history),
     ...history.damage,
     ...(recorded?.newest && endsBefore(newest, recorded.newest)
       ? [`${join(directory, "history")} ends before revision ${formatVersion(recorded.newest)}, which it had`]
@@ -248,25 +263,29 @@ function judge(directory: string, epoch: FoundRecord, history: FoundHistory, sta
   ];
   const lost = losses.length > 0 || (epoch.record && !recorded);
   return {
-    promised: {
+    epochRecord: {
       epoch: Math.max(recorded?.epoch ?? 0, ...history.revisions.map(({ version }) => version.epoch)),
-      storageHealth: fresh
+      storageHealth: isNew
         ? "empty"
         : lost && recorded?.storageHealth !== "empty"
           ? "damaged"
           : (recorded?.storageHealth ?? "damaged"),
       newest,
     },
-    damage: [...losses, ...gone("incarnation", started), ...(started.damage ? [started.damage] : [])],
+    damage: [
+      ...losses,
+      ...reportMissing("incarnation", incarnationFile),
+      ...(incarnationFile.damage ? [incarnationFile.damage] : []),
+    ],
   };
 }
 
-function readPromised(record: object | undefined): Promised | undefined {
+function parseEpochRecord(record: object | undefined): EpochRecord | undefined {
   const stored = epochRecordSchema.safeParse(record).data;
   return stored && { epoch: stored.epoch, storageHealth: STORED_TO_HEALTH[stored.memory], newest: stored.newest };
 }
 
-function formatEpochRecord({ epoch, storageHealth, newest }: Promised, owner: Owner): object {
+function formatEpochRecord({ epoch, storageHealth, newest }: EpochRecord, owner: StateOwner): object {
   return { epoch, memory: HEALTH_TO_STORED[storageHealth], newest, ...owner };
 }
 
@@ -278,7 +297,7 @@ function nextIncarnation(last: number, wallMs: number): number {
   return wallMs > last ? wallMs : last + randomInt(1, 2 ** 20);
 }
 
-function readIncarnation(record: object | undefined): number {
+function parseIncarnation(record: object | undefined): number {
   return incarnationRecordSchema.safeParse(record).data?.incarnation ?? 0;
 }
 
@@ -286,11 +305,11 @@ function endsBefore(newest: RevisionVersion | undefined, recorded: RevisionVersi
   return newest === undefined || compareVersions(newest, recorded) < 0;
 }
 
-function newestOf(versions: readonly RevisionVersion[]): RevisionVersion | undefined {
+function newestVersion(versions: readonly RevisionVersion[]): RevisionVersion | undefined {
   return versions.reduce<RevisionVersion | undefined>((a, b) => (a && compareVersions(a, b) > 0 ? a : b), undefined);
 }
 
-function only<K extends DiskRecord["kind"]>(
+function filterByKind<K extends DiskRecord["kind"]>(
   records: readonly DiskRecord[],
   kind: K,
 ): Extract<DiskRecord, { kind: K }>[] {

@@ -10,8 +10,8 @@
  */
 import { rename } from "node:fs/promises";
 import * as z from "zod/mini";
-import { formatLine, parseLine } from "./checked-line.js";
-import { overwrite, readOrSetAside, replaceFile } from "./durable-file.js";
+import { formatLine, parseLine } from "./checksummed-line.js";
+import { overwrite, readStateFile, replaceFile } from "./durable-file.js";
 
 const COPIES = 2;
 /** The block size of most file systems. */
@@ -19,7 +19,7 @@ const COPY_BYTES = 4096;
 
 const copySchema = z.looseObject({ sequence: z.int() });
 
-export interface FoundRecord {
+export interface LoadedRecord {
   readonly file: TwoCopyFile;
   /** The newest valid copy. */
   readonly record?: object;
@@ -38,22 +38,22 @@ export class TwoCopyFile {
     private readonly path: string,
     private sequence: number,
     /** The copy to overwrite next. Undefined if the file must be recreated. */
-    private place: number | undefined,
+    private nextSlot: number | undefined,
     private damaged = false,
   ) {}
 
   /** Reads the file without changing it. A directory in its place is renamed. */
-  static async open(path: string): Promise<FoundRecord> {
-    const { content, damage } = await readOrSetAside(path);
+  static async open(path: string): Promise<LoadedRecord> {
+    const { content, damage } = await readStateFile(path);
     if (!content) return { file: new TwoCopyFile(path, 0, undefined), missing: !damage, ...(damage ? { damage } : {}) };
-    const copies = copiesIn(content);
-    const whole = copies.flatMap((copy) => copy ?? []);
-    const newest = whole.reduce<Copy | undefined>((a, b) => (a && a.sequence > b.sequence ? a : b), undefined);
-    const good = whole.length === COPIES && content.length === COPIES * COPY_BYTES;
-    const place = good ? copies.findIndex((copy) => copy !== newest) : undefined;
-    const file = new TwoCopyFile(path, newest?.sequence ?? 0, place, !good);
+    const copies = parseCopies(content);
+    const valid = copies.flatMap((copy) => copy ?? []);
+    const newest = valid.reduce<Copy | undefined>((a, b) => (a && a.sequence > b.sequence ? a : b), undefined);
+    const isIntact = valid.length === COPIES && content.length === COPIES * COPY_BYTES;
+    const nextSlot = isIntact ? copies.findIndex((copy) => copy !== newest) : undefined;
+    const file = new TwoCopyFile(path, newest?.sequence ?? 0, nextSlot, !isIntact);
     const record = newest ? { record: newest.record } : {};
-    return { file, missing: false, ...record, ...(good ? {} : { damage: `${path} is damaged` }) };
+    return { file, missing: false, ...record, ...(isIntact ? {} : { damage: `${path} is damaged` }) };
   }
 
   /** Rejects if the record could not be synced. Calls must not overlap. A damaged file is kept as `*.corrupt`. */
@@ -62,14 +62,14 @@ export class TwoCopyFile {
     this.damaged = false;
     const sequence = this.sequence + 1;
     const copy = formatLine({ sequence, ...record }).padStart(COPY_BYTES);
-    if (this.place === undefined) await replaceFile(this.path, copy.repeat(COPIES));
-    else await overwrite(this.path, copy, this.place * COPY_BYTES);
+    if (this.nextSlot === undefined) await replaceFile(this.path, copy.repeat(COPIES));
+    else await overwrite(this.path, copy, this.nextSlot * COPY_BYTES);
     this.sequence = sequence;
-    this.place = ((this.place ?? 0) + 1) % COPIES;
+    this.nextSlot = ((this.nextSlot ?? 0) + 1) % COPIES;
   }
 }
 
-function copiesIn(content: Buffer): (Copy | undefined)[] {
+function parseCopies(content: Buffer): (Copy | undefined)[] {
   return Array.from({ length: COPIES }, (_, index) => {
     const text = content.toString("utf8", index * COPY_BYTES, (index + 1) * COPY_BYTES);
     const copy = copySchema.safeParse(parseLine(text.trim())).data;

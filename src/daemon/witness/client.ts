@@ -10,7 +10,7 @@ import type { WitnessOptions } from "../../core/cib/membership-config.js";
 import type { WitnessKeyUpdate, WitnessQueryOutcome } from "../../core/protocol/host-io.js";
 import type { WitnessQuestion } from "../../core/witness/question.js";
 import type { WitnessFrame } from "../../wire/codecs/witness.js";
-import { PROTOCOL, versionRefusal } from "../../wire/frames.js";
+import { checkProtocolVersion, PROTOCOL } from "../../wire/frames.js";
 import type { Logger } from "../log.js";
 import { type ClientIdentity, clientOptions, witnessKey } from "./tls.js";
 import { WitnessStream } from "./witness-stream.js";
@@ -125,7 +125,8 @@ export class WitnessClient {
       waiting.settle({ kind: "answered", answer: frame });
       return;
     }
-    const error = frame.kind === "hello" ? versionRefusal(frame) : `unexpected ${frame.kind} frame from the witness`;
+    const error =
+      frame.kind === "hello" ? checkProtocolVersion(frame) : `unexpected ${frame.kind} frame from the witness`;
     if (error) stream.end(error);
     else this.logger.info({ address: this.connection?.address }, "connected to the witness");
   }

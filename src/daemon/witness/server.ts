@@ -16,7 +16,7 @@ import {
   stepArbiter,
 } from "../../core/witness/arbiter.js";
 import type { WitnessFrame } from "../../wire/codecs/witness.js";
-import { PROTOCOL, versionRefusal } from "../../wire/frames.js";
+import { checkProtocolVersion, PROTOCOL } from "../../wire/frames.js";
 import type { PskIdentity } from "../../wire/psk.js";
 import { type ListenerHost, PskListener } from "../links/psk-listener.js";
 import { type Logger, RateLimitedLog } from "../log.js";
@@ -123,7 +123,7 @@ export class WitnessServer {
       this.step({ kind: "asked", ...client, question: frame });
       return;
     }
-    const error = frame.kind === "hello" ? versionRefusal(frame) : `unexpected ${frame.kind} frame from a node`;
+    const error = frame.kind === "hello" ? checkProtocolVersion(frame) : `unexpected ${frame.kind} frame from a node`;
     if (error) stream.refuse(error);
   }
 

@@ -6,7 +6,7 @@
  */
 
 import type { Revision } from "../../core/cib/revision.js";
-import { KEPT_ENTRIES, newEntries, withEntries } from "../../core/journal/entries.js";
+import { KEPT_ENTRIES, mergeEntries, selectNewEntries } from "../../core/journal/entries.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { Millis } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
@@ -60,7 +60,7 @@ export class Disk {
   /** The state that a daemon reads at startup. */
   get state(): DiskState {
     const written = this.#journal.flatMap(({ entries }) => entries);
-    const journal = withEntries([], newEntries([], written));
+    const journal = mergeEntries([], selectNewEntries([], written));
     return journal.length === 0 ? this.#state : { ...this.#state, journal };
   }
 

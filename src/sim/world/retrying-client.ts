@@ -2,9 +2,9 @@
 import {
   type AttemptResult,
   afterAttempt,
-  answerTimeout,
   nextAttempt,
   RETRY_PAUSE_MS,
+  responseTimeout,
   type Submission,
 } from "../../core/client/retry.js";
 import type { Request, Response } from "../../core/protocol/client-api.js";
@@ -25,10 +25,10 @@ export function runClient(host: ClientHost, submission: Submission): void {
     if (!isOpen) return;
     isOpen = false;
     const step = afterAttempt(submission, result, queue.now);
-    if (step.kind === "finished") host.finish(step.response, submission.doubt !== undefined);
+    if (step.kind === "finished") host.finish(step.response, submission.uncertainError !== undefined);
     else queue.after(RETRY_PAUSE_MS, () => runClient(host, step.submission));
   };
-  const timeoutMs = answerTimeout(submission.request);
+  const timeoutMs = responseTimeout(submission.request);
   if (timeoutMs !== undefined) queue.after(timeoutMs, () => onResult({ kind: "no-answer", message: "timed out" }));
   host.send(transmitRequest(nextAttempt(submission)), onResult);
 }

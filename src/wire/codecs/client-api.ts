@@ -91,7 +91,8 @@ export const request = strict<Request>({
   fromWire: (wire) => {
     const body = requestBody.fromWire(wire);
     const requestAttempt = attempt.fromWire((wire as { attempt?: unknown }).attempt);
-    if (requestAttempt && requestAttempt.id.length > MAX_REQUEST_ID_LENGTH) throw new DecodeError("the request id is too long");
+    if (requestAttempt && requestAttempt.id.length > MAX_REQUEST_ID_LENGTH)
+      throw new DecodeError("the request id is too long");
     return requestAttempt ? { ...body, attempt: requestAttempt } : body;
   },
 });

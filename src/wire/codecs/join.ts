@@ -19,11 +19,11 @@ export interface JoinToken {
 
 export type JoinFrame =
   | ({ readonly kind: "request" } & ProtocolVersion & JoiningNode)
-  | ({ readonly kind: "welcome" } & Welcome)
+  | ({ readonly kind: "welcome" } & JoinWelcome)
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
 /** The settings that a new node needs to start its daemon. */
-export interface Welcome {
+export interface JoinWelcome {
   readonly cluster: string;
   /** The cluster key. */
   readonly key: Uint8Array;

@@ -14,9 +14,9 @@ import { FrameReader, frame } from "../../../src/wire/framing.js";
 import { clientFrameCodec, serverFrameCodec } from "../../../src/wire/message-codecs.js";
 import { Inbox } from "../daemon/inbox.js";
 import { temporaryDirectory } from "../daemon/temporary-directory.js";
-import { stateOf } from "./cluster-state.js";
+import { stateWithActivity } from "./cluster-state.js";
 
-interface Asked {
+interface ReceivedRequest {
   readonly id: number;
   readonly author: string;
   readonly request: Request;
@@ -26,17 +26,17 @@ const FENCE: Request = { kind: "fence", node: "lb2" };
 
 async function daemon(context: TestContext) {
   const run = temporaryDirectory(context);
-  const asked = new Inbox<Asked>();
+  const received = new Inbox<ReceivedRequest>();
   const refused = new Inbox<{ author: string; request: Request; message: string }>();
-  const shown = new Inbox<string>();
+  const stateReads = new Inbox<string>();
   let activity = "first";
   const server = await IpcServer.open(run, {
-    request: (id, author, request) => asked.put({ id, author, request }),
+    request: (id, author, request) => received.put({ id, author, request }),
     refused: (author, request, message) => refused.put({ author, request, message }),
     invite: () => "a-token",
     state: () => {
-      shown.put(activity);
-      return stateOf(activity);
+      stateReads.put(activity);
+      return stateWithActivity(activity);
     },
   });
   context.after(() => server.close());
@@ -45,7 +45,16 @@ async function daemon(context: TestContext) {
     server.changed();
   };
   const socket = join(run, "quorated.sock");
-  return { server, run, socket, readOnly: join(run, "quorated.ro.sock"), asked, refused, shown, change };
+  return {
+    server,
+    run,
+    socket,
+    readOnly: join(run, "quorated.ro.sock"),
+    asked: received,
+    refused,
+    shown: stateReads,
+    change,
+  };
 }
 
 async function client(context: TestContext, socket: string): Promise<ClusterClient> {
@@ -55,9 +64,9 @@ async function client(context: TestContext, socket: string): Promise<ClusterClie
 }
 
 /** A client that sends arbitrary frames. */
-function stranger(context: TestContext, path: string) {
+function rawClient(context: TestContext, path: string) {
   const socket = createConnection(path);
-  const heard = new Inbox<string>();
+  const frames = new Inbox<string>();
   const reader = new FrameReader();
   socket.on("data", (piece: Buffer) => {
     reader.push(piece);
@@ -65,45 +74,45 @@ function stranger(context: TestContext, path: string) {
       const decoded = serverFrameCodec.decode(bytes);
       if (!decoded.ok) continue;
       const { value } = decoded;
-      heard.put(value.kind === "state" ? value.state.activity.slice(0, 20) : JSON.stringify(value));
+      frames.put(value.kind === "state" ? value.state.activity.slice(0, 20) : JSON.stringify(value));
     }
   });
   socket.on("error", () => undefined);
-  socket.on("close", () => heard.put("closed"));
+  socket.on("close", () => frames.put("closed"));
   context.after(() => socket.destroy());
-  const say = (message: ClientFrame) => socket.write(frame(clientFrameCodec.encode(message)));
-  return { socket, heard, say };
+  const send = (message: ClientFrame) => socket.write(frame(clientFrameCodec.encode(message)));
+  return { socket, heard: frames, say: send };
 }
 
 test("responses are matched to their requests in any order", async (context) => {
-  const { server, socket, asked } = await daemon(context);
+  const { server, socket, asked: received } = await daemon(context);
   const one = await client(context, socket);
   const two = await client(context, socket);
-  const answers = [
+  const responses = [
     one.request({ kind: "restart", resource: "a" }),
     two.request({ kind: "restart", resource: "b" }),
     one.request({ kind: "restart", resource: "c" }),
   ];
-  const requests = await asked.takeMany(3);
+  const requests = await received.takeMany(3);
   for (const { id, request } of requests.reverse()) {
     server.reply(id, { kind: "done", message: request.kind === "restart" ? request.resource : "" });
   }
   const expected = ["a", "b", "c"].map((message) => ({ kind: "done", message }));
-  assert.deepEqual(await Promise.all(answers), expected);
+  assert.deepEqual(await Promise.all(responses), expected);
 });
 
 test("the author of a request is the verified user, not the claimed one", async (context) => {
-  const { socket, run, asked } = await daemon(context);
+  const { socket, run, asked: received } = await daemon(context);
   const proofs = join(run, "clients");
   const authorOf = async (proof: string) => {
-    const { say } = stranger(context, socket);
-    say({ kind: "hello", ...PROTOCOL, user: "ada\n", proof });
-    say({ kind: "request", id: 1, request: FENCE });
-    return (await asked.take()).author;
+    const { say: send } = rawClient(context, socket);
+    send({ kind: "hello", ...PROTOCOL, user: "ada\n", proof });
+    send({ kind: "request", id: 1, request: FENCE });
+    return (await received.take()).author;
   };
-  const asking = await client(context, socket);
-  void asking.request(FENCE).catch(() => undefined);
-  assert.equal((await asked.take()).author, userInfo().username);
+  const requester = await client(context, socket);
+  void requester.request(FENCE).catch(() => undefined);
+  assert.equal((await received.take()).author, userInfo().username);
 
   const proof = randomUUID();
   mkdirSync(join(proofs, proof));
@@ -121,8 +130,8 @@ test("the author of a request is the verified user, not the claimed one", async 
 
 test("denied writes are reported to the node, with a rate limit", async (context) => {
   const { readOnly, refused } = await daemon(context);
-  const looking = await client(context, readOnly);
-  for (let times = 0; times < 15; times++) assert.equal((await looking.request(FENCE)).kind, "refused");
+  const reader = await client(context, readOnly);
+  for (let times = 0; times < 15; times++) assert.equal((await reader.request(FENCE)).kind, "refused");
   assert.equal(refused.size, 10);
   assert.match((await refused.take()).message, /only root and members of the group haclient may fence/);
 });
@@ -139,13 +148,13 @@ test("a subscriber receives the current state immediately, and the newest one af
 
 test("a subscriber that does not read skips to the newest state", async (context) => {
   const { socket, shown, change } = await daemon(context);
-  const slow = stranger(context, socket);
+  const slow = rawClient(context, socket);
   const large = "x".repeat(4_000_000);
   slow.socket.pause();
   slow.say({ kind: "hello", ...PROTOCOL, user: "root", proof: "" });
   slow.say({ kind: "watch", id: 1 });
   await shown.take();
-  const fast = stranger(context, socket);
+  const fast = rawClient(context, socket);
   fast.say({ kind: "hello", ...PROTOCOL, user: "root", proof: "" });
   fast.say({ kind: "watch", id: 1 });
   for (const name of ["second", "third", "fourth", "fifth"]) {
@@ -169,26 +178,26 @@ test("a subscription finishes on close, and throws NotConnected when the daemon 
   const two = await client(context, socket);
   const left = two.watch()[Symbol.asyncIterator]();
   await left.next();
-  const answer = two.request({ kind: "restart", resource: "a" });
+  const response = two.request({ kind: "restart", resource: "a" });
   server.close();
-  await assert.rejects(answer, /ended the conversation: the daemon is shutting down/);
+  await assert.rejects(response, /ended the conversation: the daemon is shutting down/);
   await assert.rejects(Promise.resolve(left.next()), NotConnected);
   await assert.rejects(two.request({ kind: "get-state" }), NotConnected);
 });
 
 test("the read-only socket masks passwords and refuses changes", async (context) => {
-  const { server, readOnly, socket, asked } = await daemon(context);
-  const looking = await client(context, readOnly);
-  const refused = await looking.request({ kind: "fence", node: "lb2" });
+  const { server, readOnly, socket, asked: received } = await daemon(context);
+  const reader = await client(context, readOnly);
+  const refused = await reader.request({ kind: "fence", node: "lb2" });
   assert.equal(refused.kind === "refused" && refused.code, "not-permitted");
   for (const [path, password] of [
     [readOnly, "******"],
     [socket, "secret"],
   ] as const) {
     const reader = await client(context, path);
-    const answer = reader.request({ kind: "get-state" });
-    server.reply((await asked.take()).id, { kind: "state", state: stateOf("") });
-    assert.match(JSON.stringify(await answer), new RegExp(`"password":"${password.replaceAll("*", "\\*")}"`));
+    const response = reader.request({ kind: "get-state" });
+    server.reply((await received.take()).id, { kind: "state", state: stateWithActivity("") });
+    assert.match(JSON.stringify(await response), new RegExp(`"password":"${password.replaceAll("*", "\\*")}"`));
     const [shown] = [await reader.watch()[Symbol.asyncIterator]().next()];
     assert.match(JSON.stringify(shown.value), new RegExp(`"password":"${password.replaceAll("*", "\\*")}"`));
   }
@@ -203,14 +212,14 @@ test("a user who may not open the main socket falls back to the read-only one", 
   const isRoot = process.getuid?.() === 0;
   if (isRoot) process.seteuid?.(65534);
   const opening = ClusterClient.open({ socket }).finally(() => isRoot && process.seteuid?.(0));
-  const looking = await opening;
-  context.after(() => looking.close());
-  await looking.watch()[Symbol.asyncIterator]().next();
+  const reader = await opening;
+  context.after(() => reader.close());
+  await reader.watch()[Symbol.asyncIterator]().next();
   assert.equal(await shown.take(), "first");
 });
 
 test("an invalid frame closes only that connection, with a reason", async (context) => {
-  const { socket, server, asked } = await daemon(context);
+  const { socket, server, asked: received } = await daemon(context);
   const other = await client(context, socket);
   const hello = frame(clientFrameCodec.encode({ kind: "hello", ...PROTOCOL, user: "root", proof: "" }));
   const old = frame(
@@ -225,40 +234,40 @@ test("an invalid frame closes only that connection, with a reason", async (conte
     [Buffer.concat([hello, frame(Buffer.from([0x12, 0x02, 0x12, 0x00]))]), /invalid frame: request.request/],
   ];
   for (const [bytes, reason] of cases) {
-    const bad = stranger(context, socket);
+    const bad = rawClient(context, socket);
     bad.socket.write(bytes);
     assert.match(await bad.heard.take(), reason);
     assert.equal(await bad.heard.take(), "closed");
   }
-  const answer = other.request({ kind: "get-history" });
-  server.reply((await asked.take()).id, { kind: "history", revisions: [] });
-  assert.deepEqual(await answer, { kind: "history", revisions: [] });
+  const response = other.request({ kind: "get-history" });
+  server.reply((await received.take()).id, { kind: "history", revisions: [] });
+  assert.deepEqual(await response, { kind: "history", revisions: [] });
 });
 
 test("requests beyond the per-client limit are refused, and other clients are served", async (context) => {
-  const { socket, asked } = await daemon(context);
+  const { socket, asked: received } = await daemon(context);
   const greedy = await client(context, socket);
-  const answers = Array.from({ length: 65 }, () => greedy.request({ kind: "restart", resource: "a" }));
-  for (const answer of answers.slice(0, 64)) answer.catch(() => undefined);
-  assert.match(JSON.stringify(await answers[64]), /"try-again"/);
-  await asked.takeMany(64);
+  const responses = Array.from({ length: 65 }, () => greedy.request({ kind: "restart", resource: "a" }));
+  for (const response of responses.slice(0, 64)) response.catch(() => undefined);
+  assert.match(JSON.stringify(await responses[64]), /"try-again"/);
+  await received.takeMany(64);
   const other = await client(context, socket);
   void other.request({ kind: "restart", resource: "b" }).catch(() => undefined);
-  assert.equal(JSON.stringify((await asked.take()).request), '{"kind":"restart","resource":"b"}');
+  assert.equal(JSON.stringify((await received.take()).request), '{"kind":"restart","resource":"b"}');
 });
 
 test("a response for a disconnected client is dropped", async (context) => {
-  const { server, socket, asked } = await daemon(context);
-  const gone = await client(context, socket);
-  gone.request({ kind: "restart", resource: "a" }).catch(() => undefined);
-  const { id } = await asked.take();
-  gone.close();
+  const { server, socket, asked: received } = await daemon(context);
+  const disconnected = await client(context, socket);
+  disconnected.request({ kind: "restart", resource: "a" }).catch(() => undefined);
+  const { id } = await received.take();
+  disconnected.close();
   const other = await client(context, socket);
-  const answer = other.request({ kind: "restart", resource: "b" });
-  const next = await asked.take();
+  const response = other.request({ kind: "restart", resource: "b" });
+  const next = await received.take();
   server.reply(id, { kind: "done", message: "late" });
   server.reply(next.id, { kind: "done", message: "mine" });
-  assert.deepEqual(await answer, { kind: "done", message: "mine" });
+  assert.deepEqual(await response, { kind: "done", message: "mine" });
 });
 
 test("a stale socket file is replaced", async (context) => {
@@ -267,7 +276,7 @@ test("a stale socket file is replaced", async (context) => {
   const server = await IpcServer.open(run, {
     request: () => undefined,
     refused: () => undefined,
-    state: () => stateOf(""),
+    state: () => stateWithActivity(""),
     invite: () => "",
   });
   context.after(() => server.close());
@@ -280,7 +289,7 @@ test("a socket path that is too long gives a clear error", async (context) => {
   const opening = IpcServer.open(run, {
     request: () => undefined,
     refused: () => undefined,
-    state: () => stateOf(""),
+    state: () => stateWithActivity(""),
     invite: () => "",
   });
   await assert.rejects(opening, /limit for socket paths/);
@@ -306,8 +315,8 @@ test("another program on the socket is detected", async (context) => {
     socket.write("HTTP/1.1 400 Bad Request\r\n\r\n");
   });
   await new Promise<void>((resolve) => other.listen(path, resolve));
-  const asking = await client(context, path);
-  await assert.rejects(asking.request({ kind: "get-state" }), /is no quorated/);
+  const requester = await client(context, path);
+  await assert.rejects(requester.request({ kind: "get-state" }), /is no quorated/);
   for (const socket of sockets) socket.destroy();
   other.close();
 });
@@ -315,29 +324,29 @@ test("another program on the socket is detected", async (context) => {
 const ANONYMOUS: ClientFrame = { kind: "hello", ...PROTOCOL, user: "nobody", proof: "" };
 
 test("a client that does not read its responses is not read from, and others are served", async (context) => {
-  const { server, socket, asked } = await daemon(context);
-  const flooder = stranger(context, socket);
+  const { server, socket, asked: received } = await daemon(context);
+  const flooder = rawClient(context, socket);
   flooder.socket.pause();
   flooder.say(ANONYMOUS);
   for (let id = 0; id < 100; id++) flooder.say({ kind: "request", id, request: { kind: "get-state" } });
-  server.reply((await asked.take()).id, { kind: "state", state: stateOf("x".repeat(4_000_000)) });
+  server.reply((await received.take()).id, { kind: "state", state: stateWithActivity("x".repeat(4_000_000)) });
   const other = await client(context, socket);
-  const revisions = ["old", "new"].map((comment) => ({ ...stateOf("").revision, comment }));
-  const answer = other.request({ kind: "get-history" });
-  const next = await asked.take();
+  const revisions = ["old", "new"].map((comment) => ({ ...stateWithActivity("").revision, comment }));
+  const response = other.request({ kind: "get-history" });
+  const next = await received.take();
   assert.equal(next.request.kind, "get-history");
   server.reply(next.id, { kind: "history", revisions });
-  assert.deepEqual(await answer, { kind: "history", revisions });
-  assert.equal(asked.size, 0);
+  assert.deepEqual(await response, { kind: "history", revisions });
+  assert.equal(received.size, 0);
   flooder.socket.resume();
-  assert.equal((await asked.take()).request.kind, "get-state");
+  assert.equal((await received.take()).request.kind, "get-state");
 });
 
 test("idle connections lock out neither new readers nor established subscribers", async (context) => {
   const { readOnly, change } = await daemon(context);
   const readers = [];
   for (let count = 0; count < 210; count++) {
-    const reader = stranger(context, readOnly);
+    const reader = rawClient(context, readOnly);
     reader.say({ ...ANONYMOUS, user: `user${count}` });
     reader.say({ kind: "watch", id: 1 });
     assert.doesNotMatch(await reader.heard.take(), /goodbye|closed/);
@@ -349,8 +358,8 @@ test("idle connections lock out neither new readers nor established subscribers"
 });
 
 test("a client that cannot prove to be root may not send huge frames", async (context) => {
-  const { socket, say, heard } = stranger(context, (await daemon(context)).socket);
-  say({ ...ANONYMOUS, user: "root" });
+  const { socket, say: send, heard: frames } = rawClient(context, (await daemon(context)).socket);
+  send({ ...ANONYMOUS, user: "root" });
   socket.write(Buffer.from([1, 0, 0, 0]));
-  assert.match(await heard.take(), /over the limit/);
+  assert.match(await frames.take(), /over the limit/);
 });

@@ -3,7 +3,7 @@ import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 
 /** A cluster state with a fence device that has a password. Tests use `activity` to tell states apart. */
-export function stateOf(activity: string): ClusterState {
+export function stateWithActivity(activity: string): ClusterState {
   const device = {
     kind: "primitive" as const,
     id: "fence-all",

@@ -74,7 +74,10 @@ const member = fc.record({ node: name, incarnation: count });
 const members = fc.array(member, few);
 const version = fc.record({ epoch: count, number: count });
 const literals = <T extends string>(...all: T[]) => fc.constantFrom(...all);
-const agent = withOptional({ class: literals("ocf", "stonith", "systemd", "lsb", "service"), type: text }, { provider: text });
+const agent = withOptional(
+  { class: literals("ocf", "stonith", "systemd", "lsb", "service"), type: text },
+  { provider: text },
+);
 const role = literals("Stopped", "Started", "Unpromoted", "Promoted");
 const orderAction = literals("start", "stop", "promote", "demote");
 const orderKind = literals("Mandatory", "Optional", "Serialize");
@@ -116,7 +119,10 @@ const template: fc.Arbitrary<Template> = withOptional(templateKeys, { ...sets, .
 }));
 const primitiveBody = withOptional(templateKeys, { ...sets, ...utilization, template: text });
 const primitive: fc.Arbitrary<Primitive> = primitiveBody.map((body) => ({ kind: "primitive", ...body }));
-const groupBody = withOptional({ id: text, members: fc.array(primitive, few), meta: values }, { ...sets, params: values });
+const groupBody = withOptional(
+  { id: text, members: fc.array(primitive, few), meta: values },
+  { ...sets, params: values },
+);
 const child = fc.oneof(
   primitive,
   groupBody.map((body) => ({ kind: "group" as const, ...body })),
@@ -186,7 +192,9 @@ const constraint = oneOf<Constraint>({
 export const configuration: fc.Arbitrary<Configuration> = withOptional(
   {
     properties: values,
-    nodes: dictionary(withOptional({ attributes: values }, { ...utilization, attributeSets, type: literals("member", "remote") })),
+    nodes: dictionary(
+      withOptional({ attributes: values }, { ...utilization, attributeSets, type: literals("member", "remote") }),
+    ),
     resources: fc.array(resource, few),
     constraints: fc.array(constraint, few),
     fencingTopology: fc.array(
@@ -341,7 +349,11 @@ const quorumStatus: fc.Arbitrary<QuorumStatus> = fc.record({
 const leaseStatus = fc.record({ over: fc.boolean(), until: number });
 
 const clusterStatus: fc.Arbitrary<ClusterStatus> = withOptional(
-  { nodes: dictionary(nodeStatus), fencing: fc.array(fencingRecord, few), oneShotRequests: fc.array(oneShotRequest, few) },
+  {
+    nodes: dictionary(nodeStatus),
+    fencing: fc.array(fencingRecord, few),
+    oneShotRequests: fc.array(oneShotRequest, few),
+  },
   { requestIds: fc.array(text, few), quorum: quorumStatus },
 );
 

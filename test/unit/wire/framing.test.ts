@@ -4,8 +4,8 @@ import fc from "fast-check";
 import { FrameReader, FrameTooLarge, frame } from "../../../src/wire/framing.js";
 
 function cut(stream: Buffer, cuts: readonly number[]): Buffer[] {
-  const at = [0, ...cuts.map((place) => place % (stream.length + 1)).sort((a, b) => a - b), stream.length];
-  return at.slice(1).map((end, index) => stream.subarray(at[index], end));
+  const offsets = [0, ...cuts.map((position) => position % (stream.length + 1)).sort((a, b) => a - b), stream.length];
+  return offsets.slice(1).map((end, index) => stream.subarray(offsets[index], end));
 }
 
 test("frames are reassembled in order from any chunking of the stream", () => {
@@ -14,8 +14,8 @@ test("frames are reassembled in order from any chunking of the stream", () => {
     fc.property(payloads, fc.array(fc.nat(), { maxLength: 12 }), (sent, cuts) => {
       const reader = new FrameReader();
       const received: number[][] = [];
-      for (const piece of cut(Buffer.concat(sent.map(frame)), cuts)) {
-        reader.push(piece);
+      for (const chunk of cut(Buffer.concat(sent.map(frame)), cuts)) {
+        reader.push(chunk);
         for (let payload = reader.next(); payload; payload = reader.next()) received.push([...payload]);
       }
       assert.deepEqual(

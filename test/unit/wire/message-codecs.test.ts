@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { quorate } from "#messages";
-import { PROTOCOL, versionRefusal } from "../../../src/wire/frames.js";
+import { checkProtocolVersion, PROTOCOL } from "../../../src/wire/frames.js";
 import {
   clientFrameCodec,
   heartbeatCodec,
@@ -17,13 +17,13 @@ import * as any from "./arbitraries.js";
 
 const runs = { numRuns: 300 };
 
-function roundTrips<T>(what: string, codec: MessageCodec<T>, values: fc.Arbitrary<T>): void {
-  test(`${what}: encoding and decoding gives an equal value`, () => {
+function testRoundTrip<T>(label: string, codec: MessageCodec<T>, values: fc.Arbitrary<T>): void {
+  test(`${label}: encoding and decoding gives an equal value`, () => {
     fc.assert(
       fc.property(values, (value) => {
-        const read = codec.decode(codec.encode(value));
-        assert.ok(read.ok, JSON.stringify(read));
-        assert.deepEqual(plain(read.value), plain(value));
+        const decoded = codec.decode(codec.encode(value));
+        assert.ok(decoded.ok, JSON.stringify(decoded));
+        assert.deepEqual(plain(decoded.value), plain(value));
       }),
       runs,
     );
@@ -43,47 +43,47 @@ function isUnreadable(value: unknown): value is { readonly reason: string } {
   return ["unreadable-revision", "unreadable-request"].includes(Object(value).kind);
 }
 
-function refusesDamage<T>(what: string, codec: MessageCodec<T>, values: fc.Arbitrary<T>): void {
-  test(`${what}: decoding random or corrupt bytes never throws`, () => {
+function testCorruptInput<T>(label: string, codec: MessageCodec<T>, values: fc.Arbitrary<T>): void {
+  test(`${label}: decoding random or corrupt bytes never throws`, () => {
     const damaged = fc
       .tuple(values, fc.nat(), fc.uint8Array({ minLength: 1, maxLength: 8 }))
       .map(([value, where, bytes]) => {
-        const whole = Buffer.from(codec.encode(value));
-        const at = where % (whole.length + 1);
-        return Buffer.concat([whole.subarray(0, at), bytes, whole.subarray(at + bytes.length)]);
+        const encoded = Buffer.from(codec.encode(value));
+        const at = where % (encoded.length + 1);
+        return Buffer.concat([encoded.subarray(0, at), bytes, encoded.subarray(at + bytes.length)]);
       });
     fc.assert(
       fc.property(fc.oneof(fc.uint8Array({ maxLength: 200 }), damaged), (bytes) => {
-        const read = codec.decode(bytes);
-        if (!read.ok) assert.notEqual(read.reason, "");
-        else if (isUnreadable(read.value)) assert.notEqual(read.value.reason, "");
-        else assert.ok(codec.decode(codec.encode(read.value)).ok);
+        const decoded = codec.decode(bytes);
+        if (!decoded.ok) assert.notEqual(decoded.reason, "");
+        else if (isUnreadable(decoded.value)) assert.notEqual(decoded.value.reason, "");
+        else assert.ok(codec.decode(codec.encode(decoded.value)).ok);
       }),
       runs,
     );
   });
 }
 
-roundTrips("heartbeat", heartbeatCodec, any.heartbeat);
-roundTrips("peer message", peerMessageCodec, any.peerMessage);
-roundTrips("peer frame", peerFrameCodec, any.peerFrame);
-roundTrips("client frame", clientFrameCodec, any.clientFrame);
-roundTrips("server frame", serverFrameCodec, any.serverFrame);
-roundTrips("witness frame", witnessFrameCodec, any.witnessFrame);
-roundTrips("join frame", joinFrameCodec, any.joinFrame);
+testRoundTrip("heartbeat", heartbeatCodec, any.heartbeat);
+testRoundTrip("peer message", peerMessageCodec, any.peerMessage);
+testRoundTrip("peer frame", peerFrameCodec, any.peerFrame);
+testRoundTrip("client frame", clientFrameCodec, any.clientFrame);
+testRoundTrip("server frame", serverFrameCodec, any.serverFrame);
+testRoundTrip("witness frame", witnessFrameCodec, any.witnessFrame);
+testRoundTrip("join frame", joinFrameCodec, any.joinFrame);
 
-refusesDamage("heartbeat", heartbeatCodec, any.heartbeat);
-refusesDamage("peer message", peerMessageCodec, any.peerMessage);
-refusesDamage("client frame", clientFrameCodec, any.clientFrame);
-refusesDamage("witness frame", witnessFrameCodec, any.witnessFrame);
-refusesDamage("join frame", joinFrameCodec, any.joinFrame);
+testCorruptInput("heartbeat", heartbeatCodec, any.heartbeat);
+testCorruptInput("peer message", peerMessageCodec, any.peerMessage);
+testCorruptInput("client frame", clientFrameCodec, any.clientFrame);
+testCorruptInput("witness frame", witnessFrameCodec, any.witnessFrame);
+testCorruptInput("join frame", joinFrameCodec, any.joinFrame);
 
-function refusal(bytes: Uint8Array): string {
-  const read = peerMessageCodec.decode(bytes);
-  return read.ok ? "accepted" : `${read.code}: ${read.reason}`;
+function decodeError(bytes: Uint8Array): string {
+  const decoded = peerMessageCodec.decode(bytes);
+  return decoded.ok ? "accepted" : `${decoded.code}: ${decoded.reason}`;
 }
 
-function written(message: quorate.IPeerMessage): Uint8Array {
+function encodeUnchecked(message: quorate.IPeerMessage): Uint8Array {
   return quorate.PeerMessage.encode(message).finish();
 }
 
@@ -93,50 +93,52 @@ test("invalid messages are rejected with the path of the field", () => {
   const cases: readonly [string, Uint8Array, string][] = [
     ["an empty message", new Uint8Array(), "not-acceptable: unknown kind"],
     ["a kind added in a later version", Buffer.from([0xfa, 0x3e, 0x00]), "not-acceptable: unknown kind"],
-    ["a missing view", written({ refuse: { promised: 4 } }), "not-acceptable: refuse.view: expected a message"],
+    ["a missing view", encodeUnchecked({ refuse: { promised: 4 } }), "not-acceptable: refuse.view: expected a message"],
     [
       "a view without a node",
-      written({ refuse: { view: { epoch: 1 }, promised: 4 } }),
+      encodeUnchecked({ refuse: { view: { epoch: 1 }, promised: 4 } }),
       "not-acceptable: refuse.view.node: expected a name",
     ],
     [
       "a negative, fractional epoch",
-      written({ refuse: { view: { epoch: -1.5, node: "lb1", incarnation: 1 } } }),
+      encodeUnchecked({ refuse: { view: { epoch: -1.5, node: "lb1", incarnation: 1 } } }),
       "not-acceptable: refuse.view.epoch: expected a non-negative integer",
     ],
     [
       "an unknown enum value",
-      written({ executedFence: { view: viewId, correlationId: 1, result: { kind: 77 as quorate.AgentOutcome } } }),
+      encodeUnchecked({
+        executedFence: { view: viewId, correlationId: 1, result: { kind: 77 as quorate.AgentOutcome } },
+      }),
       "not-acceptable: executedFence.result.kind: expected one of exited, timed-out, not-run",
     ],
     [
       "a key that would reach an object's prototype",
-      written({
+      encodeUnchecked({
         changeStatus: { view: viewId, changes: [{ attributes: { set: [{ name: "__proto__", value: "x" }] } }] },
       }),
       "not-acceptable: changeStatus.changes.attributes.set: __proto__ cannot be a name",
     ],
   ];
-  for (const [what, bytes, expected] of cases) assert.equal(refusal(bytes), expected, what);
+  for (const [label, bytes, expected] of cases) assert.equal(decodeError(bytes), expected, label);
 });
 
 test("invalid UTF-8 is rejected", () => {
-  const bytes = Buffer.from(written({ refuse: { view: viewId, promised: 4 } }));
+  const bytes = Buffer.from(encodeUnchecked({ refuse: { view: viewId, promised: 4 } }));
   bytes[bytes.indexOf("lb1")] = 0xff;
-  assert.match(refusal(bytes), /^not-protobuf: /);
+  assert.match(decodeError(bytes), /^not-protobuf: /);
 });
 
 test("every truncation of a message is rejected", () => {
-  const whole = peerMessageCodec.encode({ kind: "refuse", view: viewId, promised: 4 });
-  for (let length = 0; length < whole.length; length++) {
-    assert.equal(peerMessageCodec.decode(whole.subarray(0, length)).ok, false, `${length} bytes`);
+  const encoded = peerMessageCodec.encode({ kind: "refuse", view: viewId, promised: 4 });
+  for (let length = 0; length < encoded.length; length++) {
+    assert.equal(peerMessageCodec.decode(encoded.subarray(0, length)).ok, false, `${length} bytes`);
   }
 });
 
 test("only versions within one minor of ours are compatible", () => {
   const { major, minor } = PROTOCOL;
-  assert.equal(versionRefusal({ major, minor }), undefined);
-  assert.equal(versionRefusal({ major, minor: minor + 1 }), undefined);
-  assert.match(versionRefusal({ major, minor: minor + 2 }) ?? "", /upgrade one minor version at a time/);
-  assert.match(versionRefusal({ major: major + 1, minor }) ?? "", /cannot talk/);
+  assert.equal(checkProtocolVersion({ major, minor }), undefined);
+  assert.equal(checkProtocolVersion({ major, minor: minor + 1 }), undefined);
+  assert.match(checkProtocolVersion({ major, minor: minor + 2 }) ?? "", /upgrade one minor version at a time/);
+  assert.match(checkProtocolVersion({ major: major + 1, minor }) ?? "", /cannot talk/);
 });

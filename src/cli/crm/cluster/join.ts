@@ -1,18 +1,18 @@
 /**
  * `crm cluster join TOKEN`: makes this machine a node of the cluster that issued the token.
  *
- * Nothing is written locally until a member has accepted the request (client/joining.ts). The member accepts repeated
+ * Nothing is written locally until a member has accepted the request (client/join-client.ts). The member accepts repeated
  * requests until the node has first come online, so an interrupted join can be run again. The two-node quorum options
  * are set once the second node has joined (core/joining/admission.ts).
  */
 import {
-  askToJoin,
+  findSourceAddresses,
   type JoinToken,
-  NoMember,
-  ownAddressesTowards,
-  readJoinToken,
-  type Welcome,
-} from "../../../client/joining.js";
+  type JoinWelcome,
+  MemberUnreachable,
+  parseJoinToken,
+  requestJoin,
+} from "../../../client/join-client.js";
 import { type JoiningNode, quorumForSize } from "../../../core/joining/admission.js";
 import { NEW_TOKEN_HINT } from "../../../core/joining/tokens.js";
 import type { Millis } from "../../../core/model/duration.js";
@@ -77,13 +77,13 @@ async function join(call: Invocation): Promise<number> {
   const interfaces = options.interface as string[] | undefined;
   const addresses = interfaces
     ? await chooseAddresses(interfaces)
-    : await ownAddressesTowards(token).catch(rethrowAsCommandError);
+    : await findSourceAddresses(token).catch(rethrowAsCommandError);
   const joiner = { node: machineName(), addresses };
   const dryRun = options.dryRun === true;
   const log: ProgressLog = options.quiet === true ? () => undefined : (info) => session.info(info);
 
-  let welcome: Welcome | undefined;
-  const welcomed = () => welcome as Welcome;
+  let welcome: JoinWelcome | undefined;
+  const welcomed = () => welcome as JoinWelcome;
   const watchdog = options.watchdog === undefined ? {} : { watchdog: { device: String(options.watchdog) } };
   const requestAdmission = async () => {
     welcome = await requestWithRetry(token, joiner);
@@ -140,7 +140,7 @@ async function tokenText({ args: [word], options: { clusterNode, tokenFile }, se
 function parseToken(text: string): JoinToken {
   const word = text.trim().replace(/^crm cluster join\s+/, "");
   if (word === "") throw usageError(`no join token was given: ${NEW_TOKEN_HINT}`);
-  const token = readJoinToken(word);
+  const token = parseJoinToken(word);
   if (!token) throw usageError(`the join token is invalid or incomplete: copy all of it, or ${NEW_TOKEN_HINT}`);
   return token;
 }
@@ -151,10 +151,10 @@ async function hasJoined(session: Session): Promise<boolean> {
 }
 
 /** Retries for up to `BUSY_MS`, because the cluster admits one machine at a time. */
-async function requestWithRetry(token: JoinToken, joiner: JoiningNode): Promise<Welcome> {
+async function requestWithRetry(token: JoinToken, joiner: JoiningNode): Promise<JoinWelcome> {
   let outcomeUnknown = false;
   for (const deadline = performance.now() + RETRY_TIMEOUT_MS; ; ) {
-    const answer = await askToJoin(token, joiner).catch((error: Error) => {
+    const answer = await requestJoin(token, joiner).catch((error: Error) => {
       if (outcomeUnknown) throw new RequestError("outcome-unknown", error.message);
       return rethrowAsCommandError(error);
     });
@@ -168,5 +168,5 @@ async function requestWithRetry(token: JoinToken, joiner: JoiningNode): Promise<
 }
 
 function rethrowAsCommandError(error: unknown): never {
-  throw error instanceof NoMember ? new CommandError(ExitCode.disconnected, error.message) : error;
+  throw error instanceof MemberUnreachable ? new CommandError(ExitCode.disconnected, error.message) : error;
 }

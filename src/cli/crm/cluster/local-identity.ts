@@ -1,6 +1,6 @@
 /** Determines the node name and link addresses of the local machine. */
 import { hostname, networkInterfaces } from "node:os";
-import { ownAddressesTowards } from "../../../client/joining.js";
+import { findSourceAddresses } from "../../../client/join-client.js";
 import { isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
@@ -32,7 +32,7 @@ export async function chooseAddresses(interfaces: readonly string[]): Promise<re
   if (interfaces.length > 0) return interfaces.map((word) => resolveInterface(word, own));
   const [only, ...more] = own;
   if (only && more.length === 0) return [only.address];
-  const outside = await ownAddressesTowards(EXTERNAL_TARGET).catch(() => []);
+  const outside = await findSourceAddresses(EXTERNAL_TARGET).catch(() => []);
   if (outside.length > 0) return outside;
   const found = own.map(({ device, address }) => `${device} (${address})`).join(", ") || "none";
   throw new CommandError(

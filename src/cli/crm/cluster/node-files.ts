@@ -7,7 +7,7 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { keyId, type Welcome } from "../../../client/joining.js";
+import { type JoinWelcome, keyId } from "../../../client/join-client.js";
 import { formatProblem } from "../../../formats/common/problem.js";
 import { DEFAULT_PATHS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
@@ -89,7 +89,7 @@ export function generateKey(): Uint8Array {
 }
 
 /** Removes a key file that holds an earlier key of this cluster. Throws CommandError if it holds an unrelated key. */
-export async function removeOutdatedKey({ key, knownKeyIds }: Welcome): Promise<void> {
+export async function removeOutdatedKey({ key, knownKeyIds }: JoinWelcome): Promise<void> {
   if (!existsSync(keyFile)) return;
   const existing = Buffer.from(readFileSync(keyFile, "latin1").trim(), "hex");
   if (existing.equals(key)) return;

@@ -1,5 +1,5 @@
 /** `crm cluster token`: creates, lists and revokes join tokens. The history and the journal show only their ids. */
-import { keyId, readJoinToken } from "../../../client/joining.js";
+import { keyId, parseJoinToken } from "../../../client/join-client.js";
 import { DEFAULT_TOKEN_TTL_MS } from "../../../core/joining/tokens.js";
 import { formatDuration, parseDuration } from "../../../core/model/duration.js";
 import { formatDate } from "../../../status/text/date.js";
@@ -38,7 +38,7 @@ async function token({ args: [action = "create", id], options, session }: Invoca
 /** Records a new token in the cluster, and prints the command that uses it. */
 export async function createToken(session: Session, maxUses: number, ttlMs = DEFAULT_TOKEN_TTL_MS): Promise<void> {
   const text = await session.invite();
-  const secret = readJoinToken(text)?.secret;
+  const secret = parseJoinToken(text)?.secret;
   if (!secret) throw new CommandError(ExitCode.error, "the daemon returned a malformed join token");
   const id = keyId(secret);
   await session.request({
@@ -59,7 +59,7 @@ async function listTokens(session: Session): Promise<void> {
 
 /** `word` is an id or a whole token. */
 async function revokeToken(session: Session, word: string | undefined, all: boolean): Promise<void> {
-  const secret = readJoinToken(word ?? "")?.secret;
+  const secret = parseJoinToken(word ?? "")?.secret;
   const id = secret ? keyId(secret) : word;
   // Anything else could be part of a token, which must not reach the journal.
   if (all ? id !== undefined : !/^[0-9a-f]{12}$/.test(id ?? "")) {

@@ -45,7 +45,7 @@ export function journalDecision(
     more,
   };
   const transition = journal(context, event, trigger);
-  setJournalDcState(context, { journal: { ...desk, transition, looks: 0 } });
+  setJournalDcState(context, { journal: { ...desk, transition, uneventfulMonitors: 0 } });
 }
 
 /** Probes, monitors and notifications are not listed: what came of them is, if it is news. */
@@ -81,9 +81,9 @@ export function journalResult(
   ordered: boolean,
   news: boolean,
 ): void {
-  const { transition, looks } = context.dc.journal;
+  const { transition, uneventfulMonitors: looks } = context.dc.journal;
   if (ordered && !news && record.operation === "monitor") {
-    changeDesk(context, { looks: looks + 1 });
+    changeDesk(context, { uneventfulMonitors: looks + 1 });
     return;
   }
   const { resource, operation, interval, outcome, rc, expectedRc, exitReason, execMs, queueMs } = record;
@@ -93,11 +93,11 @@ export function journalResult(
 }
 
 export function journalEnd(context: StepContext, walk: Transition, stopped: string | undefined): void {
-  const { transition, looks, ...desk } = context.dc.journal;
+  const { transition, uneventfulMonitors: looks, ...desk } = context.dc.journal;
   const how = isComplete(walk) ? "complete" : stopped === undefined ? "failed" : "stopped";
   const why = how === "stopped" ? (stopped ?? "") : "";
   journal(context, { kind: "transition-ended", transition: walk.id, how, why, uneventfulMonitors: looks }, transition);
-  setJournalDcState(context, { journal: { ...desk, looks: 0 } });
+  setJournalDcState(context, { journal: { ...desk, uneventfulMonitors: 0 } });
 }
 
 /** The node acts in the view no longer. What was not told yet is kept here, and goes to the others in the next view. */

@@ -12,11 +12,11 @@
  * Never: an entry is changed; an id stands for two entries (only the DC of a view gives ids in it, and only once).
  */
 import type { Revision } from "../../cib/revision.js";
-import { KEPT_ENTRIES, newEntries, withEntries } from "../../journal/entries.js";
+import { KEPT_ENTRIES, mergeEntries, selectNewEntries } from "../../journal/entries.js";
 import { compareEntryIds, type EntryId, type JournalEntry, type JournalNote } from "../../journal/entry.js";
 import type { JournalEvent } from "../../journal/event.js";
-import { entriesIn, type JournalSpan, newestOf, spansOf, spansSince, withoutSpans } from "../../journal/span.js";
-import { type Exchange, type JournalState, type JournalWriter, NEW_EXCHANGE } from "../../journal/state.js";
+import { entriesIn, type JournalSpan, newestSpans, spansSince, subtractSpans, toSpans } from "../../journal/span.js";
+import { INITIAL_SYNC, type JournalState, type JournalSync, type JournalWriter } from "../../journal/state.js";
 import { actingView } from "../../membership/membership.js";
 import { type Member, memberNames, type View } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
@@ -46,7 +46,7 @@ export function note(context: StepContext, event: JournalEvent): void {
   const fresh: JournalNote = { time: freeTime(notes, context.now.wall), node: context.self, event };
   const dropped = notes.length < NOTES ? 0 : 1;
   changeJournal(context, { notes: [...notes.slice(dropped), fresh] });
-  if (dropped > 0) exchanged(context, { told: Math.max(0, context.state.journal.exchange.told - dropped) });
+  if (dropped > 0) exchanged(context, { sentNotes: Math.max(0, context.state.journal.sync.sentNotes - dropped) });
   handOver(context);
 }
 
@@ -116,9 +116,9 @@ function write(context: StepContext, happened: JournalNote, cause?: EntryId): En
 
 function keep(context: StepContext, fresh: readonly JournalEntry[]): void {
   const { entries, notes, unwritten } = context.state.journal;
-  const added = newEntries(entries, fresh);
+  const added = selectNewEntries(entries, fresh);
   if (added.length === 0) return;
-  changeJournal(context, { entries: withEntries(entries, added), unwritten: [...unwritten, ...added] });
+  changeJournal(context, { entries: mergeEntries(entries, added), unwritten: [...unwritten, ...added] });
   if (notes.length > 0) forgetNotes(context, added);
 }
 
@@ -136,11 +136,11 @@ export function writeJournal(context: StepContext): void {
 }
 
 function forgetNotes(context: StepContext, added: readonly JournalEntry[]): void {
-  const { notes, exchange } = context.state.journal;
+  const { notes, sync: exchange } = context.state.journal;
   const left = notes.filter((waiting) => !added.some((entry) => isSame(entry, waiting)));
   if (left.length === notes.length) return;
   changeJournal(context, { notes: left });
-  exchanged(context, { told: Math.max(0, exchange.told - (notes.length - left.length)) });
+  exchanged(context, { sentNotes: Math.max(0, exchange.sentNotes - (notes.length - left.length)) });
 }
 
 /** Two notes of a node never have the same time: by that an entry made of one is known again. */
@@ -157,8 +157,8 @@ function isSame(entry: JournalNote, other: JournalNote): boolean {
 /** How the last write to the file ended. One that fails is told of once, until one succeeds. */
 export function journalWritten(context: StepContext, error: string | undefined): void {
   const written = error === undefined;
-  if (written === context.state.journal.written) return;
-  changeJournal(context, { written });
+  if (written === context.state.journal.writable) return;
+  changeJournal(context, { writable: written });
   note(context, { kind: "disk", what: "journal", condition: written ? "works" : "refuses", detail: error ?? "" });
 }
 
@@ -167,12 +167,12 @@ export function journalWritten(context: StepContext, error: string | undefined):
 /** After the DC of the view has taken up its office. */
 export function openJournal(context: StepContext, view: View): void {
   const former = context.state.journal.members;
-  changeJournal(context, { members: view.members, exchange: NEW_EXCHANGE });
+  changeJournal(context, { members: view.members, sync: INITIAL_SYNC });
   if (context.state.dc) {
     changeDesk(context, { trigger: journalView(context, view, former) });
     return;
   }
-  const spans = spansOf(context.state.journal.entries);
+  const spans = toSpans(context.state.journal.entries);
   context.send([view.id.node], { kind: "journal-spans", view: view.id, spans });
 }
 
@@ -211,10 +211,10 @@ export function takeJournalMessage(context: StepContext, from: NodeName, message
       return;
     case "fetched-journal":
       keep(context, message.entries);
-      if (context.state.journal.exchange.asked === from) answered(context);
+      if (context.state.journal.sync.fetchingFrom === from) answered(context);
       return;
     case "journal-spans":
-      exchanged(context, { offers: { ...context.state.journal.exchange.offers, [from]: message.spans } });
+      exchanged(context, { offers: { ...context.state.journal.sync.offers, [from]: message.spans } });
       fetchJournal(context);
       return;
     case "fetch-journal": {
@@ -239,7 +239,7 @@ function takeNotes(context: StepContext, notes: readonly JournalNote[], from: No
 /** When all have said what they have: asks for what is lacking, one batch at a time; says what is here when nothing is. */
 export function fetchJournal(context: StepContext): void {
   const view = actingView(context.state.membership);
-  const { asked, done, offers } = context.state.journal.exchange;
+  const { fetchingFrom: asked, done, offers } = context.state.journal.sync;
   if (!view || asked !== undefined || done || (context.state.dc && context.state.dc.phase !== "ready")) return;
   const others = memberNames(view).filter((node) => node !== context.self);
   const awaited = context.state.dc ? others : [view.id.node];
@@ -248,11 +248,11 @@ export function fetchJournal(context: StepContext): void {
     context.entries.length === 0
       ? context.state.journal.entries
       : [...context.state.journal.entries, ...context.entries];
-  const here = spansOf(known);
+  const here = toSpans(known);
   for (const [node, offer] of Object.entries(offers)) {
-    const spans = newestOf(lacking(context.state.journal, offer, here), BATCH);
+    const spans = newestSpans(lacking(context.state.journal, offer, here), BATCH);
     if (spans.length === 0) continue;
-    exchanged(context, { asked: node, offers: { ...offers, [node]: withoutSpans(offer, spans) } });
+    exchanged(context, { fetchingFrom: node, offers: { ...offers, [node]: subtractSpans(offer, spans) } });
     context.send([node], { kind: "fetch-journal", view: view.id, spans });
     return;
   }
@@ -265,12 +265,12 @@ function lacking(
   here: readonly JournalSpan[],
 ): readonly JournalSpan[] {
   const oldest = entries.length < KEPT_ENTRIES ? undefined : entries[0]?.id;
-  return withoutSpans(spansSince(offer, oldest), here);
+  return subtractSpans(spansSince(offer, oldest), here);
 }
 
 function answered(context: StepContext): void {
-  const { asked: _asked, ...exchange } = context.state.journal.exchange;
-  changeJournal(context, { exchange });
+  const { fetchingFrom: _asked, ...exchange } = context.state.journal.sync;
+  changeJournal(context, { sync: exchange });
   fetchJournal(context);
 }
 
@@ -283,11 +283,11 @@ function complete(context: StepContext, view: View, others: readonly NodeName[],
 }
 
 function handOver(context: StepContext): void {
-  const { notes, exchange } = context.state.journal;
+  const { notes, sync: exchange } = context.state.journal;
   const view = actingView(context.state.membership);
-  if (!view || !exchange.done || notes.length === exchange.told) return;
-  const fresh = notes.slice(exchange.told);
-  exchanged(context, { told: notes.length });
+  if (!view || !exchange.done || notes.length === exchange.sentNotes) return;
+  const fresh = notes.slice(exchange.sentNotes);
+  exchanged(context, { sentNotes: notes.length });
   if (context.state.dc) takeNotes(context, fresh, context.self);
   else context.send([view.id.node], { kind: "journal-notes", view: view.id, notes: fresh });
 }
@@ -296,6 +296,6 @@ function changeJournal(context: StepContext, changes: Partial<JournalState>): vo
   setJournalState(context, { journal: { ...context.state.journal, ...changes } });
 }
 
-function exchanged(context: StepContext, changes: Partial<Exchange>): void {
-  changeJournal(context, { exchange: { ...context.state.journal.exchange, ...changes } });
+function exchanged(context: StepContext, changes: Partial<JournalSync>): void {
+  changeJournal(context, { sync: { ...context.state.journal.sync, ...changes } });
 }

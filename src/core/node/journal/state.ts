@@ -2,7 +2,7 @@
 
 import type { JournalNote } from "../../journal/entry.js";
 import type { JournalEvent } from "../../journal/event.js";
-import { type JournalState, type JournalWriter, NEW_DESK, newJournal } from "../../journal/state.js";
+import { INITIAL_WRITER, type JournalState, type JournalWriter, newJournal } from "../../journal/state.js";
 import type { NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
 import type { DiskState } from "../../protocol/host-io.js";
@@ -21,7 +21,7 @@ export function initialJournalState(self: NodeName, disk: DiskState, now: Now): 
   return { journal: newJournal(disk.journal ?? [], damageNotes(self, disk.damage ?? [], now.wall)), alertSequence: 0 };
 }
 
-export const INITIAL_JOURNAL_DC_STATE: JournalDcSlice = { journal: NEW_DESK };
+export const INITIAL_JOURNAL_DC_STATE: JournalDcSlice = { journal: INITIAL_WRITER };
 
 /** What a node found on its disk at its start. */
 function damageNotes(node: NodeName, damage: readonly string[], wall: number): readonly JournalNote[] {

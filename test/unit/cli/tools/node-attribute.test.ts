@@ -9,7 +9,7 @@ import { changeAttribute } from "../../../../src/cli/tools/node-attribute.js";
 import type { RefusalCode } from "../../../../src/core/model/refusal.js";
 import type { Response } from "../../../../src/core/protocol/client-api.js";
 import { IpcServer } from "../../../../src/daemon/ipc/ipc-server.js";
-import { stateOf } from "../../client/cluster-state.js";
+import { stateWithActivity } from "../../client/cluster-state.js";
 import { temporaryDirectory } from "../../daemon/temporary-directory.js";
 
 /** Sets an attribute on a daemon that first refuses with these codes. Returns the number of attempts. */
@@ -22,9 +22,9 @@ async function countAttempts(context: TestContext, ...refusals: readonly Refusal
   };
   const server = await IpcServer.open(run, {
     request: (id, _author, { kind }) =>
-      server.reply(id, kind === "get-state" ? { kind: "state", state: stateOf("") } : answer()),
+      server.reply(id, kind === "get-state" ? { kind: "state", state: stateWithActivity("") } : answer()),
     refused: () => undefined,
-    state: () => stateOf(""),
+    state: () => stateWithActivity(""),
     invite: () => "",
   });
   context.after(() => server.close());

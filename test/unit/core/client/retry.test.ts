@@ -36,7 +36,12 @@ const ROWS: readonly [what: string, request: Request, results: readonly Result[]
   ["repeated refusals are reported as a refusal", EDIT, ["try-again", "try-again", "try-again"], "try-again"],
   ["a write survives a restart of the daemon", EDIT, ["no-answer", "not-sent", "done"], "done"],
   ["a lost response is an unknown outcome", EDIT, ["no-answer", "not-sent", "not-sent"], "outcome-unknown"],
-  ["no-quorum does not resolve an unknown outcome", EDIT, ["outcome-unknown", "no-quorum", "no-quorum"], "outcome-unknown"],
+  [
+    "no-quorum does not resolve an unknown outcome",
+    EDIT,
+    ["outcome-unknown", "no-quorum", "no-quorum"],
+    "outcome-unknown",
+  ],
   ["a conflict does not resolve an unknown outcome", EDIT, ["outcome-unknown", "conflict"], "outcome-unknown"],
   ["success is not inferred from a refusal", EDIT, ["outcome-unknown", "already-exists"], "outcome-unknown"],
   ["a node is never fenced twice", FENCE, ["no-answer"], "outcome-unknown"],

@@ -1,66 +1,69 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { KEPT_ENTRIES, newEntries, withEntries } from "../../../../src/core/journal/entries.js";
+import { KEPT_ENTRIES, mergeEntries, selectNewEntries } from "../../../../src/core/journal/entries.js";
 import { compareEntryIds, formatEntryId, type JournalEntry } from "../../../../src/core/journal/entry.js";
 import {
   entriesIn,
   type JournalSpan,
-  newestOf,
-  spansOf,
+  newestSpans,
   spansSince,
-  withoutSpans,
+  subtractSpans,
+  toSpans,
 } from "../../../../src/core/journal/span.js";
 
 function entry(epoch: number, node: string, number: number): JournalEntry {
   return { id: { view: { epoch, node, incarnation: 1 }, number }, time: 0, node, event: { kind: "stopping" } };
 }
 
-function take(known: readonly JournalEntry[], fresh: readonly JournalEntry[]): readonly JournalEntry[] {
-  return withEntries(known, newEntries(known, fresh));
+function merge(known: readonly JournalEntry[], received: readonly JournalEntry[]): readonly JournalEntry[] {
+  return mergeEntries(known, selectNewEntries(known, received));
 }
 
-function names(entries: readonly JournalEntry[]): string {
+function formatIds(entries: readonly JournalEntry[]): string {
   return entries.map(({ id }) => formatEntryId(id)).join(" ");
 }
 
-function spans(list: readonly JournalSpan[]): string {
+function formatSpans(list: readonly JournalSpan[]): string {
   return list.map(({ view, first, last }) => `${view.epoch}@${view.node}/${first}-${last}`).join(" ");
 }
 
 test("entries are sorted by id and deduplicated, in any order of arrival", () => {
   const [first, second, other, later] = [entry(1, "a", 1), entry(1, "a", 2), entry(2, "b", 1), entry(2, "a", 1)];
-  assert.equal(names(take([], [other, first, second, first])), "1@a/1 1@a/2 2@b/1");
-  assert.equal(names(take([first, other], [second, later, first])), "1@a/1 1@a/2 2@a/1 2@b/1");
+  assert.equal(formatIds(merge([], [other, first, second, first])), "1@a/1 1@a/2 2@b/1");
+  assert.equal(formatIds(merge([first, other], [second, later, first])), "1@a/1 1@a/2 2@a/1 2@b/1");
 });
 
 test("a known entry is not replaced by another with the same id", () => {
   const known = [entry(1, "a", 1)];
-  assert.deepEqual(newEntries(known, [{ ...entry(1, "a", 1), time: 99 }]), []);
+  assert.deepEqual(selectNewEntries(known, [{ ...entry(1, "a", 1), time: 99 }]), []);
 });
 
 test("a full replica keeps the newest entries and ignores older ones", () => {
   const full = Array.from({ length: KEPT_ENTRIES }, (_, index) => entry(5, "a", index + 1));
-  assert.deepEqual(newEntries(full, [entry(4, "a", 1)]), []);
-  const more = take(full, [entry(6, "a", 1)]);
+  assert.deepEqual(selectNewEntries(full, [entry(4, "a", 1)]), []);
+  const more = merge(full, [entry(6, "a", 1)]);
   assert.equal(more.length, KEPT_ENTRIES);
   assert.deepEqual([more[0]?.id.number, more.at(-1)?.id.view.epoch], [2, 6]);
 });
 
 test("spans describe the entries that a replica has and lacks", () => {
-  const here = spansOf([entry(1, "a", 1), entry(1, "a", 2), entry(1, "a", 5), entry(2, "b", 1)]);
-  assert.equal(spans(here), "1@a/1-2 1@a/5-5 2@b/1-1");
+  const local = toSpans([entry(1, "a", 1), entry(1, "a", 2), entry(1, "a", 5), entry(2, "b", 1)]);
+  assert.equal(formatSpans(local), "1@a/1-2 1@a/5-5 2@b/1-1");
   const offered = [
     { view: { epoch: 1, node: "a", incarnation: 1 }, first: 1, last: 7 },
     { view: { epoch: 3, node: "c", incarnation: 1 }, first: 1, last: 2 },
   ];
-  assert.equal(spans(withoutSpans(offered, here)), "1@a/3-4 1@a/6-7 3@c/1-2");
+  assert.equal(formatSpans(subtractSpans(offered, local)), "1@a/3-4 1@a/6-7 3@c/1-2");
   assert.equal(
-    spans(spansSince(offered, { view: { epoch: 1, node: "a", incarnation: 1 }, number: 6 })),
+    formatSpans(spansSince(offered, { view: { epoch: 1, node: "a", incarnation: 1 }, number: 6 })),
     "1@a/6-7 3@c/1-2",
   );
-  assert.equal(spans(spansSince(offered, { view: { epoch: 2, node: "a", incarnation: 1 }, number: 6 })), "3@c/1-2");
-  assert.equal(spans(newestOf(offered, 4)), "3@c/1-2 1@a/6-7");
+  assert.equal(
+    formatSpans(spansSince(offered, { view: { epoch: 2, node: "a", incarnation: 1 }, number: 6 })),
+    "3@c/1-2",
+  );
+  assert.equal(formatSpans(newestSpans(offered, 4)), "3@c/1-2 1@a/6-7");
 });
 
 const anyEntries = fc.array(
@@ -77,19 +80,19 @@ const anyEntries = fc.array(
 test("two replicas converge by fetching the spans that they lack", () => {
   fc.assert(
     fc.property(anyEntries, anyEntries, fc.integer({ min: 1, max: 7 }), (mine, theirs, batch) => {
-      let here = take([], mine);
-      const there = take([], theirs);
+      let local = merge([], mine);
+      const remote = merge([], theirs);
       for (let rounds = 0; rounds < 100; rounds++) {
-        const lacking = newestOf(withoutSpans(spansOf(there), spansOf(here)), batch);
+        const lacking = newestSpans(subtractSpans(toSpans(remote), toSpans(local)), batch);
         if (lacking.length === 0) break;
-        const fetched = entriesIn(there, lacking, batch);
+        const fetched = entriesIn(remote, lacking, batch);
         assert.ok(fetched.length > 0 && fetched.length <= batch);
-        here = take(here, fetched);
+        local = merge(local, fetched);
       }
-      assert.deepEqual(here, take(there, mine));
+      assert.deepEqual(local, merge(remote, mine));
       assert.deepEqual(
-        here,
-        [...here].sort((a, b) => compareEntryIds(a.id, b.id)),
+        local,
+        [...local].sort((a, b) => compareEntryIds(a.id, b.id)),
       );
     }),
   );

@@ -82,7 +82,7 @@ test("the view of all nodes gets the votes at once, for as long as it asks", () 
   const bench = new Bench(["a", "b"]);
   bench.isThere("b");
   const answer = bench.asks(view(1, "a", "b"));
-  assert.deepEqual(answer, { number: 2, verdict: "granted", leaseMs: LEASE, retryMs: 0, why: "" });
+  assert.deepEqual(answer, { number: 2, verdict: "granted", leaseMs: LEASE, retryMs: 0, reason: "" });
   for (let turn = 0; turn < 100; turn++) {
     bench.now += 200;
     assert.equal(bench.asks(view(1, "a", "b")).verdict, "granted");

@@ -4,16 +4,16 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { type TestContext, test } from "node:test";
 import { connect } from "node:tls";
-import { askToJoin, readJoinToken } from "../../../../src/client/joining.js";
+import { parseJoinToken, requestJoin } from "../../../../src/client/join-client.js";
 import { DEFAULT_QUORUM, type MembershipConfig } from "../../../../src/core/cib/membership-config.js";
 import type { Request, Response } from "../../../../src/core/protocol/client-api.js";
 import { JoinServer, type JoinServerHost, newToken } from "../../../../src/daemon/links/join-server.js";
 import { PeerLinks } from "../../../../src/daemon/links/peer-links.js";
 import { PROTOCOL } from "../../../../src/wire/frames.js";
 import { frame } from "../../../../src/wire/framing.js";
-import { printJoinToken } from "../../../../src/wire/join-token.js";
+import { formatJoinToken } from "../../../../src/wire/join-token.js";
 import { joinFrameCodec } from "../../../../src/wire/message-codecs.js";
-import { GUEST, keyId, pskClientAs } from "../../../../src/wire/psk.js";
+import { JOINING_NODE_NAME, keyId, pskClientAs } from "../../../../src/wire/psk.js";
 import { logLines } from "../log-lines.js";
 import { freePort } from "../loopback.js";
 
@@ -28,7 +28,7 @@ async function member(context: TestContext, response: Response = { kind: "done",
     nodes: { lb1: { id: 1, addresses: ["127.0.0.1"], votes: 1 } },
     quorum: DEFAULT_QUORUM,
   };
-  const token = readJoinToken(newToken(settings, layout));
+  const token = parseJoinToken(newToken(settings, layout));
   assert.ok(token);
   const secret = Buffer.from(token.secret).toString("hex");
   const record = {
@@ -75,7 +75,7 @@ async function member(context: TestContext, response: Response = { kind: "done",
 
 test("a machine gets the key when the DC has redeemed its token", async (context) => {
   const { token, record, requests } = await member(context);
-  const answer = await askToJoin(token, lb2);
+  const answer = await requestJoin(token, lb2);
   assert.ok(answer.kind === "welcome", JSON.stringify(answer));
   assert.deepEqual(Buffer.from(answer.key), KEY);
   assert.deepEqual(
@@ -87,8 +87,8 @@ test("a machine gets the key when the DC has redeemed its token", async (context
 test("refusals are passed on, but repeated attempts stop reaching the DC", async (context) => {
   const refusal = { kind: "refused", code: "not-permitted", message: "used" } as const;
   const { token, requests } = await member(context, refusal);
-  assert.deepEqual(await askToJoin(token, lb2), refusal);
-  for (let attempt = 0; attempt < 12; attempt++) await askToJoin(token, lb2);
+  assert.deepEqual(await requestJoin(token, lb2), refusal);
+  for (let attempt = 0; attempt < 12; attempt++) await requestJoin(token, lb2);
   assert.equal(requests.length, 10);
 });
 
@@ -96,17 +96,17 @@ test("unrecorded and expired tokens fail the handshake, and so does a token used
   const { token, record, requests, dial } = await member(context);
   await assert.rejects(once(dial("lb1"), "secureConnect"));
   for (const change of [{ secret: randomBytes(16) }, { cluster: "other" }]) {
-    await assert.rejects(askToJoin({ ...token, ...change }, lb2), /unknown, expired or revoked/);
+    await assert.rejects(requestJoin({ ...token, ...change }, lb2), /unknown, expired or revoked/);
   }
   record.expires = 1;
-  await assert.rejects(askToJoin(token, lb2), /unknown, expired or revoked/);
+  await assert.rejects(requestJoin(token, lb2), /unknown, expired or revoked/);
   assert.deepEqual(requests, []);
 });
 
 test("malformed requests, bad names and foreign addresses do not reach the DC", async (context) => {
   const { requests, lines, dial } = await member(context);
   const send = (bytes: Uint8Array) => {
-    const socket = dial(GUEST);
+    const socket = dial(JOINING_NODE_NAME);
     socket.write(frame(bytes));
     return socket.toArray().then(String, () => "");
   };
@@ -125,9 +125,9 @@ test("a token round-trips through text, and corrupted text is rejected", () => {
     addresses: ["198.18.0.1", "fd00::1"],
     port: 5405,
   };
-  const text = printJoinToken(token);
+  const text = formatJoinToken(token);
   assert.match(text, /^[\w-]+$/);
-  const read = readJoinToken(text);
+  const read = parseJoinToken(text);
   assert.deepEqual({ ...read, secret: Buffer.from(read?.secret ?? []) }, token);
   const corrupted = [
     text.slice(1),
@@ -140,5 +140,5 @@ test("a token round-trips through text, and corrupted text is rejected", () => {
     "\0",
     "a".repeat(1e6),
   ];
-  for (const wrong of corrupted) assert.equal(readJoinToken(wrong), undefined, wrong.slice(0, 80));
+  for (const wrong of corrupted) assert.equal(parseJoinToken(wrong), undefined, wrong.slice(0, 80));
 });

@@ -16,7 +16,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { formatVersion, type Revision, type RevisionVersion } from "../../../../src/core/cib/revision.js";
-import { formatLine } from "../../../../src/daemon/store/checked-line.js";
+import { formatLine } from "../../../../src/daemon/store/checksummed-line.js";
 import { Store } from "../../../../src/daemon/store/store.js";
 import { revision as revisionCodec } from "../../../../src/wire/codecs/revision.js";
 import { logLines } from "../log-lines.js";
@@ -46,13 +46,13 @@ async function writeState(directory: string, older: string, owner = OWNER): Prom
   await store.close();
 }
 
-interface Place {
+interface DamageTarget {
   readonly path: string;
   readonly older: string;
   readonly foreign: string;
 }
 
-const DAMAGES: Readonly<Record<string, (place: Place) => void>> = {
+const DAMAGES: Readonly<Record<string, (place: DamageTarget) => void>> = {
   "torn at its end": ({ path }) => truncateSync(path, readFileSync(path).length - 9),
   "a bit flipped": ({ path }) => flip(path, 0.495),
   "a bit flipped at its end": ({ path }) => flip(path, 0.999),
@@ -71,9 +71,9 @@ const DAMAGES: Readonly<Record<string, (place: Place) => void>> = {
   "something else": ({ path }) => writeFileSync(path, "no\nfile of ours\u0000\n\n"),
 };
 
-function flip(path: string, where: number): void {
+function flip(path: string, fraction: number): void {
   const bytes = readFileSync(path);
-  const at = Math.floor(bytes.length * where) - 1;
+  const at = Math.floor(bytes.length * fraction) - 1;
   bytes[at] = (bytes[at] as number) ^ 1;
   writeFileSync(path, bytes);
 }
@@ -123,9 +123,9 @@ for (const [file, cases] of Object.entries(EXPECTED)) {
   test(`${file}: damage is detected and reported, and the corrupt file is kept`, async (context) => {
     for (const [damage, expected] of Object.entries(cases)) {
       const directory = await damaged(context, file, damage);
-      const actual = await outcome(directory);
+      const actual = await describeLoad(directory);
       assert.ok(actual.startsWith(expected), `${file} ${damage}: got ${actual}, expected ${expected}`);
-      if (actual.startsWith("damaged")) await staysDamaged(directory, damage);
+      if (actual.startsWith("damaged")) await assertStaysDamaged(directory, damage);
     }
   });
 }
@@ -138,40 +138,40 @@ async function damaged(context: TestContext, file: string, damage: string): Prom
   return directory;
 }
 
-async function outcome(directory: string): Promise<string> {
+async function describeLoad(directory: string): Promise<string> {
   try {
     const store = await open(directory);
     await store.close();
-    const { storageHealth: memory, epoch, revisions, damage = [] } = store.disk;
+    const { storageHealth: health, epoch, revisions, damage = [] } = store.disk;
     const versions = revisions.map(({ version }) => formatVersion(version)).join(" ");
-    return `${memory} ${epoch} ${versions}: ${damage.map((text) => text.replaceAll(`${directory}/`, "")).join("; ")}`;
+    return `${health} ${epoch} ${versions}: ${damage.map((text) => text.replaceAll(`${directory}/`, "")).join("; ")}`;
   } catch (error) {
-    assert.equal((error as Error).name, "StateRefused");
+    assert.equal((error as Error).name, "StateDirectoryError");
     return `refused: ${(error as Error).message.replaceAll(`${directory}/`, "")}`;
   }
 }
 
 /** The health stays `damaged` after the repair, until `recovered` is persisted. */
-async function staysDamaged(directory: string, damage: string): Promise<void> {
+async function assertStaysDamaged(directory: string, damage: string): Promise<void> {
   const again = await open(directory);
   assert.deepEqual([again.disk.storageHealth, again.disk.damage], ["damaged", []], damage);
   await again.persist({ kind: "recovered" });
   await again.close();
-  assert.match(await outcome(directory), /^intact/);
+  assert.match(await describeLoad(directory), /^intact/);
   const kept = readdirSync(directory).filter((name) => name.endsWith(".corrupt"));
   const nothingToKeep = ["missing", "an older copy", "torn at its end"].includes(damage);
   assert.ok(kept.length === 1 || nothingToKeep, `${damage}: ${kept.join(" ")}`);
 }
 
 test("a missing directory is empty storage, without reported damage", async (context) => {
-  assert.equal(await outcome(join(temporaryDirectory(context), "never")), "empty 0 : ");
+  assert.equal(await describeLoad(join(temporaryDirectory(context), "never")), "empty 0 : ");
 });
 
 test("a directory with only the incarnation file is damaged", async (context) => {
   const directory = temporaryDirectory(context);
   await writeState(directory, temporaryDirectory(context));
   for (const file of ["epoch", "history"]) rmSync(join(directory, file));
-  assert.equal(await outcome(directory), "damaged 0 : epoch is gone; history is gone");
+  assert.equal(await describeLoad(directory), "damaged 0 : epoch is gone; history is gone");
 });
 
 for (const addition of [{ futureField: "x" }, { featureLevel: 1000 }]) {

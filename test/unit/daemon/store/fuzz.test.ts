@@ -9,7 +9,7 @@ import fc from "fast-check";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { compareVersions, type Revision } from "../../../../src/core/cib/revision.js";
 import type { DiskState } from "../../../../src/core/protocol/host-io.js";
-import { StateRefused } from "../../../../src/daemon/store/state-refused.js";
+import { StateDirectoryError } from "../../../../src/daemon/store/state-owner.js";
 import { Store } from "../../../../src/daemon/store/store.js";
 import { logLines } from "../log-lines.js";
 import { temporaryDirectory } from "../temporary-directory.js";
@@ -27,21 +27,25 @@ type Change = (bytes: Buffer) => Buffer;
 
 const change: fc.Arbitrary<Change> = fc.oneof(
   fc.uint8Array({ maxLength: 300 }).map((bytes) => () => Buffer.from(bytes)),
-  fc.double({ min: 0, max: 1, noNaN: true }).map((part) => (bytes: Buffer) => bytes.subarray(0, bytes.length * part)),
-  fc.tuple(fc.double({ min: 0, max: 0.9999, noNaN: true }), fc.integer({ min: 1, max: 255 })).map(([part, mask]) => {
-    return (bytes: Buffer) => {
-      const changed = Buffer.from(bytes);
-      const at = Math.floor(part * changed.length);
-      changed[at] = (changed[at] ?? 0) ^ mask;
-      return changed;
-    };
-  }),
+  fc
+    .double({ min: 0, max: 1, noNaN: true })
+    .map((fraction) => (bytes: Buffer) => bytes.subarray(0, bytes.length * fraction)),
+  fc
+    .tuple(fc.double({ min: 0, max: 0.9999, noNaN: true }), fc.integer({ min: 1, max: 255 }))
+    .map(([fraction, mask]) => {
+      return (bytes: Buffer) => {
+        const changed = Buffer.from(bytes);
+        const at = Math.floor(fraction * changed.length);
+        changed[at] = (changed[at] ?? 0) ^ mask;
+        return changed;
+      };
+    }),
   fc.tuple(fc.nat(400), fc.nat(400), fc.uint8Array({ maxLength: 80 })).map(([from, length, bytes]) => {
     return (before: Buffer) => Buffer.concat([before.subarray(0, from), bytes, before.subarray(from + length)]);
   }),
 );
 
-async function written(context: TestContext): Promise<string> {
+async function writeValidState(context: TestContext): Promise<string> {
   const directory = temporaryDirectory(context);
   const store = await Store.open(directory, OWNER, logLines().logger, 1);
   for (const revision of WRITTEN) await store.persist({ kind: "revision", revision });
@@ -51,13 +55,13 @@ async function written(context: TestContext): Promise<string> {
   return directory;
 }
 
-async function found(directory: string): Promise<DiskState | undefined> {
+async function tryLoad(directory: string): Promise<DiskState | undefined> {
   try {
     const store = await Store.open(directory, OWNER, logLines().logger, 1);
     await store.close();
     return store.disk;
   } catch (error) {
-    assert.ok(error instanceof StateRefused, String(error));
+    assert.ok(error instanceof StateDirectoryError, String(error));
     return undefined;
   }
 }
@@ -75,7 +79,7 @@ function check(disk: DiskState): void {
 }
 
 test("random damage to valid files is detected", async (context) => {
-  const good = await written(context);
+  const good = await writeValidState(context);
   const parent = temporaryDirectory(context);
   const damages = fc.array(fc.tuple(fc.constantFrom(...FILES), change), { minLength: 1, maxLength: 3 });
   await fc.assert(
@@ -86,9 +90,9 @@ test("random damage to valid files is detected", async (context) => {
         const path = join(directory, file);
         writeFileSync(path, apply(readFileSync(path)));
       }
-      const disk = await found(directory);
+      const disk = await tryLoad(directory);
       if (disk) check(disk);
-      const again = await found(directory);
+      const again = await tryLoad(directory);
       assert.deepEqual(
         again && [again.epoch, again.storageHealth, again.revisions],
         disk && [disk.epoch, disk.storageHealth, disk.revisions],
@@ -108,7 +112,7 @@ test("files of random bytes load as damaged and without revisions", async (conte
       FILES.forEach((file, index) => {
         writeFileSync(join(directory, file), contents[index] ?? "");
       });
-      const disk = await found(directory);
+      const disk = await tryLoad(directory);
       assert.deepEqual([disk?.epoch, disk?.storageHealth, disk?.revisions], [0, "damaged", []]);
       rmSync(directory, { recursive: true });
     }),

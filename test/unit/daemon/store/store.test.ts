@@ -30,7 +30,7 @@ async function reopened(directory: string): Promise<Store> {
   return store;
 }
 
-function numbersOf(store: Store): number[] {
+function revisionNumbers(store: Store): number[] {
   return store.disk.revisions.map((each) => each.version.number);
 }
 
@@ -38,14 +38,14 @@ test("a new directory is empty, and persisted records survive a restart", async 
   const directory = join(temporaryDirectory(context), "state");
   const { store } = await open(directory);
   assert.deepEqual(store.disk, { epoch: 0, storageHealth: "empty", damage: [], revisions: [], journal: [] });
-  const answers = await Promise.all([
+  const results = await Promise.all([
     store.persist({ kind: "epoch", epoch: 4 }),
     store.persist({ kind: "revision", revision: revision(1) }),
     store.persist({ kind: "revision", revision: revision(2) }),
     store.persist({ kind: "recovered" }),
     store.persist({ kind: "epoch", epoch: 5 }),
   ]);
-  assert.deepEqual(answers, [undefined, undefined, undefined, undefined, undefined]);
+  assert.deepEqual(results, [undefined, undefined, undefined, undefined, undefined]);
   await store.close();
   const revisions = [revision(1), revision(2)];
   assert.deepEqual((await reopened(directory)).disk, {
@@ -62,7 +62,7 @@ test("revisions are loaded sorted by version and deduplicated", async (context) 
   const { store } = await open(directory);
   for (const number of [1, 3, 2, 1]) await store.persist({ kind: "revision", revision: revision(number) });
   await store.close();
-  assert.deepEqual(numbersOf(await reopened(directory)), [1, 2, 3]);
+  assert.deepEqual(revisionNumbers(await reopened(directory)), [1, 2, 3]);
 });
 
 test("storage stays empty across restarts until recovered is persisted", async (context) => {
@@ -90,7 +90,7 @@ test("the history file is compacted at twice the history limit", async (context)
   await write(longest + 1); // This write waits for the compaction.
   assert.equal(lines(), HISTORY_LIMIT + 1);
   await store.close();
-  const numbers = numbersOf(await reopened(directory));
+  const numbers = revisionNumbers(await reopened(directory));
   assert.deepEqual([numbers.length, numbers.at(0), numbers.at(-1)], [HISTORY_LIMIT, HISTORY_LIMIT + 2, longest + 1]);
 });
 
@@ -105,14 +105,14 @@ test("a failed compaction loses nothing and does not block writes", async (conte
   assert.match((await lines.take()).msg, /put off: /);
   await store.close();
   assert.equal(readFileSync(join(directory, "history"), "utf8").split("\n").length - 2, longest + 1);
-  assert.equal(numbersOf(await reopened(directory)).at(-1), longest + 1);
+  assert.equal(revisionNumbers(await reopened(directory)).at(-1), longest + 1);
 });
 
 test("writes beyond the queue limit fail", async (context) => {
   const directory = temporaryDirectory(context);
   const { store } = await open(directory);
-  const answers = Array.from({ length: 3000 }, (_, epoch) => store.persist({ kind: "epoch", epoch: epoch + 1 }));
-  const refused = (await Promise.all(answers)).filter((error) => error !== undefined);
+  const results = Array.from({ length: 3000 }, (_, epoch) => store.persist({ kind: "epoch", epoch: epoch + 1 }));
+  const refused = (await Promise.all(results)).filter((error) => error !== undefined);
   assert.ok(refused.length > 0 && refused.every((error) => /the disk is too slow/.test(error)));
   await store.close();
 });
@@ -161,7 +161,7 @@ test("a partial record left by a failed write is truncated before the next one",
   appendFileSync(join(directory, "history"), '0123 {"half');
   await store.persist({ kind: "revision", revision: revision(2) });
   await store.close();
-  assert.deepEqual(numbersOf(await reopened(directory)), [1, 2]);
+  assert.deepEqual(revisionNumbers(await reopened(directory)), [1, 2]);
 });
 
 test("a second daemon on the same directory is refused with the pid of the first", async (context) => {

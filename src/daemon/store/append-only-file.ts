@@ -11,20 +11,20 @@ import { dirname } from "node:path";
 import { WRITE_IN_DOUBT } from "../../core/protocol/host-io.js";
 import { syncDirectory } from "./durable-file.js";
 
-export class AppendedFile {
+export class AppendOnlyFile {
   private constructor(
     private readonly file: FileHandle,
-    private goodBytes: number,
+    private validBytes: number,
   ) {}
 
   /** Opens or creates the file, truncates it to `validBytes`, and syncs it and its directory. */
-  static async open(path: string, goodBytes: number): Promise<AppendedFile> {
+  static async open(path: string, validBytes: number): Promise<AppendOnlyFile> {
     const file = await open(path, constants.O_RDWR | constants.O_CREAT | constants.O_APPEND, 0o600);
     try {
-      if ((await file.stat()).size > goodBytes) await file.truncate(goodBytes);
+      if ((await file.stat()).size > validBytes) await file.truncate(validBytes);
       await file.sync();
       await syncDirectory(dirname(path));
-      return new AppendedFile(file, goodBytes);
+      return new AppendOnlyFile(file, validBytes);
     } catch (error) {
       await file.close();
       throw error;
@@ -33,7 +33,7 @@ export class AppendedFile {
 
   /** Rejects if the bytes could not be synced. Calls must not overlap. */
   async append(bytes: Buffer): Promise<void> {
-    if ((await this.file.stat()).size !== this.goodBytes) await this.file.truncate(this.goodBytes);
+    if ((await this.file.stat()).size !== this.validBytes) await this.file.truncate(this.validBytes);
     try {
       await this.file.appendFile(bytes);
       await this.file.datasync();
@@ -41,12 +41,12 @@ export class AppendedFile {
       // After a failed sync the record is complete in the file, so a restart would load a write that was reported as
       // failed.
       await this.file
-        .truncate(this.goodBytes)
+        .truncate(this.validBytes)
         .then(() => this.file.datasync())
         .catch(() => Promise.reject(new Error(`${(error as Error).message}; ${WRITE_IN_DOUBT}`)));
       throw error;
     }
-    this.goodBytes += bytes.length;
+    this.validBytes += bytes.length;
   }
 
   async close(): Promise<void> {

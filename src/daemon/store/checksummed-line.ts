@@ -7,7 +7,7 @@
 import { createHash } from "node:crypto";
 
 const CHECKSUM_DIGITS = 16;
-const LINE_END = 0x0a;
+const NEWLINE = 0x0a;
 
 export function formatLine(record: object): string {
   const json = JSON.stringify(record);
@@ -21,7 +21,7 @@ export function parseLine(line: string): unknown {
   try {
     return JSON.parse(json);
   } catch {
-        return undefined;
+    return undefined;
   }
 }
 
@@ -29,7 +29,7 @@ export interface Line {
   /** Undefined if the line is corrupt. */
   readonly record: unknown;
   /** The offset of the line in the file. */
-  readonly at: number;
+  readonly offset: number;
   /** Includes the newline. */
   readonly bytes: Buffer;
 }
@@ -37,12 +37,16 @@ export interface Line {
 /** Returns all complete lines, valid or not. `tornBytes` counts the bytes after the last newline. */
 export function splitLines(content: Buffer): { readonly lines: readonly Line[]; readonly tornBytes: number } {
   const lines: Line[] = [];
-  let at = 0;
-  for (let end = content.indexOf(LINE_END); end >= 0; end = content.indexOf(LINE_END, at)) {
-    lines.push({ record: parseLine(content.toString("utf8", at, end)), at, bytes: content.subarray(at, end + 1) });
-    at = end + 1;
+  let offset = 0;
+  for (let end = content.indexOf(NEWLINE); end >= 0; end = content.indexOf(NEWLINE, offset)) {
+    lines.push({
+      record: parseLine(content.toString("utf8", offset, end)),
+      offset,
+      bytes: content.subarray(offset, end + 1),
+    });
+    offset = end + 1;
   }
-  return { lines, tornBytes: content.length - at };
+  return { lines, tornBytes: content.length - offset };
 }
 
 function checksum(json: string): string {

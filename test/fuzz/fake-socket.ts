@@ -1,7 +1,7 @@
 /** A socket that receives the fuzzer's bytes and discards everything written to it. */
 import { Duplex } from "node:stream";
 
-export class QuietSocket extends Duplex {
+export class FakeSocket extends Duplex {
   readonly remoteAddress = "198.18.0.9";
 
   override _read(): void {}
@@ -11,11 +11,11 @@ export class QuietSocket extends Duplex {
   }
 
   /** Emits the bytes in chunks that ignore frame boundaries, as TCP does. */
-  arrive(bytes: Buffer, cut: (length: number) => number): void {
-    for (let at = 0; at < bytes.length && !this.destroyed; ) {
-      const length = Math.max(1, Math.min(bytes.length - at, cut(bytes.length)));
-      this.emit("data", bytes.subarray(at, at + length));
-      at += length;
+  receive(bytes: Buffer, chunkLength: (length: number) => number): void {
+    for (let offset = 0; offset < bytes.length && !this.destroyed; ) {
+      const length = Math.max(1, Math.min(bytes.length - offset, chunkLength(bytes.length)));
+      this.emit("data", bytes.subarray(offset, offset + length));
+      offset += length;
     }
   }
 }
