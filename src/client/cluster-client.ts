@@ -54,8 +54,8 @@ export class ClusterClient {
     private readonly socket: Socket,
   ) {
     socket.on("data", (chunk: Buffer) => this.read(chunk));
-    socket.on("error", (error) => this.disconnect(`the connection to the daemon at ${path} broke: ${error.message}`));
-    socket.on("close", () => this.disconnect(`the daemon at ${path} closed the connection: is it stopping?`));
+    socket.on("error", (error) => this.disconnect(`lost the connection to the daemon at ${path}: ${error.message}`));
+    socket.on("close", () => this.disconnect(`the daemon at ${path} closed the connection; it may be shutting down`));
     this.send({ kind: "hello", ...PROTOCOL, user: userName(), proof: createProof(path) });
   }
 
@@ -85,7 +85,7 @@ export class ClusterClient {
     const response = this.sendAndWait((id) => ({ kind: "request", id, request }));
     if (timeoutMs === undefined) return response;
     const timer = setTimeout(
-      () => this.disconnect(`the daemon at ${this.path} did not answer within ${timeoutMs} ms`),
+      () => this.disconnect(`the daemon at ${this.path} did not respond within ${timeoutMs} ms`),
       timeoutMs,
     );
     return response.finally(() => clearTimeout(timer));
@@ -143,14 +143,15 @@ export class ClusterClient {
     try {
       for (let bytes = this.reader.next(); bytes && !this.closeError; bytes = this.reader.next()) this.receive(bytes);
     } catch (error) {
-      this.disconnect(`what answers at ${this.path} is no quorated: ${error instanceof Error ? error.message : error}`);
+      this.disconnect(`the server at ${this.path} is not quorated: ${error instanceof Error ? error.message : error}`);
     }
   }
 
   private receive(bytes: Buffer): void {
     const decoded = serverFrameCodec.decode(bytes);
     if (decoded.ok) this.dispatch(decoded.value);
-    else this.disconnect(`the daemon at ${this.path} sent what this version cannot read: ${decoded.reason}`);
+    else
+      this.disconnect(`the daemon at ${this.path} sent a message that this version cannot decode: ${decoded.reason}`);
   }
 
   private dispatch(message: ServerFrame): void {
@@ -163,7 +164,7 @@ export class ClusterClient {
         this.watches.get(message.id)?.offer(message.state);
         return;
       case "goodbye":
-        this.disconnect(`the daemon at ${this.path} ended the conversation: ${message.reason}`);
+        this.disconnect(`the daemon at ${this.path} closed the connection: ${message.reason}`);
     }
   }
 
@@ -238,17 +239,17 @@ function connectionError(path: string, error: unknown): NotConnected {
     case "ECONNREFUSED":
       return new NotConnected(
         path,
-        `no cluster daemon answers at ${path}: start it (crm cluster start), or name its socket in QUORATE_SOCKET`,
+        `cannot connect to quorated at ${path}: start it with \`crm cluster start\`, or set QUORATE_SOCKET to its socket`,
       );
     case "EACCES":
       return new NotConnected(
         path,
-        `${path} may not be opened by this user: be root or a member of the group haclient (or, to look only, of haclient-ro)`,
+        `permission denied for ${path}: run as root or as a member of the group haclient (haclient-ro for read-only access)`,
       );
     default:
       return new NotConnected(
         path,
-        `${path} cannot be opened: ${error instanceof Error ? error.message : error}; is QUORATE_SOCKET right?`,
+        `cannot open ${path}: ${error instanceof Error ? error.message : error}; check QUORATE_SOCKET`,
       );
   }
 }

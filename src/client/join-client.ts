@@ -58,7 +58,7 @@ async function findSourceAddress(address: string, port: number): Promise<string>
     await once(socket, "connect");
     return socket.address().address;
   } catch (error) {
-    throw new MemberUnreachable(`this machine has no way to ${address}: ${(error as Error).message}`);
+    throw new MemberUnreachable(`no route to ${address}: ${(error as Error).message}`);
   } finally {
     socket.close();
   }
@@ -73,7 +73,7 @@ function connectToMember(token: JoinToken, host: string, localAddress: string): 
   };
   return new Promise((resolve, reject) => {
     const socket = connect(options);
-    const timeout = setTimeout(() => socket.destroy(new Error("no answer")), CONNECT_TIMEOUT_MS);
+    const timeout = setTimeout(() => socket.destroy(new Error("connection timed out")), CONNECT_TIMEOUT_MS);
     socket.once("secureConnect", () => {
       clearTimeout(timeout);
       resolve(socket);
@@ -91,10 +91,10 @@ async function sendJoinRequest(socket: TLSSocket, joiningNode: JoiningNode): Pro
     socket.write(frame(joinFrameCodec.encode({ kind: "request", ...PROTOCOL, ...joiningNode })));
     const response = joinFrameCodec.decode(await readFirstFrame(socket, RESPONSE_LIMITS));
     if (!response.ok) throw new Error(response.reason);
-    if (response.value.kind === "request") throw new Error("it asks instead of answering");
+    if (response.value.kind === "request") throw new Error("unexpected request frame");
     return response.value;
   } catch (error) {
-    const message = `the member at ${socket.remoteAddress} gave no answer: ${(error as Error).message}`;
+    const message = `the member at ${socket.remoteAddress} did not respond: ${(error as Error).message}`;
     return { kind: "refused", code: "outcome-unknown", message };
   } finally {
     socket.destroy();

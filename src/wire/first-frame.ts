@@ -14,7 +14,7 @@ export function readFirstFrame(
 ): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const reader = new FrameReader(sizeBytes);
-    const timeout = setTimeout(() => reject(new Error("no answer in time")), withinMs);
+    const timeout = setTimeout(() => reject(new Error("timed out")), withinMs);
     stream.on("data", (chunk: Buffer) => {
       try {
         reader.push(chunk);

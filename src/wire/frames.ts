@@ -16,7 +16,12 @@ export interface ProtocolVersion {
 export function checkProtocolVersion(peer: ProtocolVersion): string | undefined {
   const isCompatible = peer.major === PROTOCOL.major && Math.abs(peer.minor - PROTOCOL.minor) <= 1;
   if (isCompatible) return undefined;
-  return `protocol ${peer.major}.${peer.minor} cannot talk with ${PROTOCOL.major}.${PROTOCOL.minor}: upgrade one minor version at a time`;
+  const mismatch = `protocol ${formatProtocol(peer)} is incompatible with ${formatProtocol(PROTOCOL)}`;
+  return `${mismatch}: upgrade one minor version at a time`;
+}
+
+function formatProtocol({ major, minor }: ProtocolVersion): string {
+  return `${major}.${minor}`;
 }
 
 export interface PeerHello extends ProtocolVersion {

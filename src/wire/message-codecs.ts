@@ -18,7 +18,7 @@ protobuf.Reader.discardUnknown = false;
 
 export type Decoded<T> =
   | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly code: "not-protobuf" | "not-acceptable"; readonly reason: string };
+  | { readonly ok: false; readonly code: "not-protobuf" | "invalid"; readonly reason: string };
 
 export interface MessageCodec<T> {
   readonly encode: (value: T) => Uint8Array;
@@ -63,7 +63,7 @@ function validate<T>(codec: Codec<T>, message: object): Decoded<T> {
   try {
     return { ok: true, value: codec.fromWire(message) };
   } catch (error) {
-    if (error instanceof DecodeError) return { ok: false, code: "not-acceptable", reason: error.message };
+    if (error instanceof DecodeError) return { ok: false, code: "invalid", reason: error.message };
     throw error;
   }
 }

@@ -53,7 +53,7 @@ test("every object has a series, and quorate_up is 0 once the daemon is gone", a
   const errorOutput = once(child.stderr, "data");
   const without = (await read("/metrics")).split("\n").filter((line) => line !== "" && !line.startsWith("#"));
   assert.deepEqual(without, ["quorate_up 0"]);
-  assert.match(String((await errorOutput)[0]), /^quorate-metrics: no cluster daemon answers at /);
+  assert.match(String((await errorOutput)[0]), /^quorate-metrics: cannot connect to quorated at /);
   child.kill("SIGTERM");
   assert.deepEqual(await once(child, "close"), [0, null]);
 });

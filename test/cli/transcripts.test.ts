@@ -423,7 +423,7 @@ test("status reports an unreachable daemon", async () => {
   assert.equal(result.exitCode, 102);
   assert.match(
     result.stderr,
-    /^ERROR: status: Connection to cluster failed: no cluster daemon answers at \/nonexistent\.sock/,
+    /^ERROR: status: Connection to cluster failed: cannot connect to quorated at \/nonexistent\.sock/,
   );
   const verdict = await runTool("crm_mon", ["-s"], "/nonexistent.sock");
   assert.equal(verdict.exitCode, 2);

@@ -43,12 +43,12 @@ export async function readStateFile(path: string): Promise<{ readonly content?: 
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "ENOENT") return {};
     if (code !== "EISDIR") {
-      const hint = "make it readable; or move it away, and the node is given what was in it by the others";
+      const hint = "fix its permissions, or move it away so that the node fetches the data from its peers";
       throw new StateDirectoryError(`cannot read ${path} (${message}): ${hint}`);
     }
     const corruptPath = `${path}.${Date.now()}.corrupt`;
     await rename(path, corruptPath);
-    return { damage: `${path} was a directory, kept as ${corruptPath}` };
+    return { damage: `${path} was a directory and has been renamed to ${corruptPath}` };
   }
 }
 

@@ -69,7 +69,7 @@ export class HistoryFile {
     const revisions = entries.flatMap(({ revision }) => revision ?? []);
     const damage = [
       ...(replaced ? [replaced] : []),
-      ...(content && !hasHeader ? [`${path} does not begin as it was written`] : []),
+      ...(content && !hasHeader ? [`${path} has no valid header`] : []),
       ...entries.filter(({ revision }) => !revision).map(({ line }) => `${path} is damaged at byte ${line.offset}`),
     ];
     const valid = entries.flatMap(({ line, revision }) =>

@@ -130,7 +130,7 @@ async function readEntries(
   if (corruptOffsets.length > 0) {
     logger.error(
       { file: path, offsets: corruptOffsets },
-      `${path}: ${corruptOffsets.length} damaged lines, the first at byte ${corruptOffsets[0]}`,
+      `${path}: skipped ${corruptOffsets.length} damaged line(s), the first at byte ${corruptOffsets[0]}`,
     );
   }
   return { entries, validBytes: offset };

@@ -21,7 +21,7 @@ type Holder = z.infer<typeof holderSchema>;
 
 export class StateDirectoryInUse extends Error {
   constructor(directory: string, pid: number) {
-    super(`${directory} is in use by process ${pid}: another quorated of this node is running; stop it first`);
+    super(`${directory} is in use by process ${pid}: another quorated is running on this node; stop it first`);
     this.name = "StateDirectoryInUse";
   }
 }
@@ -46,7 +46,7 @@ export async function lockStateDirectory(directory: string, holderPid = process.
     if (pid !== undefined) throw new StateDirectoryInUse(directory, pid);
     await removeStaleLock(path, holder);
   }
-  throw new Error(`${path} changes all the time: are several daemons being started at once?`);
+  throw new Error(`${path} keeps changing: check that only one quorated is being started`);
 }
 
 /** Returns the pid of the running daemon that holds the lock, if any. */
@@ -62,7 +62,7 @@ async function readLock(path: string): Promise<string | undefined> {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "ENOENT") return undefined;
-    const hint = "it says whether another quorated uses this directory; see that none does, and remove it";
+    const hint = "check that no quorated is running, then remove it";
     throw new StateDirectoryError(`cannot read ${path} (${message}): ${hint}`);
   }
 }

@@ -16,8 +16,9 @@ export interface StateOwner {
 export function checkOwner(path: string, owner: StateOwner, record: Partial<StateOwner>): void {
   if (record.cluster === owner.cluster && record.node === owner.node) return;
   throw new StateDirectoryError(
-    `${path} is of node ${record.node} in cluster ${record.cluster}, and this is ${owner.node} in ${owner.cluster}: ` +
-      `if it was copied, move the directory away (the node is given everything by the others); if this one was renamed, ` +
-      `give it back its name`,
+    `${path} belongs to node ${record.node} in cluster ${record.cluster}, ` +
+      `but this is node ${owner.node} in cluster ${owner.cluster}. ` +
+      "If the state directory was copied, move it away; the node will fetch its state from its peers. " +
+      "If the node or cluster was renamed, restore the old name in quorate.yaml",
   );
 }

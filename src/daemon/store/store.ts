@@ -142,7 +142,7 @@ export class Store {
   persist(record: DiskRecord): Promise<string | undefined> {
     if (record.kind === "journal") return this.tryWrite([record]);
     if (this.queue.length >= MAX_QUEUED_WRITES) {
-      return Promise.resolve(`the disk is too slow: ${MAX_QUEUED_WRITES} writes are waiting for it`);
+      return Promise.resolve(`the disk is too slow: ${MAX_QUEUED_WRITES} writes are queued`);
     }
     return new Promise((done) => {
       this.queue.push({ record, done });
@@ -230,7 +230,10 @@ export class Store {
   }
 
   private readonly logMaintenanceFailure = (error: Error): void => {
-    this.logger.warn({ error: error.message }, `tidying up the state directory is put off: ${error.message}`);
+    this.logger.warn(
+      { error: error.message },
+      `maintenance of the state directory failed and will be retried: ${error.message}`,
+    );
   };
 }
 
@@ -251,14 +254,16 @@ function assessStorage(
   const isNew = isAllMissing || (recorded?.epoch === 0 && recorded.storageHealth === "empty");
   const newest = newestVersion(history.revisions.map(({ version }) => version));
   const reportMissing = (name: string, { missing }: { readonly missing: boolean }) =>
-    missing && !isNew ? [`${join(directory, name)} is gone`] : [];
+    missing && !isNew ? [`${join(directory, name)} is missing`] : [];
   const losses = [
     ...reportMissing("epoch", epoch),
     ...(epoch.damage ? [epoch.damage] : []),
     ...reportMissing("history", history),
     ...history.damage,
     ...(recorded?.newest && endsBefore(newest, recorded.newest)
-      ? [`${join(directory, "history")} ends before revision ${formatVersion(recorded.newest)}, which it had`]
+      ? [
+          `${join(directory, "history")} ends before revision ${formatVersion(recorded.newest)}, which was stored earlier`,
+        ]
       : []),
   ];
   const lost = losses.length > 0 || (epoch.record && !recorded);

@@ -180,7 +180,7 @@ test("a subscription finishes on close, and throws NotConnected when the daemon 
   await left.next();
   const response = two.request({ kind: "restart", resource: "a" });
   server.close();
-  await assert.rejects(response, /ended the conversation: the daemon is shutting down/);
+  await assert.rejects(response, /closed the connection: the daemon is shutting down/);
   await assert.rejects(Promise.resolve(left.next()), NotConnected);
   await assert.rejects(two.request({ kind: "get-state" }), NotConnected);
 });
@@ -230,7 +230,7 @@ test("an invalid frame closes only that connection, with a reason", async (conte
     [frame(Buffer.alloc(0)), /invalid frame: unknown kind/],
     [Buffer.from([0xff, 0xff, 0xff, 0xff]), /a frame of 4294967295 bytes is over the limit/],
     [frame(clientFrameCodec.encode({ kind: "watch", id: 1 })), /expected a hello as the first frame/],
-    [old, /cannot talk with/],
+    [old, /is incompatible with/],
     [Buffer.concat([hello, frame(Buffer.from([0x12, 0x02, 0x12, 0x00]))]), /invalid frame: request.request/],
   ];
   for (const [bytes, reason] of cases) {
@@ -301,7 +301,7 @@ test("the error for a missing daemon says how to start it", async (context) => {
   await assert.rejects(ClusterClient.open({ socket: missing }), (error) => {
     assert.ok(error instanceof NotConnected);
     assert.equal(error.code, "not-connected");
-    assert.match(error.message, /no cluster daemon answers at .*none.sock: start it/);
+    assert.match(error.message, /cannot connect to quorated at .*none.sock: start it/);
     return true;
   });
   await assert.rejects(ClusterClient.open({ socket: run }), NotConnected);
@@ -316,7 +316,7 @@ test("another program on the socket is detected", async (context) => {
   });
   await new Promise<void>((resolve) => other.listen(path, resolve));
   const requester = await client(context, path);
-  await assert.rejects(requester.request({ kind: "get-state" }), /is no quorated/);
+  await assert.rejects(requester.request({ kind: "get-state" }), /is not quorated/);
   for (const socket of sockets) socket.destroy();
   other.close();
 });

@@ -91,32 +91,32 @@ const viewId = { epoch: 3, node: "lb1", incarnation: 1 };
 
 test("invalid messages are rejected with the path of the field", () => {
   const cases: readonly [string, Uint8Array, string][] = [
-    ["an empty message", new Uint8Array(), "not-acceptable: unknown kind"],
-    ["a kind added in a later version", Buffer.from([0xfa, 0x3e, 0x00]), "not-acceptable: unknown kind"],
-    ["a missing view", encodeUnchecked({ refuse: { promised: 4 } }), "not-acceptable: refuse.view: expected a message"],
+    ["an empty message", new Uint8Array(), "invalid: unknown kind"],
+    ["a kind added in a later version", Buffer.from([0xfa, 0x3e, 0x00]), "invalid: unknown kind"],
+    ["a missing view", encodeUnchecked({ refuse: { promised: 4 } }), "invalid: refuse.view: expected a message"],
     [
       "a view without a node",
       encodeUnchecked({ refuse: { view: { epoch: 1 }, promised: 4 } }),
-      "not-acceptable: refuse.view.node: expected a name",
+      "invalid: refuse.view.node: expected a name",
     ],
     [
       "a negative, fractional epoch",
       encodeUnchecked({ refuse: { view: { epoch: -1.5, node: "lb1", incarnation: 1 } } }),
-      "not-acceptable: refuse.view.epoch: expected a non-negative integer",
+      "invalid: refuse.view.epoch: expected a non-negative integer",
     ],
     [
       "an unknown enum value",
       encodeUnchecked({
         executedFence: { view: viewId, correlationId: 1, result: { kind: 77 as quorate.AgentOutcome } },
       }),
-      "not-acceptable: executedFence.result.kind: expected one of exited, timed-out, not-run",
+      "invalid: executedFence.result.kind: expected one of exited, timed-out, not-run",
     ],
     [
       "a key that would reach an object's prototype",
       encodeUnchecked({
         changeStatus: { view: viewId, changes: [{ attributes: { set: [{ name: "__proto__", value: "x" }] } }] },
       }),
-      "not-acceptable: changeStatus.changes.attributes.set: __proto__ cannot be a name",
+      "invalid: changeStatus.changes.attributes.set: __proto__ cannot be a name",
     ],
   ];
   for (const [label, bytes, expected] of cases) assert.equal(decodeError(bytes), expected, label);
@@ -140,5 +140,5 @@ test("only versions within one minor of ours are compatible", () => {
   assert.equal(checkProtocolVersion({ major, minor }), undefined);
   assert.equal(checkProtocolVersion({ major, minor: minor + 1 }), undefined);
   assert.match(checkProtocolVersion({ major, minor: minor + 2 }) ?? "", /upgrade one minor version at a time/);
-  assert.match(checkProtocolVersion({ major: major + 1, minor }) ?? "", /cannot talk/);
+  assert.match(checkProtocolVersion({ major: major + 1, minor }) ?? "", /is incompatible with/);
 });

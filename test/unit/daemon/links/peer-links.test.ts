@@ -235,7 +235,7 @@ test("invalid hellos are refused with a reason", async () => {
   const lb2 = await node(settings("lb2", port));
   const cases: readonly [Partial<PeerHello>, RegExp][] = [
     [{ minor: PROTOCOL.minor + 2 }, /upgrade one minor version at a time/],
-    [{ major: PROTOCOL.major + 1 }, /cannot talk/],
+    [{ major: PROTOCOL.major + 1 }, /is incompatible with/],
     [{ cluster: "mail" }, /cluster name mismatch: expected web/],
     [{ node: "lb7" }, /lb7 is not in the node list/],
   ];

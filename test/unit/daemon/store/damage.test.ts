@@ -53,10 +53,10 @@ interface DamageTarget {
 }
 
 const DAMAGES: Readonly<Record<string, (place: DamageTarget) => void>> = {
-  "torn at its end": ({ path }) => truncateSync(path, readFileSync(path).length - 9),
+  "end truncated": ({ path }) => truncateSync(path, readFileSync(path).length - 9),
   "a bit flipped": ({ path }) => flip(path, 0.495),
-  "a bit flipped at its end": ({ path }) => flip(path, 0.999),
-  "truncated to nothing": ({ path }) => truncateSync(path, 0),
+  "a bit flipped near the end": ({ path }) => flip(path, 0.999),
+  emptied: ({ path }) => truncateSync(path, 0),
   missing: ({ path }) => rmSync(path),
   "a directory in its place": ({ path }) => {
     rmSync(path);
@@ -67,8 +67,8 @@ const DAMAGES: Readonly<Record<string, (place: DamageTarget) => void>> = {
     symlinkSync(path, path); // A symlink loop is unreadable even for root.
   },
   "an older copy": ({ path, older }) => cpSync(older, path),
-  "of another node": ({ path, foreign }) => cpSync(foreign, path),
-  "something else": ({ path }) => writeFileSync(path, "no\nfile of ours\u0000\n\n"),
+  "from another node": ({ path, foreign }) => cpSync(foreign, path),
+  "foreign content": ({ path }) => writeFileSync(path, "no\nfile of ours\u0000\n\n"),
 };
 
 function flip(path: string, fraction: number): void {
@@ -81,41 +81,41 @@ function flip(path: string, fraction: number): void {
 /** `HEALTH EPOCH REVISIONS: DAMAGE`, or `refused: ERROR`. */
 const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   epoch: {
-    "torn at its end": "damaged 12 1.1 10.1: epoch is damaged",
+    "end truncated": "damaged 12 1.1 10.1: epoch is damaged",
     "a bit flipped": "damaged 10 1.1 10.1: epoch is damaged",
-    "a bit flipped at its end": "damaged 12 1.1 10.1: epoch is damaged",
-    "truncated to nothing": "damaged 10 1.1 10.1: epoch is damaged",
-    missing: "damaged 10 1.1 10.1: epoch is gone",
+    "a bit flipped near the end": "damaged 12 1.1 10.1: epoch is damaged",
+    emptied: "damaged 10 1.1 10.1: epoch is damaged",
+    missing: "damaged 10 1.1 10.1: epoch is missing",
     "a directory in its place": "damaged 10 1.1 10.1: epoch was a directory",
     unreadable: "refused: cannot read epoch",
     // Looks like a power failure between a revision and the update of the epoch file. The history supplies the epoch.
     "an older copy": "intact 10 1.1 10.1:",
-    "of another node": "refused: epoch is of node lb2",
-    "something else": "damaged 10 1.1 10.1: epoch is damaged",
+    "from another node": "refused: epoch belongs to node lb2",
+    "foreign content": "damaged 10 1.1 10.1: epoch is damaged",
   },
   history: {
-    "torn at its end": "damaged 12 1.1: history ends before revision 10.1, which it had",
+    "end truncated": "damaged 12 1.1: history ends before revision 10.1, which was stored earlier",
     "a bit flipped": "damaged 12 10.1: history is damaged at byte",
-    "a bit flipped at its end": "damaged 12 1.1: history is damaged at byte",
-    "truncated to nothing": "damaged 12 : history does not begin as it was written",
-    missing: "damaged 12 : history is gone",
+    "a bit flipped near the end": "damaged 12 1.1: history is damaged at byte",
+    emptied: "damaged 12 : history has no valid header",
+    missing: "damaged 12 : history is missing",
     "a directory in its place": "damaged 12 : history was a directory",
     unreadable: "refused: cannot read history",
-    "an older copy": "damaged 12 1.1: history ends before revision 10.1, which it had",
-    "of another node": "refused: history is of node lb2",
-    "something else": "damaged 12 : history does not begin as it was written",
+    "an older copy": "damaged 12 1.1: history ends before revision 10.1, which was stored earlier",
+    "from another node": "refused: history belongs to node lb2",
+    "foreign content": "damaged 12 : history has no valid header",
   },
   incarnation: {
-    "torn at its end": "intact 12 1.1 10.1: incarnation is damaged",
+    "end truncated": "intact 12 1.1 10.1: incarnation is damaged",
     "a bit flipped": "intact 12 1.1 10.1: incarnation is damaged",
-    "a bit flipped at its end": "intact 12 1.1 10.1: incarnation is damaged",
-    "truncated to nothing": "intact 12 1.1 10.1: incarnation is damaged",
-    missing: "intact 12 1.1 10.1: incarnation is gone",
+    "a bit flipped near the end": "intact 12 1.1 10.1: incarnation is damaged",
+    emptied: "intact 12 1.1 10.1: incarnation is damaged",
+    missing: "intact 12 1.1 10.1: incarnation is missing",
     "a directory in its place": "intact 12 1.1 10.1: incarnation was a directory",
     unreadable: "refused: cannot read incarnation",
     "an older copy": "intact 12 1.1 10.1:",
-    "of another node": "refused: incarnation is of node lb2",
-    "something else": "intact 12 1.1 10.1: incarnation is damaged",
+    "from another node": "refused: incarnation belongs to node lb2",
+    "foreign content": "intact 12 1.1 10.1: incarnation is damaged",
   },
 };
 
@@ -159,7 +159,7 @@ async function assertStaysDamaged(directory: string, damage: string): Promise<vo
   await again.close();
   assert.match(await describeLoad(directory), /^intact/);
   const kept = readdirSync(directory).filter((name) => name.endsWith(".corrupt"));
-  const nothingToKeep = ["missing", "an older copy", "torn at its end"].includes(damage);
+  const nothingToKeep = ["missing", "an older copy", "end truncated"].includes(damage);
   assert.ok(kept.length === 1 || nothingToKeep, `${damage}: ${kept.join(" ")}`);
 }
 
@@ -171,7 +171,7 @@ test("a directory with only the incarnation file is damaged", async (context) =>
   const directory = temporaryDirectory(context);
   await writeState(directory, temporaryDirectory(context));
   for (const file of ["epoch", "history"]) rmSync(join(directory, file));
-  assert.equal(await describeLoad(directory), "damaged 0 : epoch is gone; history is gone");
+  assert.equal(await describeLoad(directory), "damaged 0 : epoch is missing; history is missing");
 });
 
 for (const addition of [{ futureField: "x" }, { featureLevel: 1000 }]) {

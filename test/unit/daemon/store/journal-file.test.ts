@@ -82,7 +82,7 @@ test("a corrupt line is skipped, and its offset is logged", async (context) => {
   await again.file.close();
   assert.deepEqual(again.entries, [entry(1), entry(3)]);
   const { msg } = await again.lines.take();
-  assert.match(msg, new RegExp(`1 damaged lines, the first at byte ${first.length + 1}$`));
+  assert.match(msg, new RegExp(`1 damaged line\\(s\\), the first at byte ${first.length + 1}$`));
 });
 
 test("a failed append rejects and leaves the file intact", async (context) => {

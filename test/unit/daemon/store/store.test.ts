@@ -102,7 +102,7 @@ test("a failed compaction loses nothing and does not block writes", async (conte
   for (let number = 1; number <= longest + 1; number++) {
     assert.equal(await store.persist({ kind: "revision", revision: revision(number) }), undefined);
   }
-  assert.match((await lines.take()).msg, /put off: /);
+  assert.match((await lines.take()).msg, /will be retried: /);
   await store.close();
   assert.equal(readFileSync(join(directory, "history"), "utf8").split("\n").length - 2, longest + 1);
   assert.equal(revisionNumbers(await reopened(directory)).at(-1), longest + 1);
@@ -197,5 +197,5 @@ test("stale and unparsable locks are replaced", async (context) => {
 test("an unreadable lock prevents the start", async (context) => {
   const directory = temporaryDirectory(context);
   mkdirSync(join(directory, "lock"));
-  await assert.rejects(open(directory), /cannot read .*lock .*see that none does, and remove it/);
+  await assert.rejects(open(directory), /cannot read .*lock .*check that no quorated is running, then remove it/);
 });

@@ -157,7 +157,7 @@ const garbage: readonly [string, Buffer, RegExp][] = [
   [
     "another version",
     frame(witnessFrameCodec.encode({ kind: "hello", major: PROTOCOL.major + 1, minor: 0 })),
-    /cannot talk with/,
+    /is incompatible with/,
   ],
 ];
 for (const [name, bytes, why] of garbage) {
