@@ -25,7 +25,7 @@ export class CommandRunner {
 
   /** Pass `folder` to continue in the directory of a runner that was killed. */
   static async start(socket: string, folder?: string): Promise<CommandRunner> {
-    folder ??= await mkdtemp(join(tmpdir(), "quorate-typist-"));
+    folder ??= await mkdtemp(join(tmpdir(), "quorate-runner-"));
     const programs = { PATH: `${join(folder, "bin")}:${process.env.PATH}`, VISUAL: "true" };
     const env = { ...process.env, ...programs, QUORATE_SOCKET: socket, HOME: folder, TZ: "UTC", NO_COLOR: "1" };
     const child = fork(PROCESS, [], { cwd: folder, env, stdio: ["ignore", "pipe", "pipe", "ipc"], execArgv: [] });

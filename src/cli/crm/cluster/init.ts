@@ -32,7 +32,7 @@ import { type ProgressLog, runSteps, type SetupStep } from "./steps.js";
 import { createToken } from "./token.js";
 import { addWitness } from "./witness.js";
 
-/** Enough for a cluster of three. */
+/** The first token admits enough machines for a three-node cluster. */
 const TOKEN_USES = 2;
 const DEFAULT_NAME = "hacluster";
 export const STAGE_ADVICE = "run the command without a stage: it performs all steps and resumes after an interruption";
@@ -40,7 +40,7 @@ const ADD_WITNESS_COMMAND = "crm cluster init qdevice --qnetd-hostname HOST";
 const JOIN_ADVICE = "run `crm cluster join TOKEN` on each of the other machines";
 
 /** Options of crmsh that are not supported, each with an alternative. */
-const UNSUPPORTED_OPTIONS: Readonly<Record<string, readonly [flags: string, instead: string]>> = {
+const UNSUPPORTED_OPTIONS: Readonly<Record<string, readonly [flags: string, alternative: string]>> = {
   nodes: ["-N, --nodes <node...>", JOIN_ADVICE],
   multicast: ["-U, --multicast", "Quorate always uses unicast"],
   multiHeartbeats: ["-M, --multi-heartbeats", "specify one interface per link: -i eth0 -i eth1"],

@@ -61,9 +61,9 @@ export function refuseOtherWatchdog(existing: QuorateConfig | undefined, device:
 
 /** The step that writes quorate.yaml. `text` is called only when the step runs. */
 export function configStep(text: () => string): SetupStep {
-  const what = `write the node configuration to ${configFile}`;
+  const description = `write the node configuration to ${configFile}`;
   return {
-    description: what,
+    description,
     isDone: () => existsSync(configFile),
     run: async () => createAtomically(configFile, text(), 0o644),
   };

@@ -42,12 +42,12 @@ async function runOnNodes({ args, session }: Invocation): Promise<number> {
   const [line = "", ...nodeNames] = args;
   const { self, includesSelf, others } = await resolveTargetNodes(session, nodeNames);
   const all = [
-    ...(includesSelf ? [{ node: self, ran: runProcess("/bin/sh", ["-c", line]) }] : []),
-    ...others.map((other) => ({ node: other.node, ran: runOnNode(other, line) })),
+    ...(includesSelf ? [{ node: self, result: runProcess("/bin/sh", ["-c", line]) }] : []),
+    ...others.map((other) => ({ node: other.node, result: runOnNode(other, line) })),
   ];
   let exitCode: number = ExitCode.ok;
-  for (const { node, ran } of all) {
-    const { code, stdout, stderr } = await ran;
+  for (const { node, result } of all) {
+    const { code, stdout, stderr } = await result;
     session.info(`[${node}]${code === 0 ? "" : `: exit code ${code}`}`);
     session.print(splitLines(stdout.toString()));
     for (const errorLine of splitLines(stderr)) session.terminal.printError(errorLine);
@@ -68,8 +68,8 @@ async function copy({ args, session }: Invocation): Promise<number> {
   const line = `d=$(mktemp -d ${shellQuote(`${file}.XXXXXX`)}) && trap 'rm -rf "$d"' EXIT && cd "$d" && ${install}`;
   const { others } = await resolveTargetNodes(session, nodeNames);
   return forEachNode(session, others, async (other) => {
-    const ran = await runOnNode(other, line, content);
-    if (ran.code !== 0) throw remoteError(other, ran);
+    const result = await runOnNode(other, line, content);
+    if (result.code !== 0) throw remoteError(other, result);
     session.info(`copied ${file} to ${other.node}`);
     return true;
   });
@@ -93,11 +93,11 @@ async function diff({ args, session, options }: Invocation): Promise<number> {
   const content = read(file);
   const { self, others } = await resolveTargetNodes(session, nodeNames);
   return forEachNode(session, others, async (other) => {
-    const ran = await runOnNode(other, `cat ${shellQuote(file)}`);
-    if (ran.code !== 0) throw remoteError(other, ran);
-    const same = ran.stdout.equals(content);
+    const result = await runOnNode(other, `cat ${shellQuote(file)}`);
+    if (result.code !== 0) throw remoteError(other, result);
+    const same = result.stdout.equals(content);
     if (same || options.checksum === true) session.print([`${other.node}: ${same ? "identical" : "DIFFERENT"}`]);
-    else session.print(await unifiedDiff(file, [self, other.node], ran.stdout));
+    else session.print(await unifiedDiff(file, [self, other.node], result.stdout));
     return same;
   });
 }

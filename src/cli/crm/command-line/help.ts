@@ -7,7 +7,7 @@ import { loadLevel, SUPPORTED_LEVELS } from "./levels.js";
 import { commandHelp, findHelpTopic, globalHelp } from "./parser.js";
 import { unsupportedCommandError } from "./unsupported.js";
 
-const SHELL_HELP: readonly (readonly [typed: string, does: string])[] = [
+const SHELL_HELP: readonly (readonly [synopsis: string, description: string])[] = [
   ["LEVEL", "Enter a level."],
   ["up, .., cd [../LEVEL]", "Leave the level, or change to another."],
   ["ls", "List the commands of the current level."],

@@ -42,8 +42,8 @@ export function planRemoval(ids: readonly string[], state: ClusterState, force: 
     notes: [
       ...emptied.map((id) => `also deleted ${id}, which became empty`),
       ...referring.map(
-        (what) =>
-          `also ${remaining.includes(what.split(" ").at(-1) ?? "") ? "changed" : "deleted"} ${what}, which referred to it`,
+        (referrer) =>
+          `also ${remaining.includes(referrer.split(" ").at(-1) ?? "") ? "changed" : "deleted"} ${referrer}, which referred to it`,
       ),
     ],
     stopped: primitives.flatMap(({ id }) => (remaining.includes(id) ? [] : [id])),
@@ -99,8 +99,8 @@ export async function rename(call: Invocation): Promise<number> {
 
 export async function erase(call: Invocation): Promise<number> {
   const { args, session } = call;
-  const [what] = args;
-  if (what !== undefined && what !== "nodes") throw usageError(`expected: erase [nodes], not '${what}'`);
+  const [scope] = args;
+  if (scope !== undefined && scope !== "nodes") throw usageError(`expected: erase [nodes], not '${scope}'`);
   const question = "Do you want to delete all resources, constraints and options";
   if (!(await session.confirm(question))) {
     session.info("nothing was changed");
@@ -108,5 +108,5 @@ export async function erase(call: Invocation): Promise<number> {
   }
   const state = await session.pendingChanges.state();
   const { nodes } = state.revision.configuration;
-  return validateAndStage(call, state, { ...EMPTY_CONFIGURATION, nodes: what === "nodes" ? {} : nodes }, true);
+  return validateAndStage(call, state, { ...EMPTY_CONFIGURATION, nodes: scope === "nodes" ? {} : nodes }, true);
 }

@@ -9,7 +9,7 @@ import { OBSCURED } from "../../../core/cib/passwords.js";
 import type { Revision } from "../../../core/cib/revision.js";
 import type { NodeName } from "../../../core/model/names.js";
 
-/** Unlike the public projection, this keeps agent output, without which a failure can hardly be diagnosed. */
+/** Unlike the public projection, this keeps agent output, which is needed to diagnose failures. */
 export function reportProjection(revisions: readonly Revision[], nodes: readonly NodeName[]): Projection {
   const shown = new Set([
     ...nodes,

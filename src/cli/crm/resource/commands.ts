@@ -159,14 +159,14 @@ async function scores({ session }: Invocation): Promise<number> {
 
 async function status({ args, session }: Invocation): Promise<number> {
   const state = await session.state();
-  const picture = takePicture(state, Date.now());
+  const model = takePicture(state, Date.now());
   if (args.length === 0) {
     const print = session.options.colour ? colouredText : plainText;
-    session.print(resourceLines(picture, { ...DEFAULT_DISPLAY, inactive: true }).map(print));
+    session.print(resourceLines(model, { ...DEFAULT_DISPLAY, inactive: true }).map(print));
     return ExitCode.ok;
   }
   for (const id of args.map((word) => requireResource(state, word))) {
-    const resource = findResource(picture.view.resources, id);
+    const resource = findResource(model.view.resources, id);
     if (resource) session.print(locationLines(id, resource));
   }
   return ExitCode.ok;

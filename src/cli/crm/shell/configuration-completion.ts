@@ -35,10 +35,10 @@ export async function configurationCandidates(
   return COMPLETERS[command]?.({ words, word, names }) ?? [];
 }
 
-const COMPLETERS: Readonly<Record<string, (begun: PartialStatement) => Candidates>> = {
+const COMPLETERS: Readonly<Record<string, (statement: PartialStatement) => Candidates>> = {
   primitive,
   rsc_template: primitive,
-  group: (begun) => (begun.words.length === 0 ? [] : withOptions(begun, resources(begun.names), RESOURCE_META)),
+  group: (statement) => (statement.words.length === 0 ? [] : withOptions(statement, resources(statement.names), RESOURCE_META)),
   clone,
   ms: clone,
   modgroup: ({ words, names }) =>
@@ -109,13 +109,13 @@ async function primitive({ words, word, names }: PartialStatement): Promise<read
  * Completes one component at a time: class, provider, then type. Types of ocf:heartbeat are also offered without a
  * prefix.
  */
-export function agentNames(all: readonly string[], begun: string): readonly string[] {
+export function agentNames(all: readonly string[], prefix: string): readonly string[] {
   const short = all.flatMap((name) => /^ocf:heartbeat:(.*)/.exec(name)?.[1] ?? []);
   const staged = ["systemd:", "lsb:", "service:", ...all].map((name) => {
-    const colon = name.indexOf(":", begun.length);
-    return name.startsWith(begun) && colon >= 0 ? name.slice(0, colon + 1) : name;
+    const colon = name.indexOf(":", prefix.length);
+    return name.startsWith(prefix) && colon >= 0 ? name.slice(0, colon + 1) : name;
   });
-  return [...staged, ...(begun.includes(":") ? [] : short)];
+  return [...staged, ...(prefix.includes(":") ? [] : short)];
 }
 
 function parameters(agent: string, metadata: AgentMetadata | undefined): readonly OptionSpec[] {
@@ -148,10 +148,10 @@ function operation([name = "", ...given]: readonly string[], word: string, metad
   return pairs([interval, ...options], given, word);
 }
 
-function clone(begun: PartialStatement): readonly string[] {
-  const { words, names } = begun;
+function clone(statement: PartialStatement): readonly string[] {
+  const { words, names } = statement;
   if (words.length < 2) return [[], resources(names)][words.length] ?? [];
-  return withOptions(begun, [], [...CLONE_META, ...RESOURCE_META]);
+  return withOptions(statement, [], [...CLONE_META, ...RESOURCE_META]);
 }
 
 function withOptions({ words, word }: PartialStatement, members: readonly string[], options: readonly OptionSpec[]) {

@@ -32,14 +32,14 @@ export interface ShellMode {
 /** Runs the commands of a file or a pipe. Returns the exit code of the process. */
 export async function runScript(shellOptions: ShellOptions): Promise<number> {
   const { options, file } = shellOptions;
-  const manner: ShellMode = {
+  const mode: ShellMode = {
     stopsAtErrors: !options.force,
     isScript: true,
     prompt: async () => "",
     uncommitted: async () => (options.no ? "drop" : "commit"),
   };
   const session = new Session(processTerminal(), effectiveOptions(options));
-  return new Shell(fileInput(file ?? "-"), manner, session, shellOptions).run();
+  return new Shell(fileInput(file ?? "-"), mode, session, shellOptions).run();
 }
 
 export class Shell {
