@@ -100,7 +100,7 @@ test("control characters and oversized lines get a short error", async () => {
 
 test("a destructive command asks for confirmation and can be declined", async () => {
   for (const [answer, said] of [
-    ["n", "nothing was done"],
+    ["n", "cancelled; nothing was changed"],
     ["y", "INFO: "],
   ]) {
     const terminal = new PseudoTerminal(`${process.execPath} ${launcher} node fence lb2`, {

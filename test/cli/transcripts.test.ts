@@ -124,7 +124,7 @@ $ crm -F node fence lb2
 ! INFO: lb2 will be fenced
 > {"kind":"fence","node":"lb2"}
 $ crm -n node fence lb2
-! INFO: nothing was done
+! INFO: cancelled; nothing was changed
 exit 1
 `);
 });

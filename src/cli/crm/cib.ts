@@ -17,7 +17,7 @@ import { readConfiguration } from "./configure/reader.js";
 
 export const CIB: Commands = {
   new: {
-    arguments: "<name> [how...]",
+    arguments: "<name> [keywords...]",
     summary: "Create a shadow CIB from the live configuration. Syntax: NAME [empty] [withstatus] [force]",
     run: create,
   },

@@ -27,7 +27,7 @@ export const CIBSTATUS: Commands = {
     run: injectOperation,
   },
   ticket: {
-    arguments: "<ticket> <what>",
+    arguments: "<ticket> <action>",
     summary: "Simulate a ticket change: grant, revoke, standby or activate. Tickets occur only in Pacemaker CIBs.",
     run: injectTicket,
   },

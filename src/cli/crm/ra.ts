@@ -5,7 +5,7 @@ import { nearestName } from "../../core/model/nearest-name.js";
 import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
-import { formatColumns } from "./columns.js";
+import { formatColumns, wrapText } from "./columns.js";
 import type { Commands, Invocation } from "./command.js";
 
 const CLASSES: readonly AgentClass[] = ["lsb", "ocf", "service", "stonith", "systemd"];
@@ -131,18 +131,6 @@ function formatParameter({
 function formatAction({ name, timeout, interval }: AgentMetadata["actions"][number]): string {
   const times = [timeout ? ` timeout=${timeout}` : "", interval ? ` interval=${interval}` : ""].join("");
   return `    ${name.padEnd(13)}${times}`.trimEnd();
-}
-
-const WIDTH = 80;
-
-function wrapText(text: string, indent: string): string[] {
-  const lines: string[] = [];
-  for (const word of text.split(" ")) {
-    const last = lines.at(-1);
-    if (last !== undefined && last.length + word.length < WIDTH) lines[lines.length - 1] = `${last} ${word}`;
-    else lines.push(`${indent}${word}`);
-  }
-  return lines;
 }
 
 // ---- validate ----

@@ -29,7 +29,7 @@ export const CLUSTER: Commands = {
   crash_test: CRASH_TEST,
   rename: RENAME,
   quorum: {
-    arguments: "[show|set|unset|cancel-wait] [words...]",
+    arguments: "[show|set|unset|cancel-wait] [settings...]",
     summary: "Show or change the quorum options: set NAME VALUE..., unset NAME..., or cancel-wait to end wait_for_all.",
     run: quorum,
   },

@@ -111,7 +111,7 @@ async function init(call: Invocation): Promise<number> {
   await runSteps(log, steps, dryRun);
   if (dryRun) return ExitCode.ok;
   log(`this token admits ${TOKEN_USES} machines and expires in one hour; to create another, run: crm cluster token`);
-  log("to keep it out of the process list, run `crm cluster join` without arguments there and paste the line");
+  log("to keep the token out of the process list, run `crm cluster join` without arguments and paste it at the prompt");
   await createToken(session, TOKEN_USES);
   return ExitCode.ok;
 }

@@ -22,7 +22,7 @@ async function rotateKey({ options, session, line }: Invocation): Promise<number
   if (!(await waitForRotation(session))) return ExitCode.timeout;
   if (excludeOffline) {
     session.warn(
-      "copy the key file to each offline node before you start it; an offline witness needs the output of: quorated --witness-key",
+      "copy the key file to each offline node before you start it; for an offline witness, copy the output of: quorated --witness-key",
     );
   }
   return ExitCode.ok;

@@ -1,5 +1,5 @@
 /** `crm help [LEVEL [COMMAND]]` and the shell's `ls`. */
-import { formatColumns } from "../columns.js";
+import { formatColumns, wrapText } from "../columns.js";
 import { commandName } from "../command.js";
 import { LEVELS, SHELL_COMMANDS, TOP_COMMANDS } from "./command-table.js";
 import { EXAMPLES } from "./examples.js";
@@ -63,11 +63,12 @@ async function formatLevelHelp(level: string | undefined): Promise<readonly stri
   return commands.map(([name, command]) => formatRow(`${name} ${command.arguments}`.trimEnd(), command.summary));
 }
 
-const NAME_COLUMN_WIDTH = 30;
+const INDENT = " ".repeat(32);
+const HELP_WIDTH = 100;
 
-/** A name that is too long for the left column gets its own line. */
-function formatRow(left: string, right: string): string {
-  return left.length < NAME_COLUMN_WIDTH
-    ? `  ${left.padEnd(NAME_COLUMN_WIDTH)}${right}`
-    : `  ${left}\n  ${" ".repeat(NAME_COLUMN_WIDTH)}${right}`;
+/** Formats a name and its wrapped description. A name that is too long for the left column gets its own line. */
+function formatRow(name: string, description: string): string {
+  const left = `  ${name}`;
+  const right = wrapText(description, INDENT, HELP_WIDTH).join("\n");
+  return left.length < INDENT.length ? left + right.slice(left.length) : `${left}\n${right}`;
 }

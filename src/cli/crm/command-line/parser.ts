@@ -50,7 +50,7 @@ const COMMON_OPTIONS: readonly CommandOption[] = [
   { flags: "-n, --no", summary: "Answer no to all prompts." },
   { flags: "-w, --wait", summary: "Wait until the cluster has carried out the change." },
   { flags: "--comment <text>", summary: "Comment to record in the configuration history." },
-  { flags: "-D, --display <how>", summary: "Output style: plain, color or color-always." },
+  { flags: "-D, --display <style>", summary: "Output style: plain, color or color-always." },
   { flags: "-h, --help", summary: "Show help." },
 ];
 
@@ -282,7 +282,7 @@ function readCommonOptions(parsed: Readonly<Record<string, unknown>>): ParsedOpt
 
 function parseDisplay(display: string): string {
   if (DISPLAYS.includes(display)) return display;
-  if (display === "uppercase") throw notSupported("the display uppercase", "the display style uppercase");
+  if (display === "uppercase") throw notSupported("the display style uppercase", `use ${DISPLAYS.join(", ")}`);
   throw usageError(`unknown display style '${display}': use plain, color or color-always`);
 }
 

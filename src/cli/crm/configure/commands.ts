@@ -22,7 +22,7 @@ import { save, show } from "./show.js";
 const BODY = "[params NAME=VALUE...] [meta NAME=VALUE...] [op NAME interval=TIME timeout=TIME...]...";
 
 const SIMULATE: Command = {
-  arguments: "[what...]",
+  arguments: "[details...]",
   summary: "Show what the cluster would do after the pending changes. Syntax: [scores] [actions] [utilization]",
   run: async (call) => (await import("./plan.js")).simulate(call),
 };
@@ -69,12 +69,12 @@ export const CONFIGURE: Commands = {
     "Define an alert agent and its recipients",
   ),
   node: {
-    arguments: "<name> [words...]",
+    arguments: "<name> [definition...]",
     summary: "Set node attributes. Syntax: NAME attributes NAME=VALUE...",
     run: defineNode,
   },
   fencing_topology: {
-    arguments: "<words...>",
+    arguments: "<levels...>",
     summary: "Define fencing levels. Syntax: [NODE:] DEVICE[,DEVICE] [DEVICE]...",
     run: (call) => addStatement("fencing_topology", call),
   },
@@ -109,7 +109,7 @@ export const CONFIGURE: Commands = {
     run: defaultTimeouts,
   },
   modgroup: {
-    arguments: "<id> <action> <rsc> [where] [neighbour]",
+    arguments: "<id> <action> <rsc> [position] [neighbour]",
     summary: "Change the members of a group. Syntax: ID add RSC [after|before RSC], or ID remove RSC",
     run: modifyGroup,
   },
@@ -119,23 +119,23 @@ export const CONFIGURE: Commands = {
     run: erase,
   },
   show: {
-    arguments: "[what...]",
+    arguments: "[filters...]",
     summary:
       "Show the configuration. Syntax: [yaml|xml] [ID|changed|type:T|tag:T|related:ID]... [and|or ...] [obscure:NAME]",
     run: show,
   },
   save: {
-    arguments: "<what...>",
+    arguments: "<arguments...>",
     summary: "Save the configuration, including passwords, to a file. Takes the filters of `show`, then FILE.",
     run: save,
   },
   edit: {
-    arguments: "[what...]",
+    arguments: "[filters...]",
     summary: "Edit the configuration in $EDITOR. Takes the filters of `show`.",
     run: edit,
   },
   load: {
-    arguments: "<method...>",
+    arguments: "<arguments...>",
     summary:
       "Load YAML, crm syntax or CIB XML from FILE (- for standard input). Syntax: [xml] replace|update|push FILE",
     run: load,
@@ -160,7 +160,7 @@ export const CONFIGURE: Commands = {
     summary: "Show the XML schema version. The configuration always uses the newest schema.",
     run: schema,
   },
-  commit: { arguments: "[how...]", summary: "Commit the pending changes.", run: commit },
+  commit: { arguments: "[keywords...]", summary: "Commit the pending changes.", run: commit },
   refresh: { arguments: "", summary: "Discard the pending changes and reload the configuration.", run: refresh },
   plan: {
     arguments: "[file]",
@@ -175,12 +175,12 @@ export const CONFIGURE: Commands = {
   },
   simulate: SIMULATE,
   ptest: SIMULATE,
-  diff: { arguments: "[a] [b]", summary: "Compare two revisions (default: the last two).", run: diff },
+  diff: { arguments: "[from] [to]", summary: "Compare two revisions (default: the last two).", run: diff },
   rollback: { arguments: "<version>", summary: "Restore an earlier revision.", run: rollback },
   history: {
     arguments: "",
     summary: "List the revisions with time, author and comment, including those orphaned by a network partition.",
-    options: [{ flags: "--output-as <form>", summary: "Output format: text or json." }],
+    options: [{ flags: "--output-as <format>", summary: "Output format: text or json." }],
     run: history,
   },
 };

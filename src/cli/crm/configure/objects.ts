@@ -21,7 +21,7 @@ import { readConfiguration } from "./reader.js";
 /** Defines the command for the statement that starts with `keyword`. `expected` is its syntax, for the help text. */
 export function definitionCommand(keyword: string, syntax: string, summary: string): Command {
   return {
-    arguments: "<id> [words...]",
+    arguments: "<id> [definition...]",
     summary: `${summary}. Syntax: ${syntax}`,
     run: (call) => define(keyword, call),
   };

@@ -69,7 +69,7 @@ async function confirmStop(
     return true;
   }
   const confirmed = await session.confirm(`Do you want to stop and delete ${args.join(" ")}`, running);
-  if (!confirmed) session.info("nothing was done");
+  if (!confirmed) session.info("cancelled; nothing was changed");
   return confirmed;
 }
 

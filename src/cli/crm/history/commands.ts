@@ -16,7 +16,7 @@ import { formatIsoTime, formatJson } from "./format.js";
 import { readJournal, showEntries } from "./journal.js";
 import { latest, transition, transitionNames, transitions } from "./transitions.js";
 
-const OUTPUT_FORMAT: CommandOption = { flags: "--output-as <form>", summary: "Output format: text or json." };
+const OUTPUT_FORMAT: CommandOption = { flags: "--output-as <format>", summary: "Output format: text or json." };
 const DETAIL: CommandOption = { flags: "--detail", summary: "Include the scheduler's reasons." };
 const TIME_RANGE: readonly CommandOption[] = [
   {
@@ -50,7 +50,7 @@ export const HISTORY: Commands = {
   },
   transitions: { arguments: "", summary: "List the transitions, one per line.", options: TIME_RANGE, run: transitions },
   transition: {
-    arguments: "[words...]",
+    arguments: "[arguments...]",
     summary: "Show a transition: N, -N (Nth most recent) or VIEW#N. Syntax: [N] [scores], or log|tags|save|showdot [N]",
     options: [OUTPUT_FORMAT],
     run: transition,
@@ -61,13 +61,13 @@ export const HISTORY: Commands = {
     run: async (call) => (await import("./replay.js")).showGraph(call.args[0] ?? "-1", call),
   },
   peinputs: {
-    arguments: "[words...]",
+    arguments: "[arguments...]",
     summary: "List transition names for use with `show` and `diff`. Syntax: [A:B|N]... [v]",
     options: TIME_RANGE.slice(0, 2),
     run: transitionNames,
   },
   show: {
-    arguments: "<transition> [what]",
+    arguments: "<transition> [status]",
     summary: "Show the configuration at the time of a transition or, with `status`, the cluster status.",
     run: async (call) => (await import("./configurations.js")).showConfiguration(call),
   },
@@ -122,7 +122,7 @@ export const HISTORY: Commands = {
 
 function diffCommand(summary: string) {
   return {
-    arguments: "<from> <to> [what...]",
+    arguments: "<from> <to> [status|html...]",
     summary,
     run: async (call: Invocation) => (await import("./configurations.js")).diff(call),
   };

@@ -361,6 +361,6 @@ export function clearHistoryRequest(
 ): Request {
   const names = args.at(-1) === "force" ? args.slice(0, -1) : args;
   const [id, name, surplus] = names;
-  if (surplus !== undefined) throw usageError(`too much: '${surplus}'; expected [RSC] [NODE] [force]`);
+  if (surplus !== undefined) throw usageError(`unexpected argument '${surplus}'; expected [RSC] [NODE] [force]`);
   return cleanupRequest(kind, { resource: id, node: name }, state);
 }
