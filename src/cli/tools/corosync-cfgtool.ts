@@ -42,7 +42,7 @@ async function run(options: ParsedOptions, session: Session): Promise<number> {
       session.print(nodeStatusLines(await session.state()));
       return ExitCode.ok;
     case "reload":
-      session.info("there is nothing to reload: what is set is in force on all nodes at once");
+      session.info("nothing to reload: changes apply to all nodes immediately");
       return ExitCode.ok;
     case undefined:
       throw usageError("what to show? -s or -n");
