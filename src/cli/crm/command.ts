@@ -38,9 +38,3 @@ export function wantsJson({ outputAs }: Invocation["options"]): boolean {
   if (outputAs === "json") return true;
   throw usageError(`unknown output format '${String(outputAs)}': use text or json`);
 }
-
-/** Reports that the user declined a confirmation prompt, and returns the exit code for that. */
-export function reportDeclined(session: Session): number {
-  session.info("cancelled; nothing was changed");
-  return ExitCode.error;
-}

@@ -55,32 +55,26 @@ async function importKeepalivedFiles(call: Invocation, files: readonly NamedFile
   const { session } = call;
   const { importKeepalived } = await import("../../../formats/keepalived/translation.js");
   const { printWithSources } = await import("../../../formats/cluster-yaml/parser.js");
-  const {
-    configuration,
-    membership: layout,
-    sources,
-    problems,
-    notes: remarks,
-  } = importKeepalived(machineFiles(files), {
+  const { configuration, membership, sources, problems, notes } = importKeepalived(machineFiles(files), {
     include: readIncludedFiles,
     readScript,
     alertAgents: ALERT_AGENTS,
   });
   checkProblems(session, problems);
-  printNotes(session, remarks);
+  printNotes(session, notes);
   const text = printWithSources(configuration, (path) => sources.find(path));
   if (call.options.apply) return loadText(call, text, { method: "replace", checkAgents: !session.options.force });
-  session.print([...(layout ? await membershipComment(layout) : []), ...text.trimEnd().split("\n")]);
+  session.print([...(membership ? await membershipComment(membership) : []), ...text.trimEnd().split("\n")]);
   return ExitCode.ok;
 }
 
 /** The node list belongs in quorate.yaml rather than in the configuration, so it is printed as a comment. */
-async function membershipComment(layout: MembershipConfig): Promise<readonly string[]> {
+async function membershipComment(membership: MembershipConfig): Promise<readonly string[]> {
   const { printQuorateYaml } = await import("../../../formats/node-config/quorate-yaml-printer.js");
   const { DEFAULT_PORT: port, DEFAULT_TOKEN_MS: tokenMs } = await import(
     "../../../formats/node-config/quorate-config.js"
   );
-  const text = printQuorateYaml({ cluster: "web", tokenMs, port, linkMode: "passive", membership: layout });
+  const text = printQuorateYaml({ cluster: "web", tokenMs, port, linkMode: "passive", membership });
   const lines = text.split("\n").filter((line) => line !== "" && !line.startsWith("#"));
   return [
     "# A quorate.yaml for these nodes (`crm cluster init` and `crm cluster join` also create one):",
@@ -174,8 +168,8 @@ function checkProblems(session: Session, problems: readonly Problem[]): void {
   for (const line of lines) session.warn(line);
 }
 
-function printNotes(session: Session, remarks: readonly ImportNote[]): void {
-  for (const { kind, text } of formatImportNotes(remarks)) {
+function printNotes(session: Session, notes: readonly ImportNote[]): void {
+  for (const { kind, text } of formatImportNotes(notes)) {
     if (kind === "unneeded") session.info(text);
     else session.warn(text);
   }

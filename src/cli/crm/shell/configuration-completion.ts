@@ -38,7 +38,8 @@ export async function configurationCandidates(
 const COMPLETERS: Readonly<Record<string, (statement: PartialStatement) => Candidates>> = {
   primitive,
   rsc_template: primitive,
-  group: (statement) => (statement.words.length === 0 ? [] : withOptions(statement, resources(statement.names), RESOURCE_META)),
+  group: (statement) =>
+    statement.words.length === 0 ? [] : withOptions(statement, resources(statement.names), RESOURCE_META),
   clone,
   ms: clone,
   modgroup: ({ words, names }) =>
