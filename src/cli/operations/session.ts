@@ -279,6 +279,6 @@ export interface HistoryFilter {
 
 /** Reports that the user declined a confirmation prompt, and returns the exit code for that. */
 export function reportDeclined(session: Session): number {
-  session.info("nothing was done");
+  session.info("cancelled; nothing was changed");
   return ExitCode.error;
 }

@@ -76,7 +76,7 @@ export const INIT: Command = {
     { flags: "--qdevice-algo <name>", summary: "Stage qdevice: ffsplit (default) or lms." },
     { flags: "--qdevice-tie-breaker <node>", summary: "Stage qdevice: lowest (default), highest or a node." },
     ...Object.values(UNSUPPORTED_OPTIONS).map(([flags, alternative]) => ({
-      flags,
+      flags: flags.replace("...", ""),
       summary: `Not supported: ${alternative}.`,
     })),
   ],
