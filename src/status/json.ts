@@ -3,7 +3,6 @@
  * fields may be added without it. Times are ISO 8601 in UTC.
  */
 
-import { clusterName } from "../cli/crm/cluster/rename.js";
 import { formatAgent } from "../core/cib/configuration.js";
 import { quorumValues } from "../core/cib/options/quorum-options.js";
 import { formatVersion } from "../core/cib/revision.js";
@@ -16,6 +15,7 @@ import { formatViewId } from "../core/model/view-id.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { votersOf } from "../core/quorum/quorum.js";
 import type { GroupView, InstanceView, NodeView, ResourceView } from "../core/scheduler/current.js";
+import { clusterName } from "./cluster-name.js";
 import { DEFAULT_DISPLAY } from "./display-options.js";
 import { failedActions, failureBans } from "./history.js";
 import type { StatusModel } from "./model.js";

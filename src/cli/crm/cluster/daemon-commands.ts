@@ -3,13 +3,13 @@
  * quorated.
  */
 import type { Millis } from "../../../core/model/duration.js";
+import { clusterName } from "../../../status/cluster-name.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Command, Commands, Invocation } from "../command.js";
 import { checkHealth } from "./health.js";
 import { machineName } from "./local-identity.js";
 import { readLocalHealth } from "./machine-facts.js";
-import { clusterName } from "./rename.js";
 import { isDaemonReachable, localService, type Service, waitForDaemon } from "./service.js";
 import { forEachNode, resolveTargetNodes, runOnNode, splitLines } from "./ssh.js";
 import { waitUntilMember } from "./startup.js";

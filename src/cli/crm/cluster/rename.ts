@@ -5,17 +5,11 @@
  * it.
  */
 
-import { clusterProperty } from "../../../core/cib/options/registry.js";
-import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { isNodeName } from "../../../core/quorum/membership-validation.js";
+import { clusterName } from "../../../status/cluster-name.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Command, Invocation } from "../command.js";
-
-/** The `cluster-name` property, or the name in quorate.yaml if the property is not set. */
-export function clusterName({ revision, cluster }: ClusterState): string {
-  return clusterProperty(revision.configuration, "cluster-name") || cluster;
-}
 
 /** Returns `name`, or throws CommandError if it is not a valid cluster name. */
 export function parseClusterName(name: string): string {
