@@ -8,16 +8,16 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Millis } from "../src/core/model/duration.js";
-import { AddressWatch } from "./address-watch.js";
-import { LabError } from "./command.js";
-import { insideLab } from "./isolation.js";
-import { Machine } from "./machine.js";
-import { LabNetwork } from "./network.js";
-import { PowerSwitch } from "./power-switch.js";
-import { Prober, type ProberSettings } from "./prober.js";
-import { SharedDisk } from "./shared-disk.js";
-import { LabWatchdog } from "./watchdog.js";
-import { WebServer } from "./web-server.js";
+import { LabError } from "./common/command.js";
+import { PowerSwitch } from "./devices/power-switch.js";
+import { SharedDisk } from "./devices/shared-disk.js";
+import { LabWatchdog } from "./devices/watchdog.js";
+import { AddressWatch } from "./measure/address-watch.js";
+import { Prober, type ProberSettings } from "./measure/prober.js";
+import { insideLab } from "./namespaces/isolation.js";
+import { Machine } from "./namespaces/machine.js";
+import { LabNetwork } from "./namespaces/network.js";
+import { WebServer } from "./services/web-server.js";
 
 export const SUBNET = "198.18.0";
 /** Of each link. */

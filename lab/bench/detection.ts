@@ -8,9 +8,9 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
-import { Cluster } from "../cluster.js";
+import { Cluster } from "../cluster/cluster.js";
+import { monotonicMs } from "../common/monotonic.js";
 import type { Lab } from "../lab.js";
-import { monotonicMs } from "../monotonic.js";
 import { defineBench, type Say } from "./bench.js";
 import type { Series } from "./series.js";
 import { ViewWatch } from "./view-watch.js";

@@ -4,12 +4,12 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../src/core/model/duration.js";
-import { activeNode, Cluster } from "../cluster.js";
-import { HeldConnections } from "../held-connections.js";
-import { startLoad } from "../load.js";
-import { monotonicMs } from "../monotonic.js";
-import { proxiedSite } from "../proxied-site.js";
-import { SITE_ADDRESS } from "../site.js";
+import { activeNode, Cluster } from "../cluster/cluster.js";
+import { monotonicMs } from "../common/monotonic.js";
+import { HeldConnections } from "../measure/held-connections.js";
+import { startLoad } from "../measure/load.js";
+import { proxiedSite } from "../services/proxied-site.js";
+import { SITE_ADDRESS } from "../services/site.js";
 import { defineBench } from "./bench.js";
 
 const COMES_UP_MS: Millis = 60_000;

@@ -5,14 +5,14 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../src/core/model/duration.js";
-import { activeNode, Cluster } from "../cluster.js";
+import { activeNode, Cluster } from "../cluster/cluster.js";
+import type { LabNode } from "../cluster/node.js";
+import { LabWitness } from "../cluster/witness.js";
+import { monotonicMs } from "../common/monotonic.js";
 import type { Lab } from "../lab.js";
-import type { Machine } from "../machine.js";
-import { monotonicMs } from "../monotonic.js";
-import type { LabNode } from "../node.js";
-import type { Prober } from "../prober.js";
-import { leasedSite, SITE_ADDRESS, SITE_PORT } from "../site.js";
-import { LabWitness } from "../witness.js";
+import type { Prober } from "../measure/prober.js";
+import type { Machine } from "../namespaces/machine.js";
+import { leasedSite, SITE_ADDRESS, SITE_PORT } from "../services/site.js";
 import { defineBench } from "./bench.js";
 
 const COMES_UP_MS: Millis = 60_000;

@@ -6,7 +6,7 @@
  */
 import { readFileSync } from "node:fs";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
-import type { LabNode } from "../node.js";
+import type { LabNode } from "../cluster/node.js";
 
 export interface LoggedOrder {
   /** The DC. */

@@ -7,12 +7,12 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
-import { activeNode, Cluster } from "../cluster.js";
+import { activeNode, Cluster } from "../cluster/cluster.js";
+import { monotonicMs } from "../common/monotonic.js";
 import type { Lab } from "../lab.js";
-import type { Machine } from "../machine.js";
-import { monotonicMs } from "../monotonic.js";
-import type { Prober } from "../prober.js";
-import { SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../site.js";
+import type { Prober } from "../measure/prober.js";
+import type { Machine } from "../namespaces/machine.js";
+import { SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../services/site.js";
 import { defineBench } from "./bench.js";
 
 const COMES_UP_MS: Millis = 60_000;

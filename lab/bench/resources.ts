@@ -11,10 +11,10 @@ import type { JournalEntry } from "../../src/core/journal/entry.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import type { StatusModel } from "../../src/status/model.js";
-import { activeNode, Cluster, isMember } from "../cluster.js";
-import { LabError } from "../command.js";
+import { activeNode, Cluster, isMember } from "../cluster/cluster.js";
+import { LabError } from "../common/command.js";
+import { monotonicMs } from "../common/monotonic.js";
 import type { Lab } from "../lab.js";
-import { monotonicMs } from "../monotonic.js";
 import { defineBench } from "./bench.js";
 import type { Series } from "./series.js";
 

@@ -8,11 +8,11 @@
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import type { StatusModel } from "../../src/status/model.js";
-import { activeNode, Cluster } from "../cluster.js";
+import { activeNode, Cluster } from "../cluster/cluster.js";
+import { monotonicMs } from "../common/monotonic.js";
 import type { Lab } from "../lab.js";
-import { monotonicMs } from "../monotonic.js";
-import type { Prober } from "../prober.js";
-import { fencedTimes, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../site.js";
+import type { Prober } from "../measure/prober.js";
+import { fencedTimes, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../services/site.js";
 import { defineBench } from "./bench.js";
 import { ordersFor } from "./orders.js";
 import { ViewWatch } from "./view-watch.js";

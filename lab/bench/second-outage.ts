@@ -3,12 +3,12 @@
  * address, or a service that stops answering after it had recovered.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import { AddressWatch } from "../address-watch.js";
-import { activeNode, Cluster } from "../cluster.js";
-import { LabError } from "../command.js";
-import { monotonicMs } from "../monotonic.js";
-import type { Prober } from "../prober.js";
-import { leasedSite, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../site.js";
+import { activeNode, Cluster } from "../cluster/cluster.js";
+import { LabError } from "../common/command.js";
+import { monotonicMs } from "../common/monotonic.js";
+import { AddressWatch } from "../measure/address-watch.js";
+import type { Prober } from "../measure/prober.js";
+import { leasedSite, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../services/site.js";
 import { defineBench } from "./bench.js";
 import type { Series } from "./series.js";
 

@@ -10,9 +10,9 @@ import type { Member, View } from "../../src/core/membership/view.js";
 import { formatDuration, type Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import { formatViewId } from "../../src/core/model/view-id.js";
-import { LabError } from "../command.js";
-import { monotonicMs } from "../monotonic.js";
-import type { LabNode } from "../node.js";
+import type { LabNode } from "../cluster/node.js";
+import { LabError } from "../common/command.js";
+import { monotonicMs } from "../common/monotonic.js";
 
 export interface Installation {
   readonly node: NodeName;

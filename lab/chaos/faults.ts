@@ -1,10 +1,10 @@
 /** Random faults, one after another. Each is undone after a few seconds, and the next may begin before the cluster recovers. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Random } from "../../src/sim/random.js";
-import { LabError } from "../command.js";
+import type { LabNode } from "../cluster/node.js";
+import { LabError } from "../common/command.js";
 import type { Lab } from "../lab.js";
-import type { LabNode } from "../node.js";
-import { signalProcess } from "../processes.js";
+import { signalProcess } from "../namespaces/processes.js";
 
 interface Target {
   readonly lab: Lab;

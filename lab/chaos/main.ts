@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { LabError } from "../command.js";
-import { insideLab, labObstacle, onDismissal, runEnclosed } from "../isolation.js";
+import { LabError } from "../common/command.js";
+import { labToolsMissing } from "../common/tools.js";
 import { Lab } from "../lab.js";
-import { labToolsMissing } from "../tools.js";
+import { insideLab, labObstacle, onDismissal, runEnclosed } from "../namespaces/isolation.js";
 import { runChaos } from "./run.js";
 
 const USAGE = `usage: npm run chaos -- [--minutes 2] [--seed N] [--keep-logs]

@@ -4,7 +4,7 @@ import { type ClusterClient, NotConnected } from "../../src/client/cluster-clien
 import { submit } from "../../src/client/submit.js";
 import { NO_REVISION } from "../../src/core/cib/history.js";
 import type { Random } from "../../src/sim/random.js";
-import type { LabNode } from "../node.js";
+import type { LabNode } from "../cluster/node.js";
 import type { Outcome, Write } from "./history.js";
 
 /** The node whose attributes are written. */

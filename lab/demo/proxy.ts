@@ -6,8 +6,8 @@ import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { isOfProgram, type LabProcess } from "../processes.js";
-import type { WebServer } from "../web-server.js";
+import { isOfProgram, type LabProcess } from "../namespaces/processes.js";
+import type { WebServer } from "../services/web-server.js";
 
 const EMBEDDED = fileURLToPath(new URL("../programs/embedded-proxy.js", import.meta.url));
 

@@ -1,7 +1,7 @@
 /** What the demo says of its measurements: lines for people, and the figures as JSON for those who compare runs. */
 import { writeFileSync } from "node:fs";
 import type { Millis } from "../../src/core/model/duration.js";
-import { ms, outageText } from "../outage.js";
+import { ms, outageText } from "../measure/outage.js";
 import type { StepReport } from "./tour.js";
 
 export interface DemoReport {

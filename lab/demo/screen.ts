@@ -10,10 +10,10 @@ import { DEFAULT_DISPLAY } from "../../src/status/display-options.js";
 import type { StatusModel } from "../../src/status/model.js";
 import { colouredText, printable } from "../../src/status/text/lines.js";
 import { statusScreen } from "../../src/status/text/status-screen.js";
-import { activeNode } from "../cluster.js";
-import { LabError } from "../command.js";
-import { monotonicMs } from "../monotonic.js";
-import { outageText } from "../outage.js";
+import { activeNode } from "../cluster/cluster.js";
+import { LabError } from "../common/command.js";
+import { monotonicMs } from "../common/monotonic.js";
+import { outageText } from "../measure/outage.js";
 import { REQUESTS_PER_SECOND, type Stage } from "./stage.js";
 
 const REFRESH_MS = 200;

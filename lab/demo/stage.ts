@@ -5,12 +5,12 @@
 import { stringify } from "yaml";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
-import type { AddressWatch } from "../address-watch.js";
-import { activeNode, Cluster } from "../cluster.js";
-import { LabError } from "../command.js";
+import { activeNode, Cluster } from "../cluster/cluster.js";
+import { LabError } from "../common/command.js";
 import { Lab } from "../lab.js";
-import type { Prober } from "../prober.js";
-import { signalProcess } from "../processes.js";
+import type { AddressWatch } from "../measure/address-watch.js";
+import type { Prober } from "../measure/prober.js";
+import { signalProcess } from "../namespaces/processes.js";
 import { makeProxy, PROXY_PORT, type WebProxy } from "./proxy.js";
 
 const SIZE = 3;

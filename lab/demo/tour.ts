@@ -10,10 +10,10 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import type { StatusModel } from "../../src/status/model.js";
-import { activeNode, isMember } from "../cluster.js";
-import { LabError } from "../command.js";
-import { monotonicMs } from "../monotonic.js";
-import type { Outage } from "../outage.js";
+import { activeNode, isMember } from "../cluster/cluster.js";
+import { LabError } from "../common/command.js";
+import { monotonicMs } from "../common/monotonic.js";
+import type { Outage } from "../measure/outage.js";
 import type { Stage } from "./stage.js";
 
 export interface StepReport {

@@ -2,9 +2,9 @@
 import type { ChildProcess } from "node:child_process";
 import { createInterface, type Interface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
-import { LabError } from "../command.js";
-import type { Machine } from "../machine.js";
-import { monotonicMs } from "../monotonic.js";
+import { LabError } from "../common/command.js";
+import { monotonicMs } from "../common/monotonic.js";
+import type { Machine } from "../namespaces/machine.js";
 
 const PATIENCE_MS = 30_000;
 /** Where clients on the machine look for it. */

@@ -2,8 +2,8 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Bmc } from "../bmc.js";
-import type { Machine } from "../machine.js";
+import { Bmc } from "../devices/bmc.js";
+import type { Machine } from "../namespaces/machine.js";
 import { serveWithApache } from "./httpd.js";
 import type { Setup } from "./setup.js";
 import { exampleOf, type Site } from "./site.js";

@@ -1,8 +1,8 @@
 /** HAProxy before two MariaDB servers: sessions of applications outlive a planned move of the address. */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { Machine } from "../machine.js";
-import { PROJECT } from "../project.js";
+import { PROJECT } from "../common/project.js";
+import type { Machine } from "../namespaces/machine.js";
 import { replicate, Session, startDatabase } from "./database.js";
 import type { Setup } from "./setup.js";
 import type { Site } from "./site.js";

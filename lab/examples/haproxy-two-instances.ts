@@ -1,7 +1,7 @@
 /** HAProxy with two addresses, each at home on a node that gets it back only when it has been steady; TLS, cookies, paths and a database. */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { ILL_FILE, WebServer } from "../web-server.js";
+import { ILL_FILE, WebServer } from "../services/web-server.js";
 import { Session, startDatabase } from "./database.js";
 import type { Setup } from "./setup.js";
 import type { Site } from "./site.js";

@@ -1,7 +1,7 @@
 /** HAProxy on both nodes and an address with one of them, as keepalived with `nopreempt` and a check script has it. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { NodeName } from "../../src/core/model/names.js";
-import { ILL_FILE } from "../web-server.js";
+import { ILL_FILE } from "../services/web-server.js";
 import type { Setup } from "./setup.js";
 import type { Site } from "./site.js";
 import { Statistics } from "./statistics.js";

@@ -3,7 +3,7 @@
  *
  * Apache gives root up, so its pages are where everybody may read: on the machine's own /run, made anew at each boot.
  */
-import type { Machine } from "../machine.js";
+import type { Machine } from "../namespaces/machine.js";
 
 const PAGES = "/run/www";
 

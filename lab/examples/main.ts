@@ -8,9 +8,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { LabError } from "../command.js";
-import { insideLab, onDismissal, runEnclosed } from "../isolation.js";
+import { LabError } from "../common/command.js";
 import { Lab } from "../lab.js";
+import { insideLab, onDismissal, runEnclosed } from "../namespaces/isolation.js";
 import type { Setup } from "./setup.js";
 import { obstacleTo, playSetup, SETUPS } from "./setups.js";
 

@@ -1,6 +1,6 @@
 /** nginx on both nodes, and an address at home on each: both work, and each takes over for the other. */
 import { setTimeout as delay } from "node:timers/promises";
-import { MailServer } from "../mail-server.js";
+import { MailServer } from "../services/mail-server.js";
 import type { Setup } from "./setup.js";
 import type { Site } from "./site.js";
 

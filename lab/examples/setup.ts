@@ -1,5 +1,5 @@
 /** One of the classic setups: what is in its folder of examples/, and what is played on it. */
-import type { Machine } from "../machine.js";
+import type { Machine } from "../namespaces/machine.js";
 import type { Site } from "./site.js";
 
 export interface Setup {

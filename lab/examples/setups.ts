@@ -1,8 +1,8 @@
 /** The setups of examples/ that the lab can play. */
 
-import { labObstacle } from "../isolation.js";
+import { labToolsMissing } from "../common/tools.js";
 import type { Lab } from "../lab.js";
-import { labToolsMissing } from "../tools.js";
+import { labObstacle } from "../namespaces/isolation.js";
 import { haproxyAsCrmLines } from "./haproxy-as-crm-lines.js";
 import { haproxyMysql } from "./haproxy-mysql.js";
 import { haproxyTwoInstances } from "./haproxy-two-instances.js";

@@ -1,7 +1,7 @@
 /** HAProxy's statistics page, as a client of a setup reads it. */
 import { setTimeout as delay } from "node:timers/promises";
-import { LabError } from "../command.js";
-import { monotonicMs } from "../monotonic.js";
+import { LabError } from "../common/command.js";
+import { monotonicMs } from "../common/monotonic.js";
 import type { Site } from "./site.js";
 
 const PATIENCE_MS = 30_000;

@@ -4,8 +4,8 @@
  */
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
-import type { HeldNews } from "../held-connections.js";
-import { monotonicMs } from "../monotonic.js";
+import { monotonicMs } from "../common/monotonic.js";
+import type { HeldNews } from "../measure/held-connections.js";
 
 const [count = "0", port = "80", ...hosts] = process.argv.slice(2);
 const PERIOD_MS = 100;

@@ -7,8 +7,8 @@
  * answer that says so, is replaced.
  */
 import { connect, type Socket } from "node:net";
-import type { LoadResult } from "../load.js";
-import { monotonicMs } from "../monotonic.js";
+import { monotonicMs } from "../common/monotonic.js";
+import type { LoadResult } from "../measure/load.js";
 
 const [host = "", port = "80", rate = "2000", kept = "0"] = process.argv.slice(2);
 const periodMs = 1000 / Number(rate);

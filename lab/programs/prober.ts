@@ -6,8 +6,8 @@
  * while it sends what is overdue at once, and the results say so (sent long after due). Ends with its standard input.
  */
 import { connect } from "node:net";
-import { monotonicMs } from "../monotonic.js";
-import type { ProbeResult } from "../probe-result.js";
+import { monotonicMs } from "../common/monotonic.js";
+import type { ProbeResult } from "../measure/probe-result.js";
 
 const [host = "", port = "80", rate = "200", timeoutMs = "1000"] = process.argv.slice(2);
 const periodMs = 1000 / Number(rate);

@@ -1,7 +1,7 @@
 /** `web-server.js NAME PORT`: answers `NAME to CLIENT` on every path, after a second on /slow; on /health `ok`, or 503 while ILL_FILE is there. */
 import { existsSync } from "node:fs";
 import { createServer } from "node:http";
-import { ILL_FILE } from "../web-server.js";
+import { ILL_FILE } from "../services/web-server.js";
 
 const [name = "web", port = "8080"] = process.argv.slice(2);
 

@@ -11,12 +11,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { insideLab, labObstacle, runEnclosed } from "../isolation.js";
+import { PROJECT, programLine } from "../common/project.js";
+import { labToolsMissing } from "../common/tools.js";
 import { Lab } from "../lab.js";
-import type { Machine } from "../machine.js";
-import { giveOwnFiles } from "../own-files.js";
-import { PROJECT, programLine } from "../project.js";
-import { labToolsMissing } from "../tools.js";
+import { insideLab, labObstacle, runEnclosed } from "../namespaces/isolation.js";
+import type { Machine } from "../namespaces/machine.js";
+import { giveOwnFiles } from "../namespaces/private-mounts.js";
 
 const NODES = ["lb1", "lb2", "lb3"];
 const SERVERS = ["web1", "web2"];

@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { stringify } from "yaml";
-import { activeNode, Cluster, isMember } from "../../lab/cluster.js";
+import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
 import { readCib } from "../../src/formats/cib-xml/reader.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { giveOwnRoot } from "../../lab/own-root.js";
-import { PROJECT } from "../../lab/project.js";
+import { PROJECT } from "../../lab/common/project.js";
+import { giveOwnRoot } from "../../lab/namespaces/root-overlay.js";
 import { packageObstacle } from "./support/debian-package.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 

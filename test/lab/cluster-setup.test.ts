@@ -5,9 +5,9 @@ import assert from "node:assert/strict";
 import { copyFileSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import type { Machine } from "../../lab/machine.js";
-import { giveOwnFiles } from "../../lab/own-files.js";
-import { PROJECT, programLine } from "../../lab/project.js";
+import { PROJECT, programLine } from "../../lab/common/project.js";
+import type { Machine } from "../../lab/namespaces/machine.js";
+import { giveOwnFiles } from "../../lab/namespaces/private-mounts.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 

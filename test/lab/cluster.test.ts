@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
-import type { AddressWatch } from "../../lab/address-watch.js";
-import { activeNode, Cluster, isMember } from "../../lab/cluster.js";
-import type { Machine } from "../../lab/machine.js";
-import { monotonicMs } from "../../lab/monotonic.js";
-import type { Outage } from "../../lab/outage.js";
-import type { Prober } from "../../lab/prober.js";
-import { fencedTimes, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../lab/site.js";
+import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
+import { monotonicMs } from "../../lab/common/monotonic.js";
+import type { AddressWatch } from "../../lab/measure/address-watch.js";
+import type { Outage } from "../../lab/measure/outage.js";
+import type { Prober } from "../../lab/measure/prober.js";
+import type { Machine } from "../../lab/namespaces/machine.js";
+import { fencedTimes, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../lab/services/site.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 /** Field 41 of /proc/PID/stat, and its values (proc(5), sched(7)). */

@@ -4,11 +4,11 @@ import { once } from "node:events";
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { Cluster, isMember } from "../../lab/cluster.js";
-import type { LabNode } from "../../lab/node.js";
-import { giveOwnFiles } from "../../lab/own-files.js";
-import { programLine } from "../../lab/project.js";
-import { fencedTimes, siteConfiguration } from "../../lab/site.js";
+import { Cluster, isMember } from "../../lab/cluster/cluster.js";
+import type { LabNode } from "../../lab/cluster/node.js";
+import { programLine } from "../../lab/common/project.js";
+import { giveOwnFiles } from "../../lab/namespaces/private-mounts.js";
+import { fencedTimes, siteConfiguration } from "../../lab/services/site.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 

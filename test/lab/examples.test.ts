@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { run } from "../../lab/command.js";
+import { run } from "../../lab/common/command.js";
 import { obstacleTo, SETUPS } from "../../lab/examples/setups.js";
 
 const PROGRAM = fileURLToPath(new URL("../../lab/examples/main.js", import.meta.url));

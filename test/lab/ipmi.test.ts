@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { stringify } from "yaml";
-import { BMC_PASSWORD, BMC_USER, Bmc } from "../../lab/bmc.js";
-import { activeNode, Cluster, isMember } from "../../lab/cluster.js";
-import { fencedTimes } from "../../lab/site.js";
+import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
+import { BMC_PASSWORD, BMC_USER, Bmc } from "../../lab/devices/bmc.js";
+import { fencedTimes } from "../../lab/services/site.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 

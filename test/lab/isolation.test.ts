@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { labObstacle } from "../../lab/isolation.js";
+import { labObstacle } from "../../lab/namespaces/isolation.js";
 import { eventually } from "./support/eventually.js";
 
 const SLEEPER = fileURLToPath(new URL("./support/sleeper.js", import.meta.url));

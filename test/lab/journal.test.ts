@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { stringify } from "yaml";
-import { activeNode, Cluster } from "../../lab/cluster.js";
-import type { LabNode } from "../../lab/node.js";
-import { fencedTimes, siteConfiguration } from "../../lab/site.js";
+import { activeNode, Cluster } from "../../lab/cluster/cluster.js";
+import type { LabNode } from "../../lab/cluster/node.js";
+import { fencedTimes, siteConfiguration } from "../../lab/services/site.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { stringify } from "yaml";
-import { activeNode, Cluster, isMember } from "../../lab/cluster.js";
-import { SITE_ADDRESS } from "../../lab/site.js";
+import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
+import { SITE_ADDRESS } from "../../lab/services/site.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const LEASED = stringify({

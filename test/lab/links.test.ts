@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { stringify } from "yaml";
-import { activeNode, Cluster, isMember } from "../../lab/cluster.js";
+import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
+import type { LabNode } from "../../lab/cluster/node.js";
+import { monotonicMs } from "../../lab/common/monotonic.js";
 import type { Lab } from "../../lab/lab.js";
-import { monotonicMs } from "../../lab/monotonic.js";
-import type { LabNode } from "../../lab/node.js";
-import { fencedTimes } from "../../lab/site.js";
+import { fencedTimes } from "../../lab/services/site.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";

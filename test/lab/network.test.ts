@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { test } from "node:test";
-import type { Machine } from "../../lab/machine.js";
+import type { Machine } from "../../lab/namespaces/machine.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 

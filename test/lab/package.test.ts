@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { insideLab } from "../../lab/isolation.js";
-import type { Machine } from "../../lab/machine.js";
-import { giveOwnRoot } from "../../lab/own-root.js";
+import { insideLab } from "../../lab/namespaces/isolation.js";
+import type { Machine } from "../../lab/namespaces/machine.js";
+import { giveOwnRoot } from "../../lab/namespaces/root-overlay.js";
 import { makePackage, packageObstacle } from "./support/debian-package.js";
 import { makeFreshDebian } from "./support/fresh-debian.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { stringify } from "yaml";
-import { Cluster, isMember } from "../../lab/cluster.js";
+import { Cluster, isMember } from "../../lab/cluster/cluster.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 await inLab(import.meta.url, () => {

@@ -5,9 +5,9 @@ import { readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { run } from "../../lab/command.js";
-import { type Outlet, PowerSwitch } from "../../lab/power-switch.js";
-import { PROJECT } from "../../lab/project.js";
+import { run } from "../../lab/common/command.js";
+import { PROJECT } from "../../lab/common/project.js";
+import { type Outlet, PowerSwitch } from "../../lab/devices/power-switch.js";
 import { eventually } from "./support/eventually.js";
 
 class Lamp implements Outlet {

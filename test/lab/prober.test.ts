@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { AddressWatch } from "../../lab/address-watch.js";
-import type { Machine } from "../../lab/machine.js";
-import { monotonicMs } from "../../lab/monotonic.js";
-import type { Prober } from "../../lab/prober.js";
-import { WEB_SERVER_PORT, type WebServer } from "../../lab/web-server.js";
+import { monotonicMs } from "../../lab/common/monotonic.js";
+import type { AddressWatch } from "../../lab/measure/address-watch.js";
+import type { Prober } from "../../lab/measure/prober.js";
+import type { Machine } from "../../lab/namespaces/machine.js";
+import { WEB_SERVER_PORT, type WebServer } from "../../lab/services/web-server.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { stringify } from "yaml";
-import { Cluster, isMember } from "../../lab/cluster.js";
+import { Cluster, isMember } from "../../lab/cluster/cluster.js";
 import { instanceViews } from "../../src/core/scheduler/current.js";
 import type { StatusModel } from "../../src/status/model.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";

@@ -3,9 +3,9 @@ import { test } from "node:test";
 import { ordersFor } from "../../lab/bench/orders.js";
 import { killAndWait, pickVictim } from "../../lab/bench/restart.js";
 import { ViewWatch } from "../../lab/bench/view-watch.js";
-import { activeNode, Cluster } from "../../lab/cluster.js";
-import { monotonicMs } from "../../lab/monotonic.js";
-import { fencedTimes, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../lab/site.js";
+import { activeNode, Cluster } from "../../lab/cluster/cluster.js";
+import { monotonicMs } from "../../lab/common/monotonic.js";
+import { fencedTimes, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../lab/services/site.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const COMES_UP_MS = 60_000;

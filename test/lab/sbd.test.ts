@@ -1,15 +1,15 @@
 /**
  * Poison pill by shared disk, on real parts: Debian's sbd watches the disk on every node, `fence_sbd` writes to it. What a message does is
- * sbd's own doing: it has the kernel of its machine reset it. The disk is a loop device, its watchdog a stand-in (lab/watchdog.ts).
+ * sbd's own doing: it has the kernel of its machine reset it. The disk is a loop device, its watchdog a stand-in (lab/devices/watchdog.ts).
  */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { stringify } from "yaml";
-import { activeNode, Cluster, isMember } from "../../lab/cluster.js";
-import type { Machine } from "../../lab/machine.js";
-import { fencedTimes } from "../../lab/site.js";
-import type { LabWatchdog } from "../../lab/watchdog.js";
+import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
+import type { LabWatchdog } from "../../lab/devices/watchdog.js";
+import type { Machine } from "../../lab/namespaces/machine.js";
+import { fencedTimes } from "../../lab/services/site.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 

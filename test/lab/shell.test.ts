@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { type CommandResult, run } from "../../lab/command.js";
-import { labObstacle } from "../../lab/isolation.js";
+import { type CommandResult, run } from "../../lab/common/command.js";
+import { labObstacle } from "../../lab/namespaces/isolation.js";
 
 const SHELL = fileURLToPath(new URL("../../lab/shell/main.js", import.meta.url));
 const directory = realpathSync(mkdtempSync(join(tmpdir(), "quorate-shell-")));

@@ -5,9 +5,9 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { test } from "node:test";
-import type { Machine } from "../../lab/machine.js";
-import { giveOwnRoot } from "../../lab/own-root.js";
-import { PROJECT } from "../../lab/project.js";
+import { PROJECT } from "../../lab/common/project.js";
+import type { Machine } from "../../lab/namespaces/machine.js";
+import { giveOwnRoot } from "../../lab/namespaces/root-overlay.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 import { acceptKey, makeKey } from "./support/ssh.js";
 

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
-import { Cluster } from "../../lab/cluster.js";
-import type { LabNode } from "../../lab/node.js";
+import { Cluster } from "../../lab/cluster/cluster.js";
+import type { LabNode } from "../../lab/cluster/node.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 

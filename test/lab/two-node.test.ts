@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { activeNode, Cluster, isMember } from "../../lab/cluster.js";
-import { monotonicMs } from "../../lab/monotonic.js";
-import { fencedTimes, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../lab/site.js";
+import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
+import { monotonicMs } from "../../lab/common/monotonic.js";
+import { fencedTimes, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../lab/services/site.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 await inLab(import.meta.url, () => {

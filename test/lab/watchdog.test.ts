@@ -1,12 +1,12 @@
 /**
- * Self-fencing by watchdog with real daemons. The device is a stand-in (lab/watchdog.ts); what it resets is the machine, with
+ * Self-fencing by watchdog with real daemons. The device is a stand-in (lab/devices/watchdog.ts); what it resets is the machine, with
  * all that runs on it.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { stringify } from "yaml";
-import { activeNode, Cluster, isMember } from "../../lab/cluster.js";
-import { monotonicMs } from "../../lab/monotonic.js";
+import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
+import { monotonicMs } from "../../lab/common/monotonic.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 

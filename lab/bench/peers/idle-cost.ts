@@ -5,8 +5,8 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../src/core/model/duration.js";
-import type { Machine } from "../../machine.js";
-import { monotonicMs } from "../../monotonic.js";
+import { monotonicMs } from "../../common/monotonic.js";
+import type { Machine } from "../../namespaces/machine.js";
 import { familyCpuMs, memoryBytes, trafficOf, wakeUps } from "../process-usage.js";
 import type { Outcome } from "./outcome.js";
 import { stackProcesses } from "./stack-processes.js";

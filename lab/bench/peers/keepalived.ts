@@ -7,11 +7,11 @@
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { holdsAddress } from "../../address-watch.js";
-import { LabError } from "../../command.js";
-import type { Machine } from "../../machine.js";
-import { monotonicMs } from "../../monotonic.js";
-import { SITE_ADDRESS } from "../../site.js";
+import { LabError } from "../../common/command.js";
+import { monotonicMs } from "../../common/monotonic.js";
+import { holdsAddress } from "../../measure/address-watch.js";
+import type { Machine } from "../../namespaces/machine.js";
+import { SITE_ADDRESS } from "../../services/site.js";
 import { isTuned, MACHINE_NAMES, type Manner, type Stack, type StackSettings } from "./stack.js";
 
 const COMES_UP_MS = 60_000;

@@ -9,9 +9,9 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { availableParallelism, loadavg, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { labObstacle, runEnclosed } from "../../isolation.js";
-import { monotonicMs } from "../../monotonic.js";
-import { labToolsMissing } from "../../tools.js";
+import { monotonicMs } from "../../common/monotonic.js";
+import { labToolsMissing } from "../../common/tools.js";
+import { labObstacle, runEnclosed } from "../../namespaces/isolation.js";
 import { UsageError } from "../bench.js";
 import { short } from "../series.js";
 import type { Contender } from "./contenders.js";

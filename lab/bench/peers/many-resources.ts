@@ -7,9 +7,9 @@
 import { readdirSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../src/core/model/duration.js";
-import { LabError } from "../../command.js";
-import type { Machine } from "../../machine.js";
-import { monotonicMs } from "../../monotonic.js";
+import { LabError } from "../../common/command.js";
+import { monotonicMs } from "../../common/monotonic.js";
+import type { Machine } from "../../namespaces/machine.js";
 import type { Outcome } from "./outcome.js";
 import { isClusterManager } from "./stack.js";
 import type { Stage } from "./stage.js";

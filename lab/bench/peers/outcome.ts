@@ -1,6 +1,6 @@
 /** What came of one scenario with one stack, once: plain data, for it goes from the process of a lab to that of the report. */
 import type { Millis } from "../../../src/core/model/duration.js";
-import type { Window } from "../../outage.js";
+import type { Window } from "../../measure/outage.js";
 
 /** What is measured, in the order of the tables. Not every scenario has every figure. */
 export const FIGURES = {

@@ -7,11 +7,11 @@
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { LabError, runOrFail } from "../../command.js";
-import type { Machine } from "../../machine.js";
-import { monotonicMs } from "../../monotonic.js";
-import { keepFilesPrivate } from "../../private-files.js";
-import { PROJECT } from "../../project.js";
+import { LabError, runOrFail } from "../../common/command.js";
+import { monotonicMs } from "../../common/monotonic.js";
+import { PROJECT } from "../../common/project.js";
+import type { Machine } from "../../namespaces/machine.js";
+import { keepFilesPrivate } from "../../namespaces/private-files.js";
 import { dummyLines, type OwnWays, serviceLines, TUNED_TOKEN_MS } from "./service-lines.js";
 import { type ClusterManager, MACHINE_NAMES, type Manner, type StackSettings } from "./stack.js";
 

@@ -1,8 +1,8 @@
 /** Quorate itself. Without a fence device the address is leased, and what does no harm twice waits for nothing. */
 import type { Millis } from "../../../src/core/model/duration.js";
-import { Cluster } from "../../cluster.js";
-import { LabError } from "../../command.js";
-import type { Machine } from "../../machine.js";
+import { Cluster } from "../../cluster/cluster.js";
+import { LabError } from "../../common/command.js";
+import type { Machine } from "../../namespaces/machine.js";
 import { dummyLines, type OwnWays, serviceLines, TUNED_TOKEN_MS } from "./service-lines.js";
 import { type ClusterManager, MACHINE_NAMES, type Manner, type StackSettings } from "./stack.js";
 

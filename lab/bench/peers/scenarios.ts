@@ -1,9 +1,9 @@
 /** What is done to each stack, in the order in which one lab plays it. The letters are the names under which they are asked for. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../src/core/model/duration.js";
-import { LabError } from "../../command.js";
-import type { Machine } from "../../machine.js";
-import { signalProcess } from "../../processes.js";
+import { LabError } from "../../common/command.js";
+import type { Machine } from "../../namespaces/machine.js";
+import { signalProcess } from "../../namespaces/processes.js";
 import { idleCost } from "./idle-cost.js";
 import { resourcesStartedAndRecovered } from "./many-resources.js";
 import type { Outcome } from "./outcome.js";

@@ -3,7 +3,7 @@
  * the address, for which each has its own, and in what stands for fencing where there is none.
  */
 import type { Lab } from "../../lab.js";
-import { SITE_ADDRESS } from "../../site.js";
+import { SITE_ADDRESS } from "../../services/site.js";
 import { isTuned, MACHINE_NAMES, type Manner, type StackSettings } from "./stack.js";
 
 export interface OwnWays {

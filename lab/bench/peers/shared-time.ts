@@ -5,8 +5,8 @@
  * in between which found one holder. The first one of a row stands for the time since the look before it.
  */
 import type { Millis } from "../../../src/core/model/duration.js";
-import type { Sharing } from "../../address-watch.js";
-import type { Window } from "../../outage.js";
+import type { Sharing } from "../../measure/address-watch.js";
+import type { Window } from "../../measure/outage.js";
 
 const PERIOD_MS: Millis = 50;
 const SAME_ROW_MS: Millis = 1000;

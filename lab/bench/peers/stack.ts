@@ -4,7 +4,7 @@
  * Who has the address, and what the client gets, is looked up outside of the stack: in the kernels' tables and by the prober.
  */
 import type { Lab } from "../../lab.js";
-import type { Machine } from "../../machine.js";
+import type { Machine } from "../../namespaces/machine.js";
 
 export interface Stack {
   readonly machines: readonly Machine[];

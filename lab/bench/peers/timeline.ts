@@ -3,7 +3,7 @@
  * median. Pure.
  */
 import { escapeText } from "../../../src/formats/xml/printer.js";
-import type { Window } from "../../outage.js";
+import type { Window } from "../../measure/outage.js";
 import type { Course } from "./outcome.js";
 import type { Played } from "./report.js";
 

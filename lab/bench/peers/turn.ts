@@ -7,8 +7,8 @@
  */
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
-import { onDismissal } from "../../isolation.js";
 import { Lab } from "../../lab.js";
+import { onDismissal } from "../../namespaces/isolation.js";
 import { CONTENDERS } from "./contenders.js";
 import type { Outcome } from "./outcome.js";
 import { scenarioOf } from "./scenarios.js";

@@ -12,7 +12,7 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { run } from "../../../lab/command.js";
+import { run } from "../../../lab/common/command.js";
 import { CLUSTER_PROPERTIES } from "../../../src/core/cib/options/registry.js";
 import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
 import { readCib } from "../../../src/formats/cib-xml/reader.js";

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { type Mail, receiveMail } from "../../../lab/mail-server.js";
+import { type Mail, receiveMail } from "../../../lab/services/mail-server.js";
 import { alertVariables } from "../../../src/core/alerts/alert-runs.js";
 import type { Values } from "../../../src/core/cib/configuration.js";
 import { runAgent } from "../../../src/daemon/executor/agent-process.js";

@@ -4,7 +4,7 @@ import { chmodSync, cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { run } from "../../../lab/command.js";
+import { run } from "../../../lab/common/command.js";
 import { AGENTS, AgentUnderTest, missing, type Params } from "../../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 import { onlyOneUser, SERVERS, ServerUnderTest } from "./server-fixtures.js";

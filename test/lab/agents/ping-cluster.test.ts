@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { stringify } from "yaml";
-import { activeNode, Cluster } from "../../../lab/cluster.js";
+import { activeNode, Cluster } from "../../../lab/cluster/cluster.js";
 import type { StatusModel } from "../../../src/status/model.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";

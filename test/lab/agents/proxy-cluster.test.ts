@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { stringify } from "yaml";
-import { activeNode, Cluster } from "../../../lab/cluster.js";
+import { activeNode, Cluster } from "../../../lab/cluster/cluster.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";

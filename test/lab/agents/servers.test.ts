@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { test } from "node:test";
-import { signalProcess } from "../../../lab/processes.js";
+import { signalProcess } from "../../../lab/namespaces/processes.js";
 import { alive, childrenOf } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";
 import { inLab } from "../support/in-lab.js";

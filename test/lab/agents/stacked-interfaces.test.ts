@@ -8,7 +8,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
-import { PROJECT } from "../../../lab/project.js";
+import { PROJECT } from "../../../lab/common/project.js";
 
 const KERNEL = "/usr/bin/linux.uml";
 const INIT = join(PROJECT, "test/lab/agents/stacked-interfaces.sh");

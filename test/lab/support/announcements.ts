@@ -3,8 +3,8 @@
  * The kernel of that machine tells, by a rule that traces them.
  */
 import { createInterface } from "node:readline";
-import type { Machine } from "../../../lab/machine.js";
-import { monotonicMs } from "../../../lab/monotonic.js";
+import { monotonicMs } from "../../../lab/common/monotonic.js";
+import type { Machine } from "../../../lab/namespaces/machine.js";
 import { eventually } from "./eventually.js";
 
 export interface Announcement {

@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { runOrFail } from "../../../lab/command.js";
-import { PROJECT } from "../../../lab/project.js";
+import { runOrFail } from "../../../lab/common/command.js";
+import { PROJECT } from "../../../lab/common/project.js";
 
 /** Made in seconds: nobody downloads it. */
 const QUICKLY = { DPKG_DEB_COMPRESSOR_TYPE: "gzip", DPKG_DEB_COMPRESSOR_LEVEL: "1" };

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
-import { monotonicMs } from "../../../lab/monotonic.js";
+import { monotonicMs } from "../../../lab/common/monotonic.js";
 
 /** Polls until the condition holds. The timeout only detects a hang; do not shorten it to check speed. */
 export async function eventually(

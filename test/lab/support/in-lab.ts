@@ -8,8 +8,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { insideLab, labObstacle, runEnclosed } from "../../../lab/isolation.js";
 import { Lab, type LabSettings } from "../../../lab/lab.js";
+import { insideLab, labObstacle, runEnclosed } from "../../../lab/namespaces/isolation.js";
 
 export async function inLab(url: string, tests: () => void): Promise<void> {
   if (insideLab()) return tests();

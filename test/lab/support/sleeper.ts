@@ -1,7 +1,7 @@
 /** A lab with one machine and a process of a telling name in it, for the test that nothing outlives its lab. */
 import { mkdirSync } from "node:fs";
-import { insideLab, runEnclosed } from "../../../lab/isolation.js";
 import { Lab } from "../../../lab/lab.js";
+import { insideLab, runEnclosed } from "../../../lab/namespaces/isolation.js";
 
 const [directory = ""] = process.argv.slice(2);
 

@@ -1,5 +1,5 @@
 /** SSH between machines of the lab with a root of their own: one has a key, others let it in. */
-import type { Machine } from "../../../lab/machine.js";
+import type { Machine } from "../../../lab/namespaces/machine.js";
 
 /** What this machine's root has in its shell's start-up file is no part of a fresh system, and may take long. */
 const SERVER = `

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { XMLValidator } from "fast-xml-parser";
-import { type Outlet, PowerSwitch } from "../../../lab/power-switch.js";
+import { type Outlet, PowerSwitch } from "../../../lab/devices/power-switch.js";
 import { AGENTS, runAgent } from "./agent-under-test.js";
 
 const env = { PATH: process.env.PATH ?? "" };

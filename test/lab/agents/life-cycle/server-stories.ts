@@ -1,6 +1,6 @@
 /** Agents for servers, with the real ones; their configuration is on each machine's own /run. */
-import type { Machine } from "../../../../lab/machine.js";
-import { signalProcess } from "../../../../lab/processes.js";
+import type { Machine } from "../../../../lab/namespaces/machine.js";
+import { signalProcess } from "../../../../lab/namespaces/processes.js";
 import { missing } from "../../../unit/resource-agents/agent-under-test.js";
 import { onlyOneUser } from "../server-fixtures.js";
 import { killByName, monitored, promotable, type Stage, type Story, succeeds } from "./story.js";

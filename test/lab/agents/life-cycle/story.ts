@@ -3,7 +3,7 @@
  * it is broken. `play.ts` plays many of them at once.
  */
 
-import type { Machine } from "../../../../lab/machine.js";
+import type { Machine } from "../../../../lab/namespaces/machine.js";
 import type { StatusModel } from "../../../../src/status/model.js";
 
 export interface Stage {

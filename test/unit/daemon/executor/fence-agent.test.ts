@@ -99,7 +99,7 @@ test("starting a busy device makes up to pcmk_monitor_retries attempts", async (
   assert.match(String(reason), /device is busy/);
 });
 
-/** A power switch for `fence_lab` (lab/power-switch.ts) whose first replies are errors. */
+/** A power switch for `fence_lab` (lab/devices/power-switch.ts) whose first replies are errors. */
 function flakySwitch(context: TestContext, failures: number) {
   const directory = temporaryDirectory(context);
   const fifo = join(directory, "requests");

@@ -4,13 +4,13 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import type { Millis } from "../src/core/model/duration.js";
-import type { Machine } from "./machine.js";
-import { monotonicMs } from "./monotonic.js";
+import type { Millis } from "../../src/core/model/duration.js";
+import { monotonicMs } from "../common/monotonic.js";
+import type { Machine } from "../namespaces/machine.js";
 import { measureOutage, type Outage, type Window } from "./outage.js";
 import type { ProbeResult } from "./probe-result.js";
 
-const PROGRAM = fileURLToPath(new URL("./programs/prober.js", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("../programs/prober.js", import.meta.url));
 
 /** Results: ten minutes' worth at 200 requests a second; at most twice as many are kept. */
 const REMEMBERED = 120_000;

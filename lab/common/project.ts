@@ -1,7 +1,7 @@
 /** Where the programs of this project are, seen from its compiled code (dist/lab). */
 import { fileURLToPath } from "node:url";
 
-export const PROJECT = fileURLToPath(new URL("../..", import.meta.url)).replace(/\/$/, "");
+export const PROJECT = fileURLToPath(new URL("../../..", import.meta.url)).replace(/\/$/, "");
 
 export type Program = "quorated" | "quorate-witness" | "crm" | "crm_mon" | "stonith_admin";
 

@@ -9,18 +9,18 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { stringify } from "yaml";
-import type { Millis } from "../src/core/model/duration.js";
-import { formatDuration } from "../src/core/model/duration.js";
-import type { NodeName } from "../src/core/model/names.js";
-import type { ClusterState } from "../src/core/protocol/client-api.js";
-import { type InstanceView, instanceViews } from "../src/core/scheduler/current.js";
-import { type StatusModel, takePicture } from "../src/status/model.js";
-import { type CommandResult, LabError } from "./command.js";
-import type { Lab } from "./lab.js";
-import { monotonicMs } from "./monotonic.js";
+import type { Millis } from "../../src/core/model/duration.js";
+import { formatDuration } from "../../src/core/model/duration.js";
+import type { NodeName } from "../../src/core/model/names.js";
+import type { ClusterState } from "../../src/core/protocol/client-api.js";
+import { type InstanceView, instanceViews } from "../../src/core/scheduler/current.js";
+import { type StatusModel, takePicture } from "../../src/status/model.js";
+import { type CommandResult, LabError } from "../common/command.js";
+import { monotonicMs } from "../common/monotonic.js";
+import type { Program } from "../common/project.js";
+import type { LabWatchdog } from "../devices/watchdog.js";
+import type { Lab } from "../lab.js";
 import { type DaemonEnd, LabNode } from "./node.js";
-import type { Program } from "./project.js";
-import type { LabWatchdog } from "./watchdog.js";
 
 export interface ClusterSettings {
   /** How many, named lb1, lb2...; default 3. */

@@ -4,7 +4,7 @@
  *
  * Not an overlay: that needs a file system of the right kind below, and rights that a lab without root may not have.
  */
-import type { Lab } from "./lab.js";
+import type { Lab } from "../lab.js";
 import type { Machine } from "./machine.js";
 
 /** What examples want to write. */

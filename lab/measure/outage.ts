@@ -9,7 +9,7 @@
  * - A prober that was not run sends nothing, which looks like an outage: `proberLateMs` is by how much it was late at
  *   the worst. Figures smaller than it say nothing about the service.
  */
-import type { Millis } from "../src/core/model/duration.js";
+import type { Millis } from "../../src/core/model/duration.js";
 import type { ProbeResult } from "./probe-result.js";
 
 /** On the monotonic clock. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { measureOutage } from "../../../lab/outage.js";
-import type { ProbeResult } from "../../../lab/probe-result.js";
+import { measureOutage } from "../../../../lab/measure/outage.js";
+import type { ProbeResult } from "../../../../lab/measure/probe-result.js";
 
 const good = (sentMs: number, tookMs = 1): ProbeResult => ({
   dueMs: sentMs,

@@ -6,7 +6,7 @@
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { LabError, runOrFail } from "./command.js";
+import { LabError, runOrFail } from "../common/command.js";
 import { insideLab } from "./isolation.js";
 
 const FOLDERS = ["/etc", "/var"] as const;

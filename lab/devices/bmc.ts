@@ -6,8 +6,8 @@
  */
 import { closeSync, mkdirSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Machine } from "./machine.js";
-import { PROJECT } from "./project.js";
+import { PROJECT } from "../common/project.js";
+import type { Machine } from "../namespaces/machine.js";
 
 export const BMC_USER = "admin";
 export const BMC_PASSWORD = "secret";

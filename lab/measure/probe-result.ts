@@ -1,5 +1,5 @@
 /** What became of one request of the prober: one line of JSON on its standard output, when the request has ended. */
-import type { Millis } from "../src/core/model/duration.js";
+import type { Millis } from "../../src/core/model/duration.js";
 
 export interface ProbeResult {
   /** On the monotonic clock: when the request was due, when it was really sent, and when it ended. */

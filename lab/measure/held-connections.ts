@@ -6,10 +6,10 @@ import type { ChildProcess } from "node:child_process";
 import { EventEmitter, once } from "node:events";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import type { Millis } from "../src/core/model/duration.js";
-import type { Machine } from "./machine.js";
+import type { Millis } from "../../src/core/model/duration.js";
+import type { Machine } from "../namespaces/machine.js";
 
-const PROGRAM = fileURLToPath(new URL("./programs/held-connections.js", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("../programs/held-connections.js", import.meta.url));
 
 export interface HeldEnd {
   readonly atMs: Millis;

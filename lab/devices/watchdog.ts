@@ -9,9 +9,9 @@ import { execFileSync } from "node:child_process";
 import { constants, openSync } from "node:fs";
 import { Socket } from "node:net";
 import { join } from "node:path";
-import type { Millis } from "../src/core/model/duration.js";
-import type { Machine } from "./machine.js";
-import { monotonicMs } from "./monotonic.js";
+import type { Millis } from "../../src/core/model/duration.js";
+import { monotonicMs } from "../common/monotonic.js";
+import type { Machine } from "../namespaces/machine.js";
 
 export interface LabWatchdogSettings {
   readonly timeoutMs: Millis;

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import type { Lab } from "./lab.js";
+import type { Lab } from "../lab.js";
 
 const HAPROXY = `defaults
   mode http

@@ -1,6 +1,6 @@
 /** Runs a program of the lab to its end. What it said is kept, so that an error can say what went wrong and where. */
 import { type ChildProcess, spawn } from "node:child_process";
-import type { Millis } from "../src/core/model/duration.js";
+import type { Millis } from "../../src/core/model/duration.js";
 
 export class LabError extends Error {
   override readonly name = "LabError";

@@ -10,7 +10,7 @@
  *
  * Cuts belong to ports, by the machine's name, and outlast its power cycles. `heal` takes all of them back.
  */
-import { LabError, run, runOrFail } from "./command.js";
+import { LabError, run, runOrFail } from "../common/command.js";
 
 const RULES = `table bridge lab {
   set isolated { type ifname; }

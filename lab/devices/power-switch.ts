@@ -18,7 +18,7 @@ import { Socket } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
-import type { Millis } from "../src/core/model/duration.js";
+import type { Millis } from "../../src/core/model/duration.js";
 
 export interface Outlet {
   readonly powered: boolean;

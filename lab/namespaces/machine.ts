@@ -16,8 +16,8 @@ import { once } from "node:events";
 import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import type { Millis } from "../src/core/model/duration.js";
-import { type CommandOptions, type CommandResult, LabError, run, runOrFail } from "./command.js";
+import type { Millis } from "../../src/core/model/duration.js";
+import { type CommandOptions, type CommandResult, LabError, run, runOrFail } from "../common/command.js";
 import type { LabNetwork } from "./network.js";
 import { isOfProgram, type LabProcess, processesOf, signalProcess } from "./processes.js";
 

@@ -1,10 +1,10 @@
 /** Requests at a steady rate, from a machine of the lab (programs/load.ts). */
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
-import type { Millis } from "../src/core/model/duration.js";
-import type { Machine } from "./machine.js";
+import type { Millis } from "../../src/core/model/duration.js";
+import type { Machine } from "../namespaces/machine.js";
 
-const PROGRAM = fileURLToPath(new URL("./programs/load.js", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("../programs/load.js", import.meta.url));
 
 /** What became of all requests of the load program. */
 export interface LoadResult {

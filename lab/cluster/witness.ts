@@ -6,10 +6,10 @@
 import { closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { runOrFail } from "./command.js";
-import type { Machine } from "./machine.js";
+import { runOrFail } from "../common/command.js";
+import { programLine } from "../common/project.js";
+import type { Machine } from "../namespaces/machine.js";
 import type { LabNode } from "./node.js";
-import { programLine } from "./project.js";
 
 export const WITNESS_PORT = 5403;
 

@@ -7,7 +7,7 @@ import { after, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
-const PROGRAM = fileURLToPath(new URL("../../../lab/programs/embedded-proxy.js", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("../../../../lab/programs/embedded-proxy.js", import.meta.url));
 
 const servers: Server[] = [];
 const proxies: ChildProcess[] = [];

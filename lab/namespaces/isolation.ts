@@ -11,7 +11,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { Socket } from "node:net";
 import type { Writable } from "node:stream";
-import type { Millis } from "../src/core/model/duration.js";
+import type { Millis } from "../../src/core/model/duration.js";
 
 const INSIDE = "QUORATE_LAB_INSIDE";
 const LIFELINE_FD = 3;

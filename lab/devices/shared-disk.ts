@@ -5,7 +5,7 @@
  * first: it goes with the lab, whatever ends that.
  */
 import { closeSync, openSync, truncateSync, writeFileSync } from "node:fs";
-import { runOrFail } from "./command.js";
+import { runOrFail } from "../common/command.js";
 
 export class SharedDisk {
   private constructor(

@@ -3,9 +3,9 @@ import { once } from "node:events";
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import type { Machine } from "./machine.js";
+import type { Machine } from "../namespaces/machine.js";
 
-const PROGRAM = fileURLToPath(new URL("./programs/mail-server.js", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("../programs/mail-server.js", import.meta.url));
 
 export interface Mail {
   readonly to: readonly string[];

@@ -1,10 +1,10 @@
 /** A service for measurements and tests: a group of an address and a web server, on any node, with the lab's power switch. */
 import { fileURLToPath } from "node:url";
 import { stringify } from "yaml";
-import type { StatusModel } from "../src/status/model.js";
-import type { Lab } from "./lab.js";
+import type { StatusModel } from "../../src/status/model.js";
+import type { Lab } from "../lab.js";
 
-const WEB_SERVER = fileURLToPath(new URL("./programs/web-server.js", import.meta.url));
+const WEB_SERVER = fileURLToPath(new URL("../programs/web-server.js", import.meta.url));
 export const SITE_PORT = 8000;
 export const SITE_ADDRESS = "198.18.0.100";
 
