@@ -79,7 +79,7 @@ async function start(lab: Lab, size: number, tokenMs: Millis): Promise<Cluster> 
   return cluster;
 }
 
-/** A node that keeps falling out is held back for longer each time (core/membership/damper.ts), by daemons that have seen it. */
+/** A node that keeps falling out is held back for longer each time (core/membership/flap-damping.ts), by daemons that have seen it. */
 async function forgetFalls(machines: readonly Machine[]): Promise<void> {
   await Promise.all(machines.map((machine) => machine.cutPower()));
   await Promise.all(machines.map((machine) => machine.powerOn()));

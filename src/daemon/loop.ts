@@ -36,7 +36,7 @@ import type {
   WitnessQueryOutcome,
 } from "../core/protocol/host-io.js";
 import type { PeerMessage } from "../core/protocol/peer-messages.js";
-import type { WitnessQuestion } from "../core/witness/question.js";
+import type { WitnessQuestion } from "../core/witness/messages.js";
 import { SteadyClock } from "./system/steady-clock.js";
 import { isSliceUsedUp, startSlice } from "./time-slice.js";
 

@@ -7,7 +7,7 @@
  */
 
 import { usesWatchdogFencing } from "../core/cib/options/registry.js";
-import { fencingPlan, lastProof } from "../core/fencing/facts.js";
+import { fencingPlan, lastConfirmedFencing } from "../core/fencing/summary.js";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import type { PrimitiveSettings, Settings } from "../core/scheduler/resolve/settings.js";
@@ -37,7 +37,7 @@ export function fencingTrust({ state, view, now }: StatusModel): FencingTrust | 
   const byDevice = sortedKeys(state.layout.nodes).filter((node) => !isGuarded(node, state));
   const bare = byDevice.filter((node) => !hasDevice(node, state));
   if (bare.length > 0) return { style: "bad", text: `no device for ${bare.join(" ")}` };
-  const proofs = byDevice.map((node) => ({ node, time: lastProof(state.status.fencing, node)?.time }));
+  const proofs = byDevice.map((node) => ({ node, time: lastConfirmedFencing(state.status.fencing, node)?.time }));
   const untested = proofs.flatMap(({ node, time }) => (time === undefined ? [node] : []));
   if (untested.length > 0) return { style: "warning", text: `never tested on ${untested.join(" ")}${howTo(untested)}` };
   const oldest = proofs.sort((a, b) => (a.time ?? 0) - (b.time ?? 0))[0];
@@ -59,7 +59,7 @@ export function nodeTrust(node: NodeName, { state, view, now }: StatusModel): Fe
   if (!view.settings.options["stonith-enabled"] || !view.settings.hasFenceDevice) return undefined;
   if (isGuarded(node, state)) return { style: "good", text: "watchdog fed" };
   if (!hasDevice(node, state)) return { style: "bad", text: "no fence device" };
-  const proof = lastProof(state.status.fencing, node);
+  const proof = lastConfirmedFencing(state.status.fencing, node);
   if (!proof) return { style: "warning", text: "fencing never tested" };
   const age = now - proof.time;
   return { style: age < OLD_MS ? "good" : "warning", text: `fencing tested ${formatAge(age)} ago` };
@@ -74,7 +74,7 @@ function isGuarded(node: NodeName, { status, revision }: ClusterState): boolean 
 }
 
 function hasDevice(node: NodeName, { revision }: ClusterState): boolean {
-  const { levels, asked } = fencingPlan(revision.configuration, node);
+  const { levels, dynamic: asked } = fencingPlan(revision.configuration, node);
   return levels.length + asked.length > 0;
 }
 

@@ -7,7 +7,7 @@ import { formatAgent } from "../core/cib/configuration.js";
 import { quorumValues } from "../core/cib/options/quorum-options.js";
 import { formatVersion } from "../core/cib/revision.js";
 import type { OperationRecord } from "../core/cib/status.js";
-import { shownFencing } from "../core/fencing/facts.js";
+import { visibleFencingHistory } from "../core/fencing/summary.js";
 import { memberNames } from "../core/membership/view.js";
 import { sortedKeys, sortedNames } from "../core/model/names.js";
 import { describeExitCode } from "../core/model/ocf.js";
@@ -45,7 +45,7 @@ export function statusJson(picture: StatusModel) {
     }),
     failureBans: failureBans(picture).map((ban) => ({ ...ban, until: ban.until > 0 ? iso(ban.until) : null })),
     failures: failedActions(picture, DEFAULT_DISPLAY).map(({ node, record }) => ({ node, ...recordJson(record) })),
-    fencing: shownFencing(state.status).map((record) => ({ ...record, time: iso(record.time) })),
+    fencing: visibleFencingHistory(state.status).map((record) => ({ ...record, time: iso(record.time) })),
   };
 }
 

@@ -2,7 +2,7 @@
 
 import { usesWatchdogFencing } from "../../core/cib/options/registry.js";
 import type { FencingRecord } from "../../core/cib/status.js";
-import { fencingPlan, lastProof } from "../../core/fencing/facts.js";
+import { fencingPlan, lastConfirmedFencing } from "../../core/fencing/summary.js";
 import { formatDuration, parseDuration } from "../../core/model/duration.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -47,7 +47,7 @@ export const FENCE: Commands = {
  */
 function formatNodeFencing(node: NodeName, state: ClusterState): string {
   const { status, revision } = state;
-  const { levels, asked } = fencingPlan(revision.configuration, node);
+  const { levels, dynamic: asked } = fencingPlan(revision.configuration, node);
   const levelNames = levels.map((devices) => devices.join(" and "));
   const watchdog = describeWatchdog(node, state);
   const all = [
@@ -56,7 +56,7 @@ function formatNodeFencing(node: NodeName, state: ClusterState): string {
     ...(watchdog ? [watchdog] : []),
   ];
   const devices = all.join(", then ");
-  const lastTest = lastProof(status.fencing, node);
+  const lastTest = lastConfirmedFencing(status.fencing, node);
   return `${node}: ${devices || "no fence device"}; ${lastTest ? `tested ${formatLastTest(lastTest)}` : "never tested"}`;
 }
 
@@ -86,7 +86,7 @@ async function test({ args, options, session }: Invocation): Promise<number> {
 
 /** Runs the monitor action of the node's fence devices from the local node. Returns whether all succeeded. */
 async function monitorDevices(session: Session, node: NodeName, state: ClusterState): Promise<boolean> {
-  const { levels, asked } = fencingPlan(state.revision.configuration, node);
+  const { levels, dynamic: asked } = fencingPlan(state.revision.configuration, node);
   const devices = [...new Set([...levels.flat(), ...asked])];
   const watchdog = describeWatchdog(node, state);
   if (devices.length === 0 && !watchdog) {

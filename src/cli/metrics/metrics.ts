@@ -5,7 +5,7 @@
  * alerts match a resource that runs nowhere.
  */
 import { Gauge, Registry } from "prom-client";
-import { lastProof } from "../../core/fencing/facts.js";
+import { lastConfirmedFencing } from "../../core/fencing/summary.js";
 import { type InstanceView, instanceViews } from "../../core/scheduler/current.js";
 import { DEFAULT_DISPLAY } from "../../status/display-options.js";
 import { failureBans, historyOn } from "../../status/history.js";
@@ -123,7 +123,10 @@ const METRICS: readonly Metric[] = [
     name: "fencing_proved_seconds",
     help: "When a device was last seen to fence a node, in seconds since 1970; 0 for never",
     samples: ({ view, state }) =>
-      view.nodes.map(({ name }) => [{ node: name }, (lastProof(state.status.fencing, name)?.time ?? 0) / 1000]),
+      view.nodes.map(({ name }) => [
+        { node: name },
+        (lastConfirmedFencing(state.status.fencing, name)?.time ?? 0) / 1000,
+      ]),
   },
   {
     name: "fencing_actions",

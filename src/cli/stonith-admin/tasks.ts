@@ -5,8 +5,8 @@ import { installedAgents } from "../../agents/agent-files.js";
 import { readMetadataText } from "../../agents/metadata-run.js";
 import { EMPTY_CONFIGURATION, type Primitive } from "../../core/cib/configuration.js";
 import { fenceDevices } from "../../core/fencing/device.js";
-import { lastProof } from "../../core/fencing/facts.js";
-import { type DeviceAnswers, reachOf, withAnswer } from "../../core/fencing/targets.js";
+import { lastConfirmedFencing } from "../../core/fencing/summary.js";
+import { checkTarget, type DeviceAnswers, withAnswer } from "../../core/fencing/targets.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -112,7 +112,7 @@ async function targetsOf(session: Session, device: string): Promise<string[]> {
 /** Whether the device can fence the node, according to its parameters or its agent. False if the agent fails. */
 async function canFence(session: Session, state: ClusterState, id: string, node: string): Promise<boolean> {
   const device = requireDevice(state, id);
-  const reach = reachOf(device, node);
+  const reach = checkTarget(device, node);
   if (reach.kind !== "ask") return reach.kind === "yes";
   const question = { kind: "query-device", device: id, query: reach.action, node } as const;
   const output = await session.request(question).catch((error: unknown) => {
@@ -122,7 +122,7 @@ async function canFence(session: Session, state: ClusterState, id: string, node:
   if (output === undefined) return false;
   const result = { kind: "exited", rc: 0, output, exitReason: "", execMs: 0 } as const;
   const answers: DeviceAnswers = withAnswer(undefined, reach.action, node, result);
-  return reachOf(device, node, answers).kind === "yes";
+  return checkTarget(device, node, answers).kind === "yes";
 }
 
 // ---- agents ----
@@ -175,7 +175,7 @@ async function history(session: Session, name: string, all: boolean, quiet: bool
 async function last(session: Session, name: string, quiet: boolean): Promise<number> {
   const state = await session.state();
   const node = requireNode(state, name);
-  const record = lastProof(state.status.fencing, node);
+  const record = lastConfirmedFencing(state.status.fencing, node);
   if (quiet) session.print([record ? String(Math.floor(record.time / 1000)) : "0"]);
   else
     session.print([`Node ${node} last fenced at: ${record ? formatDate(record.time) : "never, as far as is known"}`]);
@@ -190,7 +190,7 @@ type FenceTask = Extract<AdminTask, { kind: "fence" }>;
 async function fence(session: Session, task: FenceTask, limitMs: number): Promise<number> {
   const state = await session.state();
   const node = requireNode(state, task.node);
-  const recent = lastProof(state.status.fencing, node);
+  const recent = lastConfirmedFencing(state.status.fencing, node);
   const { toleranceMs, delayMs, tag } = task.fencing;
   if (task.action !== "on" && recent && Date.now() - recent.time < toleranceMs) return ExitCode.ok;
   await setTimeout(delayMs);

@@ -12,14 +12,14 @@ export interface FenceAgentSpec {
   /** `reboot`, `off`, `on`, `list`, `status`, `monitor`. */
   readonly action: string;
   readonly timeoutMs: Millis;
-  /** Handed over on standard input, one `name=value` a line, `action` and `port`/`plug` included. */
+  /** Written to standard input, one `name=value` per line, including `action` and `port`/`plug`. */
   readonly params: Values;
 }
 
 export interface FenceAgentResult {
   readonly kind: "exited" | "timed-out" | "not-run";
   readonly rc: ExitCode;
-  /** Standard output, for `list`; bounded. */
+  /** Standard output, truncated to a fixed size. Used by `list`. */
   readonly output: string;
   readonly exitReason: string;
   readonly execMs: Millis;

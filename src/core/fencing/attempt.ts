@@ -1,11 +1,11 @@
 /**
- * One attempt at a node, from device to device: which is asked, waited for, tried again, given up. (A single command at a device:
- * device-command.ts.)
+ * Drives one fencing attempt through its levels and devices: target queries, delays, retries and fallback.
+ * device-command.ts runs the individual commands.
  *
- * A command that failed is repeated by another member where there is one, for the fault may be its own way to the device; a
- * device that did not even end in time is left to members that have not tried it, since the same one would lose as
- * much time again. When a level fails the next one is tried; where no topology says anything, each device that can is
- * a level, and those that must be asked come after those of which the configuration says it.
+ * A failed command is retried on another member if there is one, because the fault may be in the first member's path to
+ * the device. After a timeout, only members that have not tried yet are used: the same member would just time out
+ * again. When a level fails, the next level is tried. Without a topology, each device that can fence the target is a
+ * level of its own, and devices with a static host list come before devices that must be queried.
  */
 
 import { formatDuration } from "../model/duration.js";
@@ -15,73 +15,79 @@ import type { Now } from "../model/step.js";
 import { type Cause, cause, causeCode, joinCauses } from "../model/trace.js";
 import type { FenceAgentResult } from "./agent-call.js";
 import { deviceDelay } from "./delay.js";
-import { deviceTries, type FenceDevice, fenceDevices } from "./device.js";
-import { command, executors, isBusy, withProgress } from "./device-command.js";
+import { type FenceDevice, fenceDevices, maxTries } from "./device.js";
+import { candidateExecutors, isBusy, runOrQueueCommand, withProgress } from "./device-command.js";
 import {
-  type Attempt,
-  type Command,
+  type DeviceCommand,
+  type FencerEnvironment,
   type FencerState,
   type FencerStep,
-  type FencerWorld,
+  type FencingAttempt,
   then,
   trace,
   withAttempt,
 } from "./fencer-state.js";
-import { fail, leaveOff, settle, spare, succeed } from "./outcome.js";
-import { isAnswer, isOff, reachOf, withAnswer } from "./targets.js";
-import { type Level, levelOf, topologyOf } from "./topology.js";
-import { beginCount, whyNotCounted } from "./watchdog-count.js";
+import { abandonPowerOn, cancelAttempt, failAttempt, reportPoweredOff, succeedAttempt } from "./outcome.js";
+import { checkTarget, isOff, isValidAnswer, withAnswer } from "./targets.js";
+import { findTopologyLevels, type PlannedLevel, planLevel } from "./topology.js";
+import { startWatchdogWait, watchdogUnusableCause } from "./watchdog-wait.js";
 
-/** The next thing to do for a target: plan, ask a device, wait, shoot, or end. */
-export function proceed(state: FencerState, target: NodeName, world: FencerWorld, now: Now): FencerStep {
+/** Takes the next step of the attempt on `target`: plan its levels, query a device, wait, fence, or finish. */
+export function advanceAttempt(state: FencerState, target: NodeName, env: FencerEnvironment, now: Now): FencerStep {
   const attempt = state.attempts[target];
   if (!attempt) return { state, effects: [] };
-  const planned = attempt.levels ? attempt : plan(state, attempt, world);
-  return next(withAttempt(state, planned), planned, world, now);
+  const planned = attempt.levels ? attempt : planLevels(state, attempt, env);
+  return runNextAction(withAttempt(state, planned), planned, env, now);
 }
 
-function plan(state: FencerState, attempt: Attempt, world: FencerWorld): Attempt {
+function planLevels(state: FencerState, attempt: FencingAttempt, env: FencerEnvironment): FencingAttempt {
   const { target, action } = attempt.request;
-  const devices = fenceDevices(world.configuration);
-  const reaches = ({ id }: FenceDevice) => reach(state, devices, id, target).kind === "yes";
-  const unfencing = devices.filter((device) => action === "on" && device.unfences && reaches(device));
+  const devices = fenceDevices(env.configuration);
+  const canFence = ({ id }: FenceDevice) => checkDeviceTarget(state, devices, id, target).kind === "yes";
+  const unfencing = devices.filter((device) => action === "on" && device.unfences && canFence(device));
   if (unfencing.length > 0) {
     const ids = unfencing.map(({ id }) => id);
-    return { ...attempt, levels: [levelOf(1, ids, action, devices)], asks: false };
+    return { ...attempt, levels: [planLevel(1, ids, action, devices)], mayQueryDevices: false };
   }
-  const topology = topologyOf(world.configuration, target);
+  const topology = findTopologyLevels(env.configuration, target);
   if (topology) {
-    const levels = topology.map((level) => levelOf(level.index, level.devices, action, devices));
-    return { ...attempt, levels, asks: false };
+    const levels = topology.map((level) => planLevel(level.index, level.devices, action, devices));
+    return { ...attempt, levels, mayQueryDevices: false };
   }
-  const ids = devices.filter(reaches).map(({ id }) => id);
-  return { ...attempt, levels: ids.map((id, index) => levelOf(index + 1, [id], action, devices)), asks: true };
+  const ids = devices.filter(canFence).map(({ id }) => id);
+  return {
+    ...attempt,
+    levels: ids.map((id, index) => planLevel(index + 1, [id], action, devices)),
+    mayQueryDevices: true,
+  };
 }
 
-function reach(state: FencerState, devices: readonly FenceDevice[], id: ResourceId, target: NodeName) {
+function checkDeviceTarget(state: FencerState, devices: readonly FenceDevice[], id: ResourceId, target: NodeName) {
   const device = devices.find((candidate) => candidate.id === id);
-  return device ? reachOf(device, target, state.answers[id]) : ({ kind: "no" } as const);
+  return device ? checkTarget(device, target, state.answers[id]) : ({ kind: "no" } as const);
 }
 
-/** The first shot of the first level, or whatever stands for it. */
-function next(state: FencerState, attempt: Attempt, world: FencerWorld, now: Now): FencerStep {
+/** Starts the next step of the current level. Falls back to querying devices when no level is left. */
+function runNextAction(state: FencerState, attempt: FencingAttempt, env: FencerEnvironment, now: Now): FencerStep {
   const [level] = attempt.levels ?? [];
-  if (!level) return ask(state, attempt, world, now);
-  const [shot] = level.shots;
-  if (!shot) return attempt.settled ? finished(state, attempt) : succeed(state, attempt, now);
-  const device = fenceDevices(world.configuration).find(({ id }) => id === shot.device);
+  if (!level) return queryNextDevice(state, attempt, env, now);
+  const [step] = level.steps;
+  if (!step) return attempt.successReported ? finishPowerOn(state, attempt) : succeedAttempt(state, attempt, now);
+  const device = fenceDevices(env.configuration).find(({ id }) => id === step.device);
   if (!device)
-    return giveUpLevel(
+    return failLevel(
       state,
       attempt,
-      cause("device-unavailable", [shot.device], `device ${shot.device} is not available`),
-      world,
+      cause("device-unavailable", [step.device], `device ${step.device} is not available`),
+      env,
       now,
     );
-  return delay(state, attempt, device, world, now) ?? fire(state, attempt, { kind: "shot", ...shot }, world, now);
+  return (
+    startDelay(state, attempt, device, env, now) ?? runCommand(state, attempt, { kind: "action", ...step }, env, now)
+  );
 }
 
-function finished(state: FencerState, { request: { target } }: Attempt): FencerStep {
+function finishPowerOn(state: FencerState, { request: { target } }: FencingAttempt): FencerStep {
   const { [target]: _done, ...attempts } = state.attempts;
   return {
     state: { ...state, attempts },
@@ -89,139 +95,158 @@ function finished(state: FencerState, { request: { target } }: Attempt): FencerS
   };
 }
 
-/** Every device that says by its parameters whom it fences has failed, or there is none: the others are asked. */
-function ask(state: FencerState, attempt: Attempt, world: FencerWorld, now: Now): FencerStep {
+/** Queries the next device with a dynamic target list. If none is left, waits for the watchdog or fails. */
+function queryNextDevice(state: FencerState, attempt: FencingAttempt, env: FencerEnvironment, now: Now): FencerStep {
   const { target } = attempt.request;
-  const devices = attempt.asks ? fenceDevices(world.configuration) : [];
+  const devices = attempt.mayQueryDevices ? fenceDevices(env.configuration) : [];
   for (const device of devices) {
-    const known = reachOf(device, target, state.answers[device.id]);
-    if (known.kind !== "ask") continue;
-    return fire(state, attempt, { kind: "question", device: device.id, action: known.action }, world, now);
+    const check = checkTarget(device, target, state.answers[device.id]);
+    if (check.kind !== "ask") continue;
+    return runCommand(state, attempt, { kind: "query", device: device.id, action: check.action }, env, now);
   }
-  return beginCount(state, attempt, world, now) ?? fail(state, attempt, whyNone(attempt, world), world, now);
+  return (
+    startWatchdogWait(state, attempt, env, now) ?? failAttempt(state, attempt, failureCause(attempt, env), env, now)
+  );
 }
 
-function whyNone(attempt: Attempt, world: FencerWorld): Cause {
-  const devices = attempt.failures.length > 0 ? attempt.failures : [noDevice(attempt, world)];
-  const watchdog = whyNotCounted(attempt, world);
+function failureCause(attempt: FencingAttempt, env: FencerEnvironment): Cause {
+  const devices = attempt.failures.length > 0 ? attempt.failures : [noDeviceCause(attempt, env)];
+  const watchdog = watchdogUnusableCause(attempt, env);
   return joinCauses(watchdog === undefined ? devices : [...devices, watchdog]);
 }
 
-function noDevice({ request: { target } }: Attempt, world: FencerWorld): Cause {
-  if (fenceDevices(world.configuration).length === 0) return cause("no-devices", [], "there is no fence device");
+function noDeviceCause({ request: { target } }: FencingAttempt, env: FencerEnvironment): Cause {
+  if (fenceDevices(env.configuration).length === 0) return cause("no-devices", [], "there is no fence device");
   return cause("no-device-for", [target], `no fence device is there for ${target}`);
 }
 
 // --- delays ---------------------------------------------------------------------------------------------------------
 
 /**
- * Undefined when there is nothing to wait for, or it is over. Delays are there for a target that may shoot back: meanwhile
- * the device is asked whether that one is off already.
+ * Starts the delay that precedes a device's first action. Returns undefined if there is no delay or it has elapsed.
+ * Delays only matter if the target can fence back, so the device is asked meanwhile whether the target is already off.
  */
-function delay(
+function startDelay(
   state: FencerState,
-  attempt: Attempt,
+  attempt: FencingAttempt,
   device: FenceDevice,
-  world: FencerWorld,
+  env: FencerEnvironment,
   now: Now,
 ): FencerStep | undefined {
   const { target, action, delays = [] } = attempt.request;
-  const followsShot = attempt.phase.kind === "running";
-  if (action === "on" || followsShot || attempt.delayed.includes(device.id)) return undefined;
-  const { value, seed } = nextRandom(state.chance);
-  const own = deviceDelay(device.params, target, value);
-  const ownWhy = `pcmk_delay_${device.params.pcmk_delay_max === undefined ? "base" : "max"}`;
-  const all = [{ ms: own, code: ownWhy, why: ownWhy }, ...(attempt.delayed.length === 0 ? delays : [])].filter(
-    ({ ms }) => ms > 0,
-  );
+  const followsCommand = attempt.phase.kind === "running";
+  if (action === "on" || followsCommand || attempt.delayedDevices.includes(device.id)) return undefined;
+  const { value, seed } = nextRandom(state.randomSeed);
+  const deviceDelayMs = deviceDelay(device.params, target, value);
+  const deviceDelayParam = `pcmk_delay_${device.params.pcmk_delay_max === undefined ? "base" : "max"}`;
+  const all = [
+    { ms: deviceDelayMs, code: deviceDelayParam, reason: deviceDelayParam },
+    ...(attempt.delayedDevices.length === 0 ? delays : []),
+  ].filter(({ ms }) => ms > 0);
   const total = all.reduce((sum, { ms }) => sum + ms, 0);
   if (total === 0) return undefined;
-  const why = all.map(({ ms, why: reason }) => `${reason}: ${formatDuration(ms)}`).join(", ");
-  const because = all.map(({ ms, code }) => causeCode(code, formatDuration(ms)));
-  const fields = { target, device: device.id, delay: formatDuration(total), because };
-  const begun: FencerStep = {
-    state: { ...state, chance: seed },
+  const description = all.map(({ ms, reason }) => `${reason}: ${formatDuration(ms)}`).join(", ");
+  const codes = all.map(({ ms, code }) => causeCode(code, formatDuration(ms)));
+  const fields = { target, device: device.id, delay: formatDuration(total), because: codes };
+  const started: FencerStep = {
+    state: { ...state, randomSeed: seed },
     effects: [
       trace(
         "info",
         "fencing.delayed",
         fields,
-        `${target}: ${device.id} waits ${formatDuration(total)} at the most (${why})`,
+        `${target}: ${device.id} waits ${formatDuration(total)} at the most (${description})`,
       ),
     ],
   };
-  const waiting: Attempt = { ...attempt, delayed: [...attempt.delayed, device.id] };
-  return then(begun, (later) => glance(later, waiting, device, now.mono + total, world, now));
+  const waiting: FencingAttempt = { ...attempt, delayedDevices: [...attempt.delayedDevices, device.id] };
+  return then(started, (updated) => checkPowerDuringDelay(updated, waiting, device, now.mono + total, env, now));
 }
 
-function glance(
+function checkPowerDuringDelay(
   state: FencerState,
-  attempt: Attempt,
+  attempt: FencingAttempt,
   device: FenceDevice,
   until: number,
-  world: FencerWorld,
+  env: FencerEnvironment,
   now: Now,
 ): FencerStep {
-  if (isBusy(state, attempt, device)) return waitUntil(state, attempt, until, world, now);
-  return fire(state, attempt, { kind: "glance", device: device.id, action: "status", until }, world, now);
+  if (isBusy(state, attempt, device)) return waitUntil(state, attempt, until, env, now);
+  return runCommand(state, attempt, { kind: "power-check", device: device.id, action: "status", until }, env, now);
 }
 
-function waitUntil(state: FencerState, attempt: Attempt, until: number, world: FencerWorld, now: Now): FencerStep {
-  const waiting: Attempt = { ...attempt, phase: { kind: "delayed", until } };
-  return withProgress({ state: withAttempt(state, waiting), effects: [] }, waiting, world, now);
-}
-
-/** Any answer but `off` leaves things as they were. */
-function takeGlance(
+function waitUntil(
   state: FencerState,
-  attempt: Attempt,
-  { device, until }: Extract<Command, { kind: "glance" }>,
+  attempt: FencingAttempt,
+  until: number,
+  env: FencerEnvironment,
+  now: Now,
+): FencerStep {
+  const waiting: FencingAttempt = { ...attempt, phase: { kind: "delayed", until } };
+  return withProgress({ state: withAttempt(state, waiting), effects: [] }, waiting, env, now);
+}
+
+/** Skips the rest of the delay if the target is off. Any other result leaves the delay running. */
+function handlePowerCheck(
+  state: FencerState,
+  attempt: FencingAttempt,
+  { device, until }: Extract<DeviceCommand, { kind: "power-check" }>,
   result: FenceAgentResult,
-  world: FencerWorld,
+  env: FencerEnvironment,
   now: Now,
 ): FencerStep {
   const { target } = attempt.request;
-  if (!isOff(result)) return waitUntil(state, attempt, until, world, now);
-  const heard: FencerStep = {
+  if (!isOff(result)) return waitUntil(state, attempt, until, env, now);
+  const logged: FencerStep = {
     state,
     effects: [
       trace("info", "fencing.delay-skipped", { target, device }, `${device} says that ${target} is off: nobody waits`),
     ],
   };
-  return then(heard, (later) => next(later, fresh(attempt), world, now));
+  return then(logged, (updated) => runNextAction(updated, resetCommand(attempt), env, now));
 }
 
-/** Its delay is over. */
-export function delayOver(state: FencerState, attempt: Attempt, world: FencerWorld, now: Now): FencerStep {
-  return next(state, attempt, world, now);
+export function handleDelayExpired(
+  state: FencerState,
+  attempt: FencingAttempt,
+  env: FencerEnvironment,
+  now: Now,
+): FencerStep {
+  return runNextAction(state, attempt, env, now);
 }
 
 // --- running --------------------------------------------------------------------------------------------------------
 
-function fire(state: FencerState, attempt: Attempt, wanted: Command, world: FencerWorld, now: Now): FencerStep {
-  const device = fenceDevices(world.configuration).find(({ id }) => id === wanted.device);
+function runCommand(
+  state: FencerState,
+  attempt: FencingAttempt,
+  command: DeviceCommand,
+  env: FencerEnvironment,
+  now: Now,
+): FencerStep {
+  const device = fenceDevices(env.configuration).find(({ id }) => id === command.device);
   if (!device)
-    return giveUpLevel(
+    return failLevel(
       state,
       attempt,
-      cause("device-unavailable", [wanted.device], `device ${wanted.device} is not available`),
-      world,
+      cause("device-unavailable", [command.device], `device ${command.device} is not available`),
+      env,
       now,
     );
-  return command(state, attempt, wanted, device, world, now);
+  return runOrQueueCommand(state, attempt, command, device, env, now);
 }
 
-/** Devices that have become free take the next of those that wait, the one that began first. */
-export function admitQueued(state: FencerState, world: FencerWorld, now: Now): FencerStep {
+/** Starts the queued commands whose devices have become free, oldest attempt first. */
+export function startQueuedCommands(state: FencerState, env: FencerEnvironment, now: Now): FencerStep {
   return Object.values(state.attempts).reduce<FencerStep>(
     (result, { request: { target } }) =>
-      then(result, (later) => {
-        const attempt = later.attempts[target];
-        if (attempt?.phase.kind !== "queued") return { state: later, effects: [] };
+      then(result, (updated) => {
+        const attempt = updated.attempts[target];
+        if (attempt?.phase.kind !== "queued") return { state: updated, effects: [] };
         const { command } = attempt.phase;
-        const device = fenceDevices(world.configuration).find(({ id }) => id === command.device);
-        if (device && isBusy(later, attempt, device)) return { state: later, effects: [] };
-        return fire(later, attempt, command, world, now);
+        const device = fenceDevices(env.configuration).find(({ id }) => id === command.device);
+        if (device && isBusy(updated, attempt, device)) return { state: updated, effects: [] };
+        return runCommand(updated, attempt, command, env, now);
       }),
     { state, effects: [] },
   );
@@ -229,24 +254,25 @@ export function admitQueued(state: FencerState, world: FencerWorld, now: Now): F
 
 // --- results --------------------------------------------------------------------------------------------------------
 
-export function takeEnd(
+/** Handles the result of a fence agent. A result with an unknown `correlationId` is stale and is ignored. */
+export function handleAgentResult(
   state: FencerState,
   ticket: number,
   result: FenceAgentResult,
-  world: FencerWorld,
+  env: FencerEnvironment,
   now: Now,
 ): FencerStep {
   const attempt = Object.values(state.attempts).find(
-    ({ phase }) => phase.kind === "running" && phase.ticket === ticket,
+    ({ phase }) => phase.kind === "running" && phase.correlationId === ticket,
   );
   if (attempt?.phase.kind !== "running") return { state, effects: [] };
-  if (attempt.followedBy) return { state: withAttempt(state, fresh(attempt)), effects: [] };
+  if (attempt.nextRequest) return { state: withAttempt(state, resetCommand(attempt)), effects: [] };
   const { command } = attempt.phase;
-  if (command.kind === "glance") return takeGlance(state, attempt, command, result, world, now);
-  if (command.kind === "question") return takeAnswer(state, attempt, command, result, world, now);
-  const hit = result.kind === "exited" && result.rc === 0;
-  if (hit && livesToHearIt(attempt, command, world)) {
-    return giveUpLevel(
+  if (command.kind === "power-check") return handlePowerCheck(state, attempt, command, result, env, now);
+  if (command.kind === "query") return handleQueryResult(state, attempt, command, result, env, now);
+  const succeeded = result.kind === "exited" && result.rc === 0;
+  if (succeeded && isFalseSuccess(attempt, command, env)) {
+    return failLevel(
       state,
       attempt,
       cause(
@@ -254,153 +280,196 @@ export function takeEnd(
         [command.device],
         `${command.device} lies: it said that this node, which is the DC, is off`,
       ),
-      world,
+      env,
       now,
     );
   }
-  return hit ? takeHit(state, attempt, world, now) : takeMiss(state, attempt, command, result, world, now);
+  return succeeded
+    ? handleActionSuccess(state, attempt, env, now)
+    : handleActionFailure(state, attempt, command, result, env, now);
 }
 
-/** Who is told that it is off itself knows better, and nothing of it has been recovered yet. */
-function livesToHearIt({ request }: Attempt, command: Command, { members: [self] }: FencerWorld): boolean {
-  return request.target === self && command.kind === "shot" && command.action !== "on";
+/** True if the device claims to have fenced this node, which is evidently still running. Nothing was recovered yet. */
+function isFalseSuccess(
+  { request }: FencingAttempt,
+  command: DeviceCommand,
+  { members: [self] }: FencerEnvironment,
+): boolean {
+  return request.target === self && command.kind === "action" && command.action !== "on";
 }
 
-function takeAnswer(
+function handleQueryResult(
   state: FencerState,
-  attempt: Attempt,
-  command: Extract<Command, { kind: "question" }>,
+  attempt: FencingAttempt,
+  command: Extract<DeviceCommand, { kind: "query" }>,
   result: FenceAgentResult,
-  world: FencerWorld,
+  env: FencerEnvironment,
   now: Now,
 ): FencerStep {
   const { device, action } = command;
   const { target } = attempt.request;
-  const good = isAnswer(action, result);
-  if (!good && mayTryAgain(attempt, command, result, world)) {
-    return again(
+  const answered = isValidAnswer(action, result);
+  if (!answered && canRetry(attempt, command, result, env)) {
+    return retryCommand(
       state,
       attempt,
       command,
-      deviceFailure(command, result, `${device}: ${action} ${mishap(result)}`),
-      world,
+      deviceFailure(command, result, `${device}: ${action} ${describeFailure(result)}`),
+      env,
       now,
     );
   }
-  const known = withAnswer(state.answers[device], action, target, result);
-  const answers = { ...state.answers, [device]: known };
-  const who = action === "list" ? known.listed?.join(" ") : target;
+  const deviceAnswers = withAnswer(state.answers[device], action, target, result);
+  const answers = { ...state.answers, [device]: deviceAnswers };
+  const targets = action === "list" ? deviceAnswers.listed?.join(" ") : target;
   const failure = deviceFailure(
     command,
     result,
-    `${device} cannot ${action === "list" ? "list" : `tell the state of ${target}`}: ${mishap(result)}`,
+    `${device} cannot ${action === "list" ? "list" : `tell the state of ${target}`}: ${describeFailure(result)}`,
   );
-  const heard: FencerStep = {
+  const logged: FencerStep = {
     state: { ...state, answers },
     effects: [
-      good
+      answered
         ? trace(
             "info",
             "fencing.device-targets",
-            { device, targets: action === "list" ? known.listed : target },
-            `${device} can fence ${who || "nobody"}`,
+            { device, targets: action === "list" ? deviceAnswers.listed : target },
+            `${device} can fence ${targets || "nobody"}`,
           )
         : trace("error", "fencing.query-failed", { target, cause: failure }, failure.text),
     ],
   };
-  const failures = good ? attempt.failures : [...attempt.failures, failure];
-  const decided: Attempt = { ...fresh(attempt), levels: undefined, failures };
-  return then(heard, (later) => replan(withAttempt(later, decided), decided, device, world, now));
+  const failures = answered ? attempt.failures : [...attempt.failures, failure];
+  const unplanned: FencingAttempt = { ...resetCommand(attempt), levels: undefined, failures };
+  return then(logged, (updated) => replan(withAttempt(updated, unplanned), unplanned, device, env, now));
 }
 
-/** Of the devices that must be asked only the one that has just answered is new: all before it have failed. */
-function replan(state: FencerState, attempt: Attempt, device: ResourceId, world: FencerWorld, now: Now): FencerStep {
-  const devices = fenceDevices(world.configuration);
-  const reaches = reach(state, devices, device, attempt.request.target).kind === "yes";
-  const levels: readonly Level[] = reaches ? [levelOf(1, [device], attempt.request.action, devices)] : [];
-  const planned: Attempt = { ...attempt, levels };
-  return next(withAttempt(state, planned), planned, world, now);
-}
-
-function takeHit(state: FencerState, attempt: Attempt, world: FencerWorld, now: Now): FencerStep {
-  const [level, ...lower] = attempt.levels ?? [];
-  if (!level) return { state, effects: [] };
-  const rest = level.shots.slice(1);
-  const hit: Attempt = { ...attempt, levels: [{ ...level, shots: rest }, ...lower], tries: 0, triedOn: [] };
-  const isDown = !hit.settled && attempt.request.action !== "on" && rest[0]?.action === "on";
-  const told = isDown ? settle(state, hit, now) : { state: withAttempt(state, hit), effects: [] };
-  return then(told, (later) => next(later, { ...hit, settled: hit.settled || isDown }, world, now));
-}
-
-function takeMiss(
+/** Plans a level for the device that just answered a query. All earlier devices have already failed. */
+function replan(
   state: FencerState,
-  attempt: Attempt,
-  command: Command,
-  result: FenceAgentResult,
-  world: FencerWorld,
+  attempt: FencingAttempt,
+  device: ResourceId,
+  env: FencerEnvironment,
   now: Now,
 ): FencerStep {
-  const what = deviceFailure(command, result, `${command.device}: ${mishap(result)}`);
-  if (!attempt.needed && !attempt.settled)
-    return spare(state, attempt, cause("not-needed", [], "no longer needed"), now);
-  if (mayTryAgain(attempt, command, result, world)) return again(state, attempt, command, what, world, now);
-  return giveUpLevel(state, attempt, what, world, now);
+  const devices = fenceDevices(env.configuration);
+  const canFence = checkDeviceTarget(state, devices, device, attempt.request.target).kind === "yes";
+  const levels: readonly PlannedLevel[] = canFence ? [planLevel(1, [device], attempt.request.action, devices)] : [];
+  const planned: FencingAttempt = { ...attempt, levels };
+  return runNextAction(withAttempt(state, planned), planned, env, now);
 }
 
-function mayTryAgain(attempt: Attempt, command: Command, result: FenceAgentResult, world: FencerWorld): boolean {
-  const device = fenceDevices(world.configuration).find(({ id }) => id === command.device);
-  if (!device || attempt.tries + 1 >= deviceTries(device, command.action)) return false;
+function handleActionSuccess(
+  state: FencerState,
+  attempt: FencingAttempt,
+  env: FencerEnvironment,
+  now: Now,
+): FencerStep {
+  const [level, ...remaining] = attempt.levels ?? [];
+  if (!level) return { state, effects: [] };
+  const rest = level.steps.slice(1);
+  const succeeded: FencingAttempt = {
+    ...attempt,
+    levels: [{ ...level, steps: rest }, ...remaining],
+    tries: 0,
+    triedOn: [],
+  };
+  const isPoweredOff = !succeeded.successReported && attempt.request.action !== "on" && rest[0]?.action === "on";
+  const reported = isPoweredOff
+    ? reportPoweredOff(state, succeeded, now)
+    : { state: withAttempt(state, succeeded), effects: [] };
+  return then(reported, (updated) =>
+    runNextAction(updated, { ...succeeded, successReported: succeeded.successReported || isPoweredOff }, env, now),
+  );
+}
+
+function handleActionFailure(
+  state: FencerState,
+  attempt: FencingAttempt,
+  command: DeviceCommand,
+  result: FenceAgentResult,
+  env: FencerEnvironment,
+  now: Now,
+): FencerStep {
+  const failure = deviceFailure(command, result, `${command.device}: ${describeFailure(result)}`);
+  if (!attempt.needed && !attempt.successReported)
+    return cancelAttempt(state, attempt, cause("not-needed", [], "no longer needed"), now);
+  if (canRetry(attempt, command, result, env)) return retryCommand(state, attempt, command, failure, env, now);
+  return failLevel(state, attempt, failure, env, now);
+}
+
+function canRetry(
+  attempt: FencingAttempt,
+  command: DeviceCommand,
+  result: FenceAgentResult,
+  env: FencerEnvironment,
+): boolean {
+  const device = fenceDevices(env.configuration).find(({ id }) => id === command.device);
+  if (!device || attempt.tries + 1 >= maxTries(device, command.action)) return false;
   if (result.kind !== "timed-out") return true;
   const last = attempt.phase.kind === "running" ? [attempt.phase.node] : [];
   const tried = [...attempt.triedOn, ...last];
-  return executors(device, attempt.request.target, command.action, world).some((node) => !tried.includes(node));
+  return candidateExecutors(device, attempt.request.target, command.action, env).some((node) => !tried.includes(node));
 }
 
-function again(
+function retryCommand(
   state: FencerState,
-  attempt: Attempt,
-  command: Command,
-  what: Cause,
-  world: FencerWorld,
+  attempt: FencingAttempt,
+  command: DeviceCommand,
+  failure: Cause,
+  env: FencerEnvironment,
   now: Now,
 ): FencerStep {
   const last = attempt.phase.kind === "running" ? [attempt.phase.node] : [];
-  const repeated: Attempt = { ...attempt, tries: attempt.tries + 1, triedOn: [...attempt.triedOn, ...last] };
-  const noted: FencerStep = {
+  const repeated: FencingAttempt = { ...attempt, tries: attempt.tries + 1, triedOn: [...attempt.triedOn, ...last] };
+  const logged: FencerStep = {
     state: withAttempt(state, repeated),
-    effects: [trace("error", "fencing.retrying", { cause: what }, `${what.text}; trying again`)],
+    effects: [trace("error", "fencing.retrying", { cause: failure }, `${failure.text}; trying again`)],
   };
-  return then(noted, (later) => fire(later, repeated, command, world, now));
+  return then(logged, (updated) => runCommand(updated, repeated, command, env, now));
 }
 
-function giveUpLevel(state: FencerState, attempt: Attempt, why: Cause, world: FencerWorld, now: Now): FencerStep {
-  if (attempt.settled) return leaveOff(state, attempt, why);
+function failLevel(
+  state: FencerState,
+  attempt: FencingAttempt,
+  failure: Cause,
+  env: FencerEnvironment,
+  now: Now,
+): FencerStep {
+  if (attempt.successReported) return abandonPowerOn(state, attempt, failure);
   const levels = attempt.levels?.slice(1) ?? [];
-  const lower: Attempt = { ...fresh(attempt), levels, failures: [...attempt.failures, why] };
-  const more = levels.length > 0 || stillToAsk(state, lower, world);
-  const noted: FencerStep = {
-    state: withAttempt(state, lower),
-    effects: more ? [trace("error", "fencing.next-device", { cause: why }, `${why.text}; trying the next device`)] : [],
+  const remaining: FencingAttempt = { ...resetCommand(attempt), levels, failures: [...attempt.failures, failure] };
+  const more = levels.length > 0 || hasUnqueriedDevice(state, remaining, env);
+  const logged: FencerStep = {
+    state: withAttempt(state, remaining),
+    effects: more
+      ? [trace("error", "fencing.next-device", { cause: failure }, `${failure.text}; trying the next device`)]
+      : [],
   };
-  return then(noted, (later) => next(later, lower, world, now));
+  return then(logged, (updated) => runNextAction(updated, remaining, env, now));
 }
 
-function stillToAsk(state: FencerState, { asks, request }: Attempt, { configuration }: FencerWorld): boolean {
+function hasUnqueriedDevice(
+  state: FencerState,
+  { mayQueryDevices: asks, request }: FencingAttempt,
+  { configuration }: FencerEnvironment,
+): boolean {
   const unknown = ({ id, ...rest }: FenceDevice) =>
-    reachOf({ id, ...rest }, request.target, state.answers[id]).kind === "ask";
+    checkTarget({ id, ...rest }, request.target, state.answers[id]).kind === "ask";
   return asks && fenceDevices(configuration).some(unknown);
 }
 
-/** Nothing of the present command is carried over to the next one. */
-function fresh(attempt: Attempt): Attempt {
+/** Resets the per-command fields before the next command. */
+function resetCommand(attempt: FencingAttempt): FencingAttempt {
   return { ...attempt, tries: 0, triedOn: [], phase: { kind: "deciding" } };
 }
 
-function mishap({ kind, rc, exitReason }: FenceAgentResult): string {
+function describeFailure({ kind, rc, exitReason }: FenceAgentResult): string {
   if (kind === "timed-out") return exitReason.startsWith("no answer") ? exitReason : "timed out";
   return exitReason || `exit code ${rc}`;
 }
 
-function deviceFailure({ device, action }: Command, { kind, rc }: FenceAgentResult, text: string): Cause {
+function deviceFailure({ device, action }: DeviceCommand, { kind, rc }: FenceAgentResult, text: string): Cause {
   return cause("device-failed", [device, action, kind === "timed-out" ? kind : `rc=${rc}`], text);
 }

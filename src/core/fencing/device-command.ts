@@ -1,92 +1,92 @@
 /**
- * One command at one device: which member runs it, for how long, and that a device that is busy is waited for.
- *
- * What comes of it, and what is next, attempt.ts says.
+ * Runs one command on one fence device: picks the member that executes it, sets its deadline, and queues it while the
+ * device is busy. attempt.ts handles the result.
  */
 
 import type { FencingAction } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Now } from "../model/step.js";
 import { cause } from "../model/trace.js";
-import { actionLimit, deviceRun, type FenceDevice } from "./device.js";
+import { actionLimit, buildAgentSpec, type FenceDevice } from "./device.js";
 import {
-  type Attempt,
-  type Command,
+  type DeviceCommand,
+  type FencerEnvironment,
   type FencerState,
   type FencerStep,
-  type FencerWorld,
+  type FencingAttempt,
   trace,
   withAttempt,
 } from "./fencer-state.js";
-import { fail, pendingRecord } from "./outcome.js";
-import { portOf } from "./targets.js";
+import { failAttempt, pendingRecord } from "./outcome.js";
+import { devicePort } from "./targets.js";
 
-/** For an answer to arrive, after the agent's own timeout. */
-const ANSWER_MS = 10_000;
+/** Time allowed beyond the agent's own timeout for its result to reach the DC. */
+const RESULT_GRACE_MS = 10_000;
 
-/** At once, or when the device is free. */
-export function command(
+/** Runs the command now, or queues it if the device has reached its `pcmk_action_limit`. */
+export function runOrQueueCommand(
   state: FencerState,
-  attempt: Attempt,
-  wanted: Command,
+  attempt: FencingAttempt,
+  command: DeviceCommand,
   device: FenceDevice,
-  world: FencerWorld,
+  env: FencerEnvironment,
   now: Now,
 ): FencerStep {
-  if (!isBusy(state, attempt, device)) return run(state, attempt, wanted, device, world, now);
-  const queued: Attempt = { ...attempt, phase: { kind: "queued", command: wanted } };
+  if (!isBusy(state, attempt, device)) return startAgent(state, attempt, command, device, env, now);
+  const queued: FencingAttempt = { ...attempt, phase: { kind: "queued", command: command } };
   const fields = { target: attempt.request.target, device: device.id };
   const text = `${attempt.request.target}: waits for ${device.id}, which is busy (pcmk_action_limit)`;
   return withProgress(
     { state: withAttempt(state, queued), effects: [trace("info", "fencing.queued", fields, text)] },
     queued,
-    world,
+    env,
     now,
   );
 }
 
-export function isBusy({ attempts }: FencerState, own: Attempt, device: FenceDevice): boolean {
+export function isBusy({ attempts }: FencerState, attempt: FencingAttempt, device: FenceDevice): boolean {
   const others = Object.values(attempts).filter(
     ({ request, phase }) =>
-      request.target !== own.request.target && phase.kind === "running" && phase.command.device === device.id,
+      request.target !== attempt.request.target && phase.kind === "running" && phase.command.device === device.id,
   );
   return others.length >= actionLimit(device);
 }
 
-function run(
+function startAgent(
   state: FencerState,
-  attempt: Attempt,
-  command: Command,
+  attempt: FencingAttempt,
+  command: DeviceCommand,
   device: FenceDevice,
-  world: FencerWorld,
+  env: FencerEnvironment,
   now: Now,
 ): FencerStep {
   const target = attempt.request.target;
-  const nodes = executors(device, target, command.action, world);
+  const nodes = candidateExecutors(device, target, command.action, env);
   const node =
     nodes.find((name) => !attempt.triedOn.includes(name)) ?? nodes[attempt.tries % Math.max(1, nodes.length)];
   if (node === undefined)
-    return fail(state, attempt, cause("no-executor", [], "no other member could run a fence device"), world, now);
-  const ticket = state.nextId;
-  const about = command.action === "list" ? undefined : { node: target, port: portOf(device, target) };
-  const usual = deviceRun(device, command.action, world.configuration, about);
-  const spec = command.kind === "glance" ? { ...usual, timeoutMs: Math.max(1, command.until - now.mono) } : usual;
-  const running: Attempt = {
+    return failAttempt(state, attempt, cause("no-executor", [], "no other member could run a fence device"), env, now);
+  const correlationId = state.nextId;
+  const agentTarget = command.action === "list" ? undefined : { node: target, port: devicePort(device, target) };
+  const defaultSpec = buildAgentSpec(device, command.action, env.configuration, agentTarget);
+  const spec =
+    command.kind === "power-check" ? { ...defaultSpec, timeoutMs: Math.max(1, command.until - now.mono) } : defaultSpec;
+  const running: FencingAttempt = {
     ...attempt,
     phase: {
       kind: "running",
-      ticket,
+      correlationId,
       node,
       command,
       run: spec,
       since: now.mono,
-      until: command.kind === "glance" ? command.until : now.mono + spec.timeoutMs + ANSWER_MS,
+      until: command.kind === "power-check" ? command.until : now.mono + spec.timeoutMs + RESULT_GRACE_MS,
     },
   };
-  const begun: FencerStep = {
-    state: { ...withAttempt(state, running), nextId: ticket + 1 },
+  const started: FencerStep = {
+    state: { ...withAttempt(state, running), nextId: correlationId + 1 },
     effects: [
-      { kind: "run", node, ticket, run: spec },
+      { kind: "run", node, correlationId, run: spec },
       trace(
         "info",
         "fencing.agent-started",
@@ -95,31 +95,37 @@ function run(
       ),
     ],
   };
-  return running.settled ? begun : withProgress(begun, running, world, now);
+  return running.successReported ? started : withProgress(started, running, env, now);
 }
 
-export function withProgress(result: FencerStep, attempt: Attempt, world: FencerWorld, now: Now): FencerStep {
-  const record = pendingRecord(attempt, world, now);
+/** Prepends a progress record for the attempt to the effects of `result`. */
+export function withProgress(
+  result: FencerStep,
+  attempt: FencingAttempt,
+  env: FencerEnvironment,
+  now: Now,
+): FencerStep {
+  const record = pendingRecord(attempt, env, now);
   return { state: result.state, effects: [{ kind: "progress", record }, ...result.effects] };
 }
 
 /**
- * Where a device may run: where it is started first, then the DC, then the others; never on the target. Only what
- * gives a node back its storage is its own affair: it registers itself.
+ * The members that may run a device, in order of preference: nodes where the device is started, then the DC, then the
+ * rest. The target is excluded, except for unfencing, which the target must run itself to register with its storage.
  */
-export function executors(
+export function candidateExecutors(
   device: FenceDevice,
   target: NodeName,
   action: FencingAction | "list" | "status",
-  world: FencerWorld,
+  env: FencerEnvironment,
 ): readonly NodeName[] {
-  if (action === "on" && device.unfences) return world.members.filter((node) => node === target);
-  const able = world.members.filter((node) => node !== target);
-  const started = able.filter((node) => isStarted(device.id, node, world));
-  return [...started, ...able.filter((node) => !started.includes(node))];
+  if (action === "on" && device.unfences) return env.members.filter((node) => node === target);
+  const candidates = env.members.filter((node) => node !== target);
+  const started = candidates.filter((node) => isStarted(device.id, node, env));
+  return [...started, ...candidates.filter((node) => !started.includes(node))];
 }
 
-function isStarted(device: ResourceId, node: NodeName, { status }: FencerWorld): boolean {
+function isStarted(device: ResourceId, node: NodeName, { status }: FencerEnvironment): boolean {
   const operations = status.nodes[node]?.operations ?? {};
   const start = operations[`${device}_start_0`];
   const stop = operations[`${device}_stop_0`];

@@ -1,5 +1,5 @@
 /**
- * Fence devices: the `stonith:` resources of a configuration, and what their parameters say of each action.
+ * Fence devices: the `stonith:` resources of a configuration, and their per-action parameters.
  *
  * Rules: pacemaker-fenced(7), `pcmk_ACTION_action`, `_timeout`, `_retries`, `pcmk_action_limit`, `pcmk_host_argument`.
  */
@@ -16,14 +16,13 @@ export interface FenceDevice {
   readonly id: ResourceId;
   readonly agent: string;
   readonly params: Values;
-  /** It gives nodes back what it takes from them when it fences (meta `provides=unfencing`). */
+  /** The device supports unfencing (meta attribute `provides=unfencing`). */
   readonly unfences: boolean;
 }
 
-/** What a device can be told or asked. */
 export type DeviceAction = "reboot" | "off" | "on" | "list" | "status" | "monitor";
 
-/** All that are not disabled by `target-role: Stopped`, in the order of the configuration. */
+/** The devices that are not disabled by `target-role: Stopped`, in configuration order. */
 export function fenceDevices(configuration: Configuration): readonly FenceDevice[] {
   return allResources(configuration).flatMap((resource) => {
     if (resource.kind !== "primitive" || resource.agent.class !== "stonith") return [];
@@ -34,8 +33,8 @@ export function fenceDevices(configuration: Configuration): readonly FenceDevice
   });
 }
 
-/** What a fence agent shall be run with. `target`: absent for `list` and `monitor`, which are about no node. */
-export function deviceRun(
+/** Builds the invocation of a device's fence agent. `target` is omitted for `list` and `monitor`. */
+export function buildAgentSpec(
   device: FenceDevice,
   action: DeviceAction,
   configuration: Configuration,
@@ -50,7 +49,7 @@ export function deviceRun(
   };
 }
 
-/** The daemon's own look at a device, as an operation asks for it: all tries together have `timeoutMs`. */
+/** Builds the invocation for a monitor operation on a device. `timeoutMs` covers all tries together. */
 export function monitorRun(spec: OperationSpec): { readonly run: FenceAgentSpec; readonly tries: number } {
   const { resource: device, agent, params } = spec;
   const timeoutMs = actionTimeout(params, "monitor") ?? spec.timeoutMs;
@@ -61,26 +60,27 @@ export function monitorRun(spec: OperationSpec): { readonly run: FenceAgentSpec;
   };
 }
 
-/** How often one action is tried at the most before the next device is. */
-export function deviceTries(device: FenceDevice, action: DeviceAction): number {
+/** The number of times an action is tried before the fencer moves on to the next device. */
+export function maxTries(device: FenceDevice, action: DeviceAction): number {
   return actionTries(device.params, action);
 }
 
 /**
- * How many actions the device takes at the same time. Unlike Pacemaker's, any number by default: of two nodes that died
- * together the second one must not wait because the device hangs at the first. One that takes a single session says so.
+ * The number of actions that the device may run concurrently. Unlike in Pacemaker, the default is unlimited: if two
+ * nodes fail together, a hang on the first must not delay the second. Devices that allow one session must set the
+ * limit.
  */
 export function actionLimit(device: FenceDevice): number {
   const limit = readOption(FENCE_DEVICE_PARAMS, device.params, "pcmk_action_limit");
   return limit >= 1 ? limit : Number.POSITIVE_INFINITY;
 }
 
-/** It is told `off` where others reboot: then nobody switches the node on again either. */
-export function leavesOff(device: FenceDevice): boolean {
+/** True if the device maps `reboot` to its `off` action. The fencer then does not power the node on again. */
+export function rebootsAsOff(device: FenceDevice): boolean {
   return agentAction(device.params, "reboot") === agentAction(device.params, "off");
 }
 
-/** What a whole fencing may take. */
+/** The `stonith-timeout` cluster property: the default timeout of a fencing action. */
 export function stonithTimeout(configuration: Configuration): Millis {
   return clusterProperty(configuration, "stonith-timeout");
 }
@@ -97,13 +97,13 @@ function actionTries(params: Values, action: DeviceAction): number {
   return readOption(FENCE_DEVICE_PARAMS, params, `pcmk_${action}_retries`);
 }
 
-/** Which node, in the words of the agent: `plug`, or `port` as older ones say, or what `pcmk_host_argument` names. */
+/** Names the target to the agent: as both `plug` and the older `port`, or as `pcmk_host_argument` specifies. */
 function targetParams({ pcmk_host_argument: argument }: Values, target: { readonly port: string } | undefined): Values {
   if (!target || argument === "none") return {};
   return argument === undefined ? { port: target.port, plug: target.port } : { [argument]: target.port };
 }
 
-/** The device's own parameters. Those for the cluster stay here. */
+/** The device's parameters, without those that only the cluster interprets. */
 function agentParams(params: Values): Values {
   return Object.fromEntries(Object.entries(params).filter(([name]) => !isForCluster(name)));
 }

@@ -1,4 +1,4 @@
-/** What the fencer remembers, hears and asks for. Plain data. */
+/** The fencer's state, inputs and effects. */
 
 import type { Configuration } from "../cib/configuration.js";
 import type { ClusterStatus, FencingAction, FencingRecord } from "../cib/status.js";
@@ -7,131 +7,132 @@ import type { NodeName, ResourceId } from "../model/names.js";
 import type { Step } from "../model/step.js";
 import { type Cause, type TraceEvent, type TraceFields, type TraceLevel, type TraceName } from "../model/trace.js";
 import type { FenceAgentResult, FenceAgentSpec } from "./agent-call.js";
-import type { Delay } from "./race.js";
+import type { FencingDelay } from "./race.js";
 import type { DeviceAnswers } from "./targets.js";
-import type { Level, Shot } from "./topology.js";
+import type { LevelStep, PlannedLevel } from "./topology.js";
 
 export interface FenceRequest {
   readonly target: NodeName;
-  /** The daemon that shall be gone; another one on that node started since and is not meant. 0: never seen. */
+  /** The incarnation of the daemon to fence, or 0 if none was ever seen. A later incarnation is not the target. */
   readonly incarnation: number;
-  /** `on`: to give the node back what fencing took away (unfencing). */
+  /** `on` means unfencing. */
   readonly action: FencingAction;
   readonly reason: string;
   readonly origin: string;
-  /** Waited for before the first shot, beside what the devices say (`priority-fencing-delay`, race.ts). */
-  readonly delays?: readonly Delay[];
+  /** Delays before the first action, added to the device's own (`priority-fencing-delay`, race.ts). */
+  readonly delays?: readonly FencingDelay[];
 }
 
-/** What a device is told or asked. */
-export type Command =
-  | ({ readonly kind: "shot" } & Shot)
-  | { readonly kind: "question"; readonly device: ResourceId; readonly action: "list" | "status" }
-  /** Whether the target is off already: then a delay that ends at `until` is needless. */
-  | { readonly kind: "glance"; readonly device: ResourceId; readonly action: "status"; readonly until: number };
+/** A command for a fence device: a fencing action, a query for its targets, or a power check. */
+export type DeviceCommand =
+  | ({ readonly kind: "action" } & LevelStep)
+  | { readonly kind: "query"; readonly device: ResourceId; readonly action: "list" | "status" }
+  /** Checks whether the target is already off, in which case the delay that ends at `until` is skipped. */
+  | { readonly kind: "power-check"; readonly device: ResourceId; readonly action: "status"; readonly until: number };
 
-export interface Attempt {
+export interface FencingAttempt {
   readonly id: string;
   readonly request: FenceRequest;
-  /** Still to be tried, the present one first. Absent until it is planned. */
-  readonly levels: readonly Level[] | undefined;
-  /** No topology says which devices are to be used: those that must be asked first come last. */
-  readonly asks: boolean;
-  /** Of the present command. */
+  /** The levels still to try, starting with the current one. Undefined until the attempt is planned. */
+  readonly levels: readonly PlannedLevel[] | undefined;
+  /** No topology applies, so devices with dynamic target lists are queried once `levels` is exhausted. */
+  readonly mayQueryDevices: boolean;
+  /** Failed tries of the current command. */
   readonly tries: number;
-  /** The nodes that had that command. */
+  /** The nodes that have already run the current command. */
   readonly triedOn: readonly NodeName[];
-  /** Devices whose delay is over. */
-  readonly delayed: readonly ResourceId[];
-  /** What went wrong so far, for people. */
+  /** Devices whose delay has already been applied. */
+  readonly delayedDevices: readonly ResourceId[];
+  /** The failures so far, for status and logs. */
   readonly failures: readonly Cause[];
-  /** False when the last decision could do without it. */
+  /** False if the latest transition no longer requires this fencing. */
   readonly needed: boolean;
-  /** The target is off and everybody knows; what is left is to switch it on again. */
-  readonly settled: boolean;
+  /** The target is off and success has been reported. Only powering it on again remains. */
+  readonly successReported: boolean;
   /**
-   * It is to be shot again while it is being switched on. What the device does now must be over first: the new shot could fall
-   * before it, and would be undone.
+   * A new request that arrived while the target was being powered on. The request waits for the running command:
+   * otherwise its `off` could take effect first and be undone by the `on`.
    */
-  readonly followedBy?: FenceRequest;
-  readonly phase: Phase;
+  readonly nextRequest?: FenceRequest;
+  readonly phase: AttemptPhase;
 }
 
-export type Phase =
+type AttemptPhase =
   | { readonly kind: "deciding" }
   | { readonly kind: "delayed"; readonly until: number }
-  /** The device is busy with other nodes (`pcmk_action_limit`). */
-  | { readonly kind: "queued"; readonly command: Command }
-  /** The target's own watchdog is counted on. `until`: when to look again, at the latest. */
+  /** The device has reached its `pcmk_action_limit` with other targets. */
+  | { readonly kind: "queued"; readonly command: DeviceCommand }
+  /** Waiting for the target's watchdog to reset it. `until` is the latest time for the next check. */
   | { readonly kind: "watchdog"; readonly until: number }
   | {
       readonly kind: "running";
-      readonly ticket: number;
+      readonly correlationId: number;
       readonly node: NodeName;
-      readonly command: Command;
+      readonly command: DeviceCommand;
       readonly run: FenceAgentSpec;
       readonly since: number;
-      /** No answer by then: it counts as missed. */
+      /** The command counts as timed out if no result has arrived by this time. */
       readonly until: number;
     };
 
 export interface FencerState {
-  readonly attempts: Readonly<Record<NodeName, Attempt>>;
+  readonly attempts: Readonly<Record<NodeName, FencingAttempt>>;
   readonly answers: Readonly<Record<ResourceId, DeviceAnswers>>;
-  /** What could not be done to a node (by `troubleKey`): how often, and when it is worth trying again (monotonic). */
-  readonly troubles: Readonly<Record<string, { readonly count: number; readonly notBefore: number }>>;
-  /** How often in a row a node was shot, each time soon after it had come back, and when it was last (monotonic). */
-  readonly hits: Readonly<Record<NodeName, { readonly count: number; readonly at: number }>>;
+  /** Consecutive failures and the earliest next attempt (monotonic time), by `retryKey`. */
+  readonly retryState: Readonly<Record<string, { readonly count: number; readonly notBefore: number }>>;
+  /** How many times each node was fenced in quick succession, and when it was last fenced (monotonic time). */
+  readonly recentFencings: Readonly<Record<NodeName, { readonly count: number; readonly at: number }>>;
   readonly nextId: number;
-  /** For `pcmk_delay_max` (core/model/prng.ts). */
-  readonly chance: number;
+  /** PRNG state for `pcmk_delay_max` (core/model/prng.ts). */
+  readonly randomSeed: number;
 }
 
-/** Two nodes must not be given the same seed: they would wait equally long for each other. */
+/** Each node needs a different seed, or two nodes would pick the same random delay. */
 export function newFencer(seed: number): FencerState {
-  return { attempts: {}, answers: {}, troubles: {}, hits: {}, nextId: 1, chance: seed };
+  return { attempts: {}, answers: {}, retryState: {}, recentFencings: {}, nextId: 1, randomSeed: seed };
 }
 
 export type FencerInput =
   | { readonly kind: "request"; readonly request: FenceRequest }
-  | { readonly kind: "agent-finished"; readonly ticket: number; readonly result: FenceAgentResult }
-  /** Members or configuration changed, and orders or answers may have been lost with the old view. */
+  | { readonly kind: "agent-finished"; readonly correlationId: number; readonly result: FenceAgentResult }
+  /** The members or the configuration changed. Commands and results may have been lost with the old view. */
   | { readonly kind: "changed" }
-  /** The DC has decided anew: these nodes shall be fenced. */
-  | { readonly kind: "decided"; readonly targets: readonly NodeName[] }
+  /** The scheduler has run. `targets` are the nodes that the new transition fences. */
+  | { readonly kind: "scheduled"; readonly targets: readonly NodeName[] }
   | { readonly kind: "time" };
 
-/** `run` may come twice with the same ticket: whoever has it already must not run it again, but answer again. */
+/** `run` may be repeated with the same `correlationId`. The executor must then resend the result, not run it again. */
 export type FencerEffect =
-  | { readonly kind: "run"; readonly node: NodeName; readonly ticket: number; readonly run: FenceAgentSpec }
-  /** Begun, or ended. */
+  | { readonly kind: "run"; readonly node: NodeName; readonly correlationId: number; readonly run: FenceAgentSpec }
+  /** An attempt started or ended. */
   | { readonly kind: "record"; readonly record: FencingRecord }
-  /** What a pending one is at now. */
+  /** An update on a pending attempt. */
   | { readonly kind: "progress"; readonly record: FencingRecord }
   | { readonly kind: "ended"; readonly request: FenceRequest; readonly succeeded: boolean; readonly reason: string }
-  /** That daemon shall stop and leave its watchdog alone. */
-  | { readonly kind: "tell"; readonly target: NodeName; readonly incarnation: number }
+  /** Asks the target's daemon to stop feeding its watchdog. */
+  | { readonly kind: "self-fence"; readonly target: NodeName; readonly incarnation: number }
   | { readonly kind: "trace"; readonly event: TraceEvent };
 
-/** What the fencer looks at, as it is now. */
-export interface FencerWorld {
+/** The read-only view of the cluster that the fencer receives with each input. */
+export interface FencerEnvironment {
   readonly configuration: Configuration;
   readonly status: ClusterStatus;
-  /** The DC first. */
+  /** The members of the view, DC first. */
   readonly members: readonly NodeName[];
   readonly tokenMs: Millis;
-  /** What such a view has is no quorum that nobody else could have. */
+  /** `two_node` is set, so both sides of a split can be quorate. */
   readonly twoNode: boolean;
-  /** Monotonic time since which this view is quorate without a break; undefined without quorum. */
+  /** Monotonic time since which this view has been continuously quorate; undefined without quorum. */
   readonly quorateSince: number | undefined;
 }
 
 export type FencerStep = Step<FencerState, FencerEffect>;
 
-export function withAttempt(state: FencerState, attempt: Attempt): FencerState {
+export function withAttempt(state: FencerState, attempt: FencingAttempt): FencerState {
   return { ...state, attempts: { ...state.attempts, [attempt.request.target]: attempt } };
 }
 
+/** Runs `more` on the state of `result` and concatenates the effects. */
 export function then(result: FencerStep, more: (state: FencerState) => FencerStep): FencerStep {
   const next = more(result.state);
   return { state: next.state, effects: [...result.effects, ...next.effects] };

@@ -1,226 +1,242 @@
 /**
- * The fencer: shoots a node, by the devices that can, until one of them confirms.
+ * The fencer: tries the devices that can fence a node until one confirms. It runs on the DC only, so that a second
+ * request for the same node joins the first.
  *
- * In: who shall be fenced, how fence agents ended, who is a member, the time.   Out: fence agents to run, and where;
- * for each request exactly one end: fenced or not.
- * Never: a node runs a device against itself; two attempts of one DC at a node; success without a device's word,
- * or the certainty that the node's own watchdog has reset it (watchdog-count.ts).
- * When the DC changes, the next one begins anew, though a shot of the last one may still be under way.
- * Why it is the DC's and not each node's: one place decides, so a second request for a node joins the first.
- * The same way a node is given back what fencing took away (`on`, unfencing); a shot goes before that.
- * Rules: Pacemaker Explained, "Fencing" and "Unfencing". How one attempt goes: attempt.ts, outcome.ts.
+ * In: fencing requests, fence agent results, membership, the time.
+ * Out: fence agents to run and where to run them; exactly one outcome per attempt.
+ * Never: a node fences itself with a device; one DC runs two attempts on a node at once; success is reported without a
+ * device's confirmation or the guarantee that the node's watchdog has reset it (watchdog-wait.ts).
+ *
+ * A new DC starts from scratch, although an action of the previous DC may still be in flight. Unfencing (`on`) takes
+ * the same path, and fencing preempts it. attempt.ts and outcome.ts implement a single attempt.
+ * Rules: Pacemaker Explained, "Fencing" and "Unfencing".
  */
 
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import type { Now } from "../model/step.js";
 import { cause, storedText } from "../model/trace.js";
-import { admitQueued, delayOver, proceed, takeEnd } from "./attempt.js";
+import { advanceAttempt, handleAgentResult, handleDelayExpired, startQueuedCommands } from "./attempt.js";
 import {
-  type Attempt,
   type FenceRequest,
   type FencerEffect,
+  type FencerEnvironment,
   type FencerInput,
   type FencerState,
   type FencerStep,
-  type FencerWorld,
+  type FencingAttempt,
   newFencer,
   then,
   trace,
   withAttempt,
 } from "./fencer-state.js";
-import { pauseAfterHit, pendingRecord, spare, troubleKey } from "./outcome.js";
-import { endCounts } from "./watchdog-count.js";
+import { cancelAttempt, pendingRecord, repeatedFencingDelay, retryKey } from "./outcome.js";
+import { updateWatchdogWaits } from "./watchdog-wait.js";
 
-export function stepFencer(state: FencerState, input: FencerInput, world: FencerWorld, now: Now): FencerStep {
-  const taken = then(take(state, input, world, now), (next) => beginFollowers(next, world, now));
-  return then(taken, (next) => admitQueued(next, world, now));
+export function stepFencer(state: FencerState, input: FencerInput, env: FencerEnvironment, now: Now): FencerStep {
+  const handled = then(handleInput(state, input, env, now), (next) => startDeferredRequests(next, env, now));
+  return then(handled, (next) => startQueuedCommands(next, env, now));
 }
 
-function take(state: FencerState, input: FencerInput, world: FencerWorld, now: Now): FencerStep {
+function handleInput(state: FencerState, input: FencerInput, env: FencerEnvironment, now: Now): FencerStep {
   switch (input.kind) {
     case "request":
-      return request(state, input.request, world, now);
+      return handleRequest(state, input.request, env, now);
     case "agent-finished":
-      return takeEnd(state, input.ticket, input.result, world, now);
+      return handleAgentResult(state, input.correlationId, input.result, env, now);
     case "changed":
-      return then(repeatOrders({ ...state, answers: {} }, world, now), (next) =>
-        then(missLostMembers(next, world, now), (later) => endCounts(later, world, now)),
+      return then(resendCommands({ ...state, answers: {} }, env, now), (next) =>
+        then(retryLostCommands(next, env, now), (later) => updateWatchdogWaits(later, env, now)),
       );
-    case "decided":
-      return heed(state, input.targets, now);
+    case "scheduled":
+      return cancelUnneededAttempts(state, input.targets, now);
     case "time":
-      return then(missOverdue(state, world, now), (next) =>
-        then(endDelays(next, world, now), (later) => endCounts(later, world, now)),
+      return then(timeOutCommands(state, env, now), (next) =>
+        then(expireDelays(next, env, now), (later) => updateWatchdogWaits(later, env, now)),
       );
     default:
       return assertNever(input);
   }
 }
 
+/** The monotonic time at which the fencer next needs a `time` input, or Infinity. */
 export function fencerDeadline(state: FencerState): number {
-  const ends = Object.values(state.attempts).flatMap(({ phase }) => ("until" in phase ? [phase.until] : []));
-  return Math.min(Number.POSITIVE_INFINITY, ...ends);
+  const deadlines = Object.values(state.attempts).flatMap(({ phase }) => ("until" in phase ? [phase.until] : []));
+  return Math.min(Number.POSITIVE_INFINITY, ...deadlines);
 }
 
-/** Another node has become DC: what this one was about is its affair now. Tickets are never used twice. */
-export function retire(state: FencerState): FencerState {
-  return { ...newFencer(state.chance), nextId: state.nextId };
+/** Drops all attempts when this node stops being the DC. Keeps the counter, so that correlation ids are not reused. */
+export function resetFencer(state: FencerState): FencerState {
+  return { ...newFencer(state.randomSeed), nextId: state.nextId };
 }
 
-/** When a node that could not be fenced is worth another try; Infinity when there is none. */
-export function nextFencingTry(state: FencerState, now: number): number {
-  const later = Object.values(state.troubles)
-    .map((trouble) => trouble.notBefore)
+/** The next monotonic time at which a retry backoff ends, or Infinity. */
+export function nextRetryTime(state: FencerState, now: number): number {
+  const later = Object.values(state.retryState)
+    .map((retry) => retry.notBefore)
     .filter((at) => at > now);
   return Math.min(Number.POSITIVE_INFINITY, ...later);
 }
 
-function request(state: FencerState, wanted: FenceRequest, world: FencerWorld, now: Now): FencerStep {
-  const present = state.attempts[wanted.target];
-  const shoots = wanted.action !== "on";
-  if (present && shoots && present.request.action === "on") {
-    return then(spare(state, present, cause("superseded", [], "fenced instead"), now), (next) =>
-      request(next, wanted, world, now),
+function handleRequest(state: FencerState, fenceRequest: FenceRequest, env: FencerEnvironment, now: Now): FencerStep {
+  const current = state.attempts[fenceRequest.target];
+  const isFencing = fenceRequest.action !== "on";
+  if (current && isFencing && current.request.action === "on") {
+    return then(cancelAttempt(state, current, cause("superseded", [], "fenced instead"), now), (next) =>
+      handleRequest(next, fenceRequest, env, now),
     );
   }
-  if (present && !present.settled) return shoots ? { state, effects: [] } : refuse(state, wanted, "it is being fenced");
-  const trouble = state.troubles[troubleKey(wanted)];
-  if (trouble && now.mono < trouble.notBefore) {
-    const seconds = Math.ceil((trouble.notBefore - now.mono) / 1000);
-    return refuse(state, wanted, `tried ${trouble.count} times; again in ${seconds} s`);
+  if (current && !current.successReported)
+    return isFencing ? { state, effects: [] } : rejectRequest(state, fenceRequest, "it is being fenced");
+  const retry = state.retryState[retryKey(fenceRequest)];
+  if (retry && now.mono < retry.notBefore) {
+    const seconds = Math.ceil((retry.notBefore - now.mono) / 1000);
+    return rejectRequest(state, fenceRequest, `tried ${retry.count} times; again in ${seconds} s`);
   }
-  if (present?.phase.kind === "running") {
-    return { state: withAttempt(state, { ...present, followedBy: wanted }), effects: [] };
+  if (current?.phase.kind === "running") {
+    return { state: withAttempt(state, { ...current, nextRequest: fenceRequest }), effects: [] };
   }
-  return begin(state, wanted, world, now);
+  return startAttempt(state, fenceRequest, env, now);
 }
 
-/** What had to wait for the end of a command begins. */
-function beginFollowers(state: FencerState, world: FencerWorld, now: Now): FencerStep {
-  const followers = Object.values(state.attempts).flatMap(({ followedBy, phase }) =>
-    followedBy && phase.kind === "deciding" ? [followedBy] : [],
+/** Starts the requests that were waiting for a running command to finish. */
+function startDeferredRequests(state: FencerState, env: FencerEnvironment, now: Now): FencerStep {
+  const deferred = Object.values(state.attempts).flatMap(({ nextRequest, phase }) =>
+    nextRequest && phase.kind === "deciding" ? [nextRequest] : [],
   );
-  return followers.reduce<FencerStep>((result, wanted) => then(result, (next) => begin(next, wanted, world, now)), {
-    state,
-    effects: [],
-  });
+  return deferred.reduce<FencerStep>(
+    (result, fenceRequest) => then(result, (next) => startAttempt(next, fenceRequest, env, now)),
+    {
+      state,
+      effects: [],
+    },
+  );
 }
 
-function refuse(state: FencerState, wanted: FenceRequest, reason: string): FencerStep {
-  return { state, effects: [{ kind: "ended", request: wanted, succeeded: false, reason }] };
+function rejectRequest(state: FencerState, fenceRequest: FenceRequest, reason: string): FencerStep {
+  return { state, effects: [{ kind: "ended", request: fenceRequest, succeeded: false, reason }] };
 }
 
-function begin(state: FencerState, wanted: FenceRequest, world: FencerWorld, now: Now): FencerStep {
-  const pause = wanted.action === "on" ? undefined : pauseAfterHit(state, wanted.target, now);
-  const attempt: Attempt = {
-    id: `${wanted.target}.${now.wall}.${state.nextId}`,
-    request: pause ? { ...wanted, delays: [...(wanted.delays ?? []), pause] } : wanted,
+function startAttempt(state: FencerState, fenceRequest: FenceRequest, env: FencerEnvironment, now: Now): FencerStep {
+  const delay = fenceRequest.action === "on" ? undefined : repeatedFencingDelay(state, fenceRequest.target, now);
+  const attempt: FencingAttempt = {
+    id: `${fenceRequest.target}.${now.wall}.${state.nextId}`,
+    request: delay ? { ...fenceRequest, delays: [...(fenceRequest.delays ?? []), delay] } : fenceRequest,
     levels: undefined,
-    asks: false,
+    mayQueryDevices: false,
     tries: 0,
     triedOn: [],
-    delayed: [],
+    delayedDevices: [],
     failures: [],
     needed: true,
-    settled: false,
+    successReported: false,
     phase: { kind: "deciding" },
   };
-  const begun: FencerStep = {
+  const started: FencerStep = {
     state: { ...withAttempt(state, attempt), nextId: state.nextId + 1 },
     effects: [
-      { kind: "record", record: pendingRecord(attempt, world, now) },
+      { kind: "record", record: pendingRecord(attempt, env, now) },
       trace(
         "warn",
         "fencing.started",
-        { action: wanted.action, target: wanted.target, cause: storedText(wanted.reason) },
-        `${wanted.action} of ${wanted.target} begins: ${wanted.reason}`,
+        { action: fenceRequest.action, target: fenceRequest.target, cause: storedText(fenceRequest.reason) },
+        `${fenceRequest.action} of ${fenceRequest.target} begins: ${fenceRequest.reason}`,
       ),
     ],
   };
-  return then(begun, (next) => proceed(next, wanted.target, world, now));
+  return then(started, (next) => advanceAttempt(next, fenceRequest.target, env, now));
 }
 
-/** A member that ran a device is gone, and its answer with it: another one tries. */
-function missLostMembers(state: FencerState, world: FencerWorld, now: Now): FencerStep {
+/** Restarts the commands whose executor has left the view, since their results will never arrive. */
+function retryLostCommands(state: FencerState, env: FencerEnvironment, now: Now): FencerStep {
   const lost = Object.values(state.attempts).filter(
-    ({ phase }) => phase.kind === "running" && !world.members.includes(phase.node),
+    ({ phase }) => phase.kind === "running" && !env.members.includes(phase.node),
   );
   return lost.reduce<FencerStep>(
     (result, attempt) =>
       then(result, (next) =>
-        proceed(withAttempt(next, { ...attempt, phase: { kind: "deciding" } }), attempt.request.target, world, now),
+        advanceAttempt(
+          withAttempt(next, { ...attempt, phase: { kind: "deciding" } }),
+          attempt.request.target,
+          env,
+          now,
+        ),
       ),
     { state, effects: [] },
   );
 }
 
 /**
- * The last decision wants these nodes fenced, and no others: one may have come back and say what it runs. A shot that
- * was fired cannot be taken back, but when it misses it is not repeated.
+ * Cancels the attempts on nodes that the latest transition no longer fences, for example because they rejoined. An
+ * action that is in flight cannot be recalled, but it is not retried if it fails.
  */
-function heed(state: FencerState, targets: readonly NodeName[], now: Now): FencerStep {
-  const attempts = Object.values(state.attempts).map((attempt) => withoutNeedless(attempt, targets));
-  const shots = attempts.filter(({ settled, request: { action } }) => !settled && action !== "on");
-  const heeded: FencerState = {
+function cancelUnneededAttempts(state: FencerState, targets: readonly NodeName[], now: Now): FencerStep {
+  const attempts = Object.values(state.attempts).map((attempt) => dropUnneededRequest(attempt, targets));
+  const fencings = attempts.filter(({ successReported: settled, request: { action } }) => !settled && action !== "on");
+  const updated: FencerState = {
     ...state,
     attempts: Object.fromEntries(attempts.map((each) => [each.request.target, each])),
   };
-  return shots.reduce<FencerStep>(
+  return fencings.reduce<FencerStep>(
     (result, attempt) =>
       then(result, (next) => {
         const needed = targets.includes(attempt.request.target);
-        if (needed || isFired(attempt)) return { state: withAttempt(next, { ...attempt, needed }), effects: [] };
-        return spare(next, attempt, cause("not-needed", [], "no longer needed"), now);
+        if (needed || isActionInFlight(attempt))
+          return { state: withAttempt(next, { ...attempt, needed }), effects: [] };
+        return cancelAttempt(next, attempt, cause("not-needed", [], "no longer needed"), now);
       }),
-    { state: heeded, effects: [] },
+    { state: updated, effects: [] },
   );
 }
 
-function withoutNeedless(attempt: Attempt, targets: readonly NodeName[]): Attempt {
-  const { followedBy, ...alone } = attempt;
-  return followedBy && !targets.includes(followedBy.target) ? alone : attempt;
+function dropUnneededRequest(attempt: FencingAttempt, targets: readonly NodeName[]): FencingAttempt {
+  const { nextRequest, ...rest } = attempt;
+  return nextRequest && !targets.includes(nextRequest.target) ? rest : attempt;
 }
 
-function isFired({ phase }: Attempt): boolean {
-  return phase.kind === "running" && phase.command.kind === "shot";
+function isActionInFlight({ phase }: FencingAttempt): boolean {
+  return phase.kind === "running" && phase.command.kind === "action";
 }
 
-/** Nobody knows which orders and answers the old view took with it; and what goes on is pending in the new one, too. */
-function repeatOrders(state: FencerState, world: FencerWorld, now: Now): FencerStep {
-  const { members, status } = world;
+/** Resends running commands and pending records after a view change, which may have lost any of them. */
+function resendCommands(state: FencerState, env: FencerEnvironment, now: Now): FencerStep {
+  const { members, status } = env;
   const attempts = Object.values(state.attempts);
-  const isPending = ({ id }: Attempt) => status.fencing.some((known) => known.id === id && known.state === "pending");
+  const isPending = ({ id }: FencingAttempt) =>
+    status.fencing.some((known) => known.id === id && known.state === "pending");
   const records = attempts
-    .filter((attempt) => !attempt.settled && !isPending(attempt))
-    .map((attempt) => ({ kind: "record" as const, record: pendingRecord(attempt, world, now) }));
-  const orders = attempts.flatMap<FencerEffect>(({ phase }) =>
+    .filter((attempt) => !attempt.successReported && !isPending(attempt))
+    .map((attempt) => ({ kind: "record" as const, record: pendingRecord(attempt, env, now) }));
+  const commands = attempts.flatMap<FencerEffect>(({ phase }) =>
     phase.kind === "running" && members.includes(phase.node)
-      ? [{ kind: "run", node: phase.node, ticket: phase.ticket, run: phase.run }]
+      ? [{ kind: "run", node: phase.node, correlationId: phase.correlationId, run: phase.run }]
       : [],
   );
-  return { state, effects: [...records, ...orders] };
+  return { state, effects: [...records, ...commands] };
 }
 
-function missOverdue(state: FencerState, world: FencerWorld, now: Now): FencerStep {
+function timeOutCommands(state: FencerState, env: FencerEnvironment, now: Now): FencerStep {
   const overdue = Object.values(state.attempts).flatMap(({ phase }) =>
     phase.kind === "running" && phase.until <= now.mono ? [phase] : [],
   );
   return overdue.reduce<FencerStep>(
-    (result, { ticket, node, run: { timeoutMs } }) =>
+    (result, { correlationId: ticket, node, run: { timeoutMs } }) =>
       then(result, (next) => {
         const exitReason = `no answer from ${node}`;
-        const nothing = { kind: "timed-out", rc: 1, output: "", exitReason, execMs: timeoutMs } as const;
-        return takeEnd(next, ticket, nothing, world, now);
+        const timeout = { kind: "timed-out", rc: 1, output: "", exitReason, execMs: timeoutMs } as const;
+        return handleAgentResult(next, ticket, timeout, env, now);
       }),
     { state, effects: [] },
   );
 }
 
-function endDelays(state: FencerState, world: FencerWorld, now: Now): FencerStep {
+function expireDelays(state: FencerState, env: FencerEnvironment, now: Now): FencerStep {
   const due = Object.values(state.attempts).filter(({ phase }) => phase.kind === "delayed" && phase.until <= now.mono);
-  return due.reduce<FencerStep>((result, attempt) => then(result, (next) => delayOver(next, attempt, world, now)), {
-    state,
-    effects: [],
-  });
+  return due.reduce<FencerStep>(
+    (result, attempt) => then(result, (next) => handleDelayExpired(next, attempt, env, now)),
+    {
+      state,
+      effects: [],
+    },
+  );
 }

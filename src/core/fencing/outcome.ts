@@ -1,8 +1,8 @@
 /**
- * How an attempt at a node ends, and what is remembered of it: done, failed with a pause before the next one, or spared.
+ * Ends a fencing attempt as succeeded, failed or cancelled, and maintains the retry backoff.
  *
- * Pauses double from 1 s to 30 s; after `stonith-max-attempts` failures in a row a quarter of an hour passes, unless an
- * administrator asks for the shot.
+ * The backoff doubles from 1 s to 30 s. After `stonith-max-attempts` consecutive failures it is 15 minutes. A manual
+ * fencing request clears it.
  */
 
 import { clusterProperty } from "../cib/options/registry.js";
@@ -12,29 +12,29 @@ import type { NodeName } from "../model/names.js";
 import type { Now } from "../model/step.js";
 import { type Cause, cause, joinCauses } from "../model/trace.js";
 import {
-  type Attempt,
   type FenceRequest,
+  type FencerEnvironment,
   type FencerState,
   type FencerStep,
-  type FencerWorld,
+  type FencingAttempt,
   trace,
   withAttempt,
 } from "./fencer-state.js";
 import { progressText } from "./progress.js";
-import type { Delay } from "./race.js";
-import { affirmed } from "./targets.js";
+import type { FencingDelay } from "./race.js";
+import { positiveAnswers } from "./targets.js";
 import { WATCHDOG } from "./watchdog.js";
 
-const FIRST_PAUSE_MS = 1000;
-const LONGEST_PAUSE_MS = 30_000;
-const GIVEN_UP_PAUSE_MS = 900_000;
+const INITIAL_BACKOFF_MS = 1000;
+const MAX_BACKOFF_MS = 30_000;
+const EXHAUSTED_BACKOFF_MS = 900_000;
 
-export function succeed(state: FencerState, attempt: Attempt, now: Now): FencerStep {
+export function succeedAttempt(state: FencerState, attempt: FencingAttempt, now: Now): FencerStep {
   const { request } = attempt;
-  const what = request.action === "on" ? "on" : "off";
-  const hits = what === "off" ? withHit(state, request.target, now) : state.hits;
+  const powerState = request.action === "on" ? "on" : "off";
+  const recentFencings = powerState === "off" ? recordFencing(state, request.target, now) : state.recentFencings;
   return {
-    state: { ...forgetTroubles(withoutAttempt(state, request.target), request.target), hits },
+    state: { ...clearRetryState(withoutAttempt(state, request.target), request.target), recentFencings },
     effects: [
       {
         kind: "record",
@@ -43,45 +43,53 @@ export function succeed(state: FencerState, attempt: Attempt, now: Now): FencerS
       trace(
         "warn",
         "fencing.succeeded",
-        { target: request.target, state: what, device: lastDevice(attempt) },
-        `${request.target} is ${what}, ${proofOf(attempt)}`,
+        { target: request.target, state: powerState, device: lastDevice(attempt) },
+        `${request.target} is ${powerState}, ${describeConfirmation(attempt)}`,
       ),
       { kind: "ended", request, succeeded: true, reason: "" },
     ],
   };
 }
 
-/** Longer ago, it has lived in between. */
-const SOON_MS = 120_000;
+/** Two fencings of a node count as consecutive if they are less than this far apart. */
+const REPEAT_WINDOW_MS = 120_000;
 
 /** Why a fencing action that was pending in an earlier view is recorded as failed. */
 export const VIEW_CHANGED = cause("view-changed", [], "the view changed before it was confirmed");
 
-function withHit({ hits }: FencerState, target: NodeName, { mono }: Now): FencerState["hits"] {
-  const before = hits[target];
-  const count = before && mono - before.at < SOON_MS ? before.count + 1 : 1;
-  return { ...hits, [target]: { count, at: mono } };
+function recordFencing(
+  { recentFencings }: FencerState,
+  target: NodeName,
+  { mono }: Now,
+): FencerState["recentFencings"] {
+  const before = recentFencings[target];
+  const count = before && mono - before.at < REPEAT_WINDOW_MS ? before.count + 1 : 1;
+  return { ...recentFencings, [target]: { count, at: mono } };
 }
 
 /**
- * A node that was shot again and again is given time to come back and say what it runs, the longer the more often it was shot:
- * shots are not to follow each other for ever because each hits what the last one let start.
+ * An increasing delay for a node that is fenced repeatedly, so that it has time to rejoin and report its resources.
+ * This breaks loops in which each fencing kills the daemon that started after the previous one.
  */
-export function pauseAfterHit({ hits }: FencerState, target: NodeName, { mono }: Now): Delay | undefined {
-  const hit = hits[target];
-  if (!hit || hit.count < 2 || mono - hit.at >= SOON_MS) return undefined;
-  const ms = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (hit.count - 2));
-  return { ms, code: "repeated-fencing", why: `it was shot ${hit.count} times in a row, and may come back` };
+export function repeatedFencingDelay(
+  { recentFencings }: FencerState,
+  target: NodeName,
+  { mono }: Now,
+): FencingDelay | undefined {
+  const recent = recentFencings[target];
+  if (!recent || recent.count < 2 || mono - recent.at >= REPEAT_WINDOW_MS) return undefined;
+  const ms = Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS * 2 ** (recent.count - 2));
+  return { ms, code: "repeated-fencing", reason: `it was shot ${recent.count} times in a row, and may come back` };
 }
 
-/** The target is off: everybody is told, while its devices are still to switch it on again. */
-export function settle(state: FencerState, attempt: Attempt, now: Now): FencerStep {
-  const ended = succeed(state, attempt, now);
-  return { state: withAttempt(ended.state, { ...attempt, settled: true }), effects: ended.effects };
+/** Reports success as soon as the target is off, and keeps the attempt so that its devices can power it on again. */
+export function reportPoweredOff(state: FencerState, attempt: FencingAttempt, now: Now): FencerStep {
+  const ended = succeedAttempt(state, attempt, now);
+  return { state: withAttempt(ended.state, { ...attempt, successReported: true }), effects: ended.effects };
 }
 
-/** Only the way back up was left: the node was off, and that one of its devices leaves it so is for a person to mend. */
-export function leaveOff(state: FencerState, attempt: Attempt, why: Cause): FencerStep {
+/** Ends an attempt whose target was fenced but could not be powered on again. An administrator must do that. */
+export function abandonPowerOn(state: FencerState, attempt: FencingAttempt, why: Cause): FencerStep {
   const { target } = attempt.request;
   const text = `${target} was off, but not everything of it could be switched on again: ${why.text}`;
   return {
@@ -90,35 +98,47 @@ export function leaveOff(state: FencerState, attempt: Attempt, why: Cause): Fenc
   };
 }
 
-export function fail(state: FencerState, attempt: Attempt, cause: Cause, world: FencerWorld, now: Now): FencerStep {
+export function failAttempt(
+  state: FencerState,
+  attempt: FencingAttempt,
+  cause: Cause,
+  env: FencerEnvironment,
+  now: Now,
+): FencerStep {
   const why = cause.text;
   const { target } = attempt.request;
-  const trouble = troubleKey(attempt.request);
-  const count = (state.troubles[trouble]?.count ?? 0) + 1;
-  const max = clusterProperty(world.configuration, "stonith-max-attempts");
-  const pause = count >= max ? GIVEN_UP_PAUSE_MS : Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (count - 1));
-  const again = `again in ${pause / 1000} s, or after \`crm node fence ${target}\``;
-  const done = attempt.request.action === "on" ? "switched on" : "fenced";
-  const fields = { action: attempt.request.action, target, attempt: count, retry: formatDuration(pause), cause };
-  const progress = `attempt ${count}; the next one ${formatDuration(pause)} later, or with \`crm node fence ${target}\``;
+  const key = retryKey(attempt.request);
+  const count = (state.retryState[key]?.count ?? 0) + 1;
+  const max = clusterProperty(env.configuration, "stonith-max-attempts");
+  const backoffMs =
+    count >= max ? EXHAUSTED_BACKOFF_MS : Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS * 2 ** (count - 1));
+  const retryHint = `again in ${backoffMs / 1000} s, or after \`crm node fence ${target}\``;
+  const verb = attempt.request.action === "on" ? "switched on" : "fenced";
+  const fields = { action: attempt.request.action, target, attempt: count, retry: formatDuration(backoffMs), cause };
+  const progress = `attempt ${count}; the next one ${formatDuration(backoffMs)} later, or with \`crm node fence ${target}\``;
   return {
     state: {
       ...withoutAttempt(state, target),
-      troubles: { ...state.troubles, [trouble]: { count, notBefore: now.mono + pause } },
+      retryState: { ...state.retryState, [key]: { count, notBefore: now.mono + backoffMs } },
     },
     effects: [
       { kind: "record", record: fencingRecord(attempt, "failed", why, progress, now) },
-      trace("error", "fencing.failed", fields, `${target} could not be ${done} (attempt ${count}): ${why}; ${again}`),
+      trace(
+        "error",
+        "fencing.failed",
+        fields,
+        `${target} could not be ${verb} (attempt ${count}): ${why}; ${retryHint}`,
+      ),
       { kind: "ended", request: attempt.request, succeeded: false, reason: why },
     ],
   };
 }
 
-export function spare(state: FencerState, attempt: Attempt, cause: Cause, now: Now): FencerStep {
+export function cancelAttempt(state: FencerState, attempt: FencingAttempt, cause: Cause, now: Now): FencerStep {
   const reason = cause.text;
   const { target } = attempt.request;
   return {
-    state: forgetTroubles(withoutAttempt(state, target), target),
+    state: clearRetryState(withoutAttempt(state, target), target),
     effects: [
       { kind: "record", record: fencingRecord(attempt, "failed", reason, joinCauses(attempt.failures).text, now) },
       trace("info", "fencing.cancelled", { target, cause }, `${target} is not fenced: it is ${reason}`),
@@ -127,29 +147,29 @@ export function spare(state: FencerState, attempt: Attempt, cause: Cause, now: N
   };
 }
 
-/** An administrator asks: what was before no longer counts. */
+/** Clears the retry backoff and the repeated-fencing delay of a node, for a manual fencing request. */
 export function resetBackoff(state: FencerState, node: NodeName): FencerState {
-  const { [node]: _old, ...hits } = state.hits;
-  return { ...forgetTroubles(state, node), hits };
+  const { [node]: _old, ...recentFencings } = state.recentFencings;
+  return { ...clearRetryState(state, node), recentFencings };
 }
 
-/** The node came back: what was tried before no longer counts. */
-export function forgetTroubles(state: FencerState, node: NodeName): FencerState {
-  const { [node]: _old, [`${node} on`]: _older, ...troubles } = state.troubles;
-  return { ...state, troubles };
+/** Clears the retry backoff of a node, for both fencing and unfencing. */
+function clearRetryState(state: FencerState, node: NodeName): FencerState {
+  const { [node]: _old, [`${node} on`]: _older, ...retryState } = state.retryState;
+  return { ...state, retryState };
 }
 
-/** A node that could not be given back its storage may be shot at once. */
-export function troubleKey({ target, action }: FenceRequest): string {
+/** Unfencing has its own key, so that its backoff never delays fencing. */
+export function retryKey({ target, action }: FenceRequest): string {
   return action === "on" ? `${target} on` : target;
 }
 
-export function pendingRecord(attempt: Attempt, world: FencerWorld, now: Now): FencingRecord {
-  return fencingRecord(attempt, "pending", attempt.request.reason, progressText(attempt, world), now);
+export function pendingRecord(attempt: FencingAttempt, env: FencerEnvironment, now: Now): FencingRecord {
+  return fencingRecord(attempt, "pending", attempt.request.reason, progressText(attempt, env), now);
 }
 
 function fencingRecord(
-  attempt: Attempt,
+  attempt: FencingAttempt,
   state: FencingRecord["state"],
   reason: string,
   progress: string,
@@ -160,27 +180,27 @@ function fencingRecord(
     attempt.phase.kind === "running" ? attempt.phase.node : attempt.phase.kind === "watchdog" ? target : "";
   const device = lastDevice(attempt);
   const record = { id: attempt.id, target, action, origin, delegate, device, state, reason, progress, time: now.wall };
-  const tookMs = state === "succeeded" ? durationOf(attempt, now) : undefined;
+  const tookMs = state === "succeeded" ? actionDuration(attempt, now) : undefined;
   return tookMs === undefined ? record : { ...record, tookMs };
 }
 
-/** A look that found it off was no shot. */
-function durationOf({ phase }: Attempt, { mono }: Now): number | undefined {
-  return phase.kind === "running" && phase.command.kind !== "glance" ? mono - phase.since : undefined;
+/** The duration of the confirming action. A power check is not an action and has none. */
+function actionDuration({ phase }: FencingAttempt, { mono }: Now): number | undefined {
+  return phase.kind === "running" && phase.command.kind !== "power-check" ? mono - phase.since : undefined;
 }
 
-function lastDevice({ phase }: Attempt): string {
+function lastDevice({ phase }: FencingAttempt): string {
   if (phase.kind === "watchdog") return WATCHDOG;
   return phase.kind === "running" ? phase.command.device : "";
 }
 
-function proofOf(attempt: Attempt): string {
+function describeConfirmation(attempt: FencingAttempt): string {
   return attempt.phase.kind === "watchdog" ? "for its watchdog has reset it" : `confirmed by ${lastDevice(attempt)}`;
 }
 
-/** A device that could not answer, or said no, is asked again by the next attempt. */
+/** Removes the attempt and drops negative query results, so that the next attempt queries those devices again. */
 function withoutAttempt(state: FencerState, target: NodeName): FencerState {
   const { [target]: _done, ...attempts } = state.attempts;
-  const answers = Object.fromEntries(Object.entries(state.answers).map(([id, known]) => [id, affirmed(known)]));
+  const answers = Object.fromEntries(Object.entries(state.answers).map(([id, known]) => [id, positiveAnswers(known)]));
   return { ...state, attempts, answers };
 }

@@ -1,18 +1,21 @@
-/** What an attempt is at, in words: what it waits for, what was tried, what comes next. */
+/** Describes a pending fencing attempt for status output: earlier failures, the current step, and remaining levels. */
 
 import { formatDuration } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import { fenceDevices } from "./device.js";
-import type { Attempt, Command, FencerWorld } from "./fencer-state.js";
+import type { DeviceCommand, FencerEnvironment, FencingAttempt } from "./fencer-state.js";
 
-export function progressText(attempt: Attempt, world: FencerWorld): string {
-  return [...attempt.failures.map(({ text }) => text), present(attempt, world), upcoming(attempt)]
+export function progressText(attempt: FencingAttempt, env: FencerEnvironment): string {
+  return [...attempt.failures.map(({ text }) => text), describePhase(attempt, env), describeRemainingLevels(attempt)]
     .filter((text) => text !== "")
     .join("; ");
 }
 
-function present({ request, phase, tries, levels = [] }: Attempt, { configuration }: FencerWorld): string {
-  const device = levels[0]?.shots[0]?.device;
+function describePhase(
+  { request, phase, tries, levels = [] }: FencingAttempt,
+  { configuration }: FencerEnvironment,
+): string {
+  const device = levels[0]?.steps[0]?.device;
   switch (phase.kind) {
     case "deciding":
       return fenceDevices(configuration).length === 0 ? "there is no fence device" : "";
@@ -23,22 +26,24 @@ function present({ request, phase, tries, levels = [] }: Attempt, { configuratio
     case "watchdog":
       return `waits until the watchdog of ${request.target} has reset it for certain`;
     case "running": {
-      if (phase.command.kind === "glance") return `waits for its delay, then ${phase.command.device}`;
-      const again = tries > 0 ? `, try ${tries + 1}` : "";
-      return `${phase.node} ${commandText(phase.command)}${again}, up to ${formatDuration(phase.run.timeoutMs)}`;
+      if (phase.command.kind === "power-check") return `waits for its delay, then ${phase.command.device}`;
+      const retry = tries > 0 ? `, try ${tries + 1}` : "";
+      return `${phase.node} ${commandText(phase.command)}${retry}, up to ${formatDuration(phase.run.timeoutMs)}`;
     }
     default:
       return assertNever(phase);
   }
 }
 
-export function commandText(command: Command): string {
-  return command.kind === "shot"
+function commandText(command: DeviceCommand): string {
+  return command.kind === "action"
     ? `runs ${command.device} (${command.action})`
-    : `asks ${command.device} ${command.kind === "glance" ? "whether it is off" : "whom it can fence"}`;
+    : `asks ${command.device} ${command.kind === "power-check" ? "whether it is off" : "whom it can fence"}`;
 }
 
-function upcoming({ levels = [] }: Attempt): string {
-  const later = levels.slice(1).map(({ shots }) => [...new Set(shots.map(({ device }) => device))].join(" and "));
+function describeRemainingLevels({ levels = [] }: FencingAttempt): string {
+  const later = levels
+    .slice(1)
+    .map(({ steps: shots }) => [...new Set(shots.map(({ device }) => device))].join(" and "));
   return later.length === 0 ? "" : `then ${later.join(", then ")}`;
 }

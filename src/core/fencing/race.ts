@@ -1,72 +1,81 @@
 /**
- * Of two nodes that have lost each other and may both act (`two_node`, or `no-quorum-policy=ignore`), which one shoots first.
+ * Decides which node fences first when two nodes lose contact and both may act (`two_node`, or
+ * `no-quorum-policy=ignore`).
  *
- * In: what both knew when they still heard each other.   Out: how long this one waits, and why; never both equally long.
- * Never: a delay that an administrator has configured is added to, but for the last rule.
+ * In: what both nodes knew before they lost contact. Out: this node's delay, which always differs from the peer's.
+ * Never: a delay is added to one that an administrator configured, except by the last rule below.
  *
- * - The one that runs more goes first: by the sum of the priorities of what it runs, then by the number of its resources.
- * - A step is as long as one may notice later than the other and the other's shot may take to fall: twice what a shot took last, as far as
- *   one was seen, and two seconds at most. Should each take itself, or the other, for the one that runs more (something was being moved), their waits differ by a
- *   step all the same.
- * - One whose own links have no carrier cannot tell whether the other is gone. It waits as long as the other's shot may take
- *   (`stonith-timeout`), whatever is configured: if the other is well, it has shot by then.
+ * - The busier node goes first: compare the sum of resource priorities, then the number of resources.
+ * - Delays are multiples of a step. A step is one token, by which the nodes may differ in detecting the split, plus the
+ *   time for the peer's fencing to take effect: twice the last measured duration, at most 2 s. If the nodes disagree on
+ *   which is busier (a resource was moving), their delays still differ by at least one step.
+ * - A node with no carrier on any link cannot tell whether the peer is down. Regardless of configured delays it waits
+ *   for `stonith-timeout`, by which time a healthy peer has fenced it.
  */
 import type { Millis } from "../model/duration.js";
 
-export interface Racer {
+export interface RaceNode {
   readonly id: number;
-  /** Sum over what it runs. */
+  /** The sum of the priorities of the resources that the node runs. */
   readonly priority: number;
-  /** Resources, without fence devices. */
+  /** The number of resources that the node runs, excluding fence devices. */
   readonly running: number;
 }
 
-export interface RaceFacts {
-  readonly own: Racer;
-  readonly other: Racer;
-  /** None of this node's own links has a carrier. */
-  readonly blind: boolean;
-  /** Devices or `priority-fencing-delay` say who waits. */
-  readonly configured: boolean;
+export interface RaceInput {
+  readonly own: RaceNode;
+  readonly other: RaceNode;
+  /** None of this node's links has a carrier. */
+  readonly noCarrier: boolean;
+  /** A device delay or `priority-fencing-delay` is configured. */
+  readonly delayConfigured: boolean;
   readonly tokenMs: Millis;
-  /** What the longest of the last shots took; undefined: none was seen. */
-  readonly shotMs: Millis | undefined;
-  /** What a whole fencing may take. */
+  /** The longest duration among recent fencing actions; undefined if there were none. */
+  readonly lastFencingMs: Millis | undefined;
+  /** `stonith-timeout`. */
   readonly timeoutMs: Millis;
 }
 
-export interface Delay {
+export interface FencingDelay {
   readonly ms: Millis;
   /** The cause code for trace events. */
   readonly code: string;
-  readonly why: string;
+  readonly reason: string;
 }
 
-/** What the shot of a usual device takes to fall; what it takes to switch the node on again counts for nobody. */
-const USUAL_SHOT_MS = 2000;
+/** The time that a typical device needs to power a node off. Powering it on again is not included. */
+const TYPICAL_FENCING_MS = 2000;
 
-/** Steps to wait, by whether one is behind, and has the higher id. No two that meet are equal, whatever each believes. */
-const STEPS = { ahead: [0, 1], behind: [2, 1] } as const;
+/** Steps to wait, indexed by [lower id, higher id]. Two nodes never get the same value, even if they disagree. */
+const DELAY_STEPS = { ahead: [0, 1], behind: [2, 1] } as const;
 
-export function raceDelay({ own, other, blind, configured, tokenMs, shotMs, timeoutMs }: RaceFacts): readonly Delay[] {
-  const later = own.id > other.id ? 1 : 0;
-  const behind = runsMore(other, own) || (!runsMore(own, other) && later === 1);
-  const steps = STEPS[behind ? "behind" : "ahead"][later];
-  const step = tokenMs + Math.ceil(Math.min(USUAL_SHOT_MS, 2 * (shotMs ?? USUAL_SHOT_MS)));
+export function raceDelay({
+  own,
+  other,
+  noCarrier,
+  delayConfigured,
+  tokenMs,
+  lastFencingMs,
+  timeoutMs,
+}: RaceInput): readonly FencingDelay[] {
+  const higherId = own.id > other.id ? 1 : 0;
+  const behind = runsMore(other, own) || (!runsMore(own, other) && higherId === 1);
+  const steps = DELAY_STEPS[behind ? "behind" : "ahead"][higherId];
+  const step = tokenMs + Math.ceil(Math.min(TYPICAL_FENCING_MS, 2 * (lastFencingMs ?? TYPICAL_FENCING_MS)));
   return [
-    ...(blind ? [{ ms: timeoutMs, code: "no-carrier", why: "no own link has a carrier" }] : []),
-    ...(steps > 0 && !configured
+    ...(noCarrier ? [{ ms: timeoutMs, code: "no-carrier", reason: "no own link has a carrier" }] : []),
+    ...(steps > 0 && !delayConfigured
       ? [
           {
             ms: steps * step,
             code: behind ? "peer-preferred" : "tie-break",
-            why: behind ? "the other may shoot first" : "so that only one shoots",
+            reason: behind ? "the other may shoot first" : "so that only one shoots",
           },
         ]
       : []),
   ];
 }
 
-function runsMore(one: Racer, other: Racer): boolean {
+function runsMore(one: RaceNode, other: RaceNode): boolean {
   return one.priority === other.priority ? one.running > other.running : one.priority > other.priority;
 }

@@ -1,9 +1,9 @@
 /**
- * Which nodes a device can fence, and by which name it knows each.
+ * Determines which nodes a device can fence, and the name by which the device knows each node.
  *
- * In: its parameters, and what it answered when it was asked.   Out: yes, no, or what it must be asked.
- * Never: a guess. A device without a list of nodes that cannot list them itself fences nobody: many agents answer
- * `status` for any name at all, and would shoot another machine than the one that is meant.
+ * In: the device's parameters and query results. Out: yes, no, or the query that is needed.
+ * Never: a guess. A device that has no host list and cannot `list` its targets fences no node: many agents answer
+ * `status` for any name, and could fence the wrong machine.
  * Rules: pacemaker-fenced(7), `pcmk_host_list`, `pcmk_host_map`, `pcmk_host_check`.
  */
 
@@ -14,77 +14,79 @@ import type { NodeName } from "../model/names.js";
 import type { FenceAgentResult } from "./agent-call.js";
 import type { FenceDevice } from "./device.js";
 
-/** What one device has said of itself. */
+/** Cached query results of one device. */
 export interface DeviceAnswers {
-  /** The names that it listed; empty also when it could not answer. */
+  /** The names that `list` returned; empty if the query failed. */
   readonly listed?: readonly string[];
-  /** By node: it knows the state of that node's power. */
+  /** By node: whether `status` could report its power state. */
   readonly statuses?: Readonly<Record<NodeName, boolean>>;
 }
 
-export type Reach =
+export type TargetCheck =
   | { readonly kind: "yes" }
   | { readonly kind: "no" }
   | { readonly kind: "ask"; readonly action: "list" | "status" };
 
 type HostCheck = "none" | "static-list" | "dynamic-list" | "status";
 
-/** A fence agent's exit codes for `status`: the power is on, or off; anything else is no answer. */
+/** Exit codes of a fence agent's `status` action. Any other code is a failure. */
 const POWER_ON = 0;
 const POWER_OFF = 2;
 
-export function reachOf(device: FenceDevice, target: NodeName, answers: DeviceAnswers = {}): Reach {
+export function checkTarget(device: FenceDevice, target: NodeName, answers: DeviceAnswers = {}): TargetCheck {
   switch (hostCheck(device)) {
     case "none":
       return { kind: "yes" };
     case "static-list": {
       const { pcmk_host_list: list = "", pcmk_host_map: map = "" } = device.params;
-      return either([...parseHosts(list), ...parseHostMap(map).keys()].includes(target));
+      return toTargetCheck([...parseHosts(list), ...parseHostMap(map).keys()].includes(target));
     }
     case "dynamic-list":
-      return answers.listed ? either(answers.listed.includes(portOf(device, target))) : { kind: "ask", action: "list" };
+      return answers.listed
+        ? toTargetCheck(answers.listed.includes(devicePort(device, target)))
+        : { kind: "ask", action: "list" };
     case "status": {
       const status = answers.statuses?.[target];
-      return status === undefined ? { kind: "ask", action: "status" } : either(status);
+      return status === undefined ? { kind: "ask", action: "status" } : toTargetCheck(status);
     }
   }
 }
 
-/** By which name the device knows the node. */
-export function portOf(device: FenceDevice, target: NodeName): string {
+/** The device's name for the node, according to `pcmk_host_map`. */
+export function devicePort(device: FenceDevice, target: NodeName): string {
   return parseHostMap(device.params.pcmk_host_map ?? "").get(target) ?? target;
 }
 
-/** What is known of a device after its answer, or after it could not answer. */
+/** Adds a query result to the cache. A failed query is recorded as a negative result. */
 export function withAnswer(
   before: DeviceAnswers | undefined,
   action: "list" | "status",
   target: NodeName,
   result: FenceAgentResult,
 ): DeviceAnswers {
-  const ended = result.kind === "exited";
-  if (action === "list") return { ...before, listed: ended && result.rc === 0 ? parseList(result.output) : [] };
-  const known = ended && (result.rc === POWER_ON || result.rc === POWER_OFF);
+  const exited = result.kind === "exited";
+  if (action === "list") return { ...before, listed: exited && result.rc === 0 ? parseList(result.output) : [] };
+  const known = exited && (result.rc === POWER_ON || result.rc === POWER_OFF);
   return { ...before, statuses: { ...before?.statuses, [target]: known } };
 }
 
-export function isAnswer(action: "list" | "status", { kind, rc }: FenceAgentResult): boolean {
+export function isValidAnswer(action: "list" | "status", { kind, rc }: FenceAgentResult): boolean {
   return kind === "exited" && (rc === 0 || (action === "status" && rc === POWER_OFF));
 }
 
-/** To the question for the target's state. */
+/** True if the result of a `status` action says that the target is powered off. */
 export function isOff({ kind, rc }: FenceAgentResult): boolean {
   return kind === "exited" && rc === POWER_OFF;
 }
 
-/** What was said in the affirmative: whoever could not answer is asked again the next time. */
-export function affirmed({ listed, statuses = {} }: DeviceAnswers): DeviceAnswers {
-  const yes = Object.fromEntries(Object.entries(statuses).filter(([, known]) => known));
-  return { ...(listed && listed.length > 0 ? { listed } : {}), statuses: yes };
+/** Keeps only the positive results, so that failed and negative queries are repeated. */
+export function positiveAnswers({ listed, statuses = {} }: DeviceAnswers): DeviceAnswers {
+  const canFence = Object.fromEntries(Object.entries(statuses).filter(([, known]) => known));
+  return { ...(listed && listed.length > 0 ? { listed } : {}), statuses: canFence };
 }
 
-function either(yes: boolean): Reach {
-  return { kind: yes ? "yes" : "no" };
+function toTargetCheck(canFence: boolean): TargetCheck {
+  return { kind: canFence ? "yes" : "no" };
 }
 
 function hostCheck({ params }: FenceDevice): HostCheck {
@@ -94,7 +96,7 @@ function hostCheck({ params }: FenceDevice): HostCheck {
   return list !== undefined || map !== undefined ? "static-list" : "dynamic-list";
 }
 
-/** The output of a fence agent's `list`: a line each, `NAME[,ALIAS[,STATUS]]`. */
+/** Parses the output of a fence agent's `list` action: one `NAME[,ALIAS[,STATUS]]` per line. */
 function parseList(output: string): readonly string[] {
   return output
     .split("\n")

@@ -1,10 +1,10 @@
 /**
- * Which devices are tried at a node, and in which order: the levels of its fencing topology.
+ * Fencing topologies: which devices are tried for a node, and in which order.
  *
- * Levels are tried by their numbers until one works; of a level all devices must work. A reboot by several devices is
- * all of them off, then all of them on: of a machine with two power supplies each alone would keep it running.
- * Whom a level is for is said by name, by pattern, or by an attribute; the first kind in this order that says
- * anything of a node counts, and among patterns (or attributes) the one that is written first.
+ * Levels are tried by ascending index until one succeeds. All devices of a level must succeed. A reboot with several
+ * devices turns all of them off and then all of them on, because either of two power supplies keeps a machine running.
+ * A level matches a node by name, by pattern or by attribute, in that order of precedence. Among patterns or
+ * attributes, the first match in the configuration wins.
  * Rules: Pacemaker Explained, "Fencing Topologies".
  */
 import { type Configuration, type FencingLevel, formatLevelTarget } from "../cib/configuration.js";
@@ -12,22 +12,25 @@ import { plainValues } from "../cib/options/plain-values.js";
 import type { FencingAction } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { compilePattern } from "../model/pattern.js";
-import { type FenceDevice, leavesOff } from "./device.js";
+import { type FenceDevice, rebootsAsOff } from "./device.js";
 
-/** One command to one device. */
-export interface Shot {
+/** One action on one device. */
+export interface LevelStep {
   readonly device: ResourceId;
   readonly action: FencingAction;
 }
 
-export interface Level {
+export interface PlannedLevel {
   readonly index: number;
-  /** What is still to be done, in this order. */
-  readonly shots: readonly Shot[];
+  /** The remaining steps, in order. */
+  readonly steps: readonly LevelStep[];
 }
 
-/** In the order in which they are tried; undefined where no topology says anything of this node. */
-export function topologyOf(configuration: Configuration, target: NodeName): readonly FencingLevel[] | undefined {
+/** The levels for `target` in the order they are tried, or undefined if no level matches it. */
+export function findTopologyLevels(
+  configuration: Configuration,
+  target: NodeName,
+): readonly FencingLevel[] | undefined {
   const levels = configuration.fencingTopology;
   const first =
     levels.find((level) => level.target === target) ??
@@ -44,18 +47,19 @@ function hasAttribute(configuration: Configuration, node: NodeName, { targetAttr
   return plainValues(attributes, attributeSets)[targetAttribute.name] === targetAttribute.value;
 }
 
-export function levelOf(
+/** Expands a level into steps. A reboot with several devices becomes `off` on each, then `on` on each. */
+export function planLevel(
   index: number,
   ids: readonly ResourceId[],
   action: FencingAction,
   devices: readonly FenceDevice[],
-): Level {
-  if (ids.length === 1 || action !== "reboot") return { index, shots: ids.map((device) => ({ device, action })) };
-  const staysOff = (id: ResourceId) => devices.some((device) => device.id === id && leavesOff(device));
+): PlannedLevel {
+  if (ids.length === 1 || action !== "reboot") return { index, steps: ids.map((device) => ({ device, action })) };
+  const staysOff = (id: ResourceId) => devices.some((device) => device.id === id && rebootsAsOff(device));
   const on = ids.filter((id) => !staysOff(id));
   return {
     index,
-    shots: [
+    steps: [
       ...ids.map((device) => ({ device, action: "off" as const })),
       ...on.map((device) => ({ device, action: "on" as const })),
     ],

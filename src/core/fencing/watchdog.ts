@@ -1,26 +1,31 @@
 /**
- * Self-fencing by watchdog (`stonith-watchdog-timeout`): a node for which nobody vouches is reset by its own device, and those
- * who are left may take it for fenced without having reached anything of it.
+ * Timing rules for watchdog fencing (`stonith-watchdog-timeout`). A node whose membership lease expires is reset by its
+ * own watchdog, so the survivors can consider it fenced without reaching it.
  *
- * A guarded node feeds its device while it can prove that it is wanted: it acts in a view whose DC says that it is quorate, and every
- * member of that view has heard a heartbeat that this node sent within the lease, and was in that view when it said so. What counts is
- * when the heartbeat was *sent*, by the node's own clock, so it does not matter how long the answer was on its way.
+ * A node with an armed watchdog feeds it only while it holds a membership lease: it acts in a view that the DC reports
+ * as quorate, and every member, while in that view, has acknowledged a heartbeat that the node sent within the lease
+ * time. The lease runs from when the heartbeat was *sent*, by the node's own clock, so a delayed acknowledgement cannot
+ * extend it.
  *
- * Why that is safe. The survivors count from the moment T in which they are a quorate view without the node.
- * - Two quorate views have a common member, or one had lost its quorum before the other had it (quorum/, witness/). A common member
- *   acts in the old view no more from its promise on, which is before T; without one the old DC says `quorate` no more from T on. So
- *   whatever the node can still prove was sent before T, and its core decides to feed for the last time before T + lease.
- * - Between that decision and the write to the device the process may be stopped: for less than one timeout D of the device, or
- *   the reset is there before. The device resets the machine at the latest D after the write: before T + lease + 2 D.
- * - So `stonith-watchdog-timeout` must be at least 2 D + lease, and five percent more for clocks that run at different speeds.
- * Assumed: all nodes have the same token; the monotonic clocks of any two machines and their devices differ by less than 5 %;
- * the device resets the machine although its kernel hangs; nothing but this daemon feeds it. A kernel that is stopped together with its device
- * (a paused virtual machine with a software watchdog) is outside of this: such a device must be the hypervisor's.
+ * Safety argument. Let T be the moment at which the survivors form a quorate view without the node, and D the timeout
+ * of the watchdog device.
+ * - Two quorate views either share a member, or the first lost quorum before the second gained it (quorum/, witness/).
+ *   A shared member stops acting in the old view when it promises the new one, which is before T. Without a shared
+ *   member, the old DC stops reporting quorum by T. So every acknowledged heartbeat was sent before T, and the node
+ *   makes its last decision to feed the watchdog before T + lease.
+ * - The process may be paused between that decision and the write to the device, but for less than D, or the reset
+ *   comes first. The device resets the machine at most D after the write, that is, before T + lease + 2 D.
+ * - Therefore `stonith-watchdog-timeout` must be at least 2 D + lease, plus 5 % for clock drift.
  *
- * Never: a node is taken for fenced that had not told the cluster, from a quorate view, that its device is running; a part without
- * quorum, or one that is quorate only by `two_node` (both halves are), counts on a watchdog. A daemon that has told that it
- * is guarded keeps to it until it has taken leave, or the option is turned off and every member knows that nobody counts on it (node/watchdog.ts).
- * Source of the option: Pacemaker Explained, "Cluster Options", stonith-watchdog-timeout. Scenarios: test/scenario/watchdog/
+ * Assumptions: all nodes use the same token; the clock rates of any two machines and their devices differ by less than
+ * 5 %; the device resets the machine even if the kernel hangs; only this daemon feeds it. A software watchdog in a
+ * virtual machine is paused along with the machine and is not covered: use the hypervisor's watchdog.
+ *
+ * Never: a node is considered fenced unless it reported, from a quorate view, that its watchdog is armed; a partition
+ * relies on a watchdog without quorum, or with `two_node`, where both sides are quorate. A daemon that has reported an
+ * armed watchdog keeps it armed until it has left cleanly, or until the option is off and every member knows that
+ * (node/fencer/watchdog.ts).
+ * Rules: Pacemaker Explained, "Cluster Options", stonith-watchdog-timeout. Scenarios: test/scenario/watchdog/
  */
 
 import type { Configuration } from "../cib/configuration.js";
@@ -29,50 +34,52 @@ import { clusterProperty } from "../cib/options/registry.js";
 import { formatDuration, type Millis } from "../model/duration.js";
 import { type Cause, cause } from "../model/trace.js";
 
-/** What fencing records call it, as Pacemaker does. */
+/** The device name in fencing records, as in Pacemaker. */
 export const WATCHDOG = "watchdog";
 
-/** Tokens for which the word of a peer counts: a heartbeat and its answer, and several that get lost. */
-const LEASE = 1.5;
-const CLOCKS_DIFFER = 1.05;
-/** Tokens that a device must leave: a change of the view, in which nobody vouches for anybody, takes up to three. */
-const SHORTEST_DEVICE = 4;
+/** The membership lease in tokens: long enough for a heartbeat round trip and several lost heartbeats. */
+const LEASE_TOKENS = 1.5;
+const CLOCK_DRIFT_FACTOR = 1.05;
+/** The device must outlast a view change, which takes up to three tokens and renews no leases. */
+const MIN_DEVICE_TIMEOUT_TOKENS = 4;
 
-export interface Reliance {
+export interface WatchdogTiming {
   readonly deviceMs: Millis;
   readonly tokenMs: Millis;
   readonly timeoutMs: Millis;
   readonly twoNode: boolean;
 }
 
-/** `stonith-watchdog-timeout` for a node with such a device; -1 is the least that it needs. 0: nobody counts on watchdogs. */
+/** The effective `stonith-watchdog-timeout` for a device: 0 if disabled, and the safe minimum if it is set to -1. */
 export function watchdogTimeout(configuration: Configuration, deviceMs: Millis, tokenMs: Millis): Millis {
   const timeout = clusterProperty(configuration, "stonith-watchdog-timeout");
-  return timeout === DERIVED ? neededTimeout(deviceMs, tokenMs) : timeout;
+  return timeout === DERIVED ? minWatchdogTimeout(deviceMs, tokenMs) : timeout;
 }
 
-export function leaseMs(tokenMs: Millis): Millis {
-  return LEASE * tokenMs;
+export function watchdogLeaseMs(tokenMs: Millis): Millis {
+  return LEASE_TOKENS * tokenMs;
 }
 
-/** The least `stonith-watchdog-timeout` for a device. */
-export function neededTimeout(deviceMs: Millis, tokenMs: Millis): Millis {
-  return Math.ceil(CLOCKS_DIFFER * (2 * deviceMs + leaseMs(tokenMs)));
+/** The smallest safe `stonith-watchdog-timeout` for a device with the timeout `deviceMs`. */
+export function minWatchdogTimeout(deviceMs: Millis, tokenMs: Millis): Millis {
+  return Math.ceil(CLOCK_DRIFT_FACTOR * (2 * deviceMs + watchdogLeaseMs(tokenMs)));
 }
 
-/** Why nobody may count on such a device, or should not have it; undefined where it is good. */
-export function whyNotRelied({ deviceMs, tokenMs, timeoutMs, twoNode }: Reliance): Cause | undefined {
+/**
+ * Returns the reason why watchdog fencing is unsafe or unusable with these settings, or undefined if they are valid.
+ */
+export function checkWatchdogTiming({ deviceMs, tokenMs, timeoutMs, twoNode }: WatchdogTiming): Cause | undefined {
   const device = `a watchdog of ${formatDuration(deviceMs)}`;
   if (twoNode)
     return cause("two-node", [], "with two_node both halves of a split are quorate: use a fence device, or a witness");
-  if (deviceMs < SHORTEST_DEVICE * tokenMs) {
+  if (deviceMs < MIN_DEVICE_TIMEOUT_TOKENS * tokenMs) {
     return cause(
       "device-timeout-too-short",
-      [deviceMs, SHORTEST_DEVICE * tokenMs],
-      `${device} would reset a healthy node: with a token of ${formatDuration(tokenMs)} it needs ${formatDuration(SHORTEST_DEVICE * tokenMs)}`,
+      [deviceMs, MIN_DEVICE_TIMEOUT_TOKENS * tokenMs],
+      `${device} would reset a healthy node: with a token of ${formatDuration(tokenMs)} it needs ${formatDuration(MIN_DEVICE_TIMEOUT_TOKENS * tokenMs)}`,
     );
   }
-  const needed = neededTimeout(deviceMs, tokenMs);
+  const needed = minWatchdogTimeout(deviceMs, tokenMs);
   if (timeoutMs >= needed) return undefined;
   return cause(
     "timeout-too-short",

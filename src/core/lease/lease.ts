@@ -1,49 +1,52 @@
 /**
- * Leases of addresses: until when a node may hold a leased address, and when it has run out elsewhere for certain.
+ * Timing rules for address leases (`requires=lease`): how long a node may hold an address, and when the other nodes can
+ * be sure that it is gone.
  *
- * The kernel takes an address away by itself when its lifetime ends. So a node that holds a leased address (`requires=lease`) gives it short
- * lifetimes, again and again, and only while it can prove that it is wanted (node/vouching.ts): a frozen, dead, stalled or isolated
- * node loses the address by its kernel's hand, and nobody has to reach it for that.
+ * The kernel removes an address when its lifetime ends. The holder sets short lifetimes and renews them only while it
+ * has a membership lease (node/quorum/membership-lease.ts). A frozen, crashed, stalled or isolated node therefore loses
+ * the address without any action by the other nodes.
  *
- * Why another node may take it over then, without a shot. The holder's proof is the sending of a heartbeat that every member of its
- * quorate view has confirmed; it holds the address for one lease from that moment on, by its own clock. The next quorate view has a member in
- * common with that one: this member heard that heartbeat after it was sent, and has confirmed nothing since it promised the new view. So
- * the lease is over when that member last heard the holder + one lease. Nobody knows which member it is, so the latest counts; a
- * daemon that started later than it heard may have forgotten what it confirmed before, so its start counts as hearing.
- * Without a common member there was a witness, which lends its votes to one view at a time: what hangs on them is held no longer than they are
- * lent, and they are lent to nobody else before.
+ * Safety argument for a takeover without fencing. The holder keeps the address for one lease, by its own clock, from
+ * the moment it sent a heartbeat that every member of its quorate view acknowledged. The next quorate view shares a
+ * member with that view. The shared member received the heartbeat after it was sent, and has acknowledged nothing since
+ * it promised the new view. So the lease ends at most one lease after that member last received a heartbeat from the
+ * holder. The shared member is not known, so the latest time among all members is used. A restarted daemon does not
+ * remember its acknowledgements, so its start time counts as a received heartbeat.
  *
- * Assumed: monotonic clocks differ by less than 1 %, and a lifetime is set at most `MARGIN_MS` after it was decided. A renewal that a
- * freeze has held up for longer can give the address back to the holder, until it runs again: it takes it away first of all then. A paused virtual
- * machine may hold the address for what was left of its lifetime when it goes on.
- * With `two_node` both halves of a split are quorate: there nobody counts on a lease, and only fencing frees an address.
+ * If the views share no member, a witness was involved. The witness grants its votes to one view at a time. An address
+ * lease that depends on those votes never outlasts them, and the witness does not grant them again before they expire.
+ *
+ * Assumptions: monotonic clock rates differ by less than 1 %, and a lifetime is set at most `MARGIN_MS` after it was
+ * computed. If a freeze delays a renewal for longer, the old holder can regain the address until its daemon runs again
+ * and removes it. A paused virtual machine may keep the address for its remaining lifetime after it resumes. With
+ * `two_node` both sides of a split are quorate, so leases are not relied on and only fencing frees an address.
  */
 import type { Millis } from "../model/duration.js";
 
-/** The kernel knows whole seconds only. */
+/** The kernel accepts address lifetimes in whole seconds only. */
 const SECOND: Millis = 1000;
-const CLOCKS_DIFFER = 1.01;
-/** From a decision to the kernel's clock being set, and from the end of a lifetime to the address being gone (measured: 10 to 50 ms). */
+const CLOCK_DRIFT_FACTOR = 1.01;
+/** Covers the delay in setting a lifetime, and in removing the address once it expires (measured: 10 to 50 ms). */
 const MARGIN_MS: Millis = 100;
 
-/** However short the token, a proof of this age still allows a renewal: it is two heartbeats and a round trip old. */
-const PROOF_AGE_MS: Millis = 200;
+/** An acknowledgement of this age must allow a renewal even with a short token: two heartbeats and a round trip. */
+const ACK_AGE_MS: Millis = 200;
 
 /**
- * The length of a lease. It must outlive a view change, during which nobody vouches for the holder for over a token. It
- * must also leave the kernel's shortest lifetime after the margin and the age of the proof, or it could never be renewed.
- * Safety does not depend on the length, only on all nodes using the same one.
+ * The length of a lease. It must outlast a view change, during which no heartbeat is acknowledged for over a token. It
+ * must also leave the kernel's shortest lifetime after the margin and the age of the acknowledgement, or it could never
+ * be renewed. Safety does not depend on the length, only on all nodes using the same one.
  */
 export function leaseMs(tokenMs: Millis): Millis {
-  return Math.max(SECOND + MARGIN_MS + PROOF_AGE_MS, SECOND + tokenMs, 2 * tokenMs);
+  return Math.max(SECOND + MARGIN_MS + ACK_AGE_MS, SECOND + tokenMs, 2 * tokenMs);
 }
 
-/** Whole seconds for which the kernel may keep an address that is to be gone at `until`; 0: it is not to be renewed. */
+/** The kernel lifetime, in whole seconds, for an address that must be gone by `until`. 0 means do not renew. */
 export function lifetimeUntil(until: Millis, now: Millis): number {
   return Math.max(0, Math.floor((until - MARGIN_MS - now) / SECOND));
 }
 
-/** When the lease of a node that was last heard then has run out for certain, by the clock that it was heard by. */
-export function runOutAfter(heardAt: Millis, tokenMs: Millis): Millis {
-  return heardAt + CLOCKS_DIFFER * leaseMs(tokenMs) + MARGIN_MS;
+/** The local time by which a node's lease has certainly expired, given when its last heartbeat arrived. */
+export function leaseExpiredAt(lastHeartbeatAt: Millis, tokenMs: Millis): Millis {
+  return lastHeartbeatAt + CLOCK_DRIFT_FACTOR * leaseMs(tokenMs) + MARGIN_MS;
 }

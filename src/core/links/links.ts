@@ -1,81 +1,81 @@
 /**
- * Redundant links: which of the links to each peer work, and over which of them messages shall go.
+ * Redundant links: tracks which links to each peer work, and selects the ones that carry messages.
  *
- * In: on which link a heartbeat of whom came, what it says of hearing this node, this node's own heartbeats.
- * Out: for each peer the links that work, best (lowest number) first, whenever that changes.
+ * In: received heartbeats with their link number, and this node's own heartbeats.
+ * Out: the working links to each peer, preferred (lowest number) first, whenever they change.
  *
- * A link works while both ends hear each other on it. It is silent when nothing came over it for three rounds while the
- * peer is heard on another; when the peer is silent on all of them, they all are after a token. One that was silent has to
- * be heard without a break for a token before it counts again, so that a link with a loose contact is left alone. A peer
- * that is heard anew after silence everywhere is given all its links back: what does not work shows soon enough.
+ * A link is up while both ends receive heartbeats on it. It goes down after three rounds without a heartbeat if the
+ * peer is still received on another link. If the peer is silent on all links, they all go down after a token. A link
+ * that was down must work for a whole token before it is used again, which keeps a flapping link out of use. When a
+ * peer returns after total silence, all its links are presumed up; broken ones are soon detected again.
  *
- * Time is counted in rounds, one with each regular heartbeat of this node's own (five a token), and not in milliseconds: a
- * node that was not run does not count the rounds that it missed, so a stall never looks like a silent link, whatever the
- * order in which the sockets are read afterwards. It also means that a heartbeat is noted only once a round and link.
+ * Time is counted in rounds rather than milliseconds: one round per regular heartbeat sent by this node, five per
+ * token. A stalled node does not count the rounds it missed, so a stall never looks like a link failure, in whatever
+ * order the sockets are read afterwards. A receipt also needs to be recorded only once per round and link.
  *
- * With one link there is nothing to choose, and heartbeats cost nothing here: it is up while membership hears the peer.
+ * With a single link there is nothing to select. The link is up while membership considers the peer reachable.
  */
 
 import { linkCount, type MembershipConfig } from "../cib/membership-config.js";
 import type { DownLinks, Heartbeat } from "../membership/heartbeat.js";
-import { BEATS } from "../membership/state.js";
+import { HEARTBEATS_PER_TOKEN } from "../membership/state.js";
 import type { Member } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { Now } from "../model/step.js";
 import { type TraceEvent, type TraceFields, type TraceLevel, type TraceName } from "../model/trace.js";
 
-/** Rounds without a heartbeat after which a link is silent, if the peer is heard on another one: 0.4 to 0.6 of a token. */
-const SILENT = 3;
-/** The same of all links together: a token. */
-const LOST = BEATS + 1;
-/** Rounds for which a link that was silent has to be heard before it counts again. */
-const STEADY = BEATS;
-/** Part of the time between two regular heartbeats that must have passed before a round is over. */
-const ROUND = 0.95;
+/** Rounds without a heartbeat after which a link is down, if another link still works: 0.4 to 0.6 tokens. */
+const LINK_TIMEOUT_ROUNDS = 3;
+/** Rounds without a heartbeat on any link after which all links are down: one token. */
+const PEER_TIMEOUT_ROUNDS = HEARTBEATS_PER_TOKEN + 1;
+/** Rounds for which a link that was down must work before it is used again. */
+const RECOVERY_ROUNDS = HEARTBEATS_PER_TOKEN;
+/** The fraction of the heartbeat interval that must pass before a new round starts. */
+const MIN_ROUND_FRACTION = 0.95;
 
-const NEVER = -LOST;
+const NEVER = -PEER_TIMEOUT_ROUNDS;
 
 export interface LinksState {
   readonly self: NodeName;
-  /** Between any two nodes; 1 to 8. */
+  /** The number of links between any two nodes, 1 to 8. */
   readonly count: number;
-  /** This node's heartbeats so far. */
+  /** The number of heartbeats that this node has sent. */
   readonly sent: number;
   readonly round: number;
   /** Monotonic time at which the round began. */
   readonly roundAt: number;
-  /** Each peer's place in the tables below. */
+  /** Each peer's index in the arrays below. */
   readonly ranks: Readonly<Record<NodeName, number>>;
-  /** The round in which something came last, by peer and link. */
-  readonly heardIn: readonly number[];
-  /** Of each peer's newest heartbeat: its incarnation and number. */
+  /** The round of the last received heartbeat, at index `rank * count + link`. */
+  readonly lastReceivedRound: readonly number[];
+  /** The incarnation and number of each peer's newest heartbeat. */
   readonly incarnations: readonly number[];
   readonly numbers: readonly number[];
   readonly peers: readonly PeerLinks[];
-  /** What this node's heartbeats say of it. */
-  readonly deafOn: readonly DownLinks[];
-  /** Whom membership heard when the only link of each peer was last judged. */
-  readonly judgedBy: readonly Member[];
-  readonly shown: readonly LinkStatus[];
+  /** The links that this node reports as down in its heartbeats. */
+  readonly downLinks: readonly DownLinks[];
+  /** With a single link: the reachable peers at the last update. */
+  readonly lastReachable: readonly Member[];
+  readonly statuses: readonly LinkStatus[];
 }
 
-/** What is known of the links to one peer, by link; the same object for as long as nothing changes. */
+/** The state of the links to one peer. Arrays are indexed by link. The object is reused while nothing changes. */
 interface PeerLinks {
   readonly name: NodeName;
   readonly addresses: readonly string[];
-  readonly hears: readonly boolean[];
-  /** Since which round it is heard without a break; of a link that is not heard well. */
-  readonly backIn: readonly number[];
-  /** Where the peer does not hear this node. */
-  readonly deaf: readonly number[];
+  readonly receiving: readonly boolean[];
+  /** For a link that is down: the round since which heartbeats have been arriving again without a gap. */
+  readonly recoveringSince: readonly number[];
+  /** The numbers of the links on which the peer does not receive this node. */
+  readonly downAtPeer: readonly number[];
   readonly up: readonly boolean[];
-  /** Wall clock. */
+  /** The wall-clock time at which `up` last changed. */
   readonly since: readonly number[];
   readonly route: readonly number[];
 }
 
-export type LinksEffect =
+type LinksEffect =
   | { readonly kind: "route"; readonly peer: NodeName; readonly links: readonly number[] }
   | { readonly kind: "trace"; readonly event: TraceEvent };
 
@@ -86,8 +86,8 @@ export interface LinksStep {
 
 const NONE: readonly never[] = [];
 
-/** The same state with some of it changed; a list, because each heartbeat makes a copy (see membership/state.ts). */
-function changed(state: LinksState, changes: Partial<LinksState>): LinksState {
+/** Copies the state with changes. Fields are listed for speed, as in `updateState` of membership/state.ts. */
+function updateState(state: LinksState, changes: Partial<LinksState>): LinksState {
   const copy: LinksState = {
     self: state.self,
     count: state.count,
@@ -95,22 +95,22 @@ function changed(state: LinksState, changes: Partial<LinksState>): LinksState {
     round: state.round,
     roundAt: state.roundAt,
     ranks: state.ranks,
-    heardIn: state.heardIn,
+    lastReceivedRound: state.lastReceivedRound,
     incarnations: state.incarnations,
     numbers: state.numbers,
     peers: state.peers,
-    deafOn: state.deafOn,
-    judgedBy: state.judgedBy,
-    shown: state.shown,
+    downLinks: state.downLinks,
+    lastReachable: state.lastReachable,
+    statuses: state.statuses,
   };
   return Object.assign(copy, changes);
 }
 
-/** `wall`: of now. All links are silent until something is heard. */
-export function createLinks(self: NodeName, layout: MembershipConfig, mono: number, wall: number): LinksState {
-  const count = linkCount(layout);
-  const names = sortedKeys(layout.nodes).filter((name) => name !== self);
-  const peers = names.map((name) => newPeer(name, layout, count, wall));
+/** `mono` and `wall` are the current time. All links are down until a heartbeat arrives. */
+export function createLinks(self: NodeName, config: MembershipConfig, mono: number, wall: number): LinksState {
+  const count = linkCount(config);
+  const names = sortedKeys(config.nodes).filter((name) => name !== self);
+  const peers = names.map((name) => newPeer(name, config, count, wall));
   return {
     self,
     count,
@@ -118,38 +118,38 @@ export function createLinks(self: NodeName, layout: MembershipConfig, mono: numb
     round: 0,
     roundAt: mono,
     ranks: Object.fromEntries(names.map((name, rank) => [name, rank])),
-    heardIn: new Array(names.length * count).fill(NEVER),
+    lastReceivedRound: new Array(names.length * count).fill(NEVER),
     incarnations: new Array(names.length).fill(0),
     numbers: new Array(names.length).fill(-1),
     peers,
-    deafOn: NONE,
-    judgedBy: NONE,
-    shown: peers.flatMap(statusOf),
+    downLinks: NONE,
+    lastReachable: NONE,
+    statuses: peers.flatMap(linkStatuses),
   };
 }
 
-function newPeer(name: NodeName, layout: MembershipConfig, count: number, wall: number): PeerLinks {
+function newPeer(name: NodeName, config: MembershipConfig, count: number, wall: number): PeerLinks {
   const each = <T>(value: T): T[] => new Array(count).fill(value);
   return {
     name,
-    addresses: layout.nodes[name]?.addresses ?? [],
-    hears: each(false),
-    backIn: each(0),
-    deaf: NONE,
+    addresses: config.nodes[name]?.addresses ?? [],
+    receiving: each(false),
+    recoveringSince: each(0),
+    downAtPeer: NONE,
     up: each(false),
     since: each(wall),
     route: each(0).map((_, link) => link),
   };
 }
 
-/** The nodes have changed. What is known of a peer stays, unless the number of links is another one. */
+/** Applies a new node list. Keeps the state of the remaining peers, unless the number of links has changed. */
 export function applyMembershipConfig(
   state: LinksState,
-  layout: MembershipConfig,
+  config: MembershipConfig,
   mono: number,
   wall: number,
 ): LinksState {
-  const fresh = createLinks(state.self, layout, mono, wall);
+  const fresh = createLinks(state.self, config, mono, wall);
   const { sent, round, roundAt } = state;
   if (fresh.count !== state.count) return { ...fresh, sent };
   const kept = fresh.peers.map((peer) => ({ peer, rank: state.ranks[peer.name] }));
@@ -164,9 +164,13 @@ export function applyMembershipConfig(
       sent,
       round,
       roundAt,
-      heardIn: kept.flatMap(({ rank }) => {
+      lastReceivedRound: kept.flatMap(({ rank }) => {
         return Array.from({ length: state.count }, (_, link) => {
-          return carry(state.heardIn, rank === undefined ? undefined : rank * state.count + link, round + NEVER);
+          return carry(
+            state.lastReceivedRound,
+            rank === undefined ? undefined : rank * state.count + link,
+            round + NEVER,
+          );
         });
       }),
       incarnations: kept.map(({ rank }) => carry(state.incarnations, rank, 0)),
@@ -176,138 +180,156 @@ export function applyMembershipConfig(
   );
 }
 
-/** A heartbeat came. `news`: none of that number or a later one had come before. */
-export function heardOn(
+/** Records a received heartbeat. `isNew` is false if this heartbeat or a later one has already arrived on any link. */
+export function handleLinkHeartbeat(
   state: LinksState,
   from: NodeName,
   link: number,
   heartbeat: Heartbeat,
   wall: number,
-): LinksStep & { readonly news: boolean } {
+): LinksStep & { readonly isNew: boolean } {
   const rank = state.ranks[from];
-  if (state.count === 1 || rank === undefined) return { state, effects: NONE, news: true };
+  if (state.count === 1 || rank === undefined) return { state, effects: NONE, isNew: true };
   const known = state.incarnations[rank] as number;
   const { incarnation, number } = heartbeat;
-  // of a daemon that has ended: membership refuses it, and it says nothing of the links as they are now
-  if (incarnation < known) return { state, effects: NONE, news: true };
-  const noted = note(state, rank, link, wall);
+  // A heartbeat from an earlier incarnation says nothing about the links now. Membership will discard it.
+  if (incarnation < known) return { state, effects: NONE, isNew: true };
+  const recorded = recordReceipt(state, rank, link, wall);
   if (incarnation === known && number <= (state.numbers[rank] as number)) {
-    return { state: noted.state, effects: noted.effects, news: false };
+    return { state: recorded.state, effects: recorded.effects, isNew: false };
   }
-  const numbers = noted.state.numbers.with(rank, number);
+  const numbers = recorded.state.numbers.with(rank, number);
   const incarnations =
-    incarnation === known ? noted.state.incarnations : noted.state.incarnations.with(rank, incarnation);
-  const next = changed(noted.state, { numbers, incarnations });
-  const told = settle(next, rank, { deaf: deafTo(state.self, heartbeat) }, wall);
-  return { state: told.state, effects: [...noted.effects, ...told.effects], news: true };
+    incarnation === known ? recorded.state.incarnations : recorded.state.incarnations.with(rank, incarnation);
+  const next = updateState(recorded.state, { numbers, incarnations });
+  const updated = updatePeer(next, rank, { downAtPeer: linksDownAtPeer(state.self, heartbeat) }, wall);
+  return { state: updated.state, effects: [...recorded.effects, ...updated.effects], isNew: true };
 }
 
-/** This node sends a heartbeat. `heard`: by membership, now. */
-export function beat(state: LinksState, heard: readonly Member[], tokenMs: Millis, now: Now): LinksStep {
-  const sent = changed(state, { sent: state.sent + 1 });
-  if (state.count === 1) return judgeOnly(sent, heard, now.wall);
-  if (now.mono - state.roundAt < (ROUND * tokenMs) / BEATS) return { state: sent, effects: NONE };
-  let next = changed(sent, { round: state.round + 1, roundAt: now.mono });
+/** Called when this node sends a heartbeat; may start a new round. `reachable` comes from membership. */
+export function handleHeartbeatSent(
+  state: LinksState,
+  reachable: readonly Member[],
+  tokenMs: Millis,
+  now: Now,
+): LinksStep {
+  const sent = updateState(state, { sent: state.sent + 1 });
+  if (state.count === 1) return updateSingleLink(sent, reachable, now.wall);
+  if (now.mono - state.roundAt < (MIN_ROUND_FRACTION * tokenMs) / HEARTBEATS_PER_TOKEN)
+    return { state: sent, effects: NONE };
+  let next = updateState(sent, { round: state.round + 1, roundAt: now.mono });
   const effects: LinksEffect[] = [];
   for (let rank = 0; rank < next.peers.length; rank++) {
-    const step = settle(next, rank, { hears: judge(next, rank) }, now.wall);
+    const step = updatePeer(next, rank, { receiving: evaluateLinks(next, rank) }, now.wall);
     next = step.state;
     effects.push(...step.effects);
   }
   return { state: next, effects };
 }
 
-function judgeOnly(state: LinksState, heard: readonly Member[], wall: number): LinksStep {
-  if (heard === state.judgedBy) return { state, effects: NONE };
-  const names = new Set(heard.map((member) => member.node));
+function updateSingleLink(state: LinksState, reachable: readonly Member[], wall: number): LinksStep {
+  if (reachable === state.lastReachable) return { state, effects: NONE };
+  const names = new Set(reachable.map((member) => member.node));
   const step = (before: LinksState, peer: PeerLinks, rank: number) =>
-    settle(before, rank, { hears: [names.has(peer.name)] }, wall).state;
-  return { state: changed(state.peers.reduce(step, state), { judgedBy: heard }), effects: NONE };
+    updatePeer(before, rank, { receiving: [names.has(peer.name)] }, wall).state;
+  return { state: updateState(state.peers.reduce(step, state), { lastReachable: reachable }), effects: NONE };
 }
 
-function deafTo(self: NodeName, { downLinks: deafOn }: Heartbeat): readonly number[] {
-  for (const entry of deafOn) if (entry.node === self) return entry.links;
+function linksDownAtPeer(self: NodeName, { downLinks }: Heartbeat): readonly number[] {
+  for (const entry of downLinks) if (entry.node === self) return entry.links;
   return NONE;
 }
 
-function note(state: LinksState, rank: number, link: number, wall: number): LinksStep {
+function recordReceipt(state: LinksState, rank: number, link: number, wall: number): LinksStep {
   const peer = state.peers[rank] as PeerLinks;
-  if (!peer.hears.includes(true)) return welcome(state, rank, peer, wall);
+  if (!peer.receiving.includes(true)) return restoreAllLinks(state, rank, peer, wall);
   const at = rank * state.count + link;
-  const last = state.heardIn[at];
+  const last = state.lastReceivedRound[at];
   if (last === undefined || last === state.round || link >= state.count) return { state, effects: NONE };
-  const noted = changed(state, { heardIn: state.heardIn.with(at, state.round) });
-  if (peer.hears[link] || state.round - last < SILENT) return { state: noted, effects: NONE };
-  const back = { ...peer, backIn: peer.backIn.with(link, state.round) };
-  return { state: changed(noted, { peers: state.peers.with(rank, back) }), effects: NONE };
+  const recorded = updateState(state, { lastReceivedRound: state.lastReceivedRound.with(at, state.round) });
+  if (peer.receiving[link] || state.round - last < LINK_TIMEOUT_ROUNDS) return { state: recorded, effects: NONE };
+  const recovering = { ...peer, backIn: peer.recoveringSince.with(link, state.round) };
+  return { state: updateState(recorded, { peers: state.peers.with(rank, recovering) }), effects: NONE };
 }
 
-function welcome(state: LinksState, rank: number, peer: PeerLinks, wall: number): LinksStep {
+function restoreAllLinks(state: LinksState, rank: number, peer: PeerLinks, wall: number): LinksStep {
   const first = rank * state.count;
-  const heardIn = state.heardIn.map((last, at) => (at >= first && at < first + state.count ? state.round : last));
-  return settle(changed(state, { heardIn }), rank, { hears: peer.hears.map(() => true) }, wall);
+  const lastReceivedRound = state.lastReceivedRound.map((last, at) =>
+    at >= first && at < first + state.count ? state.round : last,
+  );
+  return updatePeer(
+    updateState(state, { lastReceivedRound }),
+    rank,
+    { receiving: peer.receiving.map(() => true) },
+    wall,
+  );
 }
 
-/** Which links to that peer are heard, at the end of a round. */
-function judge(state: LinksState, rank: number): readonly boolean[] {
-  const { hears, backIn } = state.peers[rank] as PeerLinks;
-  const missed = hears.map((_, link) => state.round - (state.heardIn[rank * state.count + link] as number));
-  if (missed.every((rounds) => rounds >= SILENT)) {
-    return missed.every((rounds) => rounds >= LOST) ? hears.map(() => false) : hears;
+/** Determines, at the end of a round, on which links the peer is being received. */
+function evaluateLinks(state: LinksState, rank: number): readonly boolean[] {
+  const { receiving, recoveringSince } = state.peers[rank] as PeerLinks;
+  const missed = receiving.map(
+    (_, link) => state.round - (state.lastReceivedRound[rank * state.count + link] as number),
+  );
+  if (missed.every((rounds) => rounds >= LINK_TIMEOUT_ROUNDS)) {
+    return missed.every((rounds) => rounds >= PEER_TIMEOUT_ROUNDS) ? receiving.map(() => false) : receiving;
   }
-  return hears.map((heard, link) => {
-    return (missed[link] as number) < SILENT && (heard || state.round - (backIn[link] as number) >= STEADY);
+  return receiving.map((received, link) => {
+    return (
+      (missed[link] as number) < LINK_TIMEOUT_ROUNDS &&
+      (received || state.round - (recoveringSince[link] as number) >= RECOVERY_ROUNDS)
+    );
   });
 }
 
-/** What follows for that peer from who hears whom. The same state when nothing does. */
-function settle(
+/** Applies a change to one peer and derives its link states and route. Returns the same state if nothing changed. */
+function updatePeer(
   state: LinksState,
   rank: number,
-  change: Partial<Pick<PeerLinks, "hears" | "deaf">>,
+  change: Partial<Pick<PeerLinks, "receiving" | "downAtPeer">>,
   wall: number,
 ): LinksStep {
   const before = state.peers[rank] as PeerLinks;
-  const hears = keep(before.hears, change.hears);
-  const deaf = keep(before.deaf, change.deaf);
-  if (hears === before.hears && deaf === before.deaf) return { state, effects: NONE };
-  const up = keep(
+  const receiving = reuseIfEqual(before.receiving, change.receiving);
+  const downAtPeer = reuseIfEqual(before.downAtPeer, change.downAtPeer);
+  if (receiving === before.receiving && downAtPeer === before.downAtPeer) return { state, effects: NONE };
+  const up = reuseIfEqual(
     before.up,
-    hears.map((heard, link) => heard && !deaf.includes(link)),
+    receiving.map((received, link) => received && !downAtPeer.includes(link)),
   );
-  const since = keep(
+  const since = reuseIfEqual(
     before.since,
     before.since.map((time, link) => (up[link] === before.up[link] ? time : wall)),
   );
-  const route = keep(before.route, routeOf(up));
-  const after: PeerLinks = { ...before, hears, deaf, up, since, route };
+  const route = reuseIfEqual(before.route, selectRoute(up));
+  const after: PeerLinks = { ...before, receiving, downAtPeer, up, since, route };
   const routed: readonly LinksEffect[] =
     route === before.route ? NONE : [{ kind: "route", peer: before.name, links: route }];
   const next = withPeers(state, state.peers.with(rank, after));
   return { state: next, effects: [...describeChange(before, after), ...routed] };
 }
 
-function keep<T>(before: readonly T[], after: readonly T[] = before): readonly T[] {
+function reuseIfEqual<T>(before: readonly T[], after: readonly T[] = before): readonly T[] {
   return before.length === after.length && before.every((value, index) => value === after[index]) ? before : after;
 }
 
-/** Where none works, all are worth trying. */
-function routeOf(up: readonly boolean[]): readonly number[] {
+/** Selects the links that are up, or all links if none is. */
+function selectRoute(up: readonly boolean[]): readonly number[] {
   const links = up.map((_, link) => link);
   return up.includes(true) ? links.filter((link) => up[link]) : links;
 }
 
-/** A peer that goes or comes with all its links is membership's to tell. */
+/** Logs changes of single links. Membership logs the loss or return of a whole peer. */
 function describeChange(before: PeerLinks, after: PeerLinks): readonly LinksEffect[] {
-  if (!before.hears.includes(true) || !after.hears.includes(true)) return NONE;
+  if (!before.receiving.includes(true) || !after.receiving.includes(true)) return NONE;
   return after.up.flatMap((up, link): LinksEffect[] => {
     if (up === before.up[link]) return [];
     const where = `link ${link} to ${after.name} (${after.addresses[link]})`;
-    const why = after.hears[link] ? `${after.name} hears nothing over it` : "nothing comes over it";
+    const reason = after.receiving[link] ? `${after.name} hears nothing over it` : "nothing comes over it";
     const fields = { link, peer: after.name, address: after.addresses[link] };
     if (up) return [trace("info", "links.up", fields, `${where} works again`)];
-    const direction = after.hears[link] ? "outbound" : "inbound";
-    return [trace("warn", "links.down", { ...fields, direction }, `${where} is down: ${why}`)];
+    const direction = after.receiving[link] ? "outbound" : "inbound";
+    return [trace("warn", "links.down", { ...fields, direction }, `${where} is down: ${reason}`)];
   });
 }
 
@@ -316,15 +338,15 @@ function trace(level: TraceLevel, name: TraceName, fields: TraceFields, text: st
 }
 
 function withPeers(state: LinksState, peers: readonly PeerLinks[]): LinksState {
-  const silent = peers.flatMap(({ name, hears }) => {
-    const links = hears.flatMap((heard, link) => (heard ? [] : [link]));
-    return links.length > 0 && links.length < hears.length ? [{ node: name, links }] : [];
+  const silent = peers.flatMap(({ name, receiving }) => {
+    const links = receiving.flatMap((received, link) => (received ? [] : [link]));
+    return links.length > 0 && links.length < receiving.length ? [{ node: name, links }] : [];
   });
-  const deafOn = silent.length === 0 ? NONE : silent;
-  return changed(state, { peers, deafOn, shown: peers.flatMap(statusOf) });
+  const downLinks = silent.length === 0 ? NONE : silent;
+  return updateState(state, { peers, downLinks, statuses: peers.flatMap(linkStatuses) });
 }
 
-function statusOf({ name, addresses, up, since }: PeerLinks): readonly LinkStatus[] {
+function linkStatuses({ name, addresses, up, since }: PeerLinks): readonly LinkStatus[] {
   return up.map((works, link) => {
     return { peer: name, link, address: addresses[link] ?? "", up: works, since: since[link] ?? 0 };
   });
@@ -334,10 +356,10 @@ export interface LinkStatus {
   readonly peer: NodeName;
   /** 0 to 7. */
   readonly link: number;
-  /** The peer's address on it. */
+  /** The peer's address on this link. */
   readonly address: string;
-  /** Both hear each other on it. */
+  /** Heartbeats arrive in both directions. */
   readonly up: boolean;
-  /** Milliseconds since 1970, by this node's clock; of a link that was never up, when the daemon began. */
+  /** When `up` last changed, in milliseconds since 1970 by this node's clock. Initially the daemon's start time. */
   readonly since: number;
 }

@@ -1,80 +1,88 @@
 /**
- * Who this node can form a view with, and who of them shall propose it.
+ * Computes the candidate view: the fully connected set of nodes that this node can form a view with, and the
+ * coordinator that should propose it.
  *
- * In: the last heartbeat of each peer.   Out: the block (all of it hear each other), and its coordinator.
- * Never: two nodes with the same facts name different coordinators.
+ * In: the last heartbeat of each peer. Out: the candidate view and its coordinator.
+ * Never: two nodes with the same information choose different coordinators.
  *
- * Of several largest sets the one wins that keeps most of the last view together, then the one with its DC. That DC
- * stays coordinator; if it is gone the lowest id follows it, of those who were in its view: whoever comes back from
- * elsewhere, knowing less, does not take over from those who carried on.
+ * Among sets of equal size, the one that keeps most of the last view together wins, then the one with its DC. That DC
+ * remains coordinator. If it is gone, the member of its view with the lowest id succeeds it, so that a returning node
+ * with outdated state does not take over from the nodes that kept running.
  */
 import { compareNames, type NodeName } from "../model/names.js";
 import { compareViewIds, sameViewId, type ViewId } from "../model/view-id.js";
-import { type Preference, partitionIntoCliques } from "./clique.js";
-import { countBeyond, emptySet, has, include, intersection, type NodeSet, setOf } from "./node-set.js";
+import { type CliquePreference, partitionIntoCliques } from "./clique.js";
+import { differenceSize, emptySet, has, include, intersection, type NodeSet, setOf } from "./node-set.js";
 import { type MembershipState, sameMember } from "./state.js";
 import type { Member, View } from "./view.js";
 
-const NOBODY: readonly never[] = [];
+const EMPTY: readonly never[] = [];
 
-export interface Hearsay {
-  /** Not heard here, but by others, who may be better off with them than with this node. */
-  readonly elsewhere: readonly Member[];
-  /** Who proposes a view without some does not hear those, whatever it said before. */
+export interface IndirectEvidence {
+  /** Nodes that only our peers can reach. Those peers may belong in a view with them rather than with this node. */
+  readonly indirect: readonly Member[];
+  /** A pending proposal. Its proposer is assumed not to reach the nodes it omits, whatever its last heartbeat said. */
   readonly proposal?: View;
 }
 
-/** Those with whom this node can form a view: all hear each other, and all are heard here. Sorted by name. */
-export function myBlock(
+/** The fully connected set that contains this node, sorted by name. */
+export function findCandidateView(
   state: MembershipState,
-  heard: readonly Member[],
-  { elsewhere, proposal }: Hearsay,
+  reachable: readonly Member[],
+  { indirect, proposal }: IndirectEvidence,
 ): readonly Member[] {
   const { self, incarnation } = state.settings;
-  const everyone = [...heard, { node: self, incarnation }].sort((a, b) => compareNames(a.node, b.node));
+  const everyone = [...reachable, { node: self, incarnation }].sort((a, b) => compareNames(a.node, b.node));
   const all = rankSet(state, everyone);
-  const hears = hearing(state, heard, proposal);
-  const hearEachOther = everyone.every(({ node }) => countBeyond(all, hears[rankOf(state, node)] ?? []) <= 1);
-  if (hearEachOther && elsewhere.length === 0) return everyone;
-  const others = [...everyone, ...elsewhere];
-  const links = linksIn(withHearsay(state, hears, elsewhere));
-  const mine = blockWith(rankOf(state, self), rankSet(state, others), links, preference(state, others));
-  const block = everyone.filter(({ node }) => node === self || has(mine, rankOf(state, node)));
-  const view = together(state, heard, hears);
-  return view && view.length >= block.length ? view : block;
+  const reachability = reachabilityByRank(state, reachable, proposal);
+  const fullyConnected = everyone.every(
+    ({ node }) => differenceSize(all, reachability[rankOf(state, node)] ?? []) <= 1,
+  );
+  if (fullyConnected && indirect.length === 0) return everyone;
+  const others = [...everyone, ...indirect];
+  const links = bidirectionalLinks(withIndirectNodes(state, reachability, indirect));
+  const ownClique = cliqueContaining(rankOf(state, self), rankSet(state, others), links, preference(state, others));
+  const clique = everyone.filter(({ node }) => node === self || has(ownClique, rankOf(state, node)));
+  const view = membersIfConnected(state, reachable, reachability);
+  return view && view.length >= clique.length ? view : clique;
 }
 
 /**
- * The members of this node's view, if they all hear each other: it is left only for a larger one. In a torn network no two
- * nodes know the same, and each of several blocks of one size would be somebody's best: they would take members from each
- * other for ever.
+ * The members of the current view, if they are still fully connected. Such a view is abandoned only for a larger one.
+ * In a partially connected network each node has different information and could prefer a different set of the same
+ * size, so without this rule the views would take members from each other indefinitely.
  */
-export function viewThatHolds(
+export function intactView(
   state: MembershipState,
-  heard: readonly Member[],
+  reachable: readonly Member[],
   proposal: View | undefined,
 ): readonly Member[] | undefined {
-  return together(state, heard, hearing(state, heard, proposal));
+  return membersIfConnected(state, reachable, reachabilityByRank(state, reachable, proposal));
 }
 
-function together(
+function membersIfConnected(
   state: MembershipState,
-  heard: readonly Member[],
-  hears: readonly NodeSet[],
+  reachable: readonly Member[],
+  reachability: readonly NodeSet[],
 ): readonly Member[] | undefined {
-  const members = state.acting && state.view ? state.view.members : NOBODY;
+  const members = state.acting && state.view ? state.view.members : EMPTY;
   if (members.length < 2) return undefined;
   const all = rankSet(state, members);
-  const holds = members.every(
+  const connected = members.every(
     (member) =>
-      (member.node === state.settings.self || heard.some((other) => sameMember(other, member))) &&
-      countBeyond(all, hears[rankOf(state, member.node)] ?? NOBODY) <= 1,
+      (member.node === state.settings.self || reachable.some((other) => sameMember(other, member))) &&
+      differenceSize(all, reachability[rankOf(state, member.node)] ?? EMPTY) <= 1,
   );
-  return holds ? members : undefined;
+  return connected ? members : undefined;
 }
 
-function blockWith(self: number, nodes: NodeSet, links: readonly NodeSet[], preference: Preference): NodeSet {
-  for (const block of partitionIntoCliques(nodes, links, preference)) if (has(block, self)) return block;
+function cliqueContaining(
+  self: number,
+  nodes: NodeSet,
+  links: readonly NodeSet[],
+  preference: CliquePreference,
+): NodeSet {
+  for (const clique of partitionIntoCliques(nodes, links, preference)) if (has(clique, self)) return clique;
   return [];
 }
 
@@ -89,36 +97,40 @@ function rankSet(state: MembershipState, members: readonly Member[]): NodeSet {
   );
 }
 
-/** Whom each node hears, by rank. */
-function hearing(state: MembershipState, heard: readonly Member[], proposal: View | undefined): readonly NodeSet[] {
-  const here = rankSet(state, heard);
-  return state.roster.nodes.map((node) => {
-    if (node === state.settings.self) return here;
-    const hears = state.peers[node]?.hears ?? NOBODY;
-    return node === proposal?.id.node ? intersection(hears, rankSet(state, proposal.members)) : hears;
-  });
-}
-
-/** Who is not heard here is taken to hear whoever hears it. */
-function withHearsay(
+/** The set of nodes that each node receives heartbeats from, indexed by rank. */
+function reachabilityByRank(
   state: MembershipState,
-  hears: readonly NodeSet[],
-  elsewhere: readonly Member[],
+  reachable: readonly Member[],
+  proposal: View | undefined,
 ): readonly NodeSet[] {
-  const unheard = elsewhere.map(({ node }) => rankOf(state, node));
-  return hears.map((set, rank) => {
-    if (!unheard.includes(rank)) return set;
-    const hearers = hears.flatMap((other, place) => (has(other, rank) ? place : []));
-    return setOf(hearers, hears.length);
+  const local = rankSet(state, reachable);
+  return state.roster.nodes.map((node) => {
+    if (node === state.settings.self) return local;
+    const reachability = state.peers[node]?.reachableRanks ?? EMPTY;
+    return node === proposal?.id.node ? intersection(reachability, rankSet(state, proposal.members)) : reachability;
   });
 }
 
-/** Both ways. */
-function linksIn(hears: readonly NodeSet[]): readonly NodeSet[] {
-  const links = hears.map(() => emptySet(hears.length));
-  for (let a = 0; a < hears.length; a++) {
+/** Adds the indirectly reachable nodes, assuming that each one reaches every node that reaches it. */
+function withIndirectNodes(
+  state: MembershipState,
+  reachability: readonly NodeSet[],
+  indirect: readonly Member[],
+): readonly NodeSet[] {
+  const indirectRanks = indirect.map(({ node }) => rankOf(state, node));
+  return reachability.map((set, rank) => {
+    if (!indirectRanks.includes(rank)) return set;
+    const observers = reachability.flatMap((other, index) => (has(other, rank) ? index : []));
+    return setOf(observers, reachability.length);
+  });
+}
+
+/** Keeps only the pairs that reach each other in both directions. */
+function bidirectionalLinks(reachability: readonly NodeSet[]): readonly NodeSet[] {
+  const links = reachability.map(() => emptySet(reachability.length));
+  for (let a = 0; a < reachability.length; a++) {
     for (let b = 0; b < a; b++) {
-      if (!has(hears[a] as NodeSet, b) || !has(hears[b] as NodeSet, a)) continue;
+      if (!has(reachability[a] as NodeSet, b) || !has(reachability[b] as NodeSet, a)) continue;
       include(links[a] as number[], b);
       include(links[b] as number[], a);
     }
@@ -126,17 +138,17 @@ function linksIn(hears: readonly NodeSet[]): readonly NodeSet[] {
   return links;
 }
 
-function preference(state: MembershipState, members: readonly Member[]): Preference {
+function preference(state: MembershipState, members: readonly Member[]): CliquePreference {
   const leading = leadingView(state, members);
-  const kept = rankSet(state, followersOf(state, leading, members));
+  const kept = rankSet(state, membersLastIn(state, leading, members));
   return { kept, first: leading && rankOf(state, leading.node) };
 }
 
-export function coordinator(state: MembershipState, block: readonly Member[]): NodeName {
-  const leading = leadingView(state, block);
-  if (leading && block.some(({ node }) => node === leading.node)) return leading.node;
-  const followers = followersOf(state, leading, block);
-  const [lowest] = followers.length > 0 ? byId(state, followers) : byId(state, block);
+export function chooseCoordinator(state: MembershipState, clique: readonly Member[]): NodeName {
+  const leading = leadingView(state, clique);
+  if (leading && clique.some(({ node }) => node === leading.node)) return leading.node;
+  const followers = membersLastIn(state, leading, clique);
+  const [lowest] = followers.length > 0 ? byId(state, followers) : byId(state, clique);
   return lowest ?? state.settings.self;
 }
 
@@ -144,11 +156,11 @@ function byId(state: MembershipState, members: readonly Member[]): readonly Node
   return members.map(({ node }) => node).sort((a, b) => rankOf(state, a) - rankOf(state, b));
 }
 
-/** The view that most of these nodes were in last, the newer one of two: it is kept together, and its DC, if it can be. */
+/** The view that most of `members` were last in; the newer one wins a tie. */
 function leadingView(state: MembershipState, members: readonly Member[]): ViewId | undefined {
   const views: { readonly id: ViewId; followers: number }[] = [];
   for (const { node } of members) {
-    const id = viewOf(state, node);
+    const id = lastViewId(state, node);
     const known = views.find((view) => sameViewId(view.id, id));
     if (known) known.followers += 1;
     else if (id) views.push({ id, followers: 1 });
@@ -156,10 +168,14 @@ function leadingView(state: MembershipState, members: readonly Member[]): ViewId
   return views.sort((a, b) => b.followers - a.followers || compareViewIds(b.id, a.id))[0]?.id;
 }
 
-function followersOf(state: MembershipState, view: ViewId | undefined, members: readonly Member[]): readonly Member[] {
-  return view ? members.filter(({ node }) => sameViewId(viewOf(state, node), view)) : [];
+function membersLastIn(
+  state: MembershipState,
+  view: ViewId | undefined,
+  members: readonly Member[],
+): readonly Member[] {
+  return view ? members.filter(({ node }) => sameViewId(lastViewId(state, node), view)) : [];
 }
 
-function viewOf(state: MembershipState, node: NodeName): ViewId | undefined {
+function lastViewId(state: MembershipState, node: NodeName): ViewId | undefined {
   return node === state.settings.self ? state.view?.id : state.peers[node]?.view;
 }

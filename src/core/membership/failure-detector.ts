@@ -1,200 +1,214 @@
 /**
- * Who is heard: what each heartbeat says, whose are overdue, and who is silent.
+ * The failure detector: records heartbeats and decides which peers are overdue or unreachable.
  *
- * In: heartbeats, the time.   Out: the peers that are alive, the block that this node can be in, who gets more heartbeats.
+ * In: heartbeats, the time. Out: the reachable peers, the candidate view, and the peers that get extra heartbeats.
  *
- * A peer is silent when nothing came from it for a token. Two things keep a network that loses much from looking like
- * death. Who misses heartbeats of a peer sends it more of its own, and says so in them; whoever reads that sends more,
- * too, until it is over. And while others heard it just now, at first hand, a peer has another half token: then it is
- * the way from there to here that is bad, not the peer. The dead have no such witness: they are noticed within a token.
+ * A peer is unreachable after one token without a heartbeat. Two mechanisms keep packet loss from looking like a node
+ * failure. First, a node that misses a peer's heartbeats marks the peer as overdue, and both send extra heartbeats
+ * until that clears. Second, a peer gets another half token while other nodes report that they have just received it,
+ * since the fault is then in the path. No node reports a dead peer, so a real failure is still detected within a token.
  *
- * A heartbeat that brings no news costs one number.
+ * A heartbeat with unchanged content only updates a timestamp.
  */
 import type { NodeName } from "../model/names.js";
 import { sameViewId } from "../model/view-id.js";
-import { coordinator, myBlock } from "./candidate-view.js";
+import { chooseCoordinator, findCandidateView } from "./candidate-view.js";
 import type { Heartbeat, Overdue } from "./heartbeat.js";
-import { has, type NodeSet, placed, setOf } from "./node-set.js";
+import { has, type NodeSet, setOf, withRank } from "./node-set.js";
 import {
-  BEATS,
-  changed,
+  buildRoster,
+  HEARTBEATS_PER_TOKEN,
   isExcluded,
   type MembershipEffect,
   type MembershipState,
+  type MembershipStep,
   NEVER,
   overdueAfter,
   type Peer,
-  type Result,
-  rosterOf,
   sameMembers,
-  silenceOf,
+  silenceMs,
   trace,
+  updateState,
 } from "./state.js";
 import { type Member, memberNames } from "./view.js";
 
-/** Tokens of silence after which also a peer that others hear counts as silent. */
-const PATIENCE = 1.5;
+/** The timeout for a peer that other nodes still receive. */
+const EXTENDED_TIMEOUT_TOKENS = 1.5;
 
-/** So that a machine on which everybody is late is not made later by it. */
-const MOST_URGENT = 8;
+/** Limits extra heartbeats, so that they do not add to the load of a machine that is already overloaded. */
+const MAX_URGENT_PEERS = 8;
 
-const NOBODY: readonly never[] = [];
+const EMPTY: readonly never[] = [];
 
 // --- heartbeats -----------------------------------------------------------------------------------------------------
 
-export interface Heard {
+export interface HeartbeatOutcome {
   readonly state: MembershipState;
-  /** Something has changed that may call for a decision; `now`: one that cannot wait a moment. */
-  readonly news: "none" | "soon" | "now";
+  /** How urgently the membership must be reviewed because of this heartbeat. */
+  readonly review: "none" | "soon" | "now";
 }
 
-export function hear(state: MembershipState, from: NodeName, heartbeat: Heartbeat, now: number): Heard {
+export function recordHeartbeat(
+  state: MembershipState,
+  from: NodeName,
+  heartbeat: Heartbeat,
+  now: number,
+): HeartbeatOutcome {
   const rank = state.roster.ranks[from];
   const known = state.peers[from];
-  if (rank === undefined || (known && heartbeat.incarnation < known.incarnation)) return { state, news: "none" };
-  const late = now - (state.heardAt[rank] ?? NEVER) >= overdueAfter(state);
-  const heardAt = [...state.heardAt];
-  heardAt[rank] = now;
-  if (known && saysTheSame(state, known, heartbeat)) {
-    return { state: changed(state, { heardAt }), news: late ? "soon" : "none" };
+  if (rank === undefined || (known && heartbeat.incarnation < known.incarnation)) return { state, review: "none" };
+  const late = now - (state.lastHeartbeatAt[rank] ?? NEVER) >= overdueAfter(state);
+  const lastHeartbeatAt = [...state.lastHeartbeatAt];
+  lastHeartbeatAt[rank] = now;
+  if (known && isUnchanged(state, known, heartbeat)) {
+    return { state: updateState(state, { lastHeartbeatAt }), review: late ? "soon" : "none" };
   }
-  const peer = peerFrom(state, known, heartbeat, now);
+  const peer = buildPeer(state, known, heartbeat, now);
   const restarted = known?.incarnation !== peer.incarnation;
-  const peers = restarted ? recognise(state, from, peer.incarnation) : state.peers;
-  const next: MembershipState = changed(state, {
-    heardAt,
+  const peers = restarted ? applyPeerRestart(state, from, peer.incarnation) : state.peers;
+  const next: MembershipState = updateState(state, {
+    lastHeartbeatAt,
     peers: { ...peers, [from]: peer },
     highestEpoch: Math.max(state.highestEpoch, heartbeat.epoch, heartbeat.view?.epoch ?? 0),
-    blockStale: state.blockStale || restarted || bearsOnBlock(peer, known),
+    candidateStale: state.candidateStale || restarted || affectsCandidateView(peer, known),
   });
-  return { state: next, news: newsOf(state.settings.self, peer, restarted ? undefined : known, late) };
+  return { state: next, review: reviewUrgency(state.settings.self, peer, restarted ? undefined : known, late) };
 }
 
-function bearsOnBlock(peer: Peer, known: Peer): boolean {
-  return peer.heard !== known.heard || peer.acting !== known.acting || !sameViewId(peer.view, known.view);
+function affectsCandidateView(peer: Peer, known: Peer): boolean {
+  return peer.reachable !== known.reachable || peer.acting !== known.acting || !sameViewId(peer.view, known.view);
 }
 
-function newsOf(self: NodeName, peer: Peer, known: Peer | undefined, late: boolean): Heard["news"] {
+function reviewUrgency(self: NodeName, peer: Peer, known: Peer | undefined, late: boolean): HeartbeatOutcome["review"] {
   if (!known) return "soon";
-  if (peer.acting !== known.acting || peer.fit !== known.fit || !sameViewId(peer.view, known.view)) return "now";
-  const complains = names(peer.overdue, self) !== names(known.overdue, self);
-  return late || complains || peer.heard !== known.heard || names(peer.silent, self) ? "soon" : "none";
+  if (peer.acting !== known.acting || peer.eligible !== known.eligible || !sameViewId(peer.view, known.view))
+    return "now";
+  const overdueChanged = includesNode(peer.overdue, self) !== includesNode(known.overdue, self);
+  return late || overdueChanged || peer.reachable !== known.reachable || includesNode(peer.unreachable, self)
+    ? "soon"
+    : "none";
 }
 
-function saysTheSame(state: MembershipState, known: Peer, heartbeat: Heartbeat): boolean {
+function isUnchanged(state: MembershipState, known: Peer, heartbeat: Heartbeat): boolean {
   return (
     known.incarnation === heartbeat.incarnation &&
     known.acting === heartbeat.inView &&
-    known.fit === heartbeat.eligible &&
+    known.eligible === heartbeat.eligible &&
     known.epoch === heartbeat.epoch &&
     heartbeat.epoch <= state.highestEpoch &&
-    (known.astraySince === Number.POSITIVE_INFINITY) === actsWithUs(state, heartbeat) &&
+    (known.outOfViewSince === Number.POSITIVE_INFINITY) === isActiveInOwnView(state, heartbeat) &&
     sameViewId(known.view, heartbeat.view) &&
-    sameMembers(known.heard, heartbeat.reachable) &&
-    sameMembers(known.silent, heartbeat.unreachable) &&
+    sameMembers(known.reachable, heartbeat.reachable) &&
+    sameMembers(known.unreachable, heartbeat.unreachable) &&
     known.overdue.length === 0 &&
     heartbeat.overdue.length === 0
   );
 }
 
-function peerFrom(state: MembershipState, known: Peer | undefined, heartbeat: Heartbeat, now: number): Peer {
-  const { incarnation, view, inView: acting, eligible: fit, overdue } = heartbeat;
+function buildPeer(state: MembershipState, known: Peer | undefined, heartbeat: Heartbeat, now: number): Peer {
+  const { incarnation, view, inView: acting, eligible, overdue } = heartbeat;
   const same = known?.incarnation === incarnation ? known : undefined;
-  const heard = same && sameMembers(same.heard, heartbeat.reachable) ? same.heard : heartbeat.reachable;
+  const reachable = same && sameMembers(same.reachable, heartbeat.reachable) ? same.reachable : heartbeat.reachable;
   return {
     incarnation,
-    heard,
-    hears: same?.heard === heard ? same.hears : recognised(state, heard),
+    reachable,
+    reachableRanks: same?.reachable === reachable ? same.reachableRanks : knownIncarnationRanks(state, reachable),
     overdue,
-    silent: same && sameMembers(same.silent, heartbeat.unreachable) ? same.silent : heartbeat.unreachable,
+    unreachable:
+      same && sameMembers(same.unreachable, heartbeat.unreachable) ? same.unreachable : heartbeat.unreachable,
     ...(view ? { view } : {}),
     acting,
-    fit,
+    eligible,
     epoch: heartbeat.epoch,
-    astraySince: actsWithUs(state, heartbeat) ? Number.POSITIVE_INFINITY : Math.min(same?.astraySince ?? now, now),
+    outOfViewSince: isActiveInOwnView(state, heartbeat)
+      ? Number.POSITIVE_INFINITY
+      : Math.min(same?.outOfViewSince ?? now, now),
     gone: same?.gone ?? false,
   };
 }
 
-function actsWithUs(state: MembershipState, { inView: acting, view }: Pick<Heartbeat, "inView" | "view">): boolean {
+function isActiveInOwnView(
+  state: MembershipState,
+  { inView: acting, view }: Pick<Heartbeat, "inView" | "view">,
+): boolean {
   return acting && sameViewId(view, state.view?.id);
 }
 
-function recognised(state: MembershipState, heard: readonly Member[]): NodeSet {
+function knownIncarnationRanks(state: MembershipState, reachable: readonly Member[]): NodeSet {
   const { roster, settings, peers } = state;
   const known = (node: NodeName) => (node === settings.self ? settings.incarnation : peers[node]?.incarnation);
-  const ranks = heard.flatMap(({ node, incarnation }) =>
-    known(node) === incarnation ? (roster.ranks[node] ?? NOBODY) : NOBODY,
+  const ranks = reachable.flatMap(({ node, incarnation }) =>
+    known(node) === incarnation ? (roster.ranks[node] ?? EMPTY) : EMPTY,
   );
   return setOf(ranks, roster.nodes.length);
 }
 
-/** That node's daemon is another one now: who of the others hears this one? */
-function recognise(state: MembershipState, node: NodeName, incarnation: number): MembershipState["peers"] {
+/** Updates each peer's `reachableRanks` after `node` restarted: only reports of its new incarnation count. */
+function applyPeerRestart(state: MembershipState, node: NodeName, incarnation: number): MembershipState["peers"] {
   const rank = state.roster.ranks[node] ?? 0;
   return Object.fromEntries(
     Object.entries(state.peers).map(([name, peer]) => {
-      const hears = peer.heard.some((member) => member.node === node && member.incarnation === incarnation);
-      return [name, { ...peer, hears: placed(peer.hears, rank, hears) }];
+      const reachesNode = peer.reachable.some((member) => member.node === node && member.incarnation === incarnation);
+      return [name, { ...peer, hears: withRank(peer.reachableRanks, rank, reachesNode) }];
     }),
   );
 }
 
-function names(list: readonly { readonly node: NodeName }[], node: NodeName): boolean {
+function includesNode(list: readonly { readonly node: NodeName }[], node: NodeName): boolean {
   return list.some((entry) => entry.node === node);
 }
 
-/** The list of nodes has changed. Who is no longer in it is forgotten, heard no more, and not waited for. */
-export function followRoster(state: MembershipState, nodeIds: Readonly<Record<NodeName, number>>): MembershipState {
+/** Applies a new node list, and drops all state about the nodes that were removed. */
+export function updateRoster(state: MembershipState, nodeIds: Readonly<Record<NodeName, number>>): MembershipState {
   const settings = { ...state.settings, nodeIds };
-  const roster = rosterOf(settings);
-  const heardAt = roster.nodes.map((node) => state.heardAt[state.roster.ranks[node] ?? -1] ?? NEVER);
+  const roster = buildRoster(settings);
+  const lastHeartbeatAt = roster.nodes.map((node) => state.lastHeartbeatAt[state.roster.ranks[node] ?? -1] ?? NEVER);
   const listed = Object.entries(state.peers).filter(([node]) => Object.hasOwn(nodeIds, node));
   const members = state.acting && state.view ? memberNames(state.view) : [];
   const allSeen = state.allSeen || roster.nodes.every((node) => members.includes(node));
-  const next = changed(state, { settings, roster, heardAt, allSeen, peers: Object.fromEntries(listed) });
-  const peers = listed.map(([node, peer]) => [node, { ...peer, hears: recognised(next, peer.heard) }]);
-  return changed(next, { peers: Object.fromEntries(peers), blockStale: true });
+  const next = updateState(state, { settings, roster, lastHeartbeatAt, allSeen, peers: Object.fromEntries(listed) });
+  const peers = listed.map(([node, peer]) => [node, { ...peer, hears: knownIncarnationRanks(next, peer.reachable) }]);
+  return updateState(next, { peers: Object.fromEntries(peers), candidateStale: true });
 }
 
-// --- silence --------------------------------------------------------------------------------------------------------
+// --- timeouts -------------------------------------------------------------------------------------------------------
 
-/** Judges everybody's silence, and who this node can form a view with. */
-export function listen(before: MembershipState, now: number): Result {
-  const heard = heardNow(before, now);
-  const state: MembershipState = changed(before, {
-    heard,
-    silent: heard === before.heard ? before.silent : silentNow(before, heard),
-    urgent: urgentNow(before, heard, now),
-    watchAt: nextLapse(before, heard, now),
-    blockStale: before.blockStale || heard !== before.heard,
+/** Applies the timeouts to all peers, and recomputes the candidate view if necessary. */
+export function detectFailures(before: MembershipState, now: number): MembershipStep {
+  const reachable = reachablePeers(before, now);
+  const state: MembershipState = updateState(before, {
+    reachable,
+    unreachable: reachable === before.reachable ? before.unreachable : unreachablePeers(before, reachable),
+    urgent: urgentPeers(before, reachable, now),
+    nextTimeoutAt: nextTimeout(before, reachable, now),
+    candidateStale: before.candidateStale || reachable !== before.reachable,
   });
-  const effects = heard === before.heard ? NOBODY : traceHeard(before, heard);
-  return { state: state.blockStale ? withBlock(state, now) : state, effects };
+  const effects = reachable === before.reachable ? EMPTY : traceReachability(before, reachable);
+  return { state: state.candidateStale ? updateCandidateView(state, now) : state, effects };
 }
 
-function withBlock(state: MembershipState, now: number): MembershipState {
-  const block = willingBlock(state, state.heard, heardElsewhere(state, now));
-  const same = sameMembers(block, state.block);
-  return changed(state, {
-    block: same ? state.block : block,
-    blockSince: same ? state.blockSince : now,
-    leader: coordinator(state, block),
-    blockStale: false,
+function updateCandidateView(state: MembershipState, now: number): MembershipState {
+  const candidate = candidateWithoutDecliners(state, state.reachable, indirectlyReachable(state, now));
+  const same = sameMembers(candidate, state.candidate);
+  return updateState(state, {
+    candidate: same ? state.candidate : candidate,
+    candidateSince: same ? state.candidateSince : now,
+    coordinator: chooseCoordinator(state, candidate),
+    candidateStale: false,
   });
 }
 
-/** Without those who would decline to be in it. */
-function willingBlock(
+/** The candidate view without the peers that are known to decline it. */
+function candidateWithoutDecliners(
   state: MembershipState,
-  heard: readonly Member[],
-  elsewhere: readonly Member[],
+  reachable: readonly Member[],
+  indirect: readonly Member[],
 ): readonly Member[] {
-  const block = myBlock(state, heard, { elsewhere });
-  const unwilling = block.filter(({ node }) => wouldDecline(state, node, block.length));
-  if (unwilling.length === 0) return block;
-  const others = heard.filter(({ node }) => !names(unwilling, node));
-  return willingBlock(state, others, elsewhere);
+  const candidate = findCandidateView(state, reachable, { indirect });
+  const decliners = candidate.filter(({ node }) => wouldDecline(state, node, candidate.length));
+  if (decliners.length === 0) return candidate;
+  const others = reachable.filter(({ node }) => !includesNode(decliners, node));
+  return candidateWithoutDecliners(state, others, indirect);
 }
 
 function wouldDecline(state: MembershipState, node: NodeName, size: number): boolean {
@@ -205,111 +219,112 @@ function wouldDecline(state: MembershipState, node: NodeName, size: number): boo
 }
 
 /**
- * Who is alive, but not for us: our peers may belong together with them. The word of others must be fresh enough that
- * it is not about one who has just died.
+ * The peers that are unreachable from here but that other nodes still receive. The reports must be recent, to exclude a
+ * peer that has just failed.
  */
-function heardElsewhere(state: MembershipState, now: number): readonly Member[] {
-  return silentNow(state, state.heard).filter(({ node }) => {
+function indirectlyReachable(state: MembershipState, now: number): readonly Member[] {
+  return unreachablePeers(state, state.reachable).filter(({ node }) => {
     const peer = state.peers[node];
-    if (!peer?.fit || peer.gone) return false;
-    return now - lastWitnessed(state, node) < state.settings.tokenMs / 2;
+    if (!peer?.eligible || peer.gone) return false;
+    return now - lastSeenByOthers(state, node) < state.settings.tokenMs / 2;
   });
 }
 
-/** The same list for as long as it says the same. */
-function heardNow(state: MembershipState, now: number): readonly Member[] {
-  const heard: Member[] = [];
-  let place = 0;
+/** Returns the previous array if the result is unchanged, so that callers can compare by identity. */
+function reachablePeers(state: MembershipState, now: number): readonly Member[] {
+  const reachable: Member[] = [];
+  let index = 0;
   for (const node of state.roster.others) {
-    // both lists are sorted by name
-    while (place < state.heard.length && (state.heard[place] as Member).node < node) place += 1;
+    // Both lists are sorted by name.
+    while (index < state.reachable.length && (state.reachable[index] as Member).node < node) index += 1;
     const peer = state.peers[node];
     if (!peer || !isAlive(state, node, peer, now)) continue;
-    const known = state.heard[place];
+    const known = state.reachable[index];
     const same = known?.node === node && known.incarnation === peer.incarnation;
-    heard.push(same ? known : { node, incarnation: peer.incarnation });
+    reachable.push(same ? known : { node, incarnation: peer.incarnation });
   }
-  return sameMembers(heard, state.heard) ? state.heard : heard;
+  return sameMembers(reachable, state.reachable) ? state.reachable : reachable;
 }
 
-export function heardWithin(state: MembershipState, now: number, silence: number): readonly Member[] {
-  return state.heard.filter(({ node }) => silenceOf(state, node, now) < silence);
+export function reachableWithin(state: MembershipState, now: number, silence: number): readonly Member[] {
+  return state.reachable.filter(({ node }) => silenceMs(state, node, now) < silence);
 }
 
 function isAlive(state: MembershipState, node: NodeName, peer: Peer, now: number): boolean {
-  if (!peer.fit || peer.gone || isExcluded(state, node)) return false;
-  const silence = silenceOf(state, node, now);
+  if (!peer.eligible || peer.gone || isExcluded(state, node)) return false;
+  const silence = silenceMs(state, node, now);
   const { tokenMs } = state.settings;
   if (silence < tokenMs) return true;
-  // who was dropped already comes back by a word of its own
-  const known = state.heard.some((member) => member.node === node && member.incarnation === peer.incarnation);
-  return known && silence < PATIENCE * tokenMs && now - lastWitnessed(state, node) < tokenMs;
+  // The extended timeout only keeps a peer reachable. An unreachable peer must send a heartbeat to return.
+  const known = state.reachable.some((member) => member.node === node && member.incarnation === peer.incarnation);
+  return known && silence < EXTENDED_TIMEOUT_TOKENS * tokenMs && now - lastSeenByOthers(state, node) < tokenMs;
 }
 
-/** When, for all that others say, that node was last heard by one of them. */
-function lastWitnessed(state: MembershipState, node: NodeName): number {
+/** The latest time at which another peer, by its own report, received a heartbeat from `node`. */
+function lastSeenByOthers(state: MembershipState, node: NodeName): number {
   const rank = state.roster.ranks[node] ?? 0;
   let last = NEVER;
-  for (const witness of state.heard) {
-    const { hears = NOBODY, overdue = NOBODY } = state.peers[witness.node] ?? {};
-    if (witness.node === node || !has(hears, rank)) continue;
-    const said = state.heardAt[state.roster.ranks[witness.node] ?? -1] ?? NEVER;
-    const silentMs = overdue.find((entry) => entry.node === node)?.silentMs ?? state.settings.tokenMs / BEATS;
-    last = Math.max(last, said - silentMs);
+  for (const observer of state.reachable) {
+    const { reachableRanks: reachesNode = EMPTY, overdue = EMPTY } = state.peers[observer.node] ?? {};
+    if (observer.node === node || !has(reachesNode, rank)) continue;
+    const reportedAt = state.lastHeartbeatAt[state.roster.ranks[observer.node] ?? -1] ?? NEVER;
+    const silentMs =
+      overdue.find((entry) => entry.node === node)?.silentMs ?? state.settings.tokenMs / HEARTBEATS_PER_TOKEN;
+    last = Math.max(last, reportedAt - silentMs);
   }
   return last;
 }
 
-function silentNow(state: MembershipState, heard: readonly Member[]): readonly Member[] {
-  const alive = new Set(heard.map((member) => member.node));
+function unreachablePeers(state: MembershipState, reachable: readonly Member[]): readonly Member[] {
+  const alive = new Set(reachable.map((member) => member.node));
   return state.roster.others.flatMap((node) => {
     const peer = state.peers[node];
-    return peer && !alive.has(node) ? { node, incarnation: peer.incarnation } : NOBODY;
+    return peer && !alive.has(node) ? { node, incarnation: peer.incarnation } : EMPTY;
   });
 }
 
-/** Who gets more heartbeats, because this node misses theirs or they miss ours; of many only some. */
-function urgentNow(state: MembershipState, heard: readonly Member[], now: number): readonly NodeName[] {
+/** The peers that get extra heartbeats, because their heartbeats are overdue here or ours are overdue there. */
+function urgentPeers(state: MembershipState, reachable: readonly Member[], now: number): readonly NodeName[] {
   const limit = overdueAfter(state);
   const { self } = state.settings;
-  const urgent = heard.filter(
-    ({ node }) => silenceOf(state, node, now) >= limit || names(state.peers[node]?.overdue ?? NOBODY, self),
+  const urgent = reachable.filter(
+    ({ node }) => silenceMs(state, node, now) >= limit || includesNode(state.peers[node]?.overdue ?? EMPTY, self),
   );
-  return urgent.length === 0 ? NOBODY : urgent.slice(0, MOST_URGENT).map((member) => member.node);
+  return urgent.length === 0 ? EMPTY : urgent.slice(0, MAX_URGENT_PEERS).map((member) => member.node);
 }
 
-/** When the next of them is overdue, or silent, if nothing comes. */
-function nextLapse(state: MembershipState, heard: readonly Member[], now: number): number {
+/** The earliest time at which a peer becomes overdue or unreachable if no further heartbeat arrives. */
+function nextTimeout(state: MembershipState, reachable: readonly Member[], now: number): number {
   let next = Number.POSITIVE_INFINITY;
-  for (const { node } of heard) next = Math.min(next, lapseOf(state, node, now));
+  for (const { node } of reachable) next = Math.min(next, peerTimeout(state, node, now));
   return next;
 }
 
-function lapseOf(state: MembershipState, node: NodeName, now: number): number {
+function peerTimeout(state: MembershipState, node: NodeName, now: number): number {
   const { tokenMs } = state.settings;
-  const silence = silenceOf(state, node, now);
-  const heardAt = now - silence;
-  if (silence < overdueAfter(state)) return heardAt + overdueAfter(state);
-  if (silence < tokenMs) return heardAt + tokenMs;
-  return Math.min(heardAt + PATIENCE * tokenMs, lastWitnessed(state, node) + tokenMs);
+  const silence = silenceMs(state, node, now);
+  const lastHeartbeatAt = now - silence;
+  if (silence < overdueAfter(state)) return lastHeartbeatAt + overdueAfter(state);
+  if (silence < tokenMs) return lastHeartbeatAt + tokenMs;
+  return Math.min(lastHeartbeatAt + EXTENDED_TIMEOUT_TOKENS * tokenMs, lastSeenByOthers(state, node) + tokenMs);
 }
 
-/** What a heartbeat says of those who are heard badly. */
-export function overdueNow(state: MembershipState, now: number): readonly Overdue[] {
+/** The `overdue` list for this node's heartbeats. */
+export function overduePeers(state: MembershipState, now: number): readonly Overdue[] {
   const limit = overdueAfter(state);
-  const overdue = state.heard.filter(({ node }) => silenceOf(state, node, now) >= limit);
-  if (overdue.length === 0) return NOBODY;
-  return overdue.map(({ node }) => ({ node, silentMs: Math.floor(silenceOf(state, node, now)) }));
+  const overdue = state.reachable.filter(({ node }) => silenceMs(state, node, now) >= limit);
+  if (overdue.length === 0) return EMPTY;
+  return overdue.map(({ node }) => ({ node, silentMs: Math.floor(silenceMs(state, node, now)) }));
 }
 
-function traceHeard(state: MembershipState, heard: readonly Member[]): MembershipEffect[] {
+function traceReachability(state: MembershipState, reachable: readonly Member[]): MembershipEffect[] {
   const without = (members: readonly Member[], others: readonly Member[]) =>
     members.filter((member) => !others.includes(member)).map((member) => member.node);
-  const lost = without(state.heard, heard).map((node) => {
+  const lost = without(state.reachable, reachable).map((node) => {
     const condition = state.peers[node]?.gone ? "gone" : "silent";
     return trace("debug", `membership.peer-${condition}`, { node }, `${node} is ${condition}`);
   });
-  const found = without(heard, state.heard).map((node) =>
+  const found = without(reachable, state.reachable).map((node) =>
     trace("debug", "membership.peer-up", { node }, `hears ${node}`),
   );
   return [...lost, ...found];

@@ -1,10 +1,10 @@
-/** Partial failures: faults of a node that still sends heartbeats. progress.ts detects them; this module reports them. */
+/** Faults of a node that still sends heartbeats. node/peers/progress.ts detects them; this module reports them. */
 import type { ClusterStatus } from "../cib/status.js";
 import type { NodeName } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
 
 /**
- * What a node announces in its heartbeats.
+ * A fault that a node announces in its heartbeats.
  * - `connection`: no data arrives over TCP from the peer `subject`
  * - `unresponsive`: the peer `subject` did not answer this node, its DC
  * - `disk`, `executor`: a write or an agent run does not complete; `subject` is empty

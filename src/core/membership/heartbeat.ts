@@ -9,17 +9,17 @@ import type { Member } from "./view.js";
 
 export interface Heartbeat {
   readonly incarnation: number;
-  /** Counts the heartbeats of that incarnation: the same on every link. One that comes after a higher one is old news. */
+  /** The sequence number within the incarnation, the same on every link. Reordered heartbeats are ignored. */
   readonly number: number;
-  /** Whom the sender has heard within a token, in which incarnation. */
+  /** The peers that the sender has received within the last token. */
   readonly reachable: readonly Member[];
-  /** Of those, from whom nothing came for longer than it should, at the moment of sending. Empty in good weather. */
+  /** The reachable peers whose heartbeats are late at the time of sending. Normally empty. */
   readonly overdue: readonly Overdue[];
-  /** Whom the sender knew once and does not hear now. A daemon that finds itself here as it never was has an old disk. */
+  /** Known peers that the sender no longer receives. Lets a node detect a stale incarnation (own-incarnation.ts). */
   readonly unreachable: readonly Member[];
   /** The last view that the sender installed. */
   readonly view?: ViewId;
-  /** Still in that view; false from the moment in which it proposes or promises another one, or counts itself out. */
+  /** The sender still acts in `view`. False once it proposes or promises another view, or drops out. */
   readonly inView: boolean;
   /** False if the sender cannot write epochs or has withdrawn (peers/progress.ts): the others form views without it. */
   readonly eligible: boolean;
@@ -27,11 +27,11 @@ export interface Heartbeat {
   readonly epoch: number;
   /** The newest revision in force at the sender. */
   readonly revision: RevisionVersion;
-  /** The links on which the sender does not hear a peer that it hears on others. Empty while all links work. */
+  /** The links on which the sender does not receive a peer that it receives on others. Empty while all links work. */
   readonly downLinks: readonly DownLinks[];
-  /** The worst one of the last minutes. */
+  /** The sender's longest stall in the last few minutes. */
   readonly stall?: Stall;
-  /** Where nodes are guarded by watchdogs, or hold leases. */
+  /** Present if the cluster uses watchdog fencing or address leases. */
   readonly acks?: HeartbeatAcks;
   readonly peerInfo?: PeerInfo;
   /** Absent while the sender has none. */
@@ -40,7 +40,7 @@ export interface Heartbeat {
 
 /** The version and clock of a peer (peers/peer-info.ts, peers/compatibility.ts). */
 export interface PeerInfo {
-  /** Of the program. */
+  /** The version of Quorate. */
   readonly version: string;
   /** The sender's clock: milliseconds since 1970. */
   readonly clock: number;
@@ -50,22 +50,22 @@ export interface PeerInfo {
   readonly requiredLevel?: number;
 }
 
-/** What proves to a node that it is wanted (quorum/membership-lease.ts). */
+/** Heartbeat acknowledgements, which renew the membership leases of peers (node/quorum/membership-lease.ts). */
 export interface HeartbeatAcks {
-  /** The sender is guarded: its machine is reset unless its peers go on saying this. */
+  /** The sender's watchdog is armed, and resets it unless peers keep acknowledging its heartbeats. */
   readonly watchdogArmed: boolean;
-  /** Its view is quorate, as far as it knows; the DC's word is what counts. */
+  /** The sender believes that its view is quorate. Only the DC's value is authoritative. */
   readonly quorate: boolean;
-  /** In the order of `heard`: the highest number of a heartbeat that came from each, 0 for none. */
+  /** The highest heartbeat number received from each peer, in the order of `reachable`; 0 for none. */
   readonly numbers: readonly number[];
-  /** The quorum hangs on votes that a witness has lent, for so long from now on. Only said by a DC. */
+  /** If quorum depends on witness votes: the time until they expire. Sent only by the DC. */
   readonly quorateMs?: Millis;
 }
 
-/** A node was not run for that long when it should have been. */
+/** A period in which a node's daemon was not scheduled to run. */
 export interface Stall {
   readonly lateMs: Millis;
-  /** Milliseconds since 1970, by the clock of that node, when it ran again. */
+  /** When the daemon resumed, in milliseconds since 1970 by its own clock. */
   readonly time: number;
 }
 
@@ -76,6 +76,6 @@ export interface DownLinks {
 
 export interface Overdue {
   readonly node: NodeName;
-  /** Since its last heartbeat; whole milliseconds. */
+  /** Whole milliseconds since the peer's last heartbeat. */
   readonly silentMs: number;
 }

@@ -1,155 +1,156 @@
 /**
- * Membership: who is in the cluster now, agreed upon by all of them.
+ * The membership state machine: agrees on which nodes are currently in the cluster.
  *
- * In: heartbeats and proposals of peers, the time.   Out: heartbeats, proposals, promises, installed views.
+ * In: heartbeats and messages of peers, the time. Out: heartbeats, proposals, promises, installed views.
  *
- * A peer is alive while it was heard within a token. Heartbeats say who hears whom; from them every node computes the
- * same block of nodes that all hear each other (clique.ts), and of that block the same coordinator. The coordinator
- * proposes a view with an epoch above all that it knows; each member puts the epoch on disk and promises; when all have,
- * the view is installed. From its promise on a node acts in no older view.
+ * A peer is reachable if a heartbeat from it arrived within the last token. Heartbeats list the sender's reachable
+ * peers. From these lists every node computes the same fully connected candidate view and the same coordinator
+ * (candidate-view.ts). The coordinator proposes the view with an epoch higher than any it knows. Each member persists
+ * the epoch and promises. Once all have promised, the view is installed (view-change.ts). Two phases are needed because
+ * a member that did not know of the new view would keep acting in the old one.
  *
- * Never: two views with the same id and other members (an epoch is proposed once by a node, and on disk before it is
- * used); a node that acts after it promised something newer, or after it was silent for longer than a token.
- * Why two phases: a view that one member does not know of would let it act on the old one.
+ * Never: two views have the same id but different members (a node proposes each epoch once, and persists it first); a
+ * node acts in a view after it has promised a newer one, or after it has sent no heartbeat for over a token.
  */
 
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
-import { admissionTime, countStrays, watchSteadiness } from "./damper.js";
-import { followRoster, hear, listen, overdueNow } from "./failure-detector.js";
+import { detectFailures, overduePeers, recordHeartbeat, updateRoster } from "./failure-detector.js";
+import { admissionTime, countOutOfViewMembers, updateProbation } from "./flap-damping.js";
 import type { Heartbeat } from "./heartbeat.js";
-import { incarnationPersisted, isOutdated, mindIncarnation } from "./own-incarnation.js";
+import { checkIncarnation, handleIncarnationPersisted, isIncarnationStale } from "./own-incarnation.js";
 import {
-  beatInterval,
-  changed,
+  buildRoster,
   type Exclusions,
+  heartbeatInterval,
   type MembershipEffect,
   type MembershipInput,
   type MembershipSettings,
   type MembershipState,
+  type MembershipStep,
   NEVER,
   otherNodes,
   overdueAfter,
-  type Result,
-  reviewBy,
-  rosterOf,
   sameMember,
-  silenceOf,
+  scheduleReview,
+  silenceMs,
   stopActing,
   then,
+  updateState,
 } from "./state.js";
 import { type Member, memberNames, type View } from "./view.js";
 import {
-  considerProposal,
-  countPromise,
   dropStaleAttempt,
-  epochPersisted,
-  installProposed,
-  prepare,
-  refused,
+  handleEpochPersisted,
+  handleInstall,
+  handlePromise,
+  handleProposal,
+  handleRejection,
+  prepareProposal,
 } from "./view-change.js";
 
 export type { MembershipEffect, MembershipInput, MembershipSettings, MembershipState } from "./state.js";
 
-/** A joiner is taken in when nothing has changed for this part of a token, so that those who come together join at once. */
-const SETTLE = 0.1;
+/** Joining nodes are admitted once the candidate view has been unchanged for this long, so that they join together. */
+const JOIN_BATCH_TOKENS = 0.1;
 
-/** Tokens by which a member may be late to say that it acts in a new view; where datagrams get lost that can take long. */
-const ASTRAY = 1;
+/** How long a member may take to report that it acts in a new view. Allows for packet loss. */
+const OUT_OF_VIEW_TOKENS = 1;
 
-/** Parts of a token for which a member that is heard, but not by all or not all by it, is waited for. */
-const DEAF = 0.5;
+/** How long to wait before dropping a member that is reachable from here but not fully connected. */
+const PARTIAL_REACH_TOKENS = 0.5;
 
-/** Who has not been heard for this part of a token is perhaps dead, too. */
-const DOUBTFUL = 0.7;
+/** A member that has been silent for this long is suspected to have failed too. */
+const SUSPECT_TOKENS = 0.7;
 
-/** Between two looks at news that can wait, for each node: where many nodes start or end, many have news at once. */
-const LOOK = 1 / 5000;
+/** The minimum gap between non-urgent reviews, which batches the changes when many nodes start or stop at once. */
+const REVIEW_GAP_TOKENS_PER_NODE = 1 / 5000;
 
-/** Between two heartbeats with news, for each node. */
-const NEWS = 1 / 2000;
+/** The minimum gap between heartbeats that are sent early because their content changed. */
+const HEARTBEAT_GAP_TOKENS_PER_NODE = 1 / 2000;
 
-/** Of more heartbeats than usual, per token. */
-const URGENT_BEATS = 20;
+/** The rate of extra heartbeats to peers with packet loss. */
+const URGENT_HEARTBEATS_PER_TOKEN = 20;
 
-/** Of the time between two heartbeats: whose next one is due so soon, and who hears one, sends it now. */
-const TOGETHER = 1 / 4;
+/** On receiving a heartbeat, a node sends its own early if that is due within this fraction of the interval. */
+const COALESCE_FRACTION = 1 / 4;
 
-/** In larger clusters so many heartbeats at once would overrun who gets them. */
-const MOST_TOGETHER = 8;
+/** In larger clusters, simultaneous heartbeats would overflow the receivers' buffers. */
+const MAX_COALESCE_NODES = 8;
 
-/** Tokens for which a node that hears others waits until they hear it, too, before it goes on alone. */
-const ALONE = 1;
+/** How long a node that receives peers, but is not received by them, waits before it forms a view of its own. */
+const ISOLATION_TOKENS = 1;
 
-/** Tokens without a view, with a coordinator that does not propose one, after which a node goes on alone. */
-const LIMBO = 2;
+/** How long a node without a view waits for the coordinator's proposal before it forms a view of its own. */
+const COORDINATOR_TIMEOUT_TOKENS = 2;
 
+/** `epoch` is the highest epoch that was persisted before this start. `now` is monotonic time, as throughout. */
 export function createMembership(settings: MembershipSettings, epoch: number, now: number): MembershipState {
-  const roster = rosterOf(settings);
+  const roster = buildRoster(settings);
   return {
     settings,
     roster,
     peers: {},
-    heardAt: roster.nodes.map(() => NEVER),
+    lastHeartbeatAt: roster.nodes.map(() => NEVER),
     promised: epoch,
     highestEpoch: epoch,
     view: undefined,
     acting: false,
-    fit: true,
+    eligible: true,
     exclusions: { unreachable: [], unconnected: [], withdrawal: "none" },
     installedAt: now,
     allSeen: Object.keys(settings.nodeIds).length === 1,
     attempt: { kind: "none" },
-    heard: [],
-    silent: [],
-    watchAt: Number.POSITIVE_INFINITY,
+    reachable: [],
+    unreachable: [],
+    nextTimeoutAt: Number.POSITIVE_INFINITY,
     urgent: [],
-    beatAt: NEVER,
-    nextBeat: now,
-    nextUrgentBeat: now,
-    block: [],
-    blockSince: now,
-    leader: settings.self,
-    blockStale: true,
+    heartbeatSentAt: NEVER,
+    nextHeartbeatAt: now,
+    nextUrgentHeartbeatAt: now,
+    candidate: [],
+    candidateSince: now,
+    coordinator: settings.self,
+    candidateStale: true,
     graceUntil: now + settings.tokenMs,
     idleSince: now,
     failures: 0,
     notBefore: now,
-    shunned: {},
+    skippedUntil: {},
     declined: {},
-    falls: {},
+    flaps: {},
     startedAt: now,
-    renewing: false,
-    double: undefined,
+    persistingIncarnation: false,
+    duplicateIncarnation: undefined,
     reviewedAt: NEVER,
     reviewAt: now,
     left: false,
   };
 }
 
-export function stepMembership(state: MembershipState, input: MembershipInput, now: number): Result {
+export function stepMembership(state: MembershipState, input: MembershipInput, now: number): MembershipStep {
   if (state.left) return { state, effects: [] };
   switch (input.kind) {
     case "time":
       return review(state, now);
     case "heartbeat":
-      return takeHeartbeat(state, input.from, input.heartbeat, now);
+      return handleHeartbeat(state, input.from, input.heartbeat, now);
     case "message":
-      return receive(state, input, now);
+      return handleMessage(state, input, now);
     case "epoch-persisted":
-      return epochPersisted(state, input.epoch, input.error, now);
+      return handleEpochPersisted(state, input.epoch, input.error, now);
     case "nodes":
-      return review(followRoster(state, input.nodeIds), now);
+      return review(updateRoster(state, input.nodeIds), now);
     case "incarnation-persisted":
-      return incarnationPersisted(state, input.error, now);
+      return handleIncarnationPersisted(state, input.error, now);
     case "exclusions":
-      return exclude(state, input.exclusions, now);
+      return applyExclusions(state, input.exclusions, now);
     case "stalled":
-      return stalled(state, input.forMs, now);
+      return handleStall(state, input.forMs, now);
     case "evict":
       return evict(state, input.member, now);
     case "all-seen":
-      return { state: changed(state, { allSeen: true }), effects: [] };
+      return { state: updateState(state, { allSeen: true }), effects: [] };
     case "leave":
       return leave(state);
     default:
@@ -157,37 +158,41 @@ export function stepMembership(state: MembershipState, input: MembershipInput, n
   }
 }
 
+/** The time at which the state machine next needs a `time` input. */
 export function membershipDeadline(state: MembershipState): number {
   if (state.left) return Number.POSITIVE_INFINITY;
-  let deadline = Math.min(state.nextBeat, state.reviewAt, state.watchAt);
-  if (state.urgent.length > 0) deadline = Math.min(deadline, state.nextUrgentBeat);
+  let deadline = Math.min(state.nextHeartbeatAt, state.reviewAt, state.nextTimeoutAt);
+  if (state.urgent.length > 0) deadline = Math.min(deadline, state.nextUrgentHeartbeatAt);
   if (state.attempt.kind !== "none" && state.attempt.kind !== "preparing") {
     deadline = Math.min(deadline, state.attempt.deadline);
   }
   return deadline;
 }
 
-/** After a review. `more`: what a heartbeat says beside membership. All heartbeats are of one shape: they are read often. */
-export function heartbeatOf(
+/**
+ * Builds this node's heartbeat; call it after a review. `extra` holds the fields that other subsystems own. Every field
+ * is always set, because V8 reads objects of a single shape faster.
+ */
+export function buildHeartbeat(
   state: MembershipState,
-  more: Pick<Heartbeat, "number" | "revision" | "downLinks" | "stall" | "acks" | "peerInfo" | "faults">,
+  extra: Pick<Heartbeat, "number" | "revision" | "downLinks" | "stall" | "acks" | "peerInfo" | "faults">,
 ): Heartbeat {
   return {
     incarnation: state.settings.incarnation,
-    number: more.number,
-    reachable: state.heard,
-    overdue: overdueNow(state, state.reviewedAt),
-    unreachable: state.silent,
+    number: extra.number,
+    reachable: state.reachable,
+    overdue: overduePeers(state, state.reviewedAt),
+    unreachable: state.unreachable,
     view: state.view?.id,
     inView: state.acting,
-    eligible: state.fit && state.exclusions.withdrawal === "none",
+    eligible: state.eligible && state.exclusions.withdrawal === "none",
     epoch: state.promised,
-    revision: more.revision,
-    downLinks: more.downLinks,
-    stall: more.stall,
-    acks: more.acks,
-    peerInfo: more.peerInfo,
-    faults: more.faults,
+    revision: extra.revision,
+    downLinks: extra.downLinks,
+    stall: extra.stall,
+    acks: extra.acks,
+    peerInfo: extra.peerInfo,
+    faults: extra.faults,
   };
 }
 
@@ -196,37 +201,44 @@ export function actingView(state: MembershipState): View | undefined {
   return state.acting ? state.view : undefined;
 }
 
-/** Between the two nothing came but heartbeats that said what those before had said. */
-export function onlyHeard(before: MembershipState, after: MembershipState): boolean {
+/** True if the only inputs between the two states were heartbeats with unchanged content. */
+export function onlyTimestampsChanged(before: MembershipState, after: MembershipState): boolean {
   return before.peers === after.peers && before.reviewedAt === after.reviewedAt && before.reviewAt === after.reviewAt;
 }
 
-const NOTHING: readonly MembershipEffect[] = [];
+const NO_EFFECTS: readonly MembershipEffect[] = [];
 
-function takeHeartbeat(state: MembershipState, from: NodeName, heartbeat: Heartbeat, now: number): Result {
-  const { state: next, news } = hear(state, from, heartbeat, now);
-  if (beatsTogether(next, now)) return review(changed(next, { nextBeat: now }), now);
-  if (news === "none") return { state: next, effects: NOTHING };
-  const due = news === "now" ? now : state.reviewedAt + pauseBetween(state, LOOK);
-  return due <= now ? review(next, now) : { state: reviewBy(next, due), effects: NOTHING };
+function handleHeartbeat(state: MembershipState, from: NodeName, heartbeat: Heartbeat, now: number): MembershipStep {
+  const { state: next, review: urgency } = recordHeartbeat(state, from, heartbeat, now);
+  if (shouldCoalesceHeartbeat(next, now)) return review(updateState(next, { nextHeartbeatAt: now }), now);
+  if (urgency === "none") return { state: next, effects: NO_EFFECTS };
+  const due = urgency === "now" ? now : state.reviewedAt + scaledInterval(state, REVIEW_GAP_TOKENS_PER_NODE);
+  return due <= now ? review(next, now) : { state: scheduleReview(next, due), effects: NO_EFFECTS };
 }
 
-/** A process that is awake has done most of the work: nodes that send at once are woken less often than those that take turns. */
-function beatsTogether(state: MembershipState, now: number): boolean {
-  return state.roster.nodes.length <= MOST_TOGETHER && now >= state.nextBeat - TOGETHER * beatInterval(state);
+/** Aligns heartbeats across a small cluster: nodes that send at the same time wake each other less often. */
+function shouldCoalesceHeartbeat(state: MembershipState, now: number): boolean {
+  return (
+    state.roster.nodes.length <= MAX_COALESCE_NODES &&
+    now >= state.nextHeartbeatAt - COALESCE_FRACTION * heartbeatInterval(state)
+  );
 }
 
-function receive(state: MembershipState, input: Extract<MembershipInput, { kind: "message" }>, now: number): Result {
+function handleMessage(
+  state: MembershipState,
+  input: Extract<MembershipInput, { kind: "message" }>,
+  now: number,
+): MembershipStep {
   const { from, message } = input;
   switch (message.kind) {
     case "propose":
-      return considerProposal(state, from, { id: message.view, members: message.members }, now);
+      return handleProposal(state, from, { id: message.view, members: message.members }, now);
     case "promise":
-      return countPromise(state, from, message.view, message.allSeen, now);
+      return handlePromise(state, from, message.view, message.allSeen, now);
     case "refuse":
-      return refused(state, from, message.view, message.promised, now);
+      return handleRejection(state, from, message.view, message.promised, now);
     case "install":
-      return installProposed(state, message.view, message.allSeen, now);
+      return handleInstall(state, message.view, message.allSeen, now);
     case "leave":
       return evict(state, { node: from, incarnation: input.incarnation }, now);
     default:
@@ -234,59 +246,62 @@ function receive(state: MembershipState, input: Extract<MembershipInput, { kind:
   }
 }
 
-function evict(state: MembershipState, member: Member, now: number): Result {
+function evict(state: MembershipState, member: Member, now: number): MembershipStep {
   const peer = state.peers[member.node];
   if (peer?.incarnation !== member.incarnation || peer.gone) return { state, effects: [] };
   const peers = { ...state.peers, [member.node]: { ...peer, gone: true } };
-  return review(changed(state, { peers, blockStale: true }), now);
+  return review(updateState(state, { peers, candidateStale: true }), now);
 }
 
-function exclude(state: MembershipState, exclusions: Exclusions, now: number): Result {
-  const next = changed(state, { exclusions });
+function applyExclusions(state: MembershipState, exclusions: Exclusions, now: number): MembershipStep {
+  const next = updateState(state, { exclusions });
   if (exclusions.withdrawal === "none" || state.exclusions.withdrawal !== "none") return review(next, now);
-  const why = {
+  const reason = {
     name: "membership.withdrawn",
     fields: {},
     text: "withdraws from the cluster because it makes no progress",
   } as const;
-  return then(stopActing(changed(next, { attempt: { kind: "none" } }), why, now), (stopped) => review(stopped, now));
+  return then(stopActing(updateState(next, { attempt: { kind: "none" } }), reason, now), (stopped) =>
+    review(stopped, now),
+  );
 }
 
-function leave(state: MembershipState): Result {
+function leave(state: MembershipState): MembershipStep {
   const others = otherNodes(state);
   return {
-    state: changed(state, { acting: false, left: true, attempt: { kind: "none" } }),
+    state: updateState(state, { acting: false, left: true, attempt: { kind: "none" } }),
     effects: [{ kind: "send", to: others, message: { kind: "leave" } }],
   };
 }
 
 /**
- * A pause of this node is not the silence of its peers: they get the time back. But if they have not heard this node for
- * a token, they have counted it out, and it must not act as if they had not. What counts is when it last sent a heartbeat,
- * a fifth of a token more than it was late; a loop that is slow at every turn is silent before it is late for a token.
+ * Handles a stall of this node. The stall is not the peers' silence, so their timeouts are extended by its length. But
+ * if this node has sent no heartbeat for a token, the peers have dropped it and it must stop acting. The test uses the
+ * time of the last heartbeat sent, not the length of the stall: the gap can be one heartbeat interval longer, and
+ * repeated short stalls add up.
  */
-function stalled(state: MembershipState, forMs: number, now: number): Result {
-  const heardAt = state.heardAt.map((at) => Math.min(now, at + forMs));
-  const rested = changed(state, { heardAt, nextBeat: now });
-  if (now - state.beatAt < state.settings.tokenMs) return review(rested, now);
+function handleStall(state: MembershipState, forMs: number, now: number): MembershipStep {
+  const lastHeartbeatAt = state.lastHeartbeatAt.map((at) => Math.min(now, at + forMs));
+  const adjusted = updateState(state, { lastHeartbeatAt, nextHeartbeatAt: now });
+  if (now - state.heartbeatSentAt < state.settings.tokenMs) return review(adjusted, now);
   const ms = Math.round(forMs);
-  const why = { name: "membership.stalled", fields: { ms }, text: `stalled for ${ms} ms` } as const;
-  const out = stopActing(changed(rested, { attempt: { kind: "none" } }), why, now);
-  return then(out, (next) => review(changed(next, { graceUntil: now + state.settings.tokenMs }), now));
+  const reason = { name: "membership.stalled", fields: { ms }, text: `stalled for ${ms} ms` } as const;
+  const stopped = stopActing(updateState(adjusted, { attempt: { kind: "none" } }), reason, now);
+  return then(stopped, (next) => review(updateState(next, { graceUntil: now + state.settings.tokenMs }), now));
 }
 
-/** The one place in which a node decides what to do about its membership, from all it knows now. */
-function review(state: MembershipState, now: number): Result {
-  const listened = listen(changed(state, { reviewedAt: now, reviewAt: Number.POSITIVE_INFINITY }), now);
-  const steered = then(listened, (next) => leaveStaleView(next, now));
-  const settled = then(steered, (next) => dropStaleAttempt(next, now));
-  const minded = then(settled, (next) => mindIncarnation(next, now));
-  const decided = then(minded, (next) => considerProposing(next, now));
-  return beatIfDue(state, decided, now);
+/** Re-evaluates the membership from the current state. All timeouts and proposals originate here. */
+function review(state: MembershipState, now: number): MembershipStep {
+  const detected = detectFailures(updateState(state, { reviewedAt: now, reviewAt: Number.POSITIVE_INFINITY }), now);
+  const viewChecked = then(detected, (next) => leaveStaleView(next, now));
+  const attemptChecked = then(viewChecked, (next) => dropStaleAttempt(next, now));
+  const incarnationChecked = then(attemptChecked, (next) => checkIncarnation(next, now));
+  const decided = then(incarnationChecked, (next) => considerProposing(next, now));
+  return sendHeartbeatIfDue(state, decided, now);
 }
 
-/** The others went on in a newer view, without this node: it must not act in the old one. */
-function leaveStaleView(state: MembershipState, now: number): Result {
+/** Stops acting if a member of this view has moved on to a newer view without this node. */
+function leaveStaleView(state: MembershipState, now: number): MembershipStep {
   const view = state.view;
   if (!state.acting || !view) return { state, effects: [] };
   const newest = Math.max(view.id.epoch, state.promised);
@@ -303,33 +318,34 @@ function leaveStaleView(state: MembershipState, now: number): Result {
   );
 }
 
-function considerProposing(watched: MembershipState, now: number): Result {
-  const isPassive = watched.exclusions.withdrawal === "passive";
-  if (watched.attempt.kind !== "none" || isPassive || isOutdated(watched)) return { state: watched, effects: [] };
-  const state = countStrays(watchSteadiness(watched, now), strayMembers(watched, now), now);
-  if (state.leader !== state.settings.self) return waitForCoordinator(state, now);
-  const { wanted, state: next } = admitted(state, now);
-  const due = proposalDue(next, wanted, now);
+function considerProposing(initial: MembershipState, now: number): MembershipStep {
+  const isPassive = initial.exclusions.withdrawal === "passive";
+  if (initial.attempt.kind !== "none" || isPassive || isIncarnationStale(initial))
+    return { state: initial, effects: [] };
+  const state = countOutOfViewMembers(updateProbation(initial, now), outOfViewMembers(initial, now), now);
+  if (state.coordinator !== state.settings.self) return waitForCoordinator(state, now);
+  const { wanted: proposed, state: next } = selectMembers(state, now);
+  const due = proposalDue(next, proposed, now);
   if (due === undefined) return { state: next, effects: [] };
-  if (due > now) return { state: reviewBy(next, due), effects: [] };
-  return prepare(next, wanted, now);
+  if (due > now) return { state: scheduleReview(next, due), effects: [] };
+  return prepareProposal(next, proposed, now);
 }
 
-/** Who hears the coordinator and does not act in its view. */
-function strayMembers(state: MembershipState, now: number): readonly NodeName[] {
+/** The members that have not been acting in the coordinator's view for too long. */
+function outOfViewMembers(state: MembershipState, now: number): readonly NodeName[] {
   if (!state.acting) return [];
-  const limit = now - ASTRAY * state.settings.tokenMs;
+  const limit = now - OUT_OF_VIEW_TOKENS * state.settings.tokenMs;
   return memberNames(state.view).filter((node) => {
-    const since = state.peers[node]?.astraySince ?? Number.POSITIVE_INFINITY;
+    const since = state.peers[node]?.outOfViewSince ?? Number.POSITIVE_INFINITY;
     return Math.max(since, state.installedAt) <= limit;
   });
 }
 
 /**
- * Of the block, without those who do not answer, joiners from whom nothing comes just now, and those held back, unless
- * they are needed.
+ * Selects the members to propose from the candidate view. Omits nodes that missed a recent proposal, joining nodes that
+ * are overdue or not connected, and nodes on probation unless they are needed for a majority.
  */
-function admitted(
+function selectMembers(
   state: MembershipState,
   now: number,
 ): { readonly wanted: readonly Member[]; readonly state: MembershipState } {
@@ -337,123 +353,131 @@ function admitted(
   const members = memberNames(state.view);
   const unconnected = state.view ? state.exclusions.unconnected : [];
   const present = (node: NodeName) =>
-    members.includes(node) || (silenceOf(state, node, now) < overdueAfter(state) && !unconnected.includes(node));
-  const answering = state.block.filter(
-    ({ node }) => node === self || ((state.shunned[node] ?? NEVER) <= now && present(node)),
+    members.includes(node) || (silenceMs(state, node, now) < overdueAfter(state) && !unconnected.includes(node));
+  const responsive = state.candidate.filter(
+    ({ node }) => node === self || ((state.skippedUntil[node] ?? NEVER) <= now && present(node)),
   );
-  // those who became steady together join together
-  const soon = now + SETTLE * state.settings.tokenMs;
-  const steady = answering.filter(({ node }) => admissionTime(state, node) <= soon);
-  if (2 * steady.length <= state.roster.nodes.length) return { wanted: answering, state };
-  const next = Math.min(...answering.map(({ node }) => admissionTime(state, node)).filter((time) => time > soon));
-  return { wanted: steady, state: reviewBy(state, next) };
+  // Nodes whose probation ends at about the same time join together.
+  const soon = now + JOIN_BATCH_TOKENS * state.settings.tokenMs;
+  const stable = responsive.filter(({ node }) => admissionTime(state, node) <= soon);
+  if (2 * stable.length <= state.roster.nodes.length) return { wanted: responsive, state };
+  const next = Math.min(...responsive.map(({ node }) => admissionTime(state, node)).filter((time) => time > soon));
+  return { wanted: stable, state: scheduleReview(state, next) };
 }
 
-/** When to propose; undefined when the view is as it should be. Losses cannot wait; joiners are gathered. */
-function proposalDue(state: MembershipState, wanted: readonly Member[], now: number): number | undefined {
+/** When to propose, or undefined if the view needs no change. Failures are handled at once; joins are batched. */
+function proposalDue(state: MembershipState, proposed: readonly Member[], now: number): number | undefined {
   const { tokenMs, nodeIds } = state.settings;
-  const whole = wanted.length === Object.keys(nodeIds).length;
-  const pause = state.notBefore;
-  const gathered = state.blockSince + SETTLE * tokenMs;
-  const lonely = wanted.length === 1 && state.heard.length > 0;
-  if (lonely && state.view && memberNames(state.view).length > 1) {
-    return Math.max(pause, state.blockSince + ALONE * tokenMs, state.idleSince + ALONE * tokenMs);
+  const complete = proposed.length === Object.keys(nodeIds).length;
+  const notBefore = state.notBefore;
+  const batchEnd = state.candidateSince + JOIN_BATCH_TOKENS * tokenMs;
+  const isolated = proposed.length === 1 && state.reachable.length > 0;
+  if (isolated && state.view && memberNames(state.view).length > 1) {
+    return Math.max(
+      notBefore,
+      state.candidateSince + ISOLATION_TOKENS * tokenMs,
+      state.idleSince + ISOLATION_TOKENS * tokenMs,
+    );
   }
   if (!state.acting || !state.view) {
-    return Math.max(pause, whole ? Math.min(gathered, state.graceUntil) : state.graceUntil);
+    return Math.max(notBefore, complete ? Math.min(batchEnd, state.graceUntil) : state.graceUntil);
   }
-  const lost = state.view.members.filter((member) => !wanted.some((other) => sameMember(member, other)));
-  const silent = lost.filter((member) => !state.heard.some((other) => other.node === member.node));
-  if (silent.length > 0) return Math.max(pause, whenOthersAreCertain(state, wanted, silent, now));
-  // a member that is heard, but not by all: it may just not have said so yet; its word is worth waiting for
-  const deaf = lost.filter(({ node }) => !wanted.some((other) => other.node === node));
-  if (deaf.length > 0) return Math.max(pause, state.blockSince + DEAF * tokenMs);
-  // a daemon that was started again will be in the next view if that waits a moment
-  if (lost.length > 0 || wanted.length > state.view.members.length) return Math.max(pause, gathered);
-  const astray = earliestAstray(state, wanted);
-  return astray === undefined ? undefined : Math.max(pause, astray + ASTRAY * tokenMs);
+  const lost = state.view.members.filter((member) => !proposed.some((other) => sameMember(member, other)));
+  const silent = lost.filter((member) => !state.reachable.some((other) => other.node === member.node));
+  if (silent.length > 0) return Math.max(notBefore, suspectsResolvedAt(state, proposed, silent, now));
+  // A member that is only partly reachable may just not have reported its new peers yet.
+  const partlyReachable = lost.filter(({ node }) => !proposed.some((other) => other.node === node));
+  if (partlyReachable.length > 0) return Math.max(notBefore, state.candidateSince + PARTIAL_REACH_TOKENS * tokenMs);
+  // A short wait lets a restarted daemon be part of the next view.
+  if (lost.length > 0 || proposed.length > state.view.members.length) return Math.max(notBefore, batchEnd);
+  const outOfViewSince = earliestOutOfView(state, proposed);
+  return outOfViewSince === undefined ? undefined : Math.max(notBefore, outOfViewSince + OUT_OF_VIEW_TOKENS * tokenMs);
 }
 
 /**
- * Who dies together is not found silent together: heartbeats are not in step. A view with a member that has missed most
- * of a token would only have to be dropped; so that member is given what is left of its token, and no more than that.
+ * Nodes that fail together time out at slightly different moments, because their heartbeats are not aligned. A view
+ * that includes a suspect member would probably be replaced at once, so wait for the rest of that member's token, but
+ * no longer.
  */
-function whenOthersAreCertain(
+function suspectsResolvedAt(
   state: MembershipState,
-  wanted: readonly Member[],
+  proposed: readonly Member[],
   silent: readonly Member[],
   now: number,
 ): number {
   const { tokenMs } = state.settings;
-  const waiting = Math.max(...silent.map(({ node }) => silenceOf(state, node, now))) - tokenMs;
-  const doubtful = wanted
-    .map(({ node }) => (node === state.settings.self ? 0 : silenceOf(state, node, now)))
-    .filter((silence) => silence >= DOUBTFUL * tokenMs && silence < tokenMs);
-  const certain = Math.max(0, ...doubtful.map((silence) => tokenMs - silence));
-  return now + Math.min(certain, Math.max(0, (1 - DOUBTFUL) * tokenMs - waiting));
+  const waitedMs = Math.max(...silent.map(({ node }) => silenceMs(state, node, now))) - tokenMs;
+  const suspectSilences = proposed
+    .map(({ node }) => (node === state.settings.self ? 0 : silenceMs(state, node, now)))
+    .filter((silence) => silence >= SUSPECT_TOKENS * tokenMs && silence < tokenMs);
+  const remainingMs = Math.max(0, ...suspectSilences.map((silence) => tokenMs - silence));
+  return now + Math.min(remainingMs, Math.max(0, (1 - SUSPECT_TOKENS) * tokenMs - waitedMs));
 }
 
-function earliestAstray(state: MembershipState, members: readonly Member[]): number | undefined {
+function earliestOutOfView(state: MembershipState, members: readonly Member[]): number | undefined {
   let earliest = Number.POSITIVE_INFINITY;
   for (const { node } of members) {
-    const since = state.peers[node]?.astraySince ?? Number.POSITIVE_INFINITY;
+    const since = state.peers[node]?.outOfViewSince ?? Number.POSITIVE_INFINITY;
     if (since < Number.POSITIVE_INFINITY) earliest = Math.min(earliest, Math.max(since, state.installedAt));
   }
   return earliest === Number.POSITIVE_INFINITY ? undefined : earliest;
 }
 
-/** A node that hears a coordinator waits for it, but not for ever: without a view nobody would stop what runs here. */
-function waitForCoordinator(state: MembershipState, now: number): Result {
+/** Waits for the coordinator, with a timeout: without any view, this node could never stop its resources. */
+function waitForCoordinator(state: MembershipState, now: number): MembershipStep {
   if (state.acting) return { state, effects: [] };
-  const due = Math.max(state.idleSince, state.graceUntil, state.notBefore) + LIMBO * state.settings.tokenMs;
-  if (now < due) return { state: reviewBy(state, due), effects: [] };
-  return prepare(state, [{ node: state.settings.self, incarnation: state.settings.incarnation }], now);
+  const due =
+    Math.max(state.idleSince, state.graceUntil, state.notBefore) + COORDINATOR_TIMEOUT_TOKENS * state.settings.tokenMs;
+  if (now < due) return { state: scheduleReview(state, due), effects: [] };
+  return prepareProposal(state, [{ node: state.settings.self, incarnation: state.settings.incarnation }], now);
 }
 
 /**
- * Every fifth of a token to all, a little sooner where others do. A change of what this node has to say is said at once, but of many changes in a row not
- * each; those who hear this node badly, or are heard badly, get more.
+ * Sends a heartbeat to all peers five times per token, and early (with a rate limit) when its content changes. Peers
+ * with packet loss in either direction get extra heartbeats.
  */
-function beatIfDue(before: MembershipState, result: Result, now: number): Result {
+function sendHeartbeatIfDue(before: MembershipState, result: MembershipStep, now: number): MembershipStep {
   const { state, effects } = result;
-  if (effects.some((effect) => effect.kind === "beat")) return { state: beaten(state, now), effects };
-  const nextBeat = hasNews(before, state)
-    ? Math.min(state.nextBeat, state.beatAt + pauseBetween(state, NEWS))
-    : state.nextBeat;
+  if (effects.some((effect) => effect.kind === "send-heartbeat"))
+    return { state: markHeartbeatSent(state, now), effects };
+  const nextBeat = heartbeatChanged(before, state)
+    ? Math.min(state.nextHeartbeatAt, state.heartbeatSentAt + scaledInterval(state, HEARTBEAT_GAP_TOKENS_PER_NODE))
+    : state.nextHeartbeatAt;
   if (now >= nextBeat) {
-    const beat: MembershipEffect = { kind: "beat", to: otherNodes(state) };
-    return { state: beaten(state, now), effects: [beat, ...effects] };
+    const heartbeat: MembershipEffect = { kind: "send-heartbeat", to: otherNodes(state) };
+    return { state: markHeartbeatSent(state, now), effects: [heartbeat, ...effects] };
   }
-  if (state.urgent.length === 0 || now < state.nextUrgentBeat) return { state: changed(state, { nextBeat }), effects };
-  const beat: MembershipEffect = { kind: "beat", to: state.urgent };
+  if (state.urgent.length === 0 || now < state.nextUrgentHeartbeatAt)
+    return { state: updateState(state, { nextHeartbeatAt: nextBeat }), effects };
+  const heartbeat: MembershipEffect = { kind: "send-heartbeat", to: state.urgent };
   return {
-    state: changed(state, { nextBeat, nextUrgentBeat: now + urgentInterval(state) }),
-    effects: [beat, ...effects],
+    state: updateState(state, { nextHeartbeatAt: nextBeat, nextUrgentHeartbeatAt: now + urgentInterval(state) }),
+    effects: [heartbeat, ...effects],
   };
 }
 
-function hasNews(before: MembershipState, state: MembershipState): boolean {
+function heartbeatChanged(before: MembershipState, state: MembershipState): boolean {
   return (
     before.acting !== state.acting ||
-    before.fit !== state.fit ||
+    before.eligible !== state.eligible ||
     before.promised !== state.promised ||
-    before.heard !== state.heard
+    before.reachable !== state.reachable
   );
 }
 
-function beaten(state: MembershipState, now: number): MembershipState {
-  return changed(state, {
-    beatAt: now,
-    nextBeat: now + beatInterval(state),
-    nextUrgentBeat: now + urgentInterval(state),
+function markHeartbeatSent(state: MembershipState, now: number): MembershipState {
+  return updateState(state, {
+    heartbeatSentAt: now,
+    nextHeartbeatAt: now + heartbeatInterval(state),
+    nextUrgentHeartbeatAt: now + urgentInterval(state),
   });
 }
 
 function urgentInterval(state: MembershipState): number {
-  return state.settings.tokenMs / URGENT_BEATS;
+  return state.settings.tokenMs / URGENT_HEARTBEATS_PER_TOKEN;
 }
 
-/** In milliseconds; `share` of a token for each node of the cluster. */
-function pauseBetween(state: MembershipState, share: number): number {
-  return Math.min(1 / URGENT_BEATS, share * state.roster.nodes.length) * state.settings.tokenMs;
+/** An interval in milliseconds that grows with the cluster size, up to the urgent heartbeat interval. */
+function scaledInterval(state: MembershipState, tokensPerNode: number): number {
+  return Math.min(1 / URGENT_HEARTBEATS_PER_TOKEN, tokensPerNode * state.roster.nodes.length) * state.settings.tokenMs;
 }

@@ -12,5 +12,5 @@ export type MembershipMessage =
       readonly members: readonly Member[];
       readonly allSeen: boolean;
     }
-  /** The sender ends: it runs nothing, and nobody need wait for its silence. */
+  /** The sender has stopped its resources and is exiting. Peers drop it without waiting for a timeout. */
   | { readonly kind: "leave" };

@@ -1,59 +1,55 @@
 /**
- * Sets of nodes as bits, one for each place in a list of nodes: who hears whom is asked at every change of the network,
- * and a search by name would cost a large cluster more than all else. Plain arrays of 32-bit words.
+ * Bit sets of nodes, indexed by rank and stored as arrays of 32-bit words. Reachability is recomputed on every network
+ * change, and lookups by name would dominate the CPU time of a large cluster.
  */
 export type NodeSet = readonly number[];
 
-const WORD = 32;
+const WORD_BITS = 32;
 
 export function emptySet(size: number): number[] {
-  return new Array<number>(Math.ceil(size / WORD)).fill(0);
+  return new Array<number>(Math.ceil(size / WORD_BITS)).fill(0);
 }
 
-export function setOf(places: Iterable<number>, size: number): number[] {
+export function setOf(ranks: Iterable<number>, size: number): number[] {
   const set = emptySet(size);
-  for (const place of places) include(set, place);
+  for (const rank of ranks) include(set, rank);
   return set;
 }
 
-export function include(set: number[], place: number): void {
-  const word = Math.floor(place / WORD);
-  set[word] = (set[word] ?? 0) | (1 << (place % WORD));
+export function include(set: number[], rank: number): void {
+  const word = Math.floor(rank / WORD_BITS);
+  set[word] = (set[word] ?? 0) | (1 << (rank % WORD_BITS));
 }
 
-export function has(set: NodeSet, place: number): boolean {
-  return (((set[Math.floor(place / WORD)] ?? 0) >>> (place % WORD)) & 1) === 1;
+export function has(set: NodeSet, rank: number): boolean {
+  return (((set[Math.floor(rank / WORD_BITS)] ?? 0) >>> (rank % WORD_BITS)) & 1) === 1;
 }
 
-/** The same set with that place in it, or without it. */
-export function placed(set: NodeSet, place: number, present: boolean): NodeSet {
-  if (has(set, place) === present) return set;
-  const word = Math.floor(place / WORD);
-  return set.map((bits, index) => (index === word ? bits ^ (1 << (place % WORD)) : bits));
+/** Returns the set with `rank` added or removed. */
+export function withRank(set: NodeSet, rank: number, present: boolean): NodeSet {
+  if (has(set, rank) === present) return set;
+  const word = Math.floor(rank / WORD_BITS);
+  return set.map((bits, index) => (index === word ? bits ^ (1 << (rank % WORD_BITS)) : bits));
 }
 
 export function intersection(a: NodeSet, b: NodeSet): NodeSet {
   return a.map((bits, index) => bits & (b[index] ?? 0));
 }
 
-export function includesAll(outer: NodeSet, inner: NodeSet): boolean {
-  return inner.every((bits, index) => (bits & ~(outer[index] ?? 0)) === 0);
-}
-
 export function sizeOf(set: NodeSet): number {
   let size = 0;
-  for (const bits of set) size += onesIn(bits);
+  for (const bits of set) size += popCount(bits);
   return size;
 }
 
-/** How many of `set` are not in `other`. */
-export function countBeyond(set: NodeSet, other: NodeSet): number {
+/** The number of nodes in `set` that are not in `other`. */
+export function differenceSize(set: NodeSet, other: NodeSet): number {
   let size = 0;
-  for (let word = 0; word < set.length; word++) size += onesIn((set[word] as number) & ~(other[word] ?? 0));
+  for (let word = 0; word < set.length; word++) size += popCount((set[word] as number) & ~(other[word] ?? 0));
   return size;
 }
 
-/** Which comes first where two sets differ: negative when `a` has the lower place. */
+/** Orders sets by the lowest rank in which they differ: negative if `a` contains that rank. */
 export function compareSets(a: NodeSet, b: NodeSet): number {
   for (let word = 0; word < a.length; word++) {
     const difference = (a[word] as number) ^ (b[word] ?? 0);
@@ -64,7 +60,7 @@ export function compareSets(a: NodeSet, b: NodeSet): number {
   return 0;
 }
 
-function onesIn(word: number): number {
+function popCount(word: number): number {
   let bits = word - ((word >>> 1) & 0x55555555);
   bits = (bits & 0x33333333) + ((bits >>> 2) & 0x33333333);
   return (((bits + (bits >>> 4)) & 0x0f0f0f0f) * 0x01010101) >>> 24;

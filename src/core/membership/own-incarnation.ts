@@ -1,82 +1,87 @@
 /**
- * A node that its peers know by a later start than this one: its disk was lost or put back from a backup, and its clock
- * is wrong. They take what it says for an echo of its past, so it could never be in a view again.
+ * Recovers from a stale incarnation. If a node's disk was lost or restored from a backup and its clock is also wrong,
+ * it can start with a lower incarnation than its peers remember. They would discard its messages as old, and it could
+ * never rejoin.
  *
- * In: whom the heartbeats of peers name as silent.   Out: a greater incarnation on disk, and then the daemon ends, to be
- * started again above it.
- * Never: more than one such start for one loss. It waits for a token and takes the highest that living peers name, so
- * none can name a higher one; a heartbeat of long ago counts for nothing once its sender has been heard since.
- * Why only `silent`: a peer that hears a later incarnation of this node hears another daemon, which runs under this name
- * at the same time. Two that outbid each other would never end, so this one stays out and says so.
+ * In: the `unreachable` lists in peers' heartbeats. Out: a higher incarnation on disk, followed by a daemon restart.
+ * Never: more than one restart for one loss. The node waits for a token and takes the highest incarnation that any
+ * reachable peer reports. A replayed heartbeat is ignored once a newer one from its sender has arrived.
+ *
+ * Only `unreachable` lists trigger a restart. A higher incarnation in a `reachable` list means that a second daemon is
+ * running under this node's name. The two would outbid each other forever, so this one logs an error and stays out.
  */
 import { has } from "./node-set.js";
-import { changed, type MembershipState, type Result, reviewBy, trace } from "./state.js";
+import { type MembershipState, type MembershipStep, scheduleReview, trace, updateState } from "./state.js";
 import type { Member } from "./view.js";
 
-/** Tokens for which the predecessor of this daemon may still count as heard. */
-const FORGOTTEN = 2;
+/** How long peers may still list this daemon's predecessor as reachable. */
+const PREDECESSOR_TIMEOUT_TOKENS = 2;
 
-/** Peers know this node by a later start: there is nothing to propose until that is mended. */
-export function isOutdated(state: MembershipState): boolean {
-  return state.renewing || laterStart(state, (peer) => peer.silent) !== undefined;
+/** True if peers remember a higher incarnation of this node. The node must not propose views until it has restarted. */
+export function isIncarnationStale(state: MembershipState): boolean {
+  return state.persistingIncarnation || findHigherIncarnation(state, (peer) => peer.unreachable) !== undefined;
 }
 
-export function mindIncarnation(state: MembershipState, now: number): Result {
-  if (state.renewing) return { state, effects: [] };
-  const later = laterStart(state, (peer) => peer.silent);
-  if (later === undefined) return mindDouble(state, now);
+export function checkIncarnation(state: MembershipState, now: number): MembershipStep {
+  if (state.persistingIncarnation) return { state, effects: [] };
+  const higher = findHigherIncarnation(state, (peer) => peer.unreachable);
+  if (higher === undefined) return checkDuplicateDaemon(state, now);
   const due = Math.max(state.startedAt + state.settings.tokenMs, state.notBefore);
-  if (now < due) return { state: reviewBy(state, due), effects: [] };
+  if (now < due) return { state: scheduleReview(state, due), effects: [] };
   const { incarnation } = state.settings;
-  const text = `peers know this node by a later start (${later} > ${incarnation}): its disk or its clock is not what it was`;
+  const text = `peers know this node by a later start (${higher} > ${incarnation}): its disk or its clock is not what it was`;
   return {
-    state: changed(state, { renewing: true }),
+    state: updateState(state, { persistingIncarnation: true }),
     effects: [
-      trace("warn", "membership.incarnation-stale", { incarnation, known: later }, text),
-      { kind: "persist-incarnation", incarnation: later },
+      trace("warn", "membership.incarnation-stale", { incarnation, known: higher }, text),
+      { kind: "persist-incarnation", incarnation: higher },
     ],
   };
 }
 
-/** Without that on disk another start would change nothing. */
-export function incarnationPersisted(state: MembershipState, error: string | undefined, now: number): Result {
+/** Restarts once the incarnation is on disk. After a failed write a restart would not help, so the write is retried. */
+export function handleIncarnationPersisted(
+  state: MembershipState,
+  error: string | undefined,
+  now: number,
+): MembershipStep {
   if (error === undefined) {
-    const why = "starts anew, with an incarnation that its peers have not seen";
-    return { state: changed(state, { acting: false, left: true }), effects: [{ kind: "start-anew", why }] };
+    const reason = "starts anew, with an incarnation that its peers have not seen";
+    return { state: updateState(state, { acting: false, left: true }), effects: [{ kind: "restart", reason }] };
   }
-  const again = now + state.settings.tokenMs;
+  const retryAt = now + state.settings.tokenMs;
   const text = `cannot start anew: the incarnation cannot be written: ${error}`;
   return {
-    state: reviewBy(changed(state, { renewing: false, notBefore: again }), again),
+    state: scheduleReview(updateState(state, { persistingIncarnation: false, notBefore: retryAt }), retryAt),
     effects: [trace("error", "membership.incarnation-write-failed", { error }, text)],
   };
 }
 
-function mindDouble(state: MembershipState, now: number): Result {
-  const double = laterStart(state, (peer) => peer.heard);
-  const due = state.startedAt + FORGOTTEN * state.settings.tokenMs;
-  if (double === undefined || double === state.double) return { state, effects: [] };
-  if (now < due) return { state: reviewBy(state, due), effects: [] };
-  const text = `another daemon runs under the name of this node (incarnation ${double}): stop one of them`;
+function checkDuplicateDaemon(state: MembershipState, now: number): MembershipStep {
+  const duplicate = findHigherIncarnation(state, (peer) => peer.reachable);
+  const due = state.startedAt + PREDECESSOR_TIMEOUT_TOKENS * state.settings.tokenMs;
+  if (duplicate === undefined || duplicate === state.duplicateIncarnation) return { state, effects: [] };
+  if (now < due) return { state: scheduleReview(state, due), effects: [] };
+  const text = `another daemon runs under the name of this node (incarnation ${duplicate}): stop one of them`;
   return {
-    state: changed(state, { double }),
-    effects: [trace("error", "membership.duplicate-daemon", { incarnation: double }, text)],
+    state: updateState(state, { duplicateIncarnation: duplicate }),
+    effects: [trace("error", "membership.duplicate-daemon", { incarnation: duplicate }, text)],
   };
 }
 
-/** The highest incarnation above its own in which that list of a peer names this node. */
-function laterStart(
+/** The highest incarnation of this node, above its own, that any reachable peer reports in `list`. */
+function findHigherIncarnation(
   state: MembershipState,
   list: (peer: MembershipState["peers"][string]) => readonly Member[],
 ): number | undefined {
   const { self, incarnation } = state.settings;
   const rank = state.roster.ranks[self] ?? 0;
-  let later: number | undefined;
-  for (const { node } of state.heard) {
+  let higher: number | undefined;
+  for (const { node } of state.reachable) {
     const peer = state.peers[node];
-    if (!peer || has(peer.hears, rank)) continue;
+    if (!peer || has(peer.reachableRanks, rank)) continue;
     const named = list(peer).find((member) => member.node === self)?.incarnation;
-    if (named !== undefined && named > (later ?? incarnation)) later = named;
+    if (named !== undefined && named > (higher ?? incarnation)) higher = named;
   }
-  return later;
+  return higher;
 }

@@ -1,4 +1,4 @@
-/** What membership remembers, hears and asks for. Plain data, and the few words that its parts share. */
+/** The state, inputs and effects of the membership state machine, and shared helpers. Times are monotonic. */
 
 import { compareNames, type NodeName, sortedKeys } from "../model/names.js";
 import type { Step } from "../model/step.js";
@@ -16,36 +16,39 @@ export interface MembershipSettings {
   readonly nodeIds: Readonly<Record<NodeName, number>>;
 }
 
-/** The nodes of the cluster in the order of their ids: a node's place in it is its rank. */
+/** The nodes of the cluster, sorted by id. A node's index in this list is its rank. */
 export interface Roster {
   readonly nodes: readonly NodeName[];
   readonly ranks: Readonly<Record<NodeName, number>>;
-  /** All but this one, by name. */
+  /** All nodes except this one, sorted by name. */
   readonly others: readonly NodeName[];
 }
 
 /** A peer as its last heartbeat described it. */
 export interface Peer {
   readonly incarnation: number;
-  readonly heard: readonly Member[];
-  /** The same, of those incarnations that are known here, by rank. */
-  readonly hears: NodeSet;
+  readonly reachable: readonly Member[];
+  /** `reachable` as a bit set, limited to the incarnations that this node knows. */
+  readonly reachableRanks: NodeSet;
   readonly overdue: readonly Overdue[];
-  readonly silent: readonly Member[];
+  readonly unreachable: readonly Member[];
   readonly view?: ViewId;
   readonly acting: boolean;
-  readonly fit: boolean;
-  /** The highest that it has promised or proposed. */
+  readonly eligible: boolean;
+  /** The highest epoch that the peer has promised or proposed. */
   readonly epoch: number;
-  /** Since when it has not been seen acting in our view; decides when to propose anew. */
-  readonly astraySince: number;
-  /** That incarnation took leave, or was fenced: its heartbeats no longer count. */
+  /** Since when the peer has not been acting in our view; Infinity while it is. Triggers a new proposal. */
+  readonly outOfViewSince: number;
+  /** This incarnation left cleanly or was fenced, so its heartbeats are ignored. */
   readonly gone: boolean;
 }
 
-/** At most one agreement is under way at a node, as its coordinator or as a member. */
-/** `latest`: until then its `deadline` is put off for whoever is seen to be at it. */
-export type Attempt =
+/**
+ * The view change in progress. A node takes part in at most one, as coordinator (`preparing`, `collecting`) or as
+ * member (`promising`, `promised`). `deadline` is extended up to `maxDeadline` while a peer is still persisting the
+ * epoch.
+ */
+export type ViewChangeAttempt =
   | { readonly kind: "none" }
   | { readonly kind: "preparing"; readonly view: View }
   | {
@@ -54,21 +57,21 @@ export type Attempt =
       readonly promised: readonly NodeName[];
       readonly allSeen: boolean;
       readonly deadline: number;
-      readonly latest: number;
+      readonly maxDeadline: number;
     }
-  | { readonly kind: "promising"; readonly view: View; readonly deadline: number; readonly latest: number }
-  | { readonly kind: "promised"; readonly view: View; readonly deadline: number; readonly latest: number };
+  | { readonly kind: "promising"; readonly view: View; readonly deadline: number; readonly maxDeadline: number }
+  | { readonly kind: "promised"; readonly view: View; readonly deadline: number; readonly maxDeadline: number };
 
-export interface Declined {
-  /** That in which it stays. */
+interface DeclinedProposal {
+  /** The view that the peer chose to stay in. */
   readonly view: ViewId | undefined;
-  /** Members of the view that it was asked into. */
+  /** The size of the view that it declined. */
   readonly size: number;
 }
 
-/** Who is kept out of views although heartbeats arrive (node/progress.ts). */
+/** Nodes that are kept out of views although their heartbeats arrive (node/peers/progress.ts). */
 export interface Exclusions {
-  /** Peers that count as not heard. */
+  /** Peers to treat as unreachable. */
   readonly unreachable: readonly NodeName[];
   /** Peers whose daemon has never connected. A working view is not interrupted to admit them. */
   readonly unconnected: readonly NodeName[];
@@ -76,105 +79,105 @@ export interface Exclusions {
   readonly withdrawal: "none" | "alone" | "passive";
 }
 
-/** Every field is there from the first, as `undefined` if need be: states of one shape are read and copied fastest. */
+/** Every field is always present, if only as `undefined`, because V8 reads and copies objects of one shape fastest. */
 export interface MembershipState {
   readonly settings: MembershipSettings;
   readonly roster: Roster;
   readonly peers: Readonly<Record<NodeName, Peer>>;
-  /** When each node's last heartbeat came, by rank: all that changes with a heartbeat that brings no news. */
-  readonly heardAt: readonly number[];
-  /** The highest epoch promised or used here; on disk, or about to be. */
+  /** When each node's last heartbeat arrived, by rank. An unchanged heartbeat updates only this array. */
+  readonly lastHeartbeatAt: readonly number[];
+  /** The highest epoch that this node has promised or proposed. It is on disk or being written. */
   readonly promised: number;
-  /** The highest epoch seen anywhere: the next proposal goes above it. */
+  /** The highest epoch seen from any node. The next proposal uses a higher one. */
   readonly highestEpoch: number;
-  /** The last installed one. */
+  /** The last installed view. */
   readonly view: View | undefined;
   readonly acting: boolean;
-  /** The last epoch could be written. */
-  readonly fit: boolean;
+  /** False if the last attempt to persist an epoch failed. */
+  readonly eligible: boolean;
   readonly exclusions: Exclusions;
   readonly installedAt: number;
-  /** A view of all nodes was once installed by a member of ours. */
+  /** For wait_for_all: this node, or a node it has shared a view with, has seen all nodes in one view. */
   readonly allSeen: boolean;
-  readonly attempt: Attempt;
-  readonly heard: readonly Member[];
-  /** Known, and not heard. */
-  readonly silent: readonly Member[];
-  /** Until then nobody can be found overdue or silent. */
-  readonly watchAt: number;
-  /** Heard, but not well, or they do not hear this node well: they get more heartbeats until that is over. */
+  readonly attempt: ViewChangeAttempt;
+  readonly reachable: readonly Member[];
+  /** Peers that were seen before but are not reachable now. */
+  readonly unreachable: readonly Member[];
+  /** No peer can become overdue or unreachable before this time. */
+  readonly nextTimeoutAt: number;
+  /** Peers with packet loss in either direction. They get extra heartbeats. */
   readonly urgent: readonly NodeName[];
-  readonly beatAt: number;
-  readonly nextBeat: number;
-  readonly nextUrgentBeat: number;
-  /** The block as last computed, and since when it is that; and who is to propose a view of it. */
-  readonly block: readonly Member[];
-  readonly blockSince: number;
-  readonly leader: NodeName;
-  /** Something that it rests upon has changed since. */
-  readonly blockStale: boolean;
-  /** No view is proposed before: others may be starting too. */
+  readonly heartbeatSentAt: number;
+  readonly nextHeartbeatAt: number;
+  readonly nextUrgentHeartbeatAt: number;
+  /** The candidate view (candidate-view.ts), when it last changed, and the node that should propose it. */
+  readonly candidate: readonly Member[];
+  readonly candidateSince: number;
+  readonly coordinator: NodeName;
+  /** The candidate view must be recomputed. */
+  readonly candidateStale: boolean;
+  /** No view is proposed before this time, because other nodes may be starting too. */
   readonly graceUntil: number;
-  /** Not acting and nothing under way since then. */
+  /** Since when this node has had neither an active view nor a view change in progress. */
   readonly idleSince: number;
   readonly failures: number;
   readonly notBefore: number;
-  /** Peers that did not answer a proposal in time: left out until then. */
-  readonly shunned: Readonly<Record<NodeName, number>>;
-  /** Peers that would not leave their view for one of ours: they would say so again of any that is not larger. */
-  readonly declined: Readonly<Record<NodeName, Declined>>;
-  /** Of nodes that have fallen out of a view of ours. */
-  readonly falls: Readonly<Record<NodeName, Falls>>;
+  /** Peers that did not answer a proposal in time, and until when proposals omit them. */
+  readonly skippedUntil: Readonly<Record<NodeName, number>>;
+  /** Peers that declined to leave their view for ours. They would decline again unless the proposal is larger. */
+  readonly declined: Readonly<Record<NodeName, DeclinedProposal>>;
+  /** The flap history of nodes that dropped out of our views (flap-damping.ts). */
+  readonly flaps: Readonly<Record<NodeName, FlapRecord>>;
   readonly startedAt: number;
-  /** A later incarnation is being put on disk, for the next start. */
-  readonly renewing: boolean;
-  /** The incarnation of another daemon that runs under this name; already told. */
-  readonly double: number | undefined;
+  /** A higher incarnation is being written for the next start (own-incarnation.ts). */
+  readonly persistingIncarnation: boolean;
+  /** The incarnation of a second daemon with this node's name, kept so that the error is logged once. */
+  readonly duplicateIncarnation: number | undefined;
   readonly reviewedAt: number;
   readonly reviewAt: number;
   readonly left: boolean;
 }
 
 /**
- * The same state with some of it changed. V8 copies `{ ...state }` field by field as soon as states come out of many such
- * places, ten times slower than this list; and each heartbeat makes copies.
+ * Copies the state with changes. This runs for every heartbeat, and the explicit field list is ten times faster than `{
+ * ...state }`, which V8 stops optimizing once states are created in many places.
  */
-export function changed(state: MembershipState, changes: Partial<MembershipState>): MembershipState {
+export function updateState(state: MembershipState, changes: Partial<MembershipState>): MembershipState {
   const copy: MembershipState = {
     settings: state.settings,
     roster: state.roster,
     peers: state.peers,
-    heardAt: state.heardAt,
+    lastHeartbeatAt: state.lastHeartbeatAt,
     promised: state.promised,
     highestEpoch: state.highestEpoch,
     view: state.view,
     acting: state.acting,
-    fit: state.fit,
+    eligible: state.eligible,
     exclusions: state.exclusions,
     installedAt: state.installedAt,
     allSeen: state.allSeen,
     attempt: state.attempt,
-    heard: state.heard,
-    silent: state.silent,
-    watchAt: state.watchAt,
+    reachable: state.reachable,
+    unreachable: state.unreachable,
+    nextTimeoutAt: state.nextTimeoutAt,
     urgent: state.urgent,
-    beatAt: state.beatAt,
-    nextBeat: state.nextBeat,
-    nextUrgentBeat: state.nextUrgentBeat,
-    block: state.block,
-    blockSince: state.blockSince,
-    leader: state.leader,
-    blockStale: state.blockStale,
+    heartbeatSentAt: state.heartbeatSentAt,
+    nextHeartbeatAt: state.nextHeartbeatAt,
+    nextUrgentHeartbeatAt: state.nextUrgentHeartbeatAt,
+    candidate: state.candidate,
+    candidateSince: state.candidateSince,
+    coordinator: state.coordinator,
+    candidateStale: state.candidateStale,
     graceUntil: state.graceUntil,
     idleSince: state.idleSince,
     failures: state.failures,
     notBefore: state.notBefore,
-    shunned: state.shunned,
+    skippedUntil: state.skippedUntil,
     declined: state.declined,
-    falls: state.falls,
+    flaps: state.flaps,
     startedAt: state.startedAt,
-    renewing: state.renewing,
-    double: state.double,
+    persistingIncarnation: state.persistingIncarnation,
+    duplicateIncarnation: state.duplicateIncarnation,
     reviewedAt: state.reviewedAt,
     reviewAt: state.reviewAt,
     left: state.left,
@@ -192,59 +195,58 @@ export type MembershipInput =
       readonly message: MembershipMessage;
     }
   | { readonly kind: "epoch-persisted"; readonly epoch: number; readonly error?: string }
-  /** These are the nodes of the cluster from now on. */
+  /** The cluster's node list has changed. */
   | { readonly kind: "nodes"; readonly nodeIds: Readonly<Record<NodeName, number>> }
   | { readonly kind: "incarnation-persisted"; readonly error?: string }
   | { readonly kind: "exclusions"; readonly exclusions: Exclusions }
-  /** This node was not run for that long. */
+  /** This node's daemon did not run for `forMs`. */
   | { readonly kind: "stalled"; readonly forMs: number }
-  /** That daemon is known to have ended (it was fenced): do not wait for its silence. */
+  /** The member is known to be gone (it was fenced). Drop it without waiting for a timeout. */
   | { readonly kind: "evict"; readonly member: Member }
   /** wait_for_all no longer applies: the node has been in a quorate view, or an administrator cancelled the wait. */
   | { readonly kind: "all-seen" }
   | { readonly kind: "leave" };
 
 export type MembershipEffect =
-  | { readonly kind: "beat"; readonly to: readonly NodeName[] }
+  | { readonly kind: "send-heartbeat"; readonly to: readonly NodeName[] }
   | { readonly kind: "send"; readonly to: readonly NodeName[]; readonly message: MembershipMessage }
   | { readonly kind: "persist-epoch"; readonly epoch: number }
-  /** The next start shall have a greater one. */
+  /** Persist this incarnation, so that the next start uses a higher one. */
   | { readonly kind: "persist-incarnation"; readonly incarnation: number }
-  /** This daemon can be in no view: it must end, and be started again. */
-  | { readonly kind: "start-anew"; readonly why: string }
+  /** The daemon cannot join any view and must restart. */
+  | { readonly kind: "restart"; readonly reason: string }
   | { readonly kind: "installed"; readonly view: View }
-  /** From now on this node acts in no view, until one is installed. */
-  | { readonly kind: "stopped-acting"; readonly why: string }
+  /** This node must not act in any view until the next one is installed. */
+  | { readonly kind: "stopped-acting"; readonly reason: string }
   | { readonly kind: "trace"; readonly event: TraceEvent };
 
-export type Result = Step<MembershipState, MembershipEffect>;
+export type MembershipStep = Step<MembershipState, MembershipEffect>;
 
-export function rosterOf({ self, nodeIds }: MembershipSettings): Roster {
+export function buildRoster({ self, nodeIds }: MembershipSettings): Roster {
   const names = sortedKeys(nodeIds);
   const nodes = [...names].sort((a, b) => (nodeIds[a] ?? 0) - (nodeIds[b] ?? 0) || compareNames(a, b));
   const ranks = Object.fromEntries(nodes.map((node, rank) => [node, rank]));
   return { nodes, ranks, others: names.filter((node) => node !== self) };
 }
 
-/** A time before all others. */
+/** A timestamp earlier than any other. */
 export const NEVER = Number.NEGATIVE_INFINITY;
 
-/** Heartbeats per token. */
-export const BEATS = 5;
+export const HEARTBEATS_PER_TOKEN = 5;
 
 /** Milliseconds between two heartbeats. */
-export function beatInterval(state: MembershipState): number {
-  return state.settings.tokenMs / BEATS;
+export function heartbeatInterval(state: MembershipState): number {
+  return state.settings.tokenMs / HEARTBEATS_PER_TOKEN;
 }
 
-/** Milliseconds after which the next heartbeat of a peer is overdue: one was lost, or two are late. */
+/** Milliseconds of silence after which a peer is overdue: two heartbeat intervals. */
 export function overdueAfter(state: MembershipState): number {
-  return (2 / BEATS) * state.settings.tokenMs;
+  return (2 / HEARTBEATS_PER_TOKEN) * state.settings.tokenMs;
 }
 
-/** How long nothing was heard of that node. */
-export function silenceOf(state: MembershipState, node: NodeName, now: number): number {
-  return now - (state.heardAt[state.roster.ranks[node] ?? -1] ?? NEVER);
+/** Milliseconds since the node's last heartbeat arrived. */
+export function silenceMs(state: MembershipState, node: NodeName, now: number): number {
+  return now - (state.lastHeartbeatAt[state.roster.ranks[node] ?? -1] ?? NEVER);
 }
 
 export function sameMember(a: Member, b: Member): boolean {
@@ -255,7 +257,7 @@ export function sameMembers(a: readonly Member[], b: readonly Member[]): boolean
   return a === b || (a.length === b.length && a.every((member, index) => sameMember(member, b[index] as Member)));
 }
 
-export function memberList(members: readonly Member[]): string {
+export function formatMembers(members: readonly Member[]): string {
   return members.map((member) => member.node).join(" ");
 }
 
@@ -267,35 +269,37 @@ export function otherNodes(state: MembershipState): readonly NodeName[] {
   return state.roster.others;
 }
 
-export function reviewBy(state: MembershipState, at: number): MembershipState {
-  return at < state.reviewAt ? changed(state, { reviewAt: at }) : state;
+/** Ensures that the next review happens no later than `at`. */
+export function scheduleReview(state: MembershipState, at: number): MembershipState {
+  return at < state.reviewAt ? updateState(state, { reviewAt: at }) : state;
 }
 
 export function stopActing(
   state: MembershipState,
-  { name, fields, text: why }: Omit<TraceEvent, "level">,
+  { name, fields, text: reason }: Omit<TraceEvent, "level">,
   now: number,
-): Result {
-  const next = changed(state, { acting: false, idleSince: now, blockStale: true });
-  if (!state.acting) return { state: next, effects: [trace("debug", name, fields, why)] };
-  return { state: next, effects: [trace("info", name, fields, why), { kind: "stopped-acting", why }] };
+): MembershipStep {
+  const next = updateState(state, { acting: false, idleSince: now, candidateStale: true });
+  if (!state.acting) return { state: next, effects: [trace("debug", name, fields, reason)] };
+  return { state: next, effects: [trace("info", name, fields, reason), { kind: "stopped-acting", reason }] };
 }
 
 export function trace(level: TraceLevel, name: TraceName, fields: TraceFields, text: string): MembershipEffect {
   return { kind: "trace", event: { name, level, fields, text } };
 }
 
-export function then(result: Result, more: (state: MembershipState) => Result): Result {
+/** Runs `more` on the state of `result` and concatenates the effects. */
+export function then(result: MembershipStep, more: (state: MembershipState) => MembershipStep): MembershipStep {
   const next = more(result.state);
   if (result.effects.length === 0) return next;
   return { state: next.state, effects: [...result.effects, ...next.effects] };
 }
 
-/** How often a node fell out of the view, and what has been seen of it since. */
-export interface Falls {
+/** A node's flap count and probation state. */
+export interface FlapRecord {
   readonly count: number;
-  /** In the view again since then. */
-  readonly backSince: number;
-  /** Out of the view, but in the block since then. */
-  readonly steadySince: number;
+  /** When the node last flapped or rejoined the view. */
+  readonly rejoinedAt: number;
+  /** Since when the node has been continuously in the candidate view; Infinity while it is not. */
+  readonly stableSince: number;
 }

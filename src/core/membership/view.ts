@@ -1,12 +1,10 @@
-/**
- * A view: a numbered agreement on who is a member. Two nodes that installed the same view id agree on its members.
- */
+/** A view is an agreed, numbered list of members. Nodes that installed the same view id agree on its members. */
 import type { NodeName } from "../model/names.js";
 import type { ViewId } from "../model/view-id.js";
 
 export interface Member {
   readonly node: NodeName;
-  /** Grows with every start of that node's daemon: a restarted daemon is another member. */
+  /** Increases with every start of the node's daemon, so a restarted daemon is a different member. */
   readonly incarnation: number;
 }
 

@@ -1,6 +1,6 @@
 /** Builds this node's heartbeat from the state of several subsystems. */
 
-import { heartbeatOf } from "../membership/membership.js";
+import { buildHeartbeat } from "../membership/membership.js";
 import type { NodeName } from "../model/names.js";
 import { newestRevision } from "./context/queries.js";
 import type { NodeState } from "./context/state.js";
@@ -17,7 +17,7 @@ export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): vo
   const { state } = context;
   const { number, downLinks: deafOn } = countHeartbeat(context);
   const faults = state.progress.faults[context.self];
-  const heartbeat = heartbeatOf(state.membership, {
+  const heartbeat = buildHeartbeat(state.membership, {
     number,
     downLinks: deafOn,
     revision: newestRevision(state).version,

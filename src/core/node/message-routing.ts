@@ -219,7 +219,7 @@ function handleMessageToDc(context: StepContext, from: NodeName, message: Messag
     case "executed-fence":
       // one that comes too early is told again: the fencer repeats its orders as soon as the view is ready
       if (context.dc.phase !== "ready") return;
-      driveFencer(context, { kind: "agent-finished", ticket: message.correlationId, result: message.result });
+      driveFencer(context, { kind: "agent-finished", correlationId: message.correlationId, result: message.result });
       return;
     case "request":
       takeRequest(context, { from, id: message.id, author: message.author, request: message.request });

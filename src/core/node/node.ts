@@ -6,7 +6,7 @@
  * A node that was not run for longer than half a token learns that first of all, before it judges anybody's silence.
  */
 
-import { membershipDeadline, onlyHeard } from "../membership/membership.js";
+import { membershipDeadline, onlyTimestampsChanged } from "../membership/membership.js";
 import type { Now, Step } from "../model/step.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../protocol/host-io.js";
 import { layoutDeadline } from "./config/reconfiguration.js";
@@ -85,7 +85,7 @@ function isWithoutNews(context: StepContext, before: NodeState): boolean {
     now.mono < before.wakeAt &&
     !context.hasChanged &&
     context.entries.length === 0 &&
-    onlyHeard(before.membership, state.membership) &&
+    onlyTimestampsChanged(before.membership, state.membership) &&
     !(state.dc && hasEndings(state))
   );
 }

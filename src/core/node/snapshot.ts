@@ -32,7 +32,7 @@ export function clusterState(state: NodeState): ClusterState {
     ...rotationStatus(state),
     status: withoutExpiredLeases(state.status, state.progress.faults),
     activity: dc ? activityOf(state) : "",
-    links: state.links.shown,
+    links: state.links.statuses,
     stalls: stallReports(state),
     ...(faults.length > 0 ? { faults } : {}),
     machines: machineReports(state),
@@ -52,7 +52,7 @@ export function looksDifferent(a: NodeState, b: NodeState): boolean {
     a.status !== b.status ||
     a.revisions !== b.revisions ||
     a.membershipConfig !== b.membershipConfig ||
-    a.links.shown !== b.links.shown ||
+    a.links.statuses !== b.links.statuses ||
     a.stalls !== b.stalls ||
     a.progress.faults !== b.progress.faults ||
     a.progress.silent !== b.progress.silent ||

@@ -29,7 +29,7 @@ export function updateExclusions(context: StepContext): void {
 
 function applyMembershipEffect(context: StepContext, effect: MembershipEffect): void {
   switch (effect.kind) {
-    case "beat":
+    case "send-heartbeat":
       sendHeartbeat(context, effect.to);
       return;
     case "send":
@@ -41,8 +41,8 @@ function applyMembershipEffect(context: StepContext, effect: MembershipEffect): 
     case "persist-incarnation":
       context.persist({ kind: "incarnation", incarnation: effect.incarnation }, { kind: "incarnation" });
       return;
-    case "start-anew":
-      context.emit({ kind: "exit", code: "new-incarnation", reason: effect.why });
+    case "restart":
+      context.emit({ kind: "exit", code: "new-incarnation", reason: effect.reason });
       return;
     case "installed":
       enterView(context, effect.view);

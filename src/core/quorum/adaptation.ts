@@ -1,15 +1,16 @@
 /**
- * What a DC makes of the layout by itself, as nodes come and go: whose votes count, and who breaks a tie.
+ * Automatic changes that the DC makes to the membership configuration as nodes join and leave: the set of voters and
+ * the tie-breaker.
  *
- * In: the layout in force, the members of a quorate view, whether that view has stood for last_man_standing_window.
- * Out: the layout as it should stand, or nothing to be changed.
- * Never: a view that is quorate by the layout is not so by the adapted one. Who is gone stops counting only after the
- * window; who comes, or comes back, counts at once, so that it can outlive others.
- * Why these are names and not numbers: were only the expected votes lowered, nodes that come back could add up to a second
- * quorum with a part of those that stayed. And why they are in the layout: a decider that each half found in its own
- * memory could be another one in each.
- * Rules: votequorum(5), `last_man_standing`, `auto_tie_breaker_node` ("if the first node is present then it will be used,
- * if that node is not in either half then the second").
+ * In: the current configuration, the members of a quorate view, and whether last_man_standing_window has elapsed.
+ * Out: the adapted configuration, or undefined if nothing changes.
+ * Never: the adaptation makes a quorate view lose quorum. An absent node loses its vote only after the window. A node
+ * that joins gets its vote at once, so that it can help the cluster survive the next failure.
+ *
+ * Voters are stored by name. If only the expected votes were lowered, returning nodes could form a second quorum with
+ * some of the remaining ones. The tie-breaker is stored in the configuration because two partitions that relied on
+ * their own memory could each pick a different one.
+ * Rules: votequorum(5), `last_man_standing` and `auto_tie_breaker_node`.
  */
 
 import type { MembershipConfig, QuorumStanding } from "../cib/membership-config.js";
@@ -18,37 +19,43 @@ import { type Cause, cause, joinCauses } from "../model/trace.js";
 import { tieBreakerOf, votersOf } from "./quorum.js";
 
 export interface Adaptation {
-  readonly layout: MembershipConfig;
-  /** For the history. */
-  readonly why: Cause;
+  readonly config: MembershipConfig;
+  /** The reason to record in the configuration history. */
+  readonly cause: Cause;
 }
 
 export function adaptMembership(
-  layout: MembershipConfig,
+  config: MembershipConfig,
   members: readonly NodeName[],
-  stood: boolean,
+  windowElapsed: boolean,
 ): Adaptation | undefined {
-  const voters = wantedVoters(layout, members, stood);
-  const tieBreaker = wantedTieBreaker(layout, members);
-  const next = withStanding(layout, voters, tieBreaker);
-  const reasons = [...votersReason(layout, voters), ...tieBreakerReason(layout, next)];
-  return reasons.length > 0 ? { layout: next, why: joinCauses(reasons) } : undefined;
+  const voters = nextVoters(config, members, windowElapsed);
+  const tieBreaker = nextTieBreaker(config, members);
+  const next = withStanding(config, voters, tieBreaker);
+  const reasons = [...votersReason(config, voters), ...tieBreakerReason(config, next)];
+  return reasons.length > 0 ? { config: next, cause: joinCauses(reasons) } : undefined;
 }
 
-function wantedVoters(layout: MembershipConfig, members: readonly NodeName[], stood: boolean): readonly NodeName[] {
-  const present = members.filter((node) => Object.hasOwn(layout.nodes, node));
-  const shrinks = layout.quorum.lastManStanding && stood;
-  return sortedNames(new Set(shrinks ? present : [...votersOf(layout), ...present]));
+function nextVoters(
+  config: MembershipConfig,
+  members: readonly NodeName[],
+  windowElapsed: boolean,
+): readonly NodeName[] {
+  const present = members.filter((node) => Object.hasOwn(config.nodes, node));
+  const shrinks = config.quorum.lastManStanding && windowElapsed;
+  return sortedNames(new Set(shrinks ? present : [...votersOf(config), ...present]));
 }
 
-function votersReason(layout: MembershipConfig, after: readonly NodeName[]): readonly Cause[] {
-  const before = votersOf(layout);
-  const gone = before.filter((node) => !after.includes(node));
-  const come = after.filter((node) => !before.includes(node));
-  const rule = layout.quorum.lastManStanding ? "last_man_standing: " : "";
+function votersReason(config: MembershipConfig, after: readonly NodeName[]): readonly Cause[] {
+  const before = votersOf(config);
+  const removed = before.filter((node) => !after.includes(node));
+  const added = after.filter((node) => !before.includes(node));
+  const rule = config.quorum.lastManStanding ? "last_man_standing: " : "";
   return [
-    ...(gone.length > 0 ? [cause("voters-removed", [gone], `${rule}${gone.join(" ")} no longer ${count(gone)}`)] : []),
-    ...(come.length > 0 ? [cause("voters-added", [come], `${rule}${come.join(" ")} ${count(come)} now`)] : []),
+    ...(removed.length > 0
+      ? [cause("voters-removed", [removed], `${rule}${removed.join(" ")} no longer ${count(removed)}`)]
+      : []),
+    ...(added.length > 0 ? [cause("voters-added", [added], `${rule}${added.join(" ")} ${count(added)} now`)] : []),
   ];
 }
 
@@ -56,32 +63,32 @@ function count(nodes: readonly NodeName[]): string {
   return nodes.length === 1 ? "counts" : "count";
 }
 
-/** The first of the list that is here; while none is, it stays as it was. */
-function wantedTieBreaker(layout: MembershipConfig, members: readonly NodeName[]): NodeName | undefined {
-  const rule = layout.quorum.autoTieBreaker;
+/** The first node of `auto_tie_breaker_node` that is a member. If none is, the tie-breaker does not change. */
+function nextTieBreaker(config: MembershipConfig, members: readonly NodeName[]): NodeName | undefined {
+  const rule = config.quorum.autoTieBreaker;
   if (rule?.kind !== "nodes") return undefined;
-  return rule.nodes.find((node) => members.includes(node)) ?? tieBreakerOf(layout);
+  return rule.nodes.find((node) => members.includes(node)) ?? tieBreakerOf(config);
 }
 
 function tieBreakerReason(before: MembershipConfig, after: MembershipConfig): readonly Cause[] {
   if (after.quorum.autoTieBreaker?.kind !== "nodes") return [];
-  const now = tieBreakerOf(after);
-  return now !== undefined && now !== tieBreakerOf(before)
-    ? [cause("tie-breaker", [now], `auto_tie_breaker: ${now} decides now`)]
+  const tieBreaker = tieBreakerOf(after);
+  return tieBreaker !== undefined && tieBreaker !== tieBreakerOf(before)
+    ? [cause("tie-breaker", [tieBreaker], `auto_tie_breaker: ${tieBreaker} decides now`)]
     : [];
 }
 
-/** Without what is as it would be anyway. */
+/** Sets `standing`, omitting values that equal the defaults. */
 function withStanding(
-  { standing: _before, ...layout }: MembershipConfig,
+  { standing: _before, ...config }: MembershipConfig,
   voters: readonly NodeName[],
   tieBreaker: NodeName | undefined,
 ): MembershipConfig {
-  const rule = layout.quorum.autoTieBreaker;
+  const rule = config.quorum.autoTieBreaker;
   const first = rule?.kind === "nodes" ? rule.nodes[0] : undefined;
   const standing: QuorumStanding = {
-    ...(voters.length < Object.keys(layout.nodes).length ? { voters } : {}),
+    ...(voters.length < Object.keys(config.nodes).length ? { voters } : {}),
     ...(tieBreaker !== undefined && tieBreaker !== first ? { tieBreaker } : {}),
   };
-  return Object.keys(standing).length > 0 ? { ...layout, standing } : layout;
+  return Object.keys(standing).length > 0 ? { ...config, standing } : config;
 }

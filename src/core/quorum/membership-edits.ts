@@ -1,9 +1,9 @@
 /**
- * Changes of the layout that an administrator asks for: a layout and edits in, the new layout out, or why not.
+ * Applies an administrator's edits to the membership configuration.
  *
- * What options mean is decided by cib/quorum-options.ts, which layouts are possible by membership-validation.ts. Here an edit takes along what
- * goes with it: two_node is for two nodes, so it ends when a third one is added (votequorum(5)); a node that is added counts
- * from when it joins; one that is removed is no tie-breaker any longer.
+ * cib/options/quorum-options.ts parses the options, and membership-validation.ts checks the result. This module applies
+ * the side effects of an edit: adding a third node turns two_node off (votequorum(5)), a new node votes only once it
+ * has joined, and a removed node stops being a tie-breaker.
  */
 
 import type { Values } from "../cib/configuration.js";
@@ -18,38 +18,38 @@ import { votersOf } from "./quorum.js";
 export type MembershipEditResult =
   | {
       readonly kind: "edited";
-      readonly layout: MembershipConfig;
-      /** What else an administrator should know of it, in sentences. */
+      readonly config: MembershipConfig;
+      /** Side effects to report to the administrator. */
       readonly notes: readonly string[];
     }
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
 export function applyMembershipEdits(before: MembershipConfig, edits: readonly MembershipEdit[]): MembershipEditResult {
-  let layout = before;
+  let config = before;
   const notes: string[] = [];
   for (const edit of edits) {
-    const edited = applyEdit(layout, edit);
+    const edited = applyEdit(config, edit);
     if (edited.kind === "refused") return edited;
-    layout = edited.layout;
+    config = edited.config;
     notes.push(...edited.notes);
   }
-  const complaints = validateMembership(layout).map((complaint) => complaint.message);
-  if (complaints.length > 0) return refused("invalid", complaints.join("; "));
-  return { kind: "edited", layout, notes };
+  const problems = validateMembership(config).map((problem) => problem.message);
+  if (problems.length > 0) return editRefused("invalid", problems.join("; "));
+  return { kind: "edited", config, notes };
 }
 
-function applyEdit(layout: MembershipConfig, edit: MembershipEdit): MembershipEditResult {
+function applyEdit(config: MembershipConfig, edit: MembershipEdit): MembershipEditResult {
   switch (edit.kind) {
     case "add-node":
-      return addNode(layout, edit);
+      return addNode(config, edit);
     case "remove-node":
-      return removeNode(layout, edit.node);
+      return removeNode(config, edit.node);
     case "node-addresses":
-      return changeNode(layout, edit.node, { addresses: edit.addresses });
+      return changeNode(config, edit.node, { addresses: edit.addresses });
     case "node-votes":
-      return changeNode(layout, edit.node, { votes: edit.votes });
+      return changeNode(config, edit.node, { votes: edit.votes });
     case "quorum":
-      return changeOptions(layout, edit);
+      return changeOptions(config, edit);
     default:
       return assertNever(edit);
   }
@@ -57,40 +57,44 @@ function applyEdit(layout: MembershipConfig, edit: MembershipEdit): MembershipEd
 
 // --- nodes ----------------------------------------------------------------------------------------------------------
 
-function addNode(layout: MembershipConfig, edit: Extract<MembershipEdit, { kind: "add-node" }>): MembershipEditResult {
-  const { node, addresses, votes = 1, id = nextId(layout) } = edit;
-  if (Object.hasOwn(layout.nodes, node)) return refused("already-exists", `${node} is a node of this cluster already`);
-  const nodes = { ...layout.nodes, [node]: { id, addresses, votes } };
-  const ends = layout.quorum.twoNode && Object.keys(nodes).length > 2;
-  const waits = layout.quorum.waitForAll ? " (wait_for_all stays on)" : "";
-  const standing = { ...layout.standing, voters: votersOf(layout) };
-  const next = withVotes({ ...layout, nodes, standing }, ends ? { ...layout.quorum, twoNode: false } : layout.quorum);
-  return edited(next, ends ? [`two_node is off now, which is for two nodes only${waits}`] : []);
+function addNode(config: MembershipConfig, edit: Extract<MembershipEdit, { kind: "add-node" }>): MembershipEditResult {
+  const { node, addresses, votes = 1, id = nextId(config) } = edit;
+  if (Object.hasOwn(config.nodes, node))
+    return editRefused("already-exists", `${node} is a node of this cluster already`);
+  const nodes = { ...config.nodes, [node]: { id, addresses, votes } };
+  const turnsOff = config.quorum.twoNode && Object.keys(nodes).length > 2;
+  const keepsWaitForAll = config.quorum.waitForAll ? " (wait_for_all stays on)" : "";
+  const standing = { ...config.standing, voters: votersOf(config) };
+  const next = withVotes(
+    { ...config, nodes, standing },
+    turnsOff ? { ...config.quorum, twoNode: false } : config.quorum,
+  );
+  return editSucceeded(next, turnsOff ? [`two_node is off now, which is for two nodes only${keepsWaitForAll}`] : []);
 }
 
-/** Never one that was used and given up lower down: logs of the past speak of ids. */
+/** One more than the highest id. Gaps are not reused, because old logs refer to nodes by id. */
 function nextId({ nodes }: MembershipConfig): number {
   return Math.max(0, ...Object.values(nodes).map((node) => node.id)) + 1;
 }
 
-function removeNode(layout: MembershipConfig, node: NodeName): MembershipEditResult {
-  if (!Object.hasOwn(layout.nodes, node)) return unknown(node);
-  const { [node]: gone, ...nodes } = layout.nodes;
-  const breaker = withoutTieBreaker(layout.quorum, node);
-  const ends = breaker.quorum.twoNode && Object.keys(nodes).length < 2;
-  const quorum = ends ? { ...breaker.quorum, twoNode: false } : breaker.quorum;
-  const { standing, ...rest } = layout;
+function removeNode(config: MembershipConfig, node: NodeName): MembershipEditResult {
+  if (!Object.hasOwn(config.nodes, node)) return unknownNode(node);
+  const { [node]: removed, ...nodes } = config.nodes;
+  const breaker = withoutTieBreaker(config.quorum, node);
+  const turnsOff = breaker.quorum.twoNode && Object.keys(nodes).length < 2;
+  const quorum = turnsOff ? { ...breaker.quorum, twoNode: false } : breaker.quorum;
+  const { standing, ...rest } = config;
   const voters = standing?.voters?.filter((voter) => voter !== node);
   const tieBreaker = standing?.tieBreaker === node ? undefined : standing?.tieBreaker;
   const allCount = voters?.length === Object.keys(nodes).length;
   const kept = { ...(voters && !allCount ? { voters } : {}), ...(tieBreaker === undefined ? {} : { tieBreaker }) };
   const next = { ...rest, nodes, ...(Object.keys(kept).length > 0 ? { standing: kept } : {}) };
-  const notes = [...breaker.notes, ...(ends ? ["two_node is off now, which is for two nodes only"] : [])];
-  return edited(withVotes(next, fewerExpected(quorum, gone?.votes ?? 0)), notes);
+  const notes = [...breaker.notes, ...(turnsOff ? ["two_node is off now, which is for two nodes only"] : [])];
+  return editSucceeded(withVotes(next, reduceExpectedVotes(quorum, removed?.votes ?? 0)), notes);
 }
 
-/** expected_votes above the sum of the nodes' votes would else keep expecting the votes of who was removed. */
-function fewerExpected(quorum: QuorumOptions, votes: number): QuorumOptions {
+/** Subtracts a removed node's votes from an explicit expected_votes. */
+function reduceExpectedVotes(quorum: QuorumOptions, votes: number): QuorumOptions {
   return quorum.expectedVotes === undefined
     ? quorum
     : { ...quorum, expectedVotes: Math.max(1, quorum.expectedVotes - votes) };
@@ -119,63 +123,64 @@ function ruleWithout(rule: TieBreaker, node: NodeName): TieBreaker {
   return nodes.length > 0 ? { kind: "nodes", nodes } : { kind: "lowest" };
 }
 
-function changeNode(layout: MembershipConfig, node: NodeName, changes: Partial<MembershipNode>): MembershipEditResult {
-  const known = Object.hasOwn(layout.nodes, node) ? layout.nodes[node] : undefined;
-  if (!known) return unknown(node);
-  const next = { ...layout, nodes: { ...layout.nodes, [node]: { ...known, ...changes } } };
-  return edited(changes.votes === undefined ? next : withVotes(next, layout.quorum));
+function changeNode(config: MembershipConfig, node: NodeName, changes: Partial<MembershipNode>): MembershipEditResult {
+  const known = Object.hasOwn(config.nodes, node) ? config.nodes[node] : undefined;
+  if (!known) return unknownNode(node);
+  const next = { ...config, nodes: { ...config.nodes, [node]: { ...known, ...changes } } };
+  return editSucceeded(changes.votes === undefined ? next : withVotes(next, config.quorum));
 }
 
 /**
- * After a change of the votes: expected_votes that are less than the nodes have are the nodes' (as if not set). What was
- * set above stays, it is somebody's wish.
+ * Sets the quorum options after the votes changed. Unsets expected_votes unless it exceeds the sum of the nodes' votes,
+ * which must have been deliberate.
  */
-function withVotes(layout: MembershipConfig, quorum: QuorumOptions): MembershipConfig {
-  const sum = sortedKeys(layout.nodes).reduce((total, node) => total + (layout.nodes[node]?.votes ?? 0), 0);
+function withVotes(config: MembershipConfig, quorum: QuorumOptions): MembershipConfig {
+  const sum = sortedKeys(config.nodes).reduce((total, node) => total + (config.nodes[node]?.votes ?? 0), 0);
   const { expectedVotes, ...rest } = quorum;
-  return { ...layout, quorum: expectedVotes !== undefined && expectedVotes <= sum ? rest : quorum };
+  return { ...config, quorum: expectedVotes !== undefined && expectedVotes <= sum ? rest : quorum };
 }
 
 // --- options --------------------------------------------------------------------------------------------------------
 
 function changeOptions(
-  layout: MembershipConfig,
+  config: MembershipConfig,
   edit: Extract<MembershipEdit, { kind: "quorum" }>,
 ): MembershipEditResult {
-  const values = editedQuorumValues(layout, edit.set, edit.remove);
-  const { options, problems: complaints } = readQuorumOptions(values, layout.nodes);
-  if (complaints.length > 0) return refused("invalid", complaints.map(inWords).join("; "));
-  const waits = layout.quorum.twoNode && !options.twoNode && options.waitForAll && edit.set.wait_for_all === undefined;
-  const ends = layout.quorum.lastManStanding && !options.lastManStanding;
-  const next = { ...(ends ? allVoting(layout) : layout), quorum: options };
-  return edited(next, waits ? ["wait_for_all stays on"] : []);
+  const values = editedQuorumValues(config, edit.set, edit.remove);
+  const { options, problems: complaints } = readQuorumOptions(values, config.nodes);
+  if (complaints.length > 0) return editRefused("invalid", complaints.map(formatProblem).join("; "));
+  const keepsWaitForAll =
+    config.quorum.twoNode && !options.twoNode && options.waitForAll && edit.set.wait_for_all === undefined;
+  const turnsOff = config.quorum.lastManStanding && !options.lastManStanding;
+  const next = { ...(turnsOff ? restoreAllVoters(config) : config), quorum: options };
+  return editSucceeded(next, keepsWaitForAll ? ["wait_for_all stays on"] : []);
 }
 
-/** Who was left out by last_man_standing counts again. */
-function allVoting({ standing, ...layout }: MembershipConfig): MembershipConfig {
-  return standing?.tieBreaker === undefined ? layout : { ...layout, standing: { tieBreaker: standing.tieBreaker } };
+/** Restores the votes that last_man_standing removed. */
+function restoreAllVoters({ standing, ...config }: MembershipConfig): MembershipConfig {
+  return standing?.tieBreaker === undefined ? config : { ...config, standing: { tieBreaker: standing.tieBreaker } };
 }
 
-function inWords({ message, hint }: { readonly message: string; readonly hint?: string }): string {
+function formatProblem({ message, hint }: { readonly message: string; readonly hint?: string }): string {
   return hint === undefined ? message : `${message} (did you mean "${hint}"?)`;
 }
 
-// --- answers --------------------------------------------------------------------------------------------------------
+// --- results --------------------------------------------------------------------------------------------------------
 
-function edited(layout: MembershipConfig, notes: readonly string[] = []): MembershipEditResult {
-  return { kind: "edited", layout, notes };
+function editSucceeded(config: MembershipConfig, notes: readonly string[] = []): MembershipEditResult {
+  return { kind: "edited", config, notes };
 }
 
-function unknown(node: NodeName): MembershipEditResult {
-  return refused("no-such-object", `Node "${node}" is not a cluster node`);
+function unknownNode(node: NodeName): MembershipEditResult {
+  return editRefused("no-such-object", `Node "${node}" is not a cluster node`);
 }
 
-function refused(code: RefusalCode, message: string): MembershipEditResult {
+function editRefused(code: RefusalCode, message: string): MembershipEditResult {
   return { kind: "refused", code, message };
 }
 
 export type MembershipEdit =
-  /** By default the next free id, and one vote. */
+  /** Defaults: the next free id and one vote. */
   | {
       readonly kind: "add-node";
       readonly node: NodeName;
@@ -186,5 +191,5 @@ export type MembershipEdit =
   | { readonly kind: "remove-node"; readonly node: NodeName }
   | { readonly kind: "node-addresses"; readonly node: NodeName; readonly addresses: readonly string[] }
   | { readonly kind: "node-votes"; readonly node: NodeName; readonly votes: number }
-  /** Options by their names in core/cib/options/quorum-options.ts; those in `remove` go back to their defaults. */
+  /** Sets options by name (cib/options/quorum-options.ts). The options in `remove` return to their defaults. */
   | { readonly kind: "quorum"; readonly set: Values; readonly remove: readonly string[] };

@@ -1,36 +1,38 @@
 /**
- * Quorum: may this view act on resources?
+ * Decides whether a view is quorate and may therefore manage resources.
  *
- * In: the members of a view, the layout by which votes are counted, what is remembered.   Out: yes or no, and the count.
- * Never: two disjoint views quorate at once by one layout, or by two that follow each other (two_node gives this up and
- * relies on fencing). By one layout, because any two sets of members that it calls quorate have a member in common: each
- * has more than half of the votes, or one has just half and with it the one node that breaks ties. By two, because while
- * the layout changes a view needs the quorum of both (node/layout-changes.ts).
- * So nothing that decides a tie or lowers what is expected may rest on a member's memory: it is part of the layout.
- * Rules: votequorum(5), by the names of its options; the votes of a witness as in corosync-qdevice(8).
+ * In: the view's members, the membership configuration, witness votes. Out: the result and the vote count.
+ * Never: two disjoint views are quorate at once, under one configuration or two consecutive ones. (two_node gives up
+ * this guarantee and relies on fencing.)
+ *
+ * Under one configuration, any two quorate sets share a member: each has more than half of the votes, or exactly half
+ * including the tie-breaker. While the configuration changes, a view needs quorum under both the old and the new one
+ * (node/config/reconfiguration.ts). For this reason, anything that breaks ties or lowers the expected votes must be
+ * part of the configuration, never of a member's local state.
+ * Rules: votequorum(5) for the options, corosync-qdevice(8) for witness votes.
  */
 
 import { type MembershipConfig, nodesById, type TieBreaker } from "../cib/membership-config.js";
 import { type NodeName, sortedKeys, sortedNames } from "../model/names.js";
 import { type Cause, cause, causeCode } from "../model/trace.js";
 
-export interface QuorumFacts {
+export interface QuorumInput {
   readonly members: readonly NodeName[];
-  readonly layout: MembershipConfig;
-  /** The layout is changing from this one: both must be satisfied. */
-  readonly layoutBefore?: MembershipConfig | undefined;
-  /** All nodes were once seen together by one of the members. */
+  readonly config: MembershipConfig;
+  /** Set during a joint reconfiguration, when the view needs quorum under both configurations. */
+  readonly previousConfig?: MembershipConfig | undefined;
+  /** For wait_for_all: some member has seen all nodes in one view. */
   readonly allSeen: boolean;
-  /** Lent to this view by the witness; 0 while it holds none. */
+  /** The votes that the witness has granted to this view, or 0. */
   readonly witnessVotes: number;
 }
 
-export interface QuorumVerdict {
+export interface QuorumResult {
   readonly quorate: boolean;
-  /** Of the members, and of the witness. */
+  /** The votes of the members plus those of the witness. */
   readonly votes: number;
   readonly expected: number;
-  /** With so many votes a view is quorate, whoever is in it. */
+  /** The number of votes that makes any view quorate, without a tie-breaker. */
   readonly need: number;
   /** As in `2 of 3 votes` or `1 of 2 votes (two_node)`. */
   readonly note: string;
@@ -38,43 +40,43 @@ export interface QuorumVerdict {
   readonly codes: readonly string[];
 }
 
-export function judgeQuorum(facts: QuorumFacts): QuorumVerdict {
-  const { layout, layoutBefore } = facts;
-  const now = judgeBy(layout, facts);
-  const before = layoutBefore ? judgeBy(layoutBefore, facts) : undefined;
-  if (!before || !now.quorate || before.quorate) return now;
-  const codes = [...before.codes, causeCode("joint", ...now.codes)];
-  return { ...before, codes, note: `${before.note} before the present change of the layout, ${now.note} with it` };
+export function evaluateQuorum(input: QuorumInput): QuorumResult {
+  const { config, previousConfig } = input;
+  const current = evaluateConfig(config, input);
+  const before = previousConfig ? evaluateConfig(previousConfig, input) : undefined;
+  if (!before || !current.quorate || before.quorate) return current;
+  const codes = [...before.codes, causeCode("joint", ...current.codes)];
+  return { ...before, codes, note: `${before.note} before the present change of the layout, ${current.note} with it` };
 }
 
-/** By one of the two. */
-function judgeBy(layout: MembershipConfig, facts: QuorumFacts): QuorumVerdict {
-  const { members, allSeen } = facts;
-  const { quorum } = layout;
-  const lent = Math.min(facts.witnessVotes, mostWitnessVotes(layout));
-  const votes = votesOf(members, layout) + lent;
-  const expected = expectedVotes(layout) + mostWitnessVotes(layout);
+/** Evaluates quorum under a single configuration. */
+function evaluateConfig(config: MembershipConfig, input: QuorumInput): QuorumResult {
+  const { members, allSeen } = input;
+  const { quorum } = config;
+  const witnessVotes = Math.min(input.witnessVotes, maxWitnessVotes(config));
+  const votes = sumVotes(members, config) + witnessVotes;
+  const expected = expectedVotes(config) + maxWitnessVotes(config);
   const need = quorum.twoNode ? 1 : majority(expected);
-  const codes = [`${votes}/${expected}`, ...(lent > 0 ? [causeCode("witness", lent)] : [])];
+  const codes = [`${votes}/${expected}`, ...(witnessVotes > 0 ? [causeCode("witness", witnessVotes)] : [])];
   const count = (...rules: readonly string[]) => ({ votes, expected, need, codes: [...codes, ...rules] });
-  const text = `${votes} of ${expected} votes${lent > 0 ? ` (${lent} of the witness)` : ""}`;
+  const text = `${votes} of ${expected} votes${witnessVotes > 0 ? ` (${witnessVotes} of the witness)` : ""}`;
   if (quorum.waitForAll && !allSeen)
     return { quorate: false, ...count("wait_for_all"), note: `${text}, waiting for all nodes` };
   if (quorum.twoNode) return { quorate: votes >= need, ...count("two_node"), note: `${text} (two_node)` };
   if (votes >= need) {
-    const voters = votersNote(layout);
+    const voters = votersNote(config);
     return voters
       ? { quorate: true, ...count(voters.code), note: text + voters.text }
       : { quorate: true, ...count(), note: text };
   }
-  const decider = tieBreakerOf(layout);
-  if (decider === undefined || 2 * votes !== expected) return { quorate: false, ...count(), note: text };
-  if (members.includes(decider))
+  const tieBreaker = tieBreakerOf(config);
+  if (tieBreaker === undefined || 2 * votes !== expected) return { quorate: false, ...count(), note: text };
+  if (members.includes(tieBreaker))
     return { quorate: true, ...count("auto_tie_breaker"), note: `${text} (auto_tie_breaker)` };
   return {
     quorate: false,
-    ...count(causeCode("tie-breaker-absent", decider)),
-    note: `${text}, ${decider} would break the tie`,
+    ...count(causeCode("tie-breaker-absent", tieBreaker)),
+    note: `${text}, ${tieBreaker} would break the tie`,
   };
 }
 
@@ -85,31 +87,31 @@ function votersNote({ nodes, quorum, standing }: MembershipConfig): Cause | unde
   return cause("not-joined", [missing], ` (not counted before it joins: ${missing.join(" ")})`);
 }
 
-/** What the quorum is counted from, without a witness; never less than there are votes that count. */
-export function expectedVotes(layout: MembershipConfig): number {
-  const { standing, quorum } = layout;
-  const votes = votesOf(votersOf(layout), layout);
+/** The expected votes, excluding the witness. Never less than the sum of the voters' votes. */
+export function expectedVotes(config: MembershipConfig): number {
+  const { standing, quorum } = config;
+  const votes = sumVotes(votersOf(config), config);
   return standing?.voters && quorum.lastManStanding ? votes : Math.max(quorum.expectedVotes ?? 0, votes);
 }
 
-/** Whether the same sets of members are quorate by both: then one may follow the other in one step. */
-export function judgeAlike(a: MembershipConfig, b: MembershipConfig): boolean {
-  return JSON.stringify(groundsOf(a)) === JSON.stringify(groundsOf(b));
+/** True if both configurations make the same sets of nodes quorate, so that no joint reconfiguration is needed. */
+export function haveSameQuorums(a: MembershipConfig, b: MembershipConfig): boolean {
+  return JSON.stringify(quorumSignature(a)) === JSON.stringify(quorumSignature(b));
 }
 
-function groundsOf(layout: MembershipConfig): unknown {
-  const { twoNode, waitForAll, witness } = layout.quorum;
-  const counted = sortedNames(votersOf(layout)).map((node) => [node, layout.nodes[node]?.votes ?? 0]);
+function quorumSignature(config: MembershipConfig): unknown {
+  const { twoNode, waitForAll, witness } = config.quorum;
+  const counted = sortedNames(votersOf(config)).map((node) => [node, config.nodes[node]?.votes ?? 0]);
   const withVotes = counted.filter(([, votes]) => votes !== 0);
-  return [withVotes, expectedVotes(layout), tieBreakerOf(layout) ?? "", twoNode, waitForAll, witness ?? ""];
+  return [withVotes, expectedVotes(config), tieBreakerOf(config) ?? "", twoNode, waitForAll, witness ?? ""];
 }
 
-/** Those whose votes count now. */
+/** The nodes whose votes currently count. */
 export function votersOf({ nodes, standing }: MembershipConfig): readonly NodeName[] {
   return standing?.voters ?? Object.keys(nodes);
 }
 
-export function votesOf(nodes: readonly NodeName[], { nodes: listed, standing }: MembershipConfig): number {
+export function sumVotes(nodes: readonly NodeName[], { nodes: listed, standing }: MembershipConfig): number {
   const voters = standing?.voters;
   const votesOfOne = (node: NodeName) => (!voters || voters.includes(node) ? (listed[node]?.votes ?? 0) : 0);
   return nodes.reduce((sum, node) => sum + votesOfOne(node), 0);
@@ -120,28 +122,28 @@ export function majority(expectedVotes: number): number {
 }
 
 /**
- * What a witness adds to the expected votes, and at most lends: one vote (ffsplit), or one less than the nodes have, so
- * that the last of them is quorate with it (lms).
+ * The votes of the witness, which are added to the expected votes. With ffsplit it has one. With lms it has one less
+ * than all nodes together, so that a single node with the witness is quorate.
  */
-export function mostWitnessVotes(layout: MembershipConfig): number {
-  const { witness } = layout.quorum;
+export function maxWitnessVotes(config: MembershipConfig): number {
+  const { witness } = config.quorum;
   if (!witness) return 0;
-  return witness.algorithm === "ffsplit" ? 1 : Math.max(0, votesOf(votersOf(layout), layout) - 1);
+  return witness.algorithm === "ffsplit" ? 1 : Math.max(0, sumVotes(votersOf(config), config) - 1);
 }
 
-/** Of two halves the one with this node is quorate; undefined when ties are not broken. */
-export function tieBreakerOf(layout: MembershipConfig): NodeName | undefined {
-  const rule = layout.quorum.autoTieBreaker;
+/** The node whose half is quorate in an even split; undefined without auto_tie_breaker. */
+export function tieBreakerOf(config: MembershipConfig): NodeName | undefined {
+  const rule = config.quorum.autoTieBreaker;
   if (!rule) return undefined;
-  const now = layout.standing?.tieBreaker;
-  const listed = rule.kind === "nodes" && now !== undefined && rule.nodes.includes(now);
-  return listed ? now : firstTieBreaker(rule, layout);
+  const current = config.standing?.tieBreaker;
+  const listed = rule.kind === "nodes" && current !== undefined && rule.nodes.includes(current);
+  return listed ? current : firstTieBreaker(rule, config);
 }
 
-/** The node that a rule means while nothing else is known. */
-export function firstTieBreaker(rule: TieBreaker, layout: MembershipConfig): NodeName | undefined {
-  const voters = votersOf(layout);
-  const byId = nodesById(layout).filter((node) => voters.includes(node));
+/** The node that a tie-breaker rule selects before any adaptation (adaptation.ts). */
+function firstTieBreaker(rule: TieBreaker, config: MembershipConfig): NodeName | undefined {
+  const voters = votersOf(config);
+  const byId = nodesById(config).filter((node) => voters.includes(node));
   switch (rule.kind) {
     case "lowest":
       return byId[0];

@@ -1,27 +1,30 @@
 /**
- * The arbiter: which part of a cluster has the witness's votes now? At most one at a time, by lease.
+ * The witness's state machine: leases its votes to at most one partition of a cluster at a time.
  *
- * In: questions of nodes, the end of their connections, the time.   Out: an answer to each question.
+ * In: requests from nodes, disconnections, the time. Out: one answer per request.
+ * Never: the DCs of two disjoint views both consider their lease valid.
  *
- * Never: two views without a common member whose DCs both count a lease as running. A lease is counted by the node from
- * the sending of its question, here from its receipt and longer by what two clocks can drift apart, so it is over there
- * before it is over here. A view gets the votes when no lease of another one runs, or when it yields: the new view shares a
- * member with it and has the higher epoch. That member has promised the newer view before it was installed, so the older
- * one can act no more: every act needs an acknowledgement of all its members. It need not know that yet, and may still
- * count its lease; so a lease that has yielded is kept here until it has run out, and a third view must share a member with
- * that one, too. All leases that run at one time thus share members pairwise.
+ * Leases. A node counts its lease from when it sent the request. The witness counts from receipt and adds a margin for
+ * clock drift, so a lease always expires on the node first. A view gets the votes only if it supersedes every unexpired
+ * lease: it shares a member with that view and has a higher epoch. The shared member promised the newer view before it
+ * was installed, and every action needs an acknowledgement from all members, so the older view can no longer act. The
+ * older DC may not know this yet, so its lease is kept until it expires, and a third view must share a member with it
+ * too. Any two concurrent leases therefore share a member.
  *
- * Of two candidates the better one wins (partition-choice.ts). Both ends of a torn cable notice it within a part of a token, so the
- * first one waits for that long, but only for nodes that the arbiter sees and that could form a better part: after a power
- * cut nobody is waited for. The better part wins also against a smaller one that has the votes: that is not renewed.
+ * Competing partitions. The preferred partition wins (partition-choice.ts). Both sides notice a split within a fraction
+ * of a token, so the first request is deferred for that long, but only if the witness sees nodes that could form a
+ * preferred partition. After a power failure there is no wait. A smaller partition that holds the votes loses them to a
+ * larger one, because its lease is not renewed.
  *
- * The arbiter is a voter, and like every voter it must not forget a write that it had a part in: a view that is quorate
- * only with the votes may share no member with those who wrote with them. So what is written there, and every change of the
- * layout (node/layout-changes.ts), is confirmed only when the arbiter has put on disk that nobody without it gets votes.
+ * Durability. Like any voter, the witness must remember the writes it took part in: a view that needs its votes may
+ * share no member with the view that wrote with them. Such writes, and all membership changes
+ * (node/config/reconfiguration.ts), are confirmed only after the witness has persisted the revision as the minimum that
+ * later requests must have.
  *
- * After its own start the arbiter does not know who has a lease. Until the longest one must have run out, it gives the
- * votes only to a view whose lease was running when it asked: its question came over a connection to this process, so
- * that lease has not run out in the books of the former one, and nobody else was given the votes.
+ * Restarts. A restarted witness does not know who holds a lease. Until the longest possible lease has expired, it
+ * grants the votes only to a view whose lease was still valid when it sent the request. That request came over a
+ * connection to the new process, so the previous process never saw the lease expire and granted the votes to no other
+ * view.
  */
 
 import { compareVersions, formatVersion, type RevisionVersion } from "../cib/revision.js";
@@ -32,31 +35,31 @@ import { type NodeName, sortedKeys } from "../model/names.js";
 import type { Step } from "../model/step.js";
 import { type Cause, cause, type TraceEvent } from "../model/trace.js";
 import { formatViewId, sameViewId } from "../model/view-id.js";
-import { isBetter, isEligible, type Yardstick } from "./partition-choice.js";
-import { held, type WitnessAnswer, type WitnessQuestion } from "./question.js";
+import { leaseWithDrift, type WitnessAnswer, type WitnessQuestion } from "./messages.js";
+import { isBetter, isEligible, type PartitionCriteria } from "./partition-choice.js";
 
 export interface ArbiterState {
   readonly startedAt: Millis;
   readonly longestLeaseMs: Millis;
-  readonly clusters: Readonly<Record<string, Docket>>;
-  /** By cluster: who has no revision as new as that gets no votes. Survives a restart. */
-  readonly oldest: OldestRevisions;
+  readonly clusters: Readonly<Record<string, ClusterRecord>>;
+  /** The minimum revision that a node needs to get votes, by cluster. Persisted across restarts. */
+  readonly oldest: MinRevisions;
 }
 
-export type OldestRevisions = Readonly<Record<string, RevisionVersion>>;
+export type MinRevisions = Readonly<Record<string, RevisionVersion>>;
 
-/** What is known of one cluster. */
-export interface Docket {
-  /** Nodes that have asked; those that are gone or silent for long are forgotten. */
-  readonly nodes: Readonly<Record<NodeName, Presence>>;
-  /** Those that may still be counted as running somewhere, in the order of granting: the last one is in force. */
+/** The witness's state for one cluster. */
+interface ClusterRecord {
+  /** The nodes that have sent requests. Disconnected and long-silent nodes are removed. */
+  readonly nodes: Readonly<Record<NodeName, NodeRecord>>;
+  /** The unexpired leases, in the order they were granted. The last one is current. */
   readonly leases: readonly Lease[];
 }
 
-interface Presence {
-  readonly heardAt: Millis;
+interface NodeRecord {
+  readonly lastRequestAt: Millis;
   readonly tokenMs: Millis;
-  /** It asks for the votes of that view, since then. */
+  /** The view that the node is requesting votes for, and since when. */
   readonly candidate?: { readonly view: View; readonly since: Millis };
 }
 
@@ -66,94 +69,105 @@ interface Lease {
 }
 
 export type ArbiterInput =
-  | { readonly kind: "asked"; readonly cluster: string; readonly node: NodeName; readonly question: WitnessQuestion }
-  /** The last connection of that node has ended. */
+  | { readonly kind: "request"; readonly cluster: string; readonly node: NodeName; readonly question: WitnessQuestion }
+  /** The node's last connection has closed. */
   | { readonly kind: "disconnected"; readonly cluster: string; readonly node: NodeName };
 
 export type ArbiterEffect =
-  /** To be on disk before anything that comes after it is carried out. */
-  | { readonly kind: "remember"; readonly oldest: OldestRevisions }
+  /** Must reach the disk before any later effect is carried out. */
+  | { readonly kind: "persist"; readonly oldest: MinRevisions }
   | { readonly kind: "answer"; readonly cluster: string; readonly node: NodeName; readonly answer: WitnessAnswer }
   | { readonly kind: "trace"; readonly cluster: string; readonly event: TraceEvent };
 
-/** Part of a token within which a node that runs has asked anew. */
-const SILENCE = 0.6;
-/** Part of a token for which a candidate waits for a better one. */
-const COURTESY = 0.5;
-/** Far more than views that can follow each other within a lease. */
-const MOST_LEASES = 64;
-/** Tokens after which a silent node is forgotten: bounds what strangers with the key can leave behind. */
-const FORGOTTEN = 10;
-/** Far more than a cluster has. */
-const MOST_NODES = 256;
+/** A node counts as alive if its last request is more recent than this. */
+const LIVENESS_TOKENS = 0.6;
+/** How long a request is deferred in case a preferred partition also asks. */
+const RIVAL_WAIT_TOKENS = 0.5;
+/** Far more than the number of views that can follow each other within one lease. */
+const MAX_LEASES = 64;
+/** Silent nodes are removed after this long, which bounds the state that a client with the key can leave behind. */
+const NODE_EXPIRY_TOKENS = 10;
+/** Far more than any cluster has. */
+const MAX_NODES = 256;
 
-export function createArbiter(longestLeaseMs: Millis, oldest: OldestRevisions, now: Millis): ArbiterState {
+export function createArbiter(longestLeaseMs: Millis, oldest: MinRevisions, now: Millis): ArbiterState {
   return { startedAt: now, longestLeaseMs, clusters: {}, oldest };
 }
 
 export function stepArbiter(state: ArbiterState, input: ArbiterInput, now: Millis): Step<ArbiterState, ArbiterEffect> {
-  const docket = cleared(state.clusters[input.cluster] ?? { nodes: {}, leases: [] }, now);
+  const record = removeExpired(state.clusters[input.cluster] ?? { nodes: {}, leases: [] }, now);
   switch (input.kind) {
-    case "asked":
-      return take(state, docket, input, now);
+    case "request":
+      return handleRequest(state, record, input, now);
     case "disconnected": {
-      const { [input.node]: _gone, ...nodes } = docket.nodes;
-      return { state: withDocket(state, input.cluster, { ...docket, nodes }), effects: [] };
+      const { [input.node]: _gone, ...nodes } = record.nodes;
+      return { state: withRecord(state, input.cluster, { ...record, nodes }), effects: [] };
     }
     default:
       return assertNever(input);
   }
 }
 
-/** Who has the votes of that cluster, for displays. */
-export function holderOf(state: ArbiterState, cluster: string, now: Millis): View | undefined {
+/** The view that currently holds a cluster's votes, for display. */
+export function leaseHolder(state: ArbiterState, cluster: string, now: Millis): View | undefined {
   const lease = state.clusters[cluster]?.leases.at(-1);
   return lease && lease.until > now ? lease.view : undefined;
 }
 
-function withDocket(state: ArbiterState, cluster: string, docket: Docket): ArbiterState {
-  return { ...state, clusters: { ...state.clusters, [cluster]: docket } };
+function withRecord(state: ArbiterState, cluster: string, record: ClusterRecord): ArbiterState {
+  return { ...state, clusters: { ...state.clusters, [cluster]: record } };
 }
 
-/** Without what has run out and whoever was silent for long. */
-function cleared(docket: Docket, now: Millis): Docket {
-  const nodes = Object.entries(docket.nodes).filter(([, { heardAt, tokenMs }]) => now - heardAt < FORGOTTEN * tokenMs);
-  return { nodes: Object.fromEntries(nodes), leases: docket.leases.filter((lease) => lease.until > now) };
+/** Removes expired leases and long-silent nodes. */
+function removeExpired(record: ClusterRecord, now: Millis): ClusterRecord {
+  const nodes = Object.entries(record.nodes).filter(
+    ([, { lastRequestAt: heardAt, tokenMs }]) => now - heardAt < NODE_EXPIRY_TOKENS * tokenMs,
+  );
+  return { nodes: Object.fromEntries(nodes), leases: record.leases.filter((lease) => lease.until > now) };
 }
 
-type Asked = Extract<ArbiterInput, { kind: "asked" }>;
+type RequestInput = Extract<ArbiterInput, { kind: "request" }>;
 
-function take(state: ArbiterState, docket: Docket, asked: Asked, now: Millis): Step<ArbiterState, ArbiterEffect> {
-  const { cluster, node, question } = asked;
-  const improper = whyImproper(state, docket, asked);
-  const present = improper === undefined ? enter(docket, node, question, now) : docket;
-  const { docket: after, verdict, denial } = judge(state, present, question, improper, now);
+function handleRequest(
+  state: ArbiterState,
+  record: ClusterRecord,
+  input: RequestInput,
+  now: Millis,
+): Step<ArbiterState, ArbiterEffect> {
+  const { cluster, node, question } = input;
+  const invalid = validateRequest(state, record, input);
+  const present = invalid === undefined ? recordRequest(record, node, question, now) : record;
+  const { record: after, verdict, denial } = decideVote(state, present, question, invalid, now);
   const answer = { leaseMs: 0, retryMs: 0, reason: "", ...verdict, number: question.number };
-  const news = describeNews(docket, after, cluster);
-  const oldest = answer.verdict === "granted" ? remembered(state, asked) : state.oldest;
+  const traces = traceNewHolder(record, after, cluster);
+  const oldest = answer.verdict === "granted" ? updateMinRevisions(state, input) : state.oldest;
   return {
-    state: { ...withDocket(state, cluster, after), oldest },
+    state: { ...withRecord(state, cluster, after), oldest },
     effects: [
-      ...(oldest === state.oldest ? [] : [{ kind: "remember", oldest } as const]),
-      ...news,
-      ...(denial ? [traceDenial(asked, denial)] : []),
+      ...(oldest === state.oldest ? [] : [{ kind: "persist", oldest } as const]),
+      ...traces,
+      ...(denial ? [traceDenial(input, denial)] : []),
       { kind: "answer", cluster, node, answer },
     ],
   };
 }
 
-/** Something was written with the votes: from now on they are for those who have it. */
-function remembered({ oldest }: ArbiterState, { cluster, question }: Asked): OldestRevisions {
+/** Raises the cluster's minimum revision if the request asks the witness to persist a newer one. */
+function updateMinRevisions({ oldest }: ArbiterState, { cluster, question }: RequestInput): MinRevisions {
   const known = oldest[cluster];
   const newer = question.reconfiguring && (!known || compareVersions(question.revision, known) > 0);
   return newer ? { ...oldest, [cluster]: question.revision } : oldest;
 }
 
-/** A question that no node of ours would ask; nothing of it is kept. */
-function whyImproper(state: ArbiterState, docket: Docket, { cluster, node, question }: Asked): Cause | undefined {
+/** Returns the reason why a request is malformed or stale. Such a request is refused and not recorded. */
+function validateRequest(
+  state: ArbiterState,
+  record: ClusterRecord,
+  { cluster, node, question }: RequestInput,
+): Cause | undefined {
   const { nodeIds, view, leaseMs, tokenMs } = question;
   if (!Object.hasOwn(nodeIds, node)) return cause("not-listed", [node], `${node} is not in its own list of nodes`);
-  if (!docket.nodes[node] && Object.keys(docket.nodes).length >= MOST_NODES)
+  if (!record.nodes[node] && Object.keys(record.nodes).length >= MAX_NODES)
     return cause("too-many-nodes", [], "too many nodes");
   if (!(leaseMs > 0 && tokenMs > 0))
     return cause("invalid-timeouts", [], "a lease and a token are longer than nothing");
@@ -178,48 +192,53 @@ function whyImproper(state: ArbiterState, docket: Docket, { cluster, node, quest
     return cause("not-dc", [node], `${node} is not the DC of view ${formatViewId(view.id)}`);
   if (members.some((member) => !Object.hasOwn(nodeIds, member)))
     return cause("unknown-member", [], "a member is not in the list of nodes");
-  const known = [...docket.leases, ...candidates(docket)].find((other) => sameViewId(other.view.id, view.id));
+  const known = [...record.leases, ...candidates(record)].find((other) => sameViewId(other.view.id, view.id));
   const same = !known || memberNames(known.view).join() === members.join();
   return same ? undefined : cause("conflicting-members", [], `view ${formatViewId(view.id)} has two lists of members`);
 }
 
-function enter(docket: Docket, node: NodeName, { view, tokenMs }: WitnessQuestion, now: Millis): Docket {
-  const before = docket.nodes[node]?.candidate;
+function recordRequest(
+  record: ClusterRecord,
+  node: NodeName,
+  { view, tokenMs }: WitnessQuestion,
+  now: Millis,
+): ClusterRecord {
+  const before = record.nodes[node]?.candidate;
   const since = before && view && sameViewId(before.view.id, view.id) ? before.since : now;
-  const presence: Presence = { heardAt: now, tokenMs, ...(view ? { candidate: { view, since } } : {}) };
-  return { ...docket, nodes: { ...docket.nodes, [node]: presence } };
+  const entry: NodeRecord = { lastRequestAt: now, tokenMs, ...(view ? { candidate: { view, since } } : {}) };
+  return { ...record, nodes: { ...record.nodes, [node]: entry } };
 }
 
-interface Judgement {
+interface VoteDecision {
   readonly denial?: Cause;
-  readonly docket: Docket;
+  readonly record: ClusterRecord;
   readonly verdict: Partial<WitnessAnswer> & Pick<WitnessAnswer, "verdict">;
 }
 
-function judge(
+function decideVote(
   state: ArbiterState,
-  docket: Docket,
+  record: ClusterRecord,
   question: WitnessQuestion,
-  improper: Cause | undefined,
+  invalid: Cause | undefined,
   now: Millis,
-): Judgement {
-  const refuse = (denial: Cause): Judgement => ({
-    docket,
+): VoteDecision {
+  const refuse = (denial: Cause): VoteDecision => ({
+    record,
     denial,
     verdict: { verdict: "refused", reason: denial.text },
   });
-  const later = (denial: Cause, retryMs: Millis): Judgement => {
-    const verdict = retryMs <= COURTESY * question.tokenMs ? "wait" : "refused";
-    return { docket, denial, verdict: { verdict, reason: denial.text, retryMs } };
+  const defer = (denial: Cause, retryMs: Millis): VoteDecision => {
+    const verdict = retryMs <= RIVAL_WAIT_TOKENS * question.tokenMs ? "wait" : "refused";
+    return { record, denial, verdict: { verdict, reason: denial.text, retryMs } };
   };
-  if (improper !== undefined) return refuse(improper);
+  if (invalid !== undefined) return refuse(invalid);
   const { view } = question;
-  if (!view) return { docket, verdict: { verdict: "noted" } };
+  if (!view) return { record, verdict: { verdict: "noted" } };
 
-  const yardstick = yardstickFor(docket, question, now);
-  if (!isEligible(memberNames(view), yardstick))
+  const criteria = buildCriteria(record, question, now);
+  if (!isEligible(memberNames(view), criteria))
     return refuse(cause("minority", [], "less than half of the nodes are here"));
-  const newer = others(docket, view, now).find((other) => yields(view, other));
+  const newer = otherViews(record, view, now).find((other) => isSuperseded(view, other));
   if (newer)
     return refuse(
       cause(
@@ -228,7 +247,7 @@ function judge(
         `${commonMember(view, newer)} has gone on to view ${formatViewId(newer.id)}`,
       ),
     );
-  const better = rivals(docket, view, now).find((rival) => beats(docket, rival, view, yardstick));
+  const better = rivals(record, view, now).find((rival) => isPreferred(record, rival, view, criteria));
   if (better)
     return refuse(
       cause(
@@ -238,37 +257,37 @@ function judge(
       ),
     );
 
-  const lease = docket.leases.find((known) => sameViewId(known.view.id, view.id));
-  if (lease && lease === docket.leases.at(-1)) return grant(docket, question, view, now);
-  const obstacle = docket.leases.filter((known) => !yields(known.view, view));
-  if (obstacle[0]) return later(describeObstacle(obstacle[0]), Math.max(...obstacle.map((l) => l.until)) - now);
-  const unknownUntil = state.startedAt + held(state.longestLeaseMs);
+  const lease = record.leases.find((known) => sameViewId(known.view.id, view.id));
+  if (lease && lease === record.leases.at(-1)) return grant(record, question, view, now);
+  const blocking = record.leases.filter((known) => !isSuperseded(known.view, view));
+  if (blocking[0]) return defer(leaseHeldCause(blocking[0]), Math.max(...blocking.map((l) => l.until)) - now);
+  const unknownUntil = state.startedAt + leaseWithDrift(state.longestLeaseMs);
   if (now < unknownUntil && !question.holdsLease) {
-    return later(
+    return defer(
       cause("just-started", [], "the witness has just started: somebody may have a lease from before"),
       unknownUntil - now,
     );
   }
-  const patience = courtesyUntil(docket, view, question, now);
-  if (patience > now && possibleRival(docket, view, yardstick, now)) {
-    return later(cause("awaiting-rival", [], "another part may be preferred: waits for it to ask"), patience - now);
+  const waitEnd = rivalWaitEnd(record, view, question, now);
+  if (waitEnd > now && hasPossibleRival(record, view, criteria, now)) {
+    return defer(cause("awaiting-rival", [], "another part may be preferred: waits for it to ask"), waitEnd - now);
   }
-  if (docket.leases.length >= MOST_LEASES) return refuse(cause("too-many-views", [], "too many views in a short time"));
-  return grant(docket, question, view, now);
+  if (record.leases.length >= MAX_LEASES) return refuse(cause("too-many-views", [], "too many views in a short time"));
+  return grant(record, question, view, now);
 }
 
-function grant(docket: Docket, { leaseMs }: WitnessQuestion, view: View, now: Millis): Judgement {
-  const others = docket.leases.filter((lease) => !sameViewId(lease.view.id, view.id));
-  const leases = [...others, { view, until: now + held(leaseMs) }];
-  return { docket: { ...docket, leases }, verdict: { verdict: "granted", leaseMs } };
+function grant(record: ClusterRecord, { leaseMs }: WitnessQuestion, view: View, now: Millis): VoteDecision {
+  const others = record.leases.filter((lease) => !sameViewId(lease.view.id, view.id));
+  const leases = [...others, { view, until: now + leaseWithDrift(leaseMs) }];
+  return { record: { ...record, leases }, verdict: { verdict: "granted", leaseMs } };
 }
 
-function describeObstacle({ view }: Lease): Cause {
+function leaseHeldCause({ view }: Lease): Cause {
   const [id, members] = [formatViewId(view.id), memberNames(view)];
   return cause("lease-held", [id, members], `view ${id} (${members.join(" ")}) has the votes`);
 }
 
-function traceDenial({ cluster, node }: Asked, denial: Cause): ArbiterEffect {
+function traceDenial({ cluster, node }: RequestInput, denial: Cause): ArbiterEffect {
   const text = `no votes for ${node}: ${denial.text}`;
   return {
     kind: "trace",
@@ -277,10 +296,10 @@ function traceDenial({ cluster, node }: Asked, denial: Cause): ArbiterEffect {
   };
 }
 
-// --- who else there is ---------------------------------------------------------------------------------------------
+// --- competing views ------------------------------------------------------------------------------------------------
 
-/** The older view can act no more, since a member of it has promised the newer one. */
-function yields(older: View, newer: View): boolean {
+/** True if `older` can no longer act because one of its members has promised `newer`. */
+function isSuperseded(older: View, newer: View): boolean {
   return newer.id.epoch > older.id.epoch && commonMember(older, newer) !== undefined;
 }
 
@@ -289,65 +308,69 @@ function commonMember(a: View, b: View): NodeName | undefined {
   return memberNames(a).find((node) => members.includes(node));
 }
 
-function candidates(docket: Docket): readonly { readonly node: NodeName; readonly view: View }[] {
-  return sortedKeys(docket.nodes).flatMap((node) => {
-    const view = docket.nodes[node]?.candidate?.view;
+function candidates(record: ClusterRecord): readonly { readonly node: NodeName; readonly view: View }[] {
+  return sortedKeys(record.nodes).flatMap((node) => {
+    const view = record.nodes[node]?.candidate?.view;
     return view ? [{ node, view }] : [];
   });
 }
 
-function isSeen(docket: Docket, node: NodeName, now: Millis): boolean {
-  const presence = docket.nodes[node];
-  return presence !== undefined && now - presence.heardAt < SILENCE * presence.tokenMs;
+function isSeen(record: ClusterRecord, node: NodeName, now: Millis): boolean {
+  const entry = record.nodes[node];
+  return entry !== undefined && now - entry.lastRequestAt < LIVENESS_TOKENS * entry.tokenMs;
 }
 
-function yardstickFor(docket: Docket, { algorithm, tieBreaker, nodeIds }: WitnessQuestion, now: Millis): Yardstick {
-  const seen = sortedKeys(docket.nodes).filter((node) => isSeen(docket, node, now));
+function buildCriteria(
+  record: ClusterRecord,
+  { algorithm, tieBreaker, nodeIds }: WitnessQuestion,
+  now: Millis,
+): PartitionCriteria {
+  const seen = sortedKeys(record.nodes).filter((node) => isSeen(record, node, now));
   return { algorithm, tieBreaker, nodeIds, seen: new Set(seen) };
 }
 
-/** Views that ask, or have the votes, beside this one. */
-function others(docket: Docket, view: View, now: Millis): readonly View[] {
-  const asking = candidates(docket).filter(({ node }) => isSeen(docket, node, now));
-  return [...docket.leases, ...asking].map((each) => each.view).filter((other) => !sameViewId(other.id, view.id));
+/** The other views that hold a lease or are requesting one. */
+function otherViews(record: ClusterRecord, view: View, now: Millis): readonly View[] {
+  const live = candidates(record).filter(({ node }) => isSeen(record, node, now));
+  return [...record.leases, ...live].map((each) => each.view).filter((other) => !sameViewId(other.id, view.id));
 }
 
-/** Views that ask and could have the votes: nobody of them has gone on to a newer one, and they have no common member with this. */
-function rivals(docket: Docket, view: View, now: Millis): readonly View[] {
-  const known = others(docket, view, now);
-  const asking = candidates(docket).filter(({ node }) => isSeen(docket, node, now));
-  return asking
+/** The requesting views that are disjoint from `view` and have not been superseded. */
+function rivals(record: ClusterRecord, view: View, now: Millis): readonly View[] {
+  const known = otherViews(record, view, now);
+  const live = candidates(record).filter(({ node }) => isSeen(record, node, now));
+  return live
     .map((each) => each.view)
     .filter((other) => commonMember(view, other) === undefined)
-    .filter((other) => !known.some((newer) => yields(other, newer)));
+    .filter((other) => !known.some((newer) => isSuperseded(other, newer)));
 }
 
-/** Who has the votes keeps them against an equal part, as long as it asks for them. */
-function beats(docket: Docket, rival: View, view: View, yardstick: Yardstick): boolean {
+/** True if `rival` is preferred to `view`. Between partitions of equal size, the current holder wins. */
+function isPreferred(record: ClusterRecord, rival: View, view: View, criteria: PartitionCriteria): boolean {
   const [theirs, ours] = [memberNames(rival), memberNames(view)];
-  if (!isEligible(theirs, yardstick)) return false;
-  const holder = docket.leases.at(-1)?.view.id;
+  if (!isEligible(theirs, criteria)) return false;
+  const holder = record.leases.at(-1)?.view.id;
   if (theirs.length === ours.length && sameViewId(holder, view.id)) return false;
   if (theirs.length === ours.length && sameViewId(holder, rival.id)) return true;
-  return isBetter(theirs, ours, yardstick);
+  return isBetter(theirs, ours, criteria);
 }
 
-function courtesyUntil(docket: Docket, view: View, { tokenMs }: WitnessQuestion, now: Millis): Millis {
-  return (docket.nodes[view.id.node]?.candidate?.since ?? now) + COURTESY * tokenMs;
+function rivalWaitEnd(record: ClusterRecord, view: View, { tokenMs }: WitnessQuestion, now: Millis): Millis {
+  return (record.nodes[view.id.node]?.candidate?.since ?? now) + RIVAL_WAIT_TOKENS * tokenMs;
 }
 
-/** Nodes that the arbiter sees, and that have not said yet what part they are in, could together be a better one. */
-function possibleRival(docket: Docket, view: View, yardstick: Yardstick, now: Millis): boolean {
-  const declared = new Set(rivals(docket, view, now).flatMap(memberNames));
-  const outside = [...yardstick.seen].filter((node) => !memberNames(view).includes(node));
+/** True if live nodes outside `view`, some not yet in any requesting view, could form a preferred partition. */
+function hasPossibleRival(record: ClusterRecord, view: View, criteria: PartitionCriteria, now: Millis): boolean {
+  const declared = new Set(rivals(record, view, now).flatMap(memberNames));
+  const outside = [...criteria.seen].filter((node) => !memberNames(view).includes(node));
   const undeclared = outside.some((node) => !declared.has(node));
-  return undeclared && isEligible(outside, yardstick) && isBetter(outside, memberNames(view), yardstick);
+  return undeclared && isEligible(outside, criteria) && isBetter(outside, memberNames(view), criteria);
 }
 
-function describeNews(before: Docket, after: Docket, cluster: string): readonly ArbiterEffect[] {
-  const [was, is] = [before.leases.at(-1), after.leases.at(-1)];
-  if (!is || sameViewId(was?.view.id, is.view.id)) return [];
-  const text = `the votes go to view ${formatViewId(is.view.id)}: ${memberNames(is.view).join(" ")}`;
-  const fields = { view: formatViewId(is.view.id), members: memberNames(is.view) };
+function traceNewHolder(before: ClusterRecord, after: ClusterRecord, cluster: string): readonly ArbiterEffect[] {
+  const [previous, current] = [before.leases.at(-1), after.leases.at(-1)];
+  if (!current || sameViewId(previous?.view.id, current.view.id)) return [];
+  const text = `the votes go to view ${formatViewId(current.view.id)}: ${memberNames(current.view).join(" ")}`;
+  const fields = { view: formatViewId(current.view.id), members: memberNames(current.view) };
   return [{ kind: "trace", cluster, event: { name: "witness.granted", level: "info", fields, text } }];
 }

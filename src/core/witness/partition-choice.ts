@@ -1,7 +1,7 @@
 /**
- * Of several parts of a cluster, which one is to have the witness's votes? The larger one; of equal ones that of which the
- * witness sees more nodes; then the tie-breaker. With `ffsplit` a part of less than half of the nodes is none: the one vote
- * would not make it quorate.
+ * Chooses the partition that gets the witness's votes: the larger one, then the one with more nodes that the witness
+ * sees, then by the tie-breaker. With `ffsplit`, a partition with less than half of the nodes is ineligible, because
+ * one vote would not make it quorate.
  *
  * Rules: corosync-qdevice(8), `ffsplit`, `lms`, `tie_breaker`.
  */
@@ -9,30 +9,30 @@ import type { TieBreaker, WitnessOptions } from "../cib/membership-config.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 
-/** By what parts are compared. */
-export interface Yardstick {
+/** The inputs for comparing partitions. `seen` holds the nodes that the witness currently sees. */
+export interface PartitionCriteria {
   readonly algorithm: WitnessOptions["algorithm"];
   readonly tieBreaker: TieBreaker;
   readonly nodeIds: Readonly<Record<NodeName, number>>;
   readonly seen: ReadonlySet<NodeName>;
 }
 
-export type Part = readonly NodeName[];
+export type Partition = readonly NodeName[];
 
-export function isEligible(part: Part, { algorithm, nodeIds }: Yardstick): boolean {
-  return algorithm === "lms" || 2 * part.length >= Object.keys(nodeIds).length;
+export function isEligible(partition: Partition, { algorithm, nodeIds }: PartitionCriteria): boolean {
+  return algorithm === "lms" || 2 * partition.length >= Object.keys(nodeIds).length;
 }
 
-/** Of two parts without a common node. */
-export function isBetter(a: Part, b: Part, yardstick: Yardstick): boolean {
+/** True if `a` is preferred to `b`. The partitions must be disjoint. */
+export function isBetter(a: Partition, b: Partition, criteria: PartitionCriteria): boolean {
   if (a.length !== b.length) return a.length > b.length;
-  const seen = (part: Part) => part.filter((node) => yardstick.seen.has(node)).length;
+  const seen = (partition: Partition) => partition.filter((node) => criteria.seen.has(node)).length;
   if (seen(a) !== seen(b)) return seen(a) > seen(b);
-  return breaksTie(a, b, yardstick);
+  return winsTie(a, b, criteria);
 }
 
-function breaksTie(a: Part, b: Part, { tieBreaker, nodeIds }: Yardstick): boolean {
-  const ids = (part: Part) => part.map((node) => nodeIds[node] ?? Number.POSITIVE_INFINITY);
+function winsTie(a: Partition, b: Partition, { tieBreaker, nodeIds }: PartitionCriteria): boolean {
+  const ids = (partition: Partition) => partition.map((node) => nodeIds[node] ?? Number.POSITIVE_INFINITY);
   const lowest = Math.min(...ids(a)) < Math.min(...ids(b));
   switch (tieBreaker.kind) {
     case "lowest":

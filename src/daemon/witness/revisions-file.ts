@@ -8,7 +8,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import * as z from "zod/mini";
-import type { OldestRevisions } from "../../core/witness/arbiter.js";
+import type { MinRevisions } from "../../core/witness/arbiter.js";
 import { replaceFile } from "../store/durable-file.js";
 import { revisionVersionSchema } from "../store/schemas.js";
 import { claimDirectory } from "../system/claim-directory.js";
@@ -22,7 +22,7 @@ export class RevisionsFile {
 
   private constructor(
     private readonly path: string,
-    private saved: OldestRevisions,
+    private saved: MinRevisions,
     private latest = saved,
   ) {}
 
@@ -37,7 +37,7 @@ export class RevisionsFile {
     return new RevisionsFile(path, text === undefined ? {} : parse(path, text));
   }
 
-  get oldest(): OldestRevisions {
+  get oldest(): MinRevisions {
     return this.latest;
   }
 
@@ -45,7 +45,7 @@ export class RevisionsFile {
     return this.saved === this.latest;
   }
 
-  update(oldest: OldestRevisions): void {
+  update(oldest: MinRevisions): void {
     this.latest = oldest;
   }
 
@@ -66,7 +66,7 @@ export class RevisionsFile {
   }
 }
 
-function parse(path: string, text: string): OldestRevisions {
+function parse(path: string, text: string): MinRevisions {
   try {
     return z.record(z.string(), revisionVersionSchema).parse(JSON.parse(text));
   } catch {

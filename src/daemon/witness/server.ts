@@ -120,7 +120,7 @@ export class WitnessServer {
 
   private handleFrame(client: ClientIdentity, stream: WitnessStream, frame: WitnessFrame): void {
     if (frame.kind === "request") {
-      this.step({ kind: "asked", ...client, question: frame });
+      this.step({ kind: "request", ...client, question: frame });
       return;
     }
     const error = frame.kind === "hello" ? checkProtocolVersion(frame) : `unexpected ${frame.kind} frame from a node`;
@@ -149,7 +149,7 @@ export class WitnessServer {
           `${effect.cluster}: ${effect.event.text}`,
         );
         return;
-      case "remember":
+      case "persist":
         this.revisionsFile.update(effect.oldest);
         return;
       case "answer":

@@ -8,7 +8,7 @@ import { type MembershipConfig, nodesById } from "../../core/cib/membership-conf
 import { QUORUM_OPTIONS, quorumValues } from "../../core/cib/options/quorum-options.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
-import { mostWitnessVotes } from "../../core/quorum/quorum.js";
+import { maxWitnessVotes } from "../../core/quorum/quorum.js";
 
 /** Maps corosync's quorum device keys to witness options. */
 const WITNESS_OPTIONS: Readonly<Record<string, string>> = {
@@ -42,7 +42,7 @@ function quorumPaths(membership: MembershipConfig): readonly (readonly [string, 
   });
   const model = [
     ["quorum.device.model", "net"],
-    ["quorum.device.votes", String(mostWitnessVotes(membership))],
+    ["quorum.device.votes", String(maxWitnessVotes(membership))],
   ] as const;
   const plain = values.flatMap(([name, value]) =>
     name.startsWith("witness") ? [] : [[`quorum.${name}`, toCorosyncValue(name, value, membership)] as const],

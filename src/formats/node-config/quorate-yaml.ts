@@ -23,9 +23,9 @@ import { isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import {
   isNodeName,
-  LARGEST_NODE_ID,
-  MOST_LINKS,
-  MOST_NODE_VOTES,
+  MAX_LINKS,
+  MAX_NODE_ID,
+  MAX_NODE_VOTES,
   validateMembership,
 } from "../../core/quorum/membership-validation.js";
 import { defined } from "../common/defined.js";
@@ -58,12 +58,12 @@ const ADDRESS = textMatching("a unicast IPv4 or IPv6 address", (text) => {
 
 const NODE_FIELDS = {
   name: NAME,
-  id: integer(1, LARGEST_NODE_ID),
+  id: integer(1, MAX_NODE_ID),
   address: z.optional(ADDRESS),
   addresses: z.optional(
-    nonEmptyList(ADDRESS).check(z.maxLength(MOST_LINKS, `must have at most ${MOST_LINKS} entries, one per link`)),
+    nonEmptyList(ADDRESS).check(z.maxLength(MAX_LINKS, `must have at most ${MAX_LINKS} entries, one per link`)),
   ),
-  votes: z.optional(integer(0, MOST_NODE_VOTES)),
+  votes: z.optional(integer(0, MAX_NODE_VOTES)),
 };
 
 /** `readQuorumOptions` validates the values, and explains why an unsupported option is refused. */

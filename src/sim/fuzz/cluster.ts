@@ -5,7 +5,7 @@
 import type { Configuration } from "../../core/cib/configuration.js";
 import type { QuorumOptions } from "../../core/cib/membership-config.js";
 import { readQuorumOptions } from "../../core/cib/options/quorum-options.js";
-import { neededTimeout } from "../../core/fencing/watchdog.js";
+import { minWatchdogTimeout } from "../../core/fencing/watchdog.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 import { Random } from "../random.js";
@@ -97,7 +97,7 @@ function fenced(
 ): Pick<FuzzWorld, "configuration" | "watchdogMs"> {
   if (fencing) return { configuration: fuzzConfiguration(names, { ...variety, fencing }) };
   const watchdogMs = WATCHDOG_TOKENS * tokenMs;
-  const watchdogTimeoutMs = neededTimeout(watchdogMs, tokenMs);
+  const watchdogTimeoutMs = minWatchdogTimeout(watchdogMs, tokenMs);
   const guarded = { ...variety, fencing: "watchdog", watchdogTimeoutMs } as const;
   return { watchdogMs, configuration: fuzzConfiguration(names, guarded) };
 }

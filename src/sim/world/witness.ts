@@ -17,11 +17,11 @@ import type { WitnessQueryOutcome } from "../../core/protocol/host-io.js";
 import {
   type ArbiterState,
   createArbiter,
-  holderOf,
-  type OldestRevisions,
+  leaseHolder,
+  type MinRevisions,
   stepArbiter,
 } from "../../core/witness/arbiter.js";
-import type { WitnessAnswer, WitnessQuestion } from "../../core/witness/question.js";
+import type { WitnessAnswer, WitnessQuestion } from "../../core/witness/messages.js";
 import type { EventQueue } from "../event-queue.js";
 import type { Endpoint } from "./network.js";
 
@@ -56,7 +56,7 @@ export class Witness {
   #startedAt: Millis = Number.NEGATIVE_INFINITY;
   /** One independent arbiter per address and port. */
   readonly #arbiters = new Map<string, ArbiterState>();
-  readonly #disk = new Map<string, OldestRevisions>();
+  readonly #disk = new Map<string, MinRevisions>();
   readonly #lines = new Map<NodeName, WitnessLine>();
   /** Each daemon's current connection; `#accepted` has the newest one per node that the witness has seen. */
   readonly #connections = new Map<Endpoint, Connection>();
@@ -129,7 +129,7 @@ export class Witness {
   describe(): readonly string[] {
     if (this.state !== "runs") return [this.state === "ended" ? "not running" : "powered off"];
     return [...this.#arbiters].map(([address, arbiter]) => {
-      const view = holderOf(arbiter, CLUSTER, this.#clock());
+      const view = leaseHolder(arbiter, CLUSTER, this.#clock());
       return `${address} granted=${view ? `${formatViewId(view.id)} members=${memberNames(view)}` : "none"}`;
     });
   }
@@ -185,14 +185,14 @@ export class Witness {
     const accepted = this.#accepted.get(connection.node);
     if (accepted !== connection && connection.ended) return;
     this.#accepted.set(connection.node, connection);
-    const input = { kind: "asked", cluster: CLUSTER, node: connection.node, question } as const;
+    const input = { kind: "request", cluster: CLUSTER, node: connection.node, question } as const;
     const arbiter =
       this.#arbiters.get(address) ?? createArbiter(LONGEST_LEASE_MS, this.#disk.get(address) ?? {}, this.#startedAt);
     const { state, effects } = stepArbiter(arbiter, input, this.#clock());
     this.#arbiters.set(address, state);
     for (const effect of effects) {
       if (effect.kind === "trace") this.trace(effect.event);
-      else if (effect.kind === "remember") this.#disk.set(address, effect.oldest);
+      else if (effect.kind === "persist") this.#disk.set(address, effect.oldest);
       else this.#carry(connection.node, () => this.#answer(connection, effect.answer));
     }
   }

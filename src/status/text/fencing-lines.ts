@@ -1,6 +1,6 @@
 /** Fencing that failed, is under way, or succeeded, newest first. */
 import type { FencingAction, FencingRecord } from "../../core/cib/status.js";
-import { shownFencing } from "../../core/fencing/facts.js";
+import { visibleFencingHistory } from "../../core/fencing/summary.js";
 import type { DisplayOptions } from "../display-options.js";
 import { showsNode } from "../focus.js";
 import type { StatusModel } from "../model.js";
@@ -29,7 +29,7 @@ function section(
   options: DisplayOptions,
   states: readonly FencingRecord["state"][],
 ): Line[] {
-  const newestFirst = [...shownFencing(picture.state.status)]
+  const newestFirst = [...visibleFencingHistory(picture.state.status)]
     .reverse()
     .filter((record) => states.includes(record.state));
   const mine = newestFirst.filter(({ target }) => showsNode(target, picture, options));

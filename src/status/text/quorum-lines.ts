@@ -8,7 +8,7 @@ import { QUORUM_OPTION_NAMES, quorumValues } from "../../core/cib/options/quorum
 import { memberNames } from "../../core/membership/view.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { expectedVotes, majority, mostWitnessVotes, votersOf } from "../../core/quorum/quorum.js";
+import { expectedVotes, majority, maxWitnessVotes, votersOf } from "../../core/quorum/quorum.js";
 import { formatDate } from "./date.js";
 
 export interface QuorumFigures {
@@ -28,7 +28,7 @@ export function quorumFigures({ layout, status, view, quorate }: ClusterState): 
   ) {
     return { votes: word.votes, expected: word.expected, need: word.need };
   }
-  const expected = expectedVotes(layout) + mostWitnessVotes(layout);
+  const expected = expectedVotes(layout) + maxWitnessVotes(layout);
   return { votes: 0, expected, need: layout.quorum.twoNode ? 1 : majority(expected) };
 }
 

@@ -2,7 +2,7 @@
 
 import { isProbe } from "../../core/cib/operation-result.js";
 import { type FencingRecord, type OperationRecord, operationKey } from "../../core/cib/status.js";
-import { shownFencing } from "../../core/fencing/facts.js";
+import { visibleFencingHistory } from "../../core/fencing/summary.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import type { XmlElement } from "../../formats/xml/element.js";
 import { element } from "../../formats/xml/element.js";
@@ -73,7 +73,9 @@ function failureXml({ node, record }: FailedAction): XmlElement {
 
 /** Newest first. */
 export function fencingXml(picture: StatusModel, options: DisplayOptions): XmlElement {
-  const records = shownFencing(picture.state.status).filter(({ target }) => showsNode(target, picture, options));
+  const records = visibleFencingHistory(picture.state.status).filter(({ target }) =>
+    showsNode(target, picture, options),
+  );
   return element("fence_history", { status: 0 }, [...records].reverse().map(fenceEvent));
 }
 

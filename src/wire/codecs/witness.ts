@@ -1,6 +1,6 @@
 /** Codecs for the witness protocol (proto/witness.proto). */
 import * as enums from "#enums";
-import type { WitnessAnswer, WitnessQuestion } from "../../core/witness/question.js";
+import type { WitnessAnswer, WitnessQuestion } from "../../core/witness/messages.js";
 import { bytes, count, dictionary, enumeration, flag, number, optional, text, union } from "../codec.js";
 import type { ProtocolVersion } from "../frames.js";
 import { revisionVersion, view } from "./common.js";

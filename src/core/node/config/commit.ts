@@ -19,7 +19,7 @@ import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { Client } from "../../protocol/client-api.js";
-import { judgeQuorum } from "../../quorum/quorum.js";
+import { evaluateQuorum } from "../../quorum/quorum.js";
 import { isQuorate, layoutInForce } from "../context/queries.js";
 import { answer } from "../context/reply.js";
 import type { StepContext } from "../context/step-context.js";
@@ -228,7 +228,13 @@ function isDurable(context: StepContext): boolean {
   if (holders.length === members.length) return isRemembered(context);
   const layout = layoutInForce(context.state);
   if (layout.quorum.twoNode) return false;
-  return judgeQuorum({ members: holders, layout, layoutBefore, allSeen: true, witnessVotes: 0 }).quorate;
+  return evaluateQuorum({
+    members: holders,
+    config: layout,
+    previousConfig: layoutBefore,
+    allSeen: true,
+    witnessVotes: 0,
+  }).quorate;
 }
 
 /** A change of the layout alone is no reason to decide anew: what runs where depends on quorum, not on votes. */

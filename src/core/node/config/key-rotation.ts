@@ -59,7 +59,7 @@ export function offlineParticipants(state: NodeState): readonly string[] {
   const { nodes, quorum } = layoutInForce(state);
   const members = memberNames(actingView(state.membership));
   const offline = sortedKeys(nodes).filter((node) => !members.includes(node));
-  return quorum.witness && state.witness.trouble ? [...offline, WITNESS] : offline;
+  return quorum.witness && state.witness.lastError ? [...offline, WITNESS] : offline;
 }
 
 export function rotationStatus(state: NodeState): Pick<ClusterState, "keyRotation"> {

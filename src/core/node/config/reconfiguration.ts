@@ -38,7 +38,7 @@ import { cause, traceCause } from "../../model/trace.js";
 import type { Client, QueuedRequest, Request } from "../../protocol/client-api.js";
 import { adaptMembership } from "../../quorum/adaptation.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../quorum/membership-edits.js";
-import { judgeAlike } from "../../quorum/quorum.js";
+import { haveSameQuorums } from "../../quorum/quorum.js";
 import {
   isQuorate,
   layoutInForce,
@@ -98,7 +98,7 @@ export function changeLayout(
   if (unsafe) return { code: "unsafe", message: unsafe };
   const { configuration } = context.dc.revision;
   const members = memberNames(context.dc.view);
-  const layout = adaptMembership(edited.layout, members, false)?.layout ?? edited.layout;
+  const layout = adaptMembership(edited.config, members, false)?.config ?? edited.config;
   const to: Client = { node: queued.from, id: queued.id };
   if (deepEqual(before, layout)) return confirmCurrent(context, to, "it is so already");
   const obstacle =
@@ -226,7 +226,7 @@ function begin(
 ): void {
   const before = layoutInForce(context.state);
   const waiting = { ...(to ? { to } : {}), message };
-  if (atOnce || judgeAlike(before, layout)) {
+  if (atOnce || haveSameQuorums(before, layout)) {
     const draft = {
       requestId,
       author,
@@ -365,13 +365,13 @@ export function tendLayout(context: StepContext): void {
   const layout = layoutInForce(context.state);
   if (!adapts(layout) || writeObstacle(context)) return;
   const adaptation = adaptMembership(layout, memberNames(view), context.now.mono >= windowEnd(context.dc, layout));
-  if (!adaptation || !judgeBy(context, adaptation.layout).quorate) return;
+  if (!adaptation || !judgeBy(context, adaptation.config).quorate) return;
   const { configuration } = revision;
   const change = {
     author: "quorated",
-    comment: traceCause(context, adaptation.why),
+    comment: traceCause(context, adaptation.cause),
     configuration,
-    layout: adaptation.layout,
+    layout: adaptation.config,
   };
   begin(context, { ...change, message: "", atOnce: false });
 }

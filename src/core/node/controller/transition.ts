@@ -9,7 +9,7 @@
 
 import { clusterProperty } from "../../cib/options/registry.js";
 import { describeSchedulerError } from "../../cib/status.js";
-import { fencerDeadline, nextFencingTry } from "../../fencing/fencer.js";
+import { fencerDeadline, nextRetryTime } from "../../fencing/fencer.js";
 import type { FencerState } from "../../fencing/fencer-state.js";
 import type { Millis } from "../../model/duration.js";
 import { cause, storedText, traceCause } from "../../model/trace.js";
@@ -148,7 +148,7 @@ function reportSchedulerError(context: StepContext, error: string | undefined): 
 
 function follow(context: StepContext, decision: TransitionPlan, why: string): boolean {
   const targets = decision.graph.actions.flatMap((action) => (action.kind === "fence" ? [action.node] : []));
-  driveFencer(context, { kind: "decided", targets });
+  driveFencer(context, { kind: "scheduled", targets });
   setControllerState(context, { recheckAt: context.now.mono + recheckDelay(context, decision) });
   logNewWarnings(context, decision);
   if (decision.graph.actions.length === 0) return !clearOneShotRequests(context);
@@ -232,7 +232,7 @@ export function decisionDeadline(dc: DcState, fencer: FencerState, steppedAt: nu
   return Math.min(
     dc.recheckAt,
     fencerDeadline(fencer),
-    nextFencingTry(fencer, steppedAt),
+    nextRetryTime(fencer, steppedAt),
     patience,
     backoffDeadline(dc, steppedAt),
   );
@@ -254,6 +254,6 @@ export function decisionTime(context: StepContext): void {
     setControllerState(context, { recheckAt: Number.POSITIVE_INFINITY });
     abortTransition(context, cause("recheck-timer", [], "a timeout or a pin has run out"));
   }
-  if (nextFencingTry(context.state.fencer, context.state.steppedAt) <= mono)
+  if (nextRetryTime(context.state.fencer, context.state.steppedAt) <= mono)
     abortTransition(context, cause("fencing-retry", [], "a node that could not be fenced is tried again"));
 }

@@ -4,8 +4,8 @@
  */
 import { withSecretValues } from "../../cib/secret-values.js";
 import type { FenceAgentResult } from "../../fencing/agent-call.js";
-import { deviceRun, fenceDevices } from "../../fencing/device.js";
-import { isAnswer, portOf } from "../../fencing/targets.js";
+import { buildAgentSpec, fenceDevices } from "../../fencing/device.js";
+import { devicePort, isValidAnswer } from "../../fencing/targets.js";
 import type { Request, Response } from "../../protocol/client-api.js";
 import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
@@ -26,11 +26,11 @@ export function askDevice(context: StepContext, id: number, { device: name, quer
   }
   const ticket = context.takeTicket();
   setFencerState(context, { deviceQueries: { ...context.state.deviceQueries, [ticket]: { id, question } } });
-  const about = node === undefined ? undefined : { node, port: portOf(device, node) };
+  const about = node === undefined ? undefined : { node, port: devicePort(device, node) };
   context.emit({
     kind: "run-fence-agent",
     correlationId: ticket,
-    run: deviceRun(device, question, configuration, about),
+    run: buildAgentSpec(device, question, configuration, about),
   });
 }
 
@@ -44,7 +44,7 @@ export function deviceAnswered(context: StepContext, ticket: number, result: Fen
 }
 
 function responseTo(question: Asked["query"], result: FenceAgentResult): Response {
-  if (!isAnswer(question === "status" ? "status" : "list", result)) {
+  if (!isValidAnswer(question === "status" ? "status" : "list", result)) {
     return { kind: "refused", code: "failed", message: result.exitReason || `exit code ${result.rc}` };
   }
   const power = result.rc === 0 ? "on" : "off";

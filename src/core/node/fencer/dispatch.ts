@@ -9,8 +9,8 @@ import { withSecretValues } from "../../cib/secret-values.js";
 import { type FencingAction, NEW_NODE_STATUS, type NodeStatus, type OneShotRequest } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import type { FenceAgentSpec } from "../../fencing/agent-call.js";
-import { retire, stepFencer } from "../../fencing/fencer.js";
-import type { FencerEffect, FencerInput, FencerWorld } from "../../fencing/fencer-state.js";
+import { resetFencer, stepFencer } from "../../fencing/fencer.js";
+import type { FencerEffect, FencerEnvironment, FencerInput } from "../../fencing/fencer-state.js";
 import { resetBackoff } from "../../fencing/outcome.js";
 import { memberNames } from "../../membership/view.js";
 import { assertNever } from "../../model/invariant.js";
@@ -61,7 +61,7 @@ function isLastOne(context: StepContext): boolean {
 export function driveFencer(context: StepContext, input: FencerInput): void {
   const { revision, view } = context.dc;
   const others = memberNames(view).filter((node) => node !== context.self);
-  const world: FencerWorld = {
+  const world: FencerEnvironment = {
     configuration: withSecretValues(revision),
     status: context.state.status,
     members: [context.self, ...others],
@@ -77,7 +77,7 @@ export function driveFencer(context: StepContext, input: FencerInput): void {
 function carryOut(context: StepContext, effect: FencerEffect): void {
   switch (effect.kind) {
     case "run": {
-      const { node, ticket, run } = effect;
+      const { node, correlationId: ticket, run } = effect;
       if (isHarmless(run)) orderFence(context, node, ticket, run);
       else changeStatus(context, [], { kind: "order-fence", node, ticket, run });
       return;
@@ -89,7 +89,7 @@ function carryOut(context: StepContext, effect: FencerEffect): void {
     case "progress":
       changeStatus(context, [{ kind: "fencing", record: effect.record }], { kind: "nothing" });
       return;
-    case "tell":
+    case "self-fence":
       context.send([effect.target], { kind: "notify-fenced", incarnation: effect.incarnation });
       return;
     case "trace":
@@ -113,7 +113,7 @@ function isHarmless({ action }: FenceAgentSpec): boolean {
  */
 export function orderFence(context: StepContext, node: NodeName, ticket: number, run: FenceAgentSpec): void {
   const wanted = Object.values(context.state.fencer.attempts).some(
-    ({ phase }) => phase.kind === "running" && phase.ticket === ticket,
+    ({ phase }) => phase.kind === "running" && phase.correlationId === ticket,
   );
   if (wanted) context.send([node], { kind: "execute-fence", view: context.dc.view.id, correlationId: ticket, run });
 }
@@ -180,7 +180,7 @@ export function markFenced(context: StepContext, node: NodeName, incarnation: nu
 
 /** Called when another node becomes the DC. */
 export function retireFencer(context: StepContext): void {
-  setFencerState(context, { fencer: retire(context.state.fencer) });
+  setFencerState(context, { fencer: resetFencer(context.state.fencer) });
 }
 
 /** Allows the next attempt to fence `target` to start at once. */

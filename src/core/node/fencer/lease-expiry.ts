@@ -7,7 +7,7 @@
  */
 
 import type { LeaseStatus } from "../../cib/status.js";
-import { runOutAfter } from "../../lease/lease.js";
+import { leaseExpiredAt } from "../../lease/lease.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
 import type { LastSeen } from "../../protocol/peer-messages.js";
@@ -25,7 +25,7 @@ export function lastHeard({ state, now }: StepContext): readonly LastSeen[] {
   if (!holdsLeases(state)) return [];
   const { membership, startedAt } = state;
   return membership.roster.others.map((node) => {
-    const heardAt = Math.max(startedAt, membership.heardAt[membership.roster.ranks[node] ?? -1] ?? startedAt);
+    const heardAt = Math.max(startedAt, membership.lastHeartbeatAt[membership.roster.ranks[node] ?? -1] ?? startedAt);
     return { node, agoMs: Math.max(0, Math.floor(now.mono - heardAt)) };
   });
 }
@@ -70,7 +70,7 @@ export function leaseEndDeadline(state: NodeState, dc: DcState): number {
 function leaseEnd(state: NodeState, dc: DcState): number {
   if (!holdsLeases(state)) return Number.NEGATIVE_INFINITY;
   const ends = outsiders(state, dc).map((node) =>
-    runOutAfter(dc.lastHeartbeatAt[node] ?? dc.installedAt, state.settings.tokenMs),
+    leaseExpiredAt(dc.lastHeartbeatAt[node] ?? dc.installedAt, state.settings.tokenMs),
   );
   return Math.max(...ends);
 }

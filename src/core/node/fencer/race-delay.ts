@@ -4,7 +4,7 @@ import { clusterProperty } from "../../cib/options/registry.js";
 import type { FencingRecord } from "../../cib/status.js";
 import { deviceDelay } from "../../fencing/delay.js";
 import { fenceDevices, stonithTimeout } from "../../fencing/device.js";
-import { type Delay, type Racer, raceDelay } from "../../fencing/race.js";
+import { type FencingDelay, type RaceNode, raceDelay } from "../../fencing/race.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
@@ -24,8 +24,8 @@ export function fenceDelays(
   context: StepContext,
   { node: target, action, delayMs = 0 }: FenceAction,
   schedulerInput: TableFacts,
-): readonly Delay[] {
-  const asked = delayMs > 0 ? [{ ms: delayMs, code: "priority-fencing-delay", why: "priority-fencing-delay" }] : [];
+): readonly FencingDelay[] {
+  const asked = delayMs > 0 ? [{ ms: delayMs, code: "priority-fencing-delay", reason: "priority-fencing-delay" }] : [];
   return action === "on" || !mayShootBack(context, target)
     ? asked
     : [...asked, ...inRace(context, target, schedulerInput)];
@@ -39,16 +39,16 @@ function mayShootBack(context: StepContext, target: NodeName): boolean {
   return membershipConfig.quorum.twoNode || noQuorumPolicy === "ignore";
 }
 
-function inRace(context: StepContext, target: NodeName, schedulerInput: TableFacts): readonly Delay[] {
+function inRace(context: StepContext, target: NodeName, schedulerInput: TableFacts): readonly FencingDelay[] {
   const { configuration } = context.dc.revision;
   const view = tryView(schedulerInput);
   return raceDelay({
     own: racer(context, view, context.self),
     other: racer(context, view, target),
-    blind: hasNoCarrier(context.state),
-    configured: hasDelays(configuration, [context.self, target]),
+    noCarrier: hasNoCarrier(context.state),
+    delayConfigured: hasDelays(configuration, [context.self, target]),
     tokenMs: context.state.settings.tokenMs,
-    shotMs: longestShot(context.state.status.fencing),
+    lastFencingMs: longestShot(context.state.status.fencing),
     timeoutMs: stonithTimeout(configuration),
   });
 }
@@ -59,7 +59,7 @@ function longestShot(history: readonly FencingRecord[]): Millis | undefined {
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
-function racer(context: StepContext, view: ClusterView | undefined, node: NodeName): Racer {
+function racer(context: StepContext, view: ClusterView | undefined, node: NodeName): RaceNode {
   const running = (view?.resources ?? []).flatMap(instanceViews).filter((one) => one.agent.class !== "stonith");
   return {
     id: context.state.nodeIds[node] ?? 0,

@@ -20,7 +20,7 @@
 
 import type { NodeStatus, RestartGrace } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
-import { silenceOf } from "../../membership/state.js";
+import { silenceMs } from "../../membership/state.js";
 import type { Member, View } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
@@ -159,7 +159,7 @@ function gracesOf(context: StepContext, nodes: NodeTable): readonly Grace[] {
 function hasEnded({ state, now }: StepContext, node: NodeName, status: NodeStatus | undefined): boolean {
   const ending = state.peerExits[node];
   if (!ending || ending.incarnation < (status?.incarnation ?? 0)) return false;
-  return ending.back === undefined || silenceOf(state.membership, node, now.mono) < state.settings.tokenMs;
+  return ending.back === undefined || silenceMs(state.membership, node, now.mono) < state.settings.tokenMs;
 }
 
 function endOf({ state }: StepContext, { since, back }: PeerExit): number {

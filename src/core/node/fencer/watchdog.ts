@@ -12,7 +12,7 @@
 import type { Configuration } from "../../cib/configuration.js";
 import { usesWatchdogFencing } from "../../cib/options/registry.js";
 import type { OperationRecord } from "../../cib/status.js";
-import { leaseMs, watchdogTimeout, whyNotRelied } from "../../fencing/watchdog.js";
+import { checkWatchdogTiming, watchdogLeaseMs, watchdogTimeout } from "../../fencing/watchdog.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames, type View } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
@@ -44,7 +44,10 @@ export function isWatching({ watchdog, heartbeatAcks }: Pick<NodeState, "watchdo
 /** Every member of its view vouches for it, and the view is quorate; or nobody is left who could count on its reset. */
 function isWanted(context: StepContext): boolean {
   const view = actingView(context.state.membership);
-  if (view === undefined || vouchedSince(context, view) < context.now.mono - leaseMs(context.state.settings.tokenMs))
+  if (
+    view === undefined ||
+    vouchedSince(context, view) < context.now.mono - watchdogLeaseMs(context.state.settings.tokenMs)
+  )
     return false;
   return isQuorateToDc(context, view) || isLeftAlone(context, view);
 }
@@ -92,7 +95,7 @@ function followTimeout(context: StepContext): void {
 function open(context: StepContext, deviceMs: Millis): void {
   const { watchdog, settings, membershipConfig } = context.state;
   const { twoNode } = membershipConfig.quorum;
-  const why = whyNotRelied({ deviceMs, tokenMs: settings.tokenMs, timeoutMs: watchdog.timeoutMs, twoNode });
+  const why = checkWatchdogTiming({ deviceMs, tokenMs: settings.tokenMs, timeoutMs: watchdog.timeoutMs, twoNode });
   if (why === undefined) {
     set(context, { device: "opening" });
     context.emit({ kind: "watchdog", action: "open" });
@@ -246,7 +249,7 @@ export function watchdogObstacle(context: StepContext, configuration: Configurat
   const timeoutMs = watchdogTimeout(configuration, deviceMs, tokenMs);
   const isNew = timeoutMs !== watchdogTimeout(context.dc.revision.configuration, deviceMs, tokenMs);
   if (deviceMs === 0 || timeoutMs === 0 || !isNew) return undefined;
-  return whyNotRelied({ deviceMs, tokenMs, timeoutMs, twoNode: membershipConfig.quorum.twoNode })?.text;
+  return checkWatchdogTiming({ deviceMs, tokenMs, timeoutMs, twoNode: membershipConfig.quorum.twoNode })?.text;
 }
 
 function set(context: StepContext, changes: Partial<WatchdogState>): void {

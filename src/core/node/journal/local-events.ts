@@ -13,9 +13,9 @@ import { setJournalState } from "./writer.js";
 
 export function noteChanges(context: StepContext, before: NodeState): void {
   const { state } = context;
-  if (before.membership.fit !== state.membership.fit) noteEpochs(context, state.membership.fit);
+  if (before.membership.eligible !== state.membership.eligible) noteEpochs(context, state.membership.eligible);
   if (before.unwrittenVersions !== state.unwrittenVersions) noteRevisionWrites(context, before);
-  if (before.links.shown !== state.links.shown) noteLinks(context, before.links.shown);
+  if (before.links.statuses !== state.links.statuses) noteLinks(context, before.links.statuses);
   if (before.revisions !== state.revisions && state.dc) journalOrphans(context, before);
 }
 
@@ -34,7 +34,7 @@ function noteRevisionWrites(context: StepContext, before: NodeState): void {
  * peer are down the peer is silent: that is a matter of the views.
  */
 function noteLinks(context: StepContext, before: readonly LinkStatus[]): void {
-  const { shown } = context.state.links;
+  const { statuses: shown } = context.state.links;
   const known = context.state.journal.downLinks;
   const heard = (peer: string) => shown.some((other) => other.peer === peer && other.up);
   const wasUp = (link: LinkStatus) => before.some((old) => nameOf(old) === nameOf(link) && old.up);

@@ -1,5 +1,5 @@
 /** A node's links: what its heartbeats say of them, and what those of its peers tell. */
-import { applyMembershipConfig, beat, heardOn, type LinksStep } from "../../links/links.js";
+import { applyMembershipConfig, handleHeartbeatSent, handleLinkHeartbeat, type LinksStep } from "../../links/links.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import type { StepContext } from "../context/step-context.js";
@@ -8,16 +8,16 @@ import { setPeersState, untrackedPeersState } from "./writer.js";
 /** False when the heartbeat says nothing that this node has not heard: a copy that came over another link, or old news. */
 export function hearOnLink(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): boolean {
   const before = context.state.links;
-  const step = heardOn(before, input.from, input.link, input.heartbeat, context.now.wall);
+  const step = handleLinkHeartbeat(before, input.from, input.link, input.heartbeat, context.now.wall);
   takeStep(context, step);
-  return step.news;
+  return step.isNew;
 }
 
 /** What the next heartbeat carries. */
 export function countHeartbeat(context: StepContext): Pick<Heartbeat, "number" | "downLinks"> {
   const { links, membership, settings } = context.state;
-  takeStep(context, beat(links, membership.heard, settings.tokenMs, context.now));
-  const { sent, deafOn } = context.state.links;
+  takeStep(context, handleHeartbeatSent(links, membership.reachable, settings.tokenMs, context.now));
+  const { sent, downLinks: deafOn } = context.state.links;
   return { number: sent, downLinks: deafOn };
 }
 

@@ -23,7 +23,7 @@ import {
   type NodeFault,
 } from "../../membership/faults.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
-import { BEATS, type Exclusions, NEVER, overdueAfter, silenceOf } from "../../membership/state.js";
+import { type Exclusions, HEARTBEATS_PER_TOKEN, NEVER, overdueAfter, silenceMs } from "../../membership/state.js";
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
@@ -87,7 +87,7 @@ function inheritConnectionFault(context: StepContext, peer: NodeName): void {
 /** The peer may be fenced before its own journal entries reach anybody. */
 function logPeerFaults(context: StepContext, from: NodeName, { eligible: fit, faults = NONE }: Heartbeat): void {
   const { membership, progress } = context.state;
-  const hasWithdrawn = !fit && membership.peers[from]?.fit !== false;
+  const hasWithdrawn = !fit && membership.peers[from]?.eligible !== false;
   const aboutUs = faultsExcept(faults, progress.faults[from] ?? NONE).filter(
     (fault) => isPeerFault(fault) && fault.subject === context.self && !isMutual(context.state, from, fault),
   );
@@ -107,7 +107,7 @@ function sampleConnection(
   const known = progress.connections[from];
   const same = known?.incarnation === incarnation ? known : undefined;
   const advanced = receivedBytes > 0 && receivedBytes !== same?.receivedBytes;
-  const elapsed = Math.min(silenceOf(membership, from, context.now.mono), overdueAfter(membership));
+  const elapsed = Math.min(silenceMs(membership, from, context.now.mono), overdueAfter(membership));
   const idleMs = same && !advanced && receivesHeartbeatsOf(context.self, heartbeat) ? same.idleMs + elapsed : 0;
   const broken = !advanced && (known?.broken === true || idleMs >= connectionTimeout(context));
   const connection: Connection = { incarnation, receivedBytes, diagnosis, idleMs, broken };
@@ -160,7 +160,7 @@ export function trackAgentRuns(context: StepContext, input: NodeInput): void {
 
 /** True about once per heartbeat interval. */
 export function isCheckDue({ state, now }: StepContext): boolean {
-  return now.mono - state.progress.checkedAt >= state.settings.tokenMs / (2 * BEATS);
+  return now.mono - state.progress.checkedAt >= state.settings.tokenMs / (2 * HEARTBEATS_PER_TOKEN);
 }
 
 /** Updates this node's faults. Returns the exclusions for membership if they have changed. */
@@ -273,7 +273,9 @@ function chooseWithdrawal({ state, now }: StepContext): Exclusions["withdrawal"]
   if (now.mono - progress.recoveredAt < DISK_TIMEOUT_MS / 2) return "none";
   const votes = (nodes: readonly NodeName[]) =>
     nodes.reduce((sum, node) => sum + (membershipConfig.nodes[node]?.votes ?? 0), 0);
-  const healthy = membership.heard.map(({ node }) => node).filter((node) => !progress.faults[node]?.some(isLocalFault));
+  const healthy = membership.reachable
+    .map(({ node }) => node)
+    .filter((node) => !progress.faults[node]?.some(isLocalFault));
   const margin = 2 * votes(healthy) - votes(membership.roster.nodes);
   const halfSuffices = membershipConfig.quorum.twoNode || membershipConfig.quorum.witness !== undefined;
   if (margin < 0 || (margin === 0 && !halfSuffices)) return "none";
@@ -300,7 +302,7 @@ function updateSilent(context: StepContext): void {
     faults.flatMap(({ subject }) => [node, subject]),
   );
   const silent = membership.roster.others.filter(
-    (node) => involved.includes(node) && silenceOf(membership, node, context.now.mono) > settings.tokenMs,
+    (node) => involved.includes(node) && silenceMs(membership, node, context.now.mono) > settings.tokenMs,
   );
   if (!deepEqual(silent, progress.silent)) set(context, { silent });
 }

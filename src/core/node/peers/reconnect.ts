@@ -19,8 +19,8 @@ function hasCompany({ membership: before }: NodeState, { membership: after }: No
 }
 
 function hasMended({ links: before }: NodeState, { links: after }: NodeState): boolean {
-  if (before.shown === after.shown) return false;
+  if (before.statuses === after.statuses) return false;
   const wasDown = (peer: string, link: number) =>
-    before.shown.some((old) => old.peer === peer && old.link === link && !old.up);
-  return after.shown.some(({ peer, link, up }) => up && wasDown(peer, link));
+    before.statuses.some((old) => old.peer === peer && old.link === link && !old.up);
+  return after.statuses.some(({ peer, link, up }) => up && wasDown(peer, link));
 }

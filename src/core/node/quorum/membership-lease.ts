@@ -28,13 +28,13 @@ export function watchWord(context: StepContext, number: number, watchdogArmed: b
   const { heartbeatAcks, membership, settings } = context.state;
   const since = context.now.mono - REMEMBERED * settings.tokenMs;
   set(context, { sent: [...heartbeatAcks.sent.filter(({ at }) => at >= since), { number, at: context.now.mono }] });
-  const numbers = membership.heard.map(({ node, incarnation }) => {
+  const numbers = membership.reachable.map(({ node, incarnation }) => {
     const peer = heartbeatAcks.peers[node];
     return peer?.incarnation === incarnation ? peer.number : 0;
   });
   const quorateMs = votesLeft(context);
   return {
-    watchdogArmed: watchdogArmed,
+    watchdogArmed,
     quorate: isQuorate(context.state),
     numbers,
     ...(quorateMs === undefined ? {} : { quorateMs }),

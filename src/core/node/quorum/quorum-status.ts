@@ -10,7 +10,7 @@ import type { ClusterStatus, QuorumStatus } from "../../cib/status.js";
 import { memberNames } from "../../membership/view.js";
 import { cause, causeCode, storedText, traceCause } from "../../model/trace.js";
 import { sameViewId, type ViewId } from "../../model/view-id.js";
-import { judgeQuorum, type QuorumVerdict } from "../../quorum/quorum.js";
+import { evaluateQuorum, type QuorumResult } from "../../quorum/quorum.js";
 import { layoutInForce, newestRevision, quorumWord } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { markAllSeen } from "../peers/membership.js";
@@ -35,16 +35,12 @@ export function hasQuorum(context: StepContext): boolean {
 }
 
 /** How the present view would fare by a layout; or while that follows another one. */
-export function judgeBy(
-  context: StepContext,
-  layout: MembershipConfig,
-  layoutBefore?: MembershipConfig,
-): QuorumVerdict {
+export function judgeBy(context: StepContext, layout: MembershipConfig, layoutBefore?: MembershipConfig): QuorumResult {
   const { allSeen, witnessVotes: lent } = groundsOf(context);
   const witnessVotes = layoutBefore && replacesWitness(layoutBefore, layout) ? 0 : lent;
   const uncounted = nonVotingMembers(context, layout);
   const members = memberNames(context.dc.view).filter((node) => !uncounted.includes(node));
-  const verdict = judgeQuorum({ members, layout, layoutBefore, allSeen, witnessVotes });
+  const verdict = evaluateQuorum({ members, config: layout, previousConfig: layoutBefore, allSeen, witnessVotes });
   if (uncounted.length === 0) return verdict;
   const codes = [...verdict.codes, causeCode("non-voting", uncounted)];
   return {

@@ -4,10 +4,10 @@ import type { Revision } from "../../cib/revision.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
-import { type AskingState, NOT_ASKING } from "../../witness/asking.js";
+import { INITIAL_WITNESS_CLIENT, type WitnessClientState } from "../../witness/client.js";
 
 export interface QuorumSlice {
-  readonly witness: AskingState;
+  readonly witness: WitnessClientState;
   readonly heartbeatAcks: VouchingState;
 }
 
@@ -49,7 +49,10 @@ export interface Voucher {
   readonly provesAt: number;
 }
 
-export const INITIAL_QUORUM_STATE: QuorumSlice = { witness: NOT_ASKING, heartbeatAcks: { sent: [], peers: {} } };
+export const INITIAL_QUORUM_STATE: QuorumSlice = {
+  witness: INITIAL_WITNESS_CLIENT,
+  heartbeatAcks: { sent: [], peers: {} },
+};
 
 export const INITIAL_QUORUM_DC_STATE: QuorumDcSlice = {
   quorumInputs: undefined,

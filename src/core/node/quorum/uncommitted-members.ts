@@ -15,7 +15,7 @@ import { compareVersions, type Revision } from "../../cib/revision.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
-import { votesOf } from "../../quorum/quorum.js";
+import { sumVotes } from "../../quorum/quorum.js";
 import { layoutInForce, nodesToRemove } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { diskOf } from "../replication/history-sync.js";
@@ -40,7 +40,7 @@ export function forgettableNodes(context: StepContext): readonly NodeName[] {
   const leaving = nodesToRemove(revision).map(([node]) => node);
   const settled = revision.layoutBefore ?? layoutOf(context, revision);
   return memberNames(view).filter((node) => {
-    return leaving.includes(node) || (votesOf([node], settled) === 0 && !isOnEveryDisk(context, node));
+    return leaving.includes(node) || (sumVotes([node], settled) === 0 && !isOnEveryDisk(context, node));
   });
 }
 

@@ -12,26 +12,26 @@ import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { WitnessStatus } from "../../protocol/client-api.js";
 import type { WitnessQueryOutcome } from "../../protocol/host-io.js";
-import { judgeQuorum, mostWitnessVotes, votesOf } from "../../quorum/quorum.js";
+import { evaluateQuorum, maxWitnessVotes, sumVotes } from "../../quorum/quorum.js";
 import {
-  type AskingFacts,
-  type AskingInput,
-  askingDeadline,
   awaitsVotes,
   holdsVotes,
-  NOT_ASKING,
-  stepAsking,
-} from "../../witness/asking.js";
+  INITIAL_WITNESS_CLIENT,
+  stepWitnessClient,
+  type WitnessClientEnvironment,
+  type WitnessClientInput,
+  witnessClientDeadline,
+} from "../../witness/client.js";
 import { layoutInForce, newestRevision, quorumWord } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { setQuorumState } from "./writer.js";
 
-export function followWitness(context: StepContext, input: AskingInput = { kind: "look" }): void {
+export function followWitness(context: StepContext, input: WitnessClientInput = { kind: "tick" }): void {
   const { witness: before } = context.state;
-  if (!whomToAsk(context.state) && before === NOT_ASKING) return;
+  if (!whomToAsk(context.state) && before === INITIAL_WITNESS_CLIENT) return;
   const facts = factsOf(context.state);
-  const { state, effects } = stepAsking(before, input, facts, context.now.mono);
+  const { state, effects } = stepWitnessClient(before, input, facts, context.now.mono);
   if (state !== before) setQuorumState(context, { witness: state });
   for (const effect of effects) context.emit(effect.kind === "ask" ? { ...effect, kind: "query-witness" } : effect);
 }
@@ -67,9 +67,9 @@ function hangsOnVotes(state: NodeState): boolean {
   const { dc, membership } = state;
   if (!dc) return false;
   const { layoutBefore } = newestRevision(state);
-  const facts = { members: memberNames(dc.view), layout: layoutInForce(state), layoutBefore };
+  const facts = { members: memberNames(dc.view), config: layoutInForce(state), previousConfig: layoutBefore };
   const quorateWith = (witnessVotes: number) => {
-    return judgeQuorum({ ...facts, allSeen: membership.allSeen, witnessVotes }).quorate;
+    return evaluateQuorum({ ...facts, allSeen: membership.allSeen, witnessVotes }).quorate;
   };
   return !quorateWith(0) && quorateWith(Number.POSITIVE_INFINITY);
 }
@@ -88,7 +88,7 @@ export function awaitsRenewal(context: StepContext): boolean {
 
 export function witnessDeadline(state: NodeState, now: Millis): Millis {
   if (!whomToAsk(state)) return Number.POSITIVE_INFINITY;
-  return askingDeadline(state.witness, factsOf(state), now);
+  return witnessClientDeadline(state.witness, factsOf(state), now);
 }
 
 /** Undefined for a cluster without a witness. */
@@ -97,16 +97,16 @@ export function witnessStatus(state: NodeState): WitnessStatus | undefined {
   const { witness } = membershipConfig.quorum;
   if (!witness) return undefined;
   const word = quorumWord(state);
-  const own = votesOf(memberNames(membership.view), membershipConfig);
+  const own = sumVotes(memberNames(membership.view), membershipConfig);
   const { address, port, algorithm } = witness;
   return {
     address,
     port,
     algorithm,
-    contact: asking.trouble === undefined ? "none" : asking.trouble === "" ? "answers" : "silent",
+    contact: asking.lastError === undefined ? "none" : asking.lastError === "" ? "answers" : "silent",
     lent: word ? Math.max(0, word.votes - own) : 0,
-    most: mostWitnessVotes(membershipConfig),
-    why: asking.trouble || (asking.lease ? "" : (asking.heard?.why ?? "")),
+    most: maxWitnessVotes(membershipConfig),
+    why: asking.lastError || (asking.lease ? "" : (asking.lastVerdict?.why ?? "")),
     leaseLeftMs: asking.lease ? Math.max(0, Math.round(asking.lease.until - steppedAt)) : 0,
   };
 }
@@ -114,10 +114,10 @@ export function witnessStatus(state: NodeState): WitnessStatus | undefined {
 export function sameWitnessStatus(a: NodeState, b: NodeState): boolean {
   const [one, other] = [a.witness, b.witness];
   if (one === other) return true;
-  return one.trouble === other.trouble && one.heard === other.heard && !one.lease === !other.lease;
+  return one.lastError === other.lastError && one.lastVerdict === other.lastVerdict && !one.lease === !other.lease;
 }
 
-function factsOf(state: NodeState): AskingFacts {
+function factsOf(state: NodeState): WitnessClientEnvironment {
   const { settings, nodeIds, dc } = state;
   const { incarnation, tokenMs } = settings;
   const { version, layoutBefore } = newestRevision(state);

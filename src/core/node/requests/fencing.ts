@@ -1,7 +1,7 @@
 /** Requests that fence a node, confirm that it is down, or clean up the fencing history. */
 
 import type { OneShotRequest } from "../../cib/status.js";
-import { shownFencing } from "../../fencing/facts.js";
+import { visibleFencingHistory } from "../../fencing/summary.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
@@ -40,7 +40,7 @@ function unfence(context: StepContext, queued: QueuedRequest, target: NodeName):
 /** The records stay: that a node was fenced may be what a recovery, or the trust in a device, rests on. */
 export function tidyFencing(context: StepContext, client: Client, node: NodeName | undefined): Refusal | undefined {
   if (node !== undefined && !isNode(context, node)) return noNode(node);
-  const ended = shownFencing(context.state.status).filter(
+  const ended = visibleFencingHistory(context.state.status).filter(
     ({ state, target }) => state !== "pending" && (node === undefined || target === node),
   );
   const changes = ended.map((record) => ({ kind: "fencing" as const, record: { ...record, seen: true } }));

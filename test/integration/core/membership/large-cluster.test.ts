@@ -1,4 +1,4 @@
-/** Very many nodes: too many for a story that a person would read. */
+/** Membership in a cluster that is too large for a readable scenario. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
@@ -8,7 +8,7 @@ import { World } from "../../../../src/sim/world/world.js";
 
 const [NODES, DEAD] = [128, 40];
 
-test(`${NODES} nodes settle in one view after the death of ${DEAD} at once, which changes no DC`, () => {
+test(`${NODES} nodes converge on one view and keep their DC after ${DEAD} fail at once`, () => {
   const nodes = Array.from({ length: NODES }, (_, index) => `n${index + 1}`);
   const options = { seed: 1, nodes, tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: Number.POSITIVE_INFINITY };
   const world = new World(productionCore, { ...options, links: 1 });

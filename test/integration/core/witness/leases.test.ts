@@ -1,9 +1,9 @@
 /**
- * Nodes and an arbiter together, under random views, delays, losses, restarts and clocks that run up to 1 % wrong: two
- * views without a common member never both count a lease as running.
+ * Runs witness clients and the arbiter under random views, delays, losses, restarts and up to 1 % clock drift, and
+ * checks that two disjoint views never hold a lease at the same time.
  *
- * Views are installed as membership does it: all members have promised the new epoch, which is above all they promised
- * before; only who is in it learns of it, and the old DC may believe in its view as long as it likes.
+ * Views are installed as in membership: each member promises an epoch higher than any it promised before. Only the
+ * members learn of the new view, so the old DC may keep using its own indefinitely.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -13,19 +13,19 @@ import { memberNames, type View } from "../../../../src/core/membership/view.js"
 import type { NodeName } from "../../../../src/core/model/names.js";
 import { type ArbiterState, createArbiter, stepArbiter } from "../../../../src/core/witness/arbiter.js";
 import {
-  type AskingFacts,
-  type AskingInput,
-  type AskingState,
-  askingDeadline,
   holdsVotes,
-  NOT_ASKING,
-  stepAsking,
-} from "../../../../src/core/witness/asking.js";
-import type { WitnessAnswer, WitnessQuestion } from "../../../../src/core/witness/question.js";
+  INITIAL_WITNESS_CLIENT,
+  stepWitnessClient,
+  type WitnessClientEnvironment,
+  type WitnessClientInput,
+  type WitnessClientState,
+  witnessClientDeadline,
+} from "../../../../src/core/witness/client.js";
+import type { WitnessAnswer, WitnessQuestion } from "../../../../src/core/witness/messages.js";
 
 const NAMES: readonly NodeName[] = ["a", "b", "c", "d"];
 const TOKEN = 1000;
-const LONGEST = 4000;
+const LONGEST_LEASE = 4000;
 const STEP = 10;
 
 interface Clock {
@@ -33,35 +33,35 @@ interface Clock {
   readonly offset: number;
 }
 
-interface Person {
+interface TestNode {
   readonly name: NodeName;
   readonly clock: Clock;
   promised: number;
-  /** As its DC, or as a member. */
+  /** The view that the node is the DC or a member of. */
   view: View | undefined;
-  asking: AskingState;
+  client: WitnessClientState;
   frozen: boolean;
-  /** On its connection, in order. */
+  /** Messages in flight on the node's connection, in order. */
   questions: WitnessQuestion[];
   answers: WitnessAnswer[];
 }
 
-/** Whose questions, whose answers do not arrive meanwhile. */
-interface Held {
+/** The nodes whose requests or answers are not delivered during a step. */
+interface DelayedTraffic {
   readonly questions: readonly NodeName[];
   readonly answers: readonly NodeName[];
 }
 
-type Happening =
-  | { readonly kind: "passes"; readonly steps: number; readonly held: Held }
+type TestEvent =
+  | { readonly kind: "advance"; readonly steps: number; readonly delayed: DelayedTraffic }
   | { readonly kind: "view"; readonly members: readonly NodeName[]; readonly dc: number }
   | { readonly kind: "frozen" | "thawed" | "cut off"; readonly node: NodeName }
   | { readonly kind: "arbiter restarted" };
 
-class Play {
+class Simulation {
   now = 0;
   arbiter: ArbiterState;
-  readonly people: readonly Person[];
+  readonly nodes: readonly TestNode[];
   granted = 0;
 
   constructor(
@@ -69,99 +69,107 @@ class Play {
     readonly arbiterClock: Clock,
     clocks: readonly Clock[],
   ) {
-    this.arbiter = createArbiter(LONGEST, {}, this.read(arbiterClock));
-    this.people = NAMES.map((name, index) => ({
+    this.arbiter = createArbiter(LONGEST_LEASE, {}, this.read(arbiterClock));
+    this.nodes = NAMES.map((name, index) => ({
       name,
       clock: clocks[index] as Clock,
       promised: 0,
       view: undefined,
-      asking: NOT_ASKING,
+      client: INITIAL_WITNESS_CLIENT,
       frozen: false,
       questions: [],
       answers: [],
     }));
   }
 
-  happens(what: Happening): void {
-    switch (what.kind) {
-      case "passes":
-        for (let step = 0; step < what.steps; step++) this.pass(what.held);
+  apply(event: TestEvent): void {
+    switch (event.kind) {
+      case "advance":
+        for (let step = 0; step < event.steps; step++) this.advance(event.delayed);
         return;
       case "view":
-        this.install(what.members, what.dc);
+        this.install(event.members, event.dc);
         return;
       case "frozen":
       case "thawed":
-        this.person(what.node).frozen = what.kind === "frozen";
+        this.node(event.node).frozen = event.kind === "frozen";
         return;
       case "cut off":
-        this.disconnect(this.person(what.node));
+        this.disconnect(this.node(event.node));
         return;
       case "arbiter restarted":
-        for (const person of this.people) this.disconnect(person);
-        this.arbiter = createArbiter(LONGEST, {}, this.read(this.arbiterClock));
+        for (const testNode of this.nodes) this.disconnect(testNode);
+        this.arbiter = createArbiter(LONGEST_LEASE, {}, this.read(this.arbiterClock));
         return;
     }
   }
 
-  private pass(held: Held): void {
+  private advance(delayed: DelayedTraffic): void {
     this.now += STEP;
-    for (const person of this.people) {
-      if (!held.questions.includes(person.name)) this.hearQuestions(person);
-      if (person.frozen) continue;
-      const answers = held.answers.includes(person.name) ? [] : person.answers.splice(0);
-      for (const answer of answers) this.step(person, { kind: "answered", answer });
-      if (askingDeadline(person.asking, this.facts(person), this.read(person.clock)) <= this.read(person.clock)) {
-        this.step(person, { kind: "look" });
+    for (const testNode of this.nodes) {
+      if (!delayed.questions.includes(testNode.name)) this.deliverQuestions(testNode);
+      if (testNode.frozen) continue;
+      const answers = delayed.answers.includes(testNode.name) ? [] : testNode.answers.splice(0);
+      for (const answer of answers) this.step(testNode, { kind: "answered", answer });
+      if (
+        witnessClientDeadline(testNode.client, this.environment(testNode), this.read(testNode.clock)) <=
+        this.read(testNode.clock)
+      ) {
+        this.step(testNode, { kind: "tick" });
       }
     }
     this.check();
   }
 
   private install(names: readonly NodeName[], dc: number): void {
-    const members = NAMES.filter((name) => names.includes(name)).map((name) => this.person(name));
-    if (members.some((person) => person.frozen)) return;
-    const epoch = Math.max(...members.map((person) => person.promised)) + 1;
-    const node = (members[dc % members.length] as Person).name;
+    const members = NAMES.filter((name) => names.includes(name)).map((name) => this.node(name));
+    if (members.some((testNode) => testNode.frozen)) return;
+    const epoch = Math.max(...members.map((testNode) => testNode.promised)) + 1;
+    const node = (members[dc % members.length] as TestNode).name;
     const view = {
       id: { epoch, node, incarnation: 1 },
       members: members.map(({ name }) => ({ node: name, incarnation: 1 })),
     };
-    for (const person of members) {
-      person.promised = epoch;
-      person.view = view;
-      this.step(person, { kind: "look" });
+    for (const testNode of members) {
+      testNode.promised = epoch;
+      testNode.view = view;
+      this.step(testNode, { kind: "tick" });
     }
   }
 
-  private hearQuestions(person: Person): void {
-    for (const question of person.questions.splice(0)) {
-      const input = { kind: "asked", cluster: "web", node: person.name, question } as const;
+  private deliverQuestions(testNode: TestNode): void {
+    for (const question of testNode.questions.splice(0)) {
+      const input = { kind: "request", cluster: "web", node: testNode.name, question } as const;
       const { state, effects } = stepArbiter(this.arbiter, input, this.read(this.arbiterClock));
       this.arbiter = state;
-      for (const effect of effects) if (effect.kind === "answer") person.answers.push(effect.answer);
+      for (const effect of effects) if (effect.kind === "answer") testNode.answers.push(effect.answer);
     }
   }
 
-  /** What was under way is lost; the asker is told. */
-  private disconnect(person: Person): void {
-    person.questions = [];
-    person.answers = [];
-    const input = { kind: "disconnected", cluster: "web", node: person.name } as const;
+  /** Drops the messages in flight and reports the failure to the client. */
+  private disconnect(testNode: TestNode): void {
+    testNode.questions = [];
+    testNode.answers = [];
+    const input = { kind: "disconnected", cluster: "web", node: testNode.name } as const;
     this.arbiter = stepArbiter(this.arbiter, input, this.read(this.arbiterClock)).state;
-    const { number } = person.asking;
-    if (!person.frozen) this.step(person, { kind: "failed", number, why: "the connection broke" });
+    const { number } = testNode.client;
+    if (!testNode.frozen) this.step(testNode, { kind: "failed", number, why: "the connection broke" });
   }
 
-  private step(person: Person, input: AskingInput): void {
-    const { state, effects } = stepAsking(person.asking, input, this.facts(person), this.read(person.clock));
-    person.asking = state;
-    for (const effect of effects) if (effect.kind === "ask") person.questions.push(effect.question);
+  private step(testNode: TestNode, input: WitnessClientInput): void {
+    const { state, effects } = stepWitnessClient(
+      testNode.client,
+      input,
+      this.environment(testNode),
+      this.read(testNode.clock),
+    );
+    testNode.client = state;
+    for (const effect of effects) if (effect.kind === "ask") testNode.questions.push(effect.question);
   }
 
-  private facts(person: Person): AskingFacts {
+  private environment(testNode: TestNode): WitnessClientEnvironment {
     const { algorithm } = this;
-    const isDc = person.view?.id.node === person.name;
+    const isDc = testNode.view?.id.node === testNode.name;
     return {
       witness: { address: "198.18.0.9", port: 5403, algorithm, tieBreaker: { kind: "lowest" } },
       incarnation: 1,
@@ -169,13 +177,13 @@ class Play {
       nodeIds: Object.fromEntries(NAMES.map((name, index) => [name, index + 1])),
       revision: { epoch: 0, number: 0 },
       strict: false,
-      view: isDc ? person.view : undefined,
+      view: isDc ? testNode.view : undefined,
     };
   }
 
   private check(): void {
-    const holders = this.people.filter((each) =>
-      holdsVotes(each.asking, this.facts(each).view, undefined, this.read(each.clock)),
+    const holders = this.nodes.filter((each) =>
+      holdsVotes(each.client, this.environment(each).view, undefined, this.read(each.clock)),
     );
     this.granted += holders.length;
     for (const one of holders) {
@@ -186,8 +194,8 @@ class Play {
     }
   }
 
-  private person(name: NodeName): Person {
-    return this.people.find((each) => each.name === name) as Person;
+  private node(name: NodeName): TestNode {
+    return this.nodes.find((each) => each.name === name) as TestNode;
   }
 
   private read({ rate, offset }: Clock): number {
@@ -195,7 +203,7 @@ class Play {
   }
 }
 
-const NOTHING: Held = { questions: [], answers: [] };
+const NO_DELAY: DelayedTraffic = { questions: [], answers: [] };
 
 const clock = fc.record({
   rate: fc.constantFrom(0.99, 1, 1.01),
@@ -203,18 +211,18 @@ const clock = fc.record({
 });
 const anyNode = fc.constantFrom(...NAMES);
 const someNodes = fc.subarray([...NAMES], { minLength: 1 });
-const mostlyNobody = fc.oneof({ weight: 3, arbitrary: fc.constant([]) }, { weight: 1, arbitrary: someNodes });
-const happening: fc.Arbitrary<Happening> = fc.oneof(
+const usuallyNoNodes = fc.oneof({ weight: 3, arbitrary: fc.constant([]) }, { weight: 1, arbitrary: someNodes });
+const anyEvent: fc.Arbitrary<TestEvent> = fc.oneof(
   {
     weight: 6,
     arbitrary: fc.record({
-      kind: fc.constant("passes" as const),
+      kind: fc.constant("advance" as const),
       steps: fc.oneof(
         fc.integer({ min: 1, max: 20 }),
         fc.integer({ min: 20, max: 100 }),
         fc.integer({ min: 100, max: 350 }),
       ),
-      held: fc.record({ questions: mostlyNobody, answers: mostlyNobody }),
+      delayed: fc.record({ questions: usuallyNoNodes, answers: usuallyNoNodes }),
     }),
   },
   { weight: 4, arbitrary: fc.record({ kind: fc.constant("view" as const), members: someNodes, dc: fc.nat(3) }) },
@@ -226,40 +234,40 @@ const happening: fc.Arbitrary<Happening> = fc.oneof(
 );
 
 for (const algorithm of ["ffsplit", "lms"] as const) {
-  test(`${algorithm}: two disjoint views never both count a lease`, () => {
+  test(`${algorithm}: two disjoint views never hold a lease at the same time`, () => {
     let granted = 0;
     fc.assert(
       fc.property(
         clock,
         fc.array(clock, { minLength: 4, maxLength: 4 }),
-        fc.array(happening, { minLength: 20, maxLength: 60 }),
-        (arbiter, clocks, happenings) => {
-          const play = new Play(algorithm, arbiter, clocks);
-          for (const what of happenings) play.happens(what);
-          granted += play.granted;
+        fc.array(anyEvent, { minLength: 20, maxLength: 60 }),
+        (arbiter, clocks, events) => {
+          const simulation = new Simulation(algorithm, arbiter, clocks);
+          for (const event of events) simulation.apply(event);
+          granted += simulation.granted;
         },
       ),
       { numRuns: 600 },
     );
-    assert.ok(granted > 1000, "a play in which nobody holds a lease proves nothing");
+    assert.ok(granted > 1000, "too few leases were granted for the test to be meaningful");
   });
 }
 
-test("when everything works again, the one view there is has the votes within the longest lease", () => {
+test("after all faults are healed, the only view gets the votes within the longest lease", () => {
   fc.assert(
     fc.property(
       clock,
       fc.array(clock, { minLength: 4, maxLength: 4 }),
-      fc.array(happening, { maxLength: 40 }),
-      (arbiter, clocks, happenings) => {
-        const play = new Play("lms", arbiter, clocks);
-        for (const what of happenings) play.happens(what);
-        for (const node of NAMES) play.happens({ kind: "thawed", node });
-        play.happens({ kind: "view", members: NAMES, dc: 1 });
-        play.happens({ kind: "passes", steps: (1.1 * LONGEST) / STEP, held: NOTHING });
-        play.granted = 0;
-        play.happens({ kind: "passes", steps: 200, held: NOTHING });
-        assert.equal(play.granted, 200, "in every moment");
+      fc.array(anyEvent, { maxLength: 40 }),
+      (arbiter, clocks, events) => {
+        const simulation = new Simulation("lms", arbiter, clocks);
+        for (const event of events) simulation.apply(event);
+        for (const node of NAMES) simulation.apply({ kind: "thawed", node });
+        simulation.apply({ kind: "view", members: NAMES, dc: 1 });
+        simulation.apply({ kind: "advance", steps: (1.1 * LONGEST_LEASE) / STEP, delayed: NO_DELAY });
+        simulation.granted = 0;
+        simulation.apply({ kind: "advance", steps: 200, delayed: NO_DELAY });
+        assert.equal(simulation.granted, 200, "the view must hold the votes at every step");
       },
     ),
     { numRuns: 100 },

@@ -1,50 +1,56 @@
-/** Two nodes that shoot each other: their delays, in all that they may believe of each other. */
+/** The delays of two nodes that try to fence each other, including when they disagree about each other's load. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Racer, raceDelay } from "../../../../src/core/fencing/race.js";
+import { type RaceNode, raceDelay } from "../../../../src/core/fencing/race.js";
 
-const USUAL = { blind: false, configured: false, tokenMs: 1000, shotMs: undefined, timeoutMs: 60_000 };
-const ONE: Racer = { id: 1, priority: 0, running: 0 };
-const TWO: Racer = { id: 2, priority: 0, running: 0 };
+const DEFAULTS = {
+  noCarrier: false,
+  delayConfigured: false,
+  tokenMs: 1000,
+  lastFencingMs: undefined,
+  timeoutMs: 60_000,
+};
+const ONE: RaceNode = { id: 1, priority: 0, running: 0 };
+const TWO: RaceNode = { id: 2, priority: 0, running: 0 };
 
-function wait(own: Racer, other: Racer, more: Partial<typeof USUAL> = {}): number {
-  return raceDelay({ ...USUAL, ...more, own, other }).reduce((sum, { ms }) => sum + ms, 0);
+function totalDelay(own: RaceNode, other: RaceNode, more: Partial<typeof DEFAULTS> = {}): number {
+  return raceDelay({ ...DEFAULTS, ...more, own, other }).reduce((sum, { ms }) => sum + ms, 0);
 }
 
-test("the one that runs more goes first: priorities count before numbers, and the lower id where all is equal", () => {
-  const busy = (racer: Racer) => ({ ...racer, running: 3 });
-  const important = (racer: Racer) => ({ ...racer, priority: 10, running: 1 });
-  const pairs: readonly (readonly [Racer, Racer])[] = [
+test("the busier node goes first: by priority, then resource count, then lower id", () => {
+  const busy = (node: RaceNode) => ({ ...node, running: 3 });
+  const important = (node: RaceNode) => ({ ...node, priority: 10, running: 1 });
+  const pairs: readonly (readonly [RaceNode, RaceNode])[] = [
     [busy(ONE), TWO],
     [busy(TWO), ONE],
     [important(TWO), busy(ONE)],
     [ONE, TWO],
   ];
   for (const [first, second] of pairs)
-    assert.ok(wait(first, second) + 3000 <= wait(second, first), JSON.stringify(first));
+    assert.ok(totalDelay(first, second) + 3000 <= totalDelay(second, first), JSON.stringify(first));
 });
 
-test("whatever each believes, no two wait equally long", () => {
+test("the two delays differ even if the nodes disagree about each other's load", () => {
   const beliefs = [0, 1, 2].flatMap((mine) => [0, 1, 2].map((theirs) => [mine, theirs] as const));
   for (const [a, b] of beliefs) {
     for (const [c, d] of beliefs) {
-      const first = wait({ ...ONE, running: a }, { ...TWO, running: b });
-      const second = wait({ ...TWO, running: c }, { ...ONE, running: d });
+      const first = totalDelay({ ...ONE, running: a }, { ...TWO, running: b });
+      const second = totalDelay({ ...TWO, running: c }, { ...ONE, running: d });
       assert.ok(Math.abs(first - second) >= 3000, `${a} ${b} ${c} ${d}`);
     }
   }
 });
 
-test("one that is cut off waits for a whole fencing longer, also where delays are configured", () => {
+test("a node without carrier waits for stonith-timeout, even if delays are configured", () => {
   const busy = { ...TWO, running: 5 };
-  assert.ok(wait(busy, ONE, { blind: true }) >= wait(ONE, busy) + 54_000);
-  assert.equal(wait(ONE, busy, { configured: true }), 0);
-  assert.equal(wait(ONE, busy, { configured: true, blind: true }), 60_000);
+  assert.ok(totalDelay(busy, ONE, { noCarrier: true }) >= totalDelay(ONE, busy) + 54_000);
+  assert.equal(totalDelay(ONE, busy, { delayConfigured: true }), 0);
+  assert.equal(totalDelay(ONE, busy, { delayConfigured: true, noCarrier: true }), 60_000);
 });
 
-test("how long a step is depends on what the last shots took", () => {
+test("the delay step depends on the duration of recent fencing actions", () => {
   const busy = { ...TWO, running: 5 };
-  assert.equal(wait(ONE, busy), 2 * 3000);
-  assert.equal(raceDelay({ ...USUAL, own: ONE, other: busy, shotMs: 100 })[0]?.ms, 2 * 1200);
-  assert.equal(raceDelay({ ...USUAL, own: ONE, other: busy, shotMs: 9000 })[0]?.ms, 2 * 3000);
+  assert.equal(totalDelay(ONE, busy), 2 * 3000);
+  assert.equal(raceDelay({ ...DEFAULTS, own: ONE, other: busy, lastFencingMs: 100 })[0]?.ms, 2 * 1200);
+  assert.equal(raceDelay({ ...DEFAULTS, own: ONE, other: busy, lastFencingMs: 9000 })[0]?.ms, 2 * 3000);
 });

@@ -28,7 +28,7 @@ test("a third node disables two_node and wait_for_all", () => {
   assert.ok(admission.kind === "new");
   const edited = applyMembershipEdits(two, admission.edits);
   assert.ok(edited.kind === "edited");
-  const { twoNode, waitForAll } = edited.layout.quorum;
+  const { twoNode, waitForAll } = edited.config.quorum;
   assert.deepEqual([twoNode, waitForAll, edited.notes], [false, false, []]);
 });
 

@@ -3,9 +3,9 @@ import { describe, test } from "node:test";
 import { DEFAULT_QUORUM, type MembershipConfig } from "../../../../src/core/cib/membership-config.js";
 import {
   applyMembershipConfig,
-  beat,
   createLinks,
-  heardOn,
+  handleHeartbeatSent,
+  handleLinkHeartbeat,
   type LinksState,
   type LinksStep,
 } from "../../../../src/core/links/links.js";
@@ -14,7 +14,7 @@ import type { DownLinks, Heartbeat } from "../../../../src/core/membership/heart
 const TOKEN = 1000;
 const BEAT = TOKEN / 5;
 
-function layout(nodes: readonly string[], links: number): MembershipConfig {
+function membershipConfig(nodes: readonly string[], links: number): MembershipConfig {
   const entries = nodes.map((name, index) => {
     const addresses = Array.from({ length: links }, (_, link) => `198.18.${link}.${index + 1}`);
     return [name, { id: index + 1, addresses, votes: 1 }] as const;
@@ -22,7 +22,7 @@ function layout(nodes: readonly string[], links: number): MembershipConfig {
   return { nodes: Object.fromEntries(entries), quorum: DEFAULT_QUORUM };
 }
 
-function heartbeat(number: number, deafOn: readonly DownLinks[] = [], incarnation = 1): Heartbeat {
+function heartbeat(number: number, downLinks: readonly DownLinks[] = [], incarnation = 1): Heartbeat {
   return {
     incarnation,
     number,
@@ -33,198 +33,212 @@ function heartbeat(number: number, deafOn: readonly DownLinks[] = [], incarnatio
     eligible: true,
     epoch: 1,
     revision: { epoch: 0, number: 0 },
-    downLinks: deafOn,
+    downLinks,
   };
 }
 
-/** One node `a`, in beats of a fifth of a token: each of them says on which links it hears whom, and is followed by a's own. */
-class Ear {
+/** Drives the links of node `a`. In each round it receives heartbeats on the given links and then sends its own. */
+class LinksHarness {
   state: LinksState;
   now = 0;
-  readonly said: string[] = [];
+  readonly output: string[] = [];
 
   constructor(nodes: readonly string[], links: number) {
-    this.state = createLinks("a", layout(nodes, links), 0, 0);
+    this.state = createLinks("a", membershipConfig(nodes, links), 0, 0);
   }
 
-  beats(count: number, hears: Readonly<Record<string, readonly number[]>>, deafOn: readonly DownLinks[] = []): this {
-    for (let beaten = 0; beaten < count; beaten++) {
+  runRounds(
+    count: number,
+    received: Readonly<Record<string, readonly number[]>>,
+    downLinks: readonly DownLinks[] = [],
+  ): this {
+    for (let round = 0; round < count; round++) {
       this.now += BEAT;
-      for (const [peer, links] of Object.entries(hears)) {
-        for (const link of links) this.hear(peer, link, heartbeat(this.now, deafOn));
+      for (const [peer, links] of Object.entries(received)) {
+        for (const link of links) this.receive(peer, link, heartbeat(this.now, downLinks));
       }
-      this.take(beat(this.state, [], TOKEN, { mono: this.now, wall: this.now }));
+      this.apply(handleHeartbeatSent(this.state, [], TOKEN, { mono: this.now, wall: this.now }));
     }
     return this;
   }
 
-  hear(peer: string, link: number, said: Heartbeat): boolean {
-    const step = heardOn(this.state, peer, link, said, this.now);
-    this.take(step);
-    return step.news;
+  receive(peer: string, link: number, message: Heartbeat): boolean {
+    const step = handleLinkHeartbeat(this.state, peer, link, message, this.now);
+    this.apply(step);
+    return step.isNew;
   }
 
-  take({ state, effects }: LinksStep): void {
+  apply({ state, effects }: LinksStep): void {
     this.state = state;
     for (const effect of effects) {
-      this.said.push(effect.kind === "route" ? `${effect.peer}: ${effect.links}` : effect.event.text);
+      this.output.push(effect.kind === "route" ? `${effect.peer}: ${effect.links}` : effect.event.text);
     }
   }
 
   up(peer: string): readonly number[] {
-    return this.state.shown.filter((link) => link.peer === peer && link.up).map(({ link }) => link);
+    return this.state.statuses.filter((link) => link.peer === peer && link.up).map(({ link }) => link);
   }
 }
 
 describe("with one link", () => {
-  test("heartbeats change nothing here; the link is up while membership hears the peer", () => {
-    const ear = new Ear(["a", "b"], 1);
-    const { state } = ear;
-    assert.equal(ear.hear("b", 0, heartbeat(1)), true);
-    assert.equal(ear.hear("b", 0, heartbeat(1)), true);
-    assert.equal(ear.state, state);
-    const heard = [{ node: "b", incarnation: 1 }];
-    ear.take(beat(ear.state, heard, TOKEN, { mono: 200, wall: 5000 }));
-    assert.deepEqual(ear.state.shown, [{ peer: "b", link: 0, address: "198.18.0.2", up: true, since: 5000 }]);
-    const { shown } = ear.state;
-    ear.take(beat(ear.state, heard, TOKEN, { mono: 400, wall: 6000 }));
-    assert.equal(ear.state.shown, shown);
-    ear.take(beat(ear.state, [], TOKEN, { mono: 600, wall: 7000 }));
-    assert.deepEqual(ear.up("b"), []);
-    assert.deepEqual(ear.said, []);
+  test("heartbeats are not tracked; the link is up while membership reaches the peer", () => {
+    const harness = new LinksHarness(["a", "b"], 1);
+    const { state } = harness;
+    assert.equal(harness.receive("b", 0, heartbeat(1)), true);
+    assert.equal(harness.receive("b", 0, heartbeat(1)), true);
+    assert.equal(harness.state, state);
+    const reachable = [{ node: "b", incarnation: 1 }];
+    harness.apply(handleHeartbeatSent(harness.state, reachable, TOKEN, { mono: 200, wall: 5000 }));
+    assert.deepEqual(harness.state.statuses, [{ peer: "b", link: 0, address: "198.18.0.2", up: true, since: 5000 }]);
+    const { statuses: shown } = harness.state;
+    harness.apply(handleHeartbeatSent(harness.state, reachable, TOKEN, { mono: 400, wall: 6000 }));
+    assert.equal(harness.state.statuses, shown);
+    harness.apply(handleHeartbeatSent(harness.state, [], TOKEN, { mono: 600, wall: 7000 }));
+    assert.deepEqual(harness.up("b"), []);
+    assert.deepEqual(harness.output, []);
   });
 });
 
 describe("with several links", () => {
-  test("all are up from the first heartbeat on any of them", () => {
-    const ear = new Ear(["a", "b", "c"], 2).beats(1, { b: [1] });
-    assert.deepEqual([ear.up("b"), ear.up("c")], [[0, 1], []]);
-    assert.deepEqual(ear.said, []);
+  test("all links are up after the first heartbeat on any of them", () => {
+    const harness = new LinksHarness(["a", "b", "c"], 2).runRounds(1, { b: [1] });
+    assert.deepEqual([harness.up("b"), harness.up("c")], [[0, 1], []]);
+    assert.deepEqual(harness.output, []);
   });
 
-  test("one that is silent while the peer is heard on another is down after three rounds, and said to be so", () => {
-    const ear = new Ear(["a", "b"], 2).beats(5, { b: [0, 1] }).beats(1, { b: [1] });
-    assert.deepEqual(ear.up("b"), [0, 1]);
-    ear.beats(1, { b: [1] });
-    assert.deepEqual(ear.up("b"), [1]);
-    assert.deepEqual(ear.said, ["link 0 to b (198.18.0.2) is down: nothing comes over it", "b: 1"]);
-    assert.deepEqual(ear.state.deafOn, [{ node: "b", links: [0] }]);
+  test("a silent link goes down after three rounds if another link works, and this is logged", () => {
+    const harness = new LinksHarness(["a", "b"], 2).runRounds(5, { b: [0, 1] }).runRounds(1, { b: [1] });
+    assert.deepEqual(harness.up("b"), [0, 1]);
+    harness.runRounds(1, { b: [1] });
+    assert.deepEqual(harness.up("b"), [1]);
+    assert.deepEqual(harness.output, ["link 0 to b (198.18.0.2) is down: nothing comes over it", "b: 1"]);
+    assert.deepEqual(harness.state.downLinks, [{ node: "b", links: [0] }]);
   });
 
-  test("the last one is given a token", () => {
-    const ear = new Ear(["a", "b"], 2).beats(5, { b: [0, 1] }).beats(4, {});
-    assert.deepEqual(ear.up("b"), [0, 1]);
-    ear.beats(1, {});
-    assert.deepEqual(ear.up("b"), []);
-    // none works: all are worth trying, and membership is the one to tell
-    assert.deepEqual(ear.said, []);
-    assert.deepEqual(ear.state.deafOn, []);
+  test("the last working link times out after a token", () => {
+    const harness = new LinksHarness(["a", "b"], 2).runRounds(5, { b: [0, 1] }).runRounds(4, {});
+    assert.deepEqual(harness.up("b"), [0, 1]);
+    harness.runRounds(1, {});
+    assert.deepEqual(harness.up("b"), []);
+    // With no link up, all are tried, and membership logs the loss of the peer.
+    assert.deepEqual(harness.output, []);
+    assert.deepEqual(harness.state.downLinks, []);
   });
 
-  test("one that comes back counts after a token without a break, and not before", () => {
-    const ear = new Ear(["a", "b"], 2).beats(5, { b: [0, 1] }).beats(4, { b: [1] });
-    ear.beats(3, { b: [0, 1] }).beats(3, { b: [1] });
-    assert.deepEqual(ear.up("b"), [1]);
-    ear.beats(4, { b: [0, 1] });
-    assert.deepEqual(ear.up("b"), [1]);
-    ear.beats(1, { b: [0, 1] });
-    assert.deepEqual(ear.up("b"), [0, 1]);
-    assert.deepEqual(ear.said.slice(2), ["b: 0,1", "link 0 to b (198.18.0.2) works again"].reverse());
+  test("a recovered link is used again only after a token without a gap", () => {
+    const harness = new LinksHarness(["a", "b"], 2).runRounds(5, { b: [0, 1] }).runRounds(4, { b: [1] });
+    harness.runRounds(3, { b: [0, 1] }).runRounds(3, { b: [1] });
+    assert.deepEqual(harness.up("b"), [1]);
+    harness.runRounds(4, { b: [0, 1] });
+    assert.deepEqual(harness.up("b"), [1]);
+    harness.runRounds(1, { b: [0, 1] });
+    assert.deepEqual(harness.up("b"), [0, 1]);
+    assert.deepEqual(harness.output.slice(2), ["b: 0,1", "link 0 to b (198.18.0.2) works again"].reverse());
   });
 
-  test("a lost heartbeat is no silence", () => {
-    const ear = new Ear(["a", "b"], 2).beats(5, { b: [0, 1] });
-    for (let round = 0; round < 10; round++) ear.beats(1, { b: [1] }).beats(1, { b: [0, 1] });
-    assert.deepEqual(ear.said, []);
+  test("a single lost heartbeat does not take a link down", () => {
+    const harness = new LinksHarness(["a", "b"], 2).runRounds(5, { b: [0, 1] });
+    for (let round = 0; round < 10; round++) harness.runRounds(1, { b: [1] }).runRounds(1, { b: [0, 1] });
+    assert.deepEqual(harness.output, []);
   });
 
-  test("a link works only if the peer hears this node on it too", () => {
-    const ear = new Ear(["a", "b"], 2).beats(5, { b: [0, 1] });
-    ear.beats(1, { b: [0, 1] }, [
+  test("a link is up only if the peer also receives this node on it", () => {
+    const harness = new LinksHarness(["a", "b"], 2).runRounds(5, { b: [0, 1] });
+    harness.runRounds(1, { b: [0, 1] }, [
       { node: "c", links: [1] },
       { node: "a", links: [0] },
     ]);
-    assert.deepEqual(ear.said, ["link 0 to b (198.18.0.2) is down: b hears nothing over it", "b: 1"]);
-    // what it hears itself it does not deny: or neither could ever take the link for whole again
-    assert.deepEqual(ear.state.deafOn, []);
-    ear.beats(1, { b: [0, 1] });
-    assert.deepEqual(ear.up("b"), [0, 1]);
+    assert.deepEqual(harness.output, ["link 0 to b (198.18.0.2) is down: b hears nothing over it", "b: 1"]);
+    // The node must not report the link as down in turn, or neither side could ever see it recover.
+    assert.deepEqual(harness.state.downLinks, []);
+    harness.runRounds(1, { b: [0, 1] });
+    assert.deepEqual(harness.up("b"), [0, 1]);
   });
 
-  test("of a heartbeat the first copy is news, the others are not, nor is an older one that comes late", () => {
-    const ear = new Ear(["a", "b"], 2);
+  test("duplicate and reordered heartbeats are not reported as new", () => {
+    const harness = new LinksHarness(["a", "b"], 2);
     assert.deepEqual(
       [
-        ear.hear("b", 0, heartbeat(7)),
-        ear.hear("b", 1, heartbeat(7)),
-        ear.hear("b", 1, heartbeat(6)),
-        ear.hear("b", 1, heartbeat(1, [], 2)),
+        harness.receive("b", 0, heartbeat(7)),
+        harness.receive("b", 1, heartbeat(7)),
+        harness.receive("b", 1, heartbeat(6)),
+        harness.receive("b", 1, heartbeat(1, [], 2)),
       ],
       [true, false, false, true],
     );
   });
 
-  test("old news of a link that did not work is not believed again", () => {
-    const ear = new Ear(["a", "b"], 2).beats(5, { b: [0, 1] });
-    ear.hear("b", 1, heartbeat(ear.now - 1, [{ node: "a", links: [0] }]));
-    assert.deepEqual(ear.up("b"), [0, 1]);
+  test("an outdated report of a down link is ignored", () => {
+    const harness = new LinksHarness(["a", "b"], 2).runRounds(5, { b: [0, 1] });
+    harness.receive("b", 1, heartbeat(harness.now - 1, [{ node: "a", links: [0] }]));
+    assert.deepEqual(harness.up("b"), [0, 1]);
   });
 
-  test("a second heartbeat in a round costs nothing but its number", () => {
-    const ear = new Ear(["a", "b"], 2).beats(5, { b: [0, 1] });
-    ear.hear("b", 0, heartbeat(ear.now + 1));
-    const { heardIn, peers, shown } = ear.state;
-    ear.hear("b", 0, heartbeat(ear.now + 2));
-    assert.deepEqual([heardIn, peers, shown], [ear.state.heardIn, ear.state.peers, ear.state.shown]);
-    assert.equal(ear.state.heardIn, heardIn);
-    assert.equal(ear.state.peers, peers);
+  test("a second heartbeat in a round updates only the sequence number", () => {
+    const harness = new LinksHarness(["a", "b"], 2).runRounds(5, { b: [0, 1] });
+    harness.receive("b", 0, heartbeat(harness.now + 1));
+    const { lastReceivedRound: heardIn, peers, statuses: shown } = harness.state;
+    harness.receive("b", 0, heartbeat(harness.now + 2));
+    assert.deepEqual(
+      [heardIn, peers, shown],
+      [harness.state.lastReceivedRound, harness.state.peers, harness.state.statuses],
+    );
+    assert.equal(harness.state.lastReceivedRound, heardIn);
+    assert.equal(harness.state.peers, peers);
   });
 
-  test("a node that was not run does not take its own pause for silence, in whatever order it reads its sockets", () => {
-    const ear = new Ear(["a", "b"], 2).beats(5, { b: [0, 1] });
-    ear.now += 10 * TOKEN;
-    for (let missed = 1; missed <= 50; missed++) ear.hear("b", 1, heartbeat(ear.now - 51 + missed));
-    ear.take(beat(ear.state, [], TOKEN, { mono: ear.now, wall: ear.now }));
-    for (let missed = 1; missed <= 50; missed++) ear.hear("b", 0, heartbeat(ear.now - 51 + missed));
-    ear.beats(3, { b: [0, 1] });
-    assert.deepEqual(ear.said, []);
+  test("a stall of this node does not take links down, in whatever order the sockets are read", () => {
+    const harness = new LinksHarness(["a", "b"], 2).runRounds(5, { b: [0, 1] });
+    harness.now += 10 * TOKEN;
+    for (let missed = 1; missed <= 50; missed++) harness.receive("b", 1, heartbeat(harness.now - 51 + missed));
+    harness.apply(handleHeartbeatSent(harness.state, [], TOKEN, { mono: harness.now, wall: harness.now }));
+    for (let missed = 1; missed <= 50; missed++) harness.receive("b", 0, heartbeat(harness.now - 51 + missed));
+    harness.runRounds(3, { b: [0, 1] });
+    assert.deepEqual(harness.output, []);
   });
 
-  test("heartbeats out of turn do not make rounds", () => {
-    const ear = new Ear(["a", "b"], 2).beats(5, { b: [0, 1] });
+  test("extra heartbeats do not advance the round", () => {
+    const harness = new LinksHarness(["a", "b"], 2).runRounds(5, { b: [0, 1] });
     for (let extra = 0; extra < 10; extra++) {
-      ear.now += 1;
-      ear.hear("b", 1, heartbeat(ear.now));
-      ear.take(beat(ear.state, [], TOKEN, { mono: ear.now, wall: ear.now }));
+      harness.now += 1;
+      harness.receive("b", 1, heartbeat(harness.now));
+      harness.apply(handleHeartbeatSent(harness.state, [], TOKEN, { mono: harness.now, wall: harness.now }));
     }
-    assert.deepEqual(ear.up("b"), [0, 1]);
+    assert.deepEqual(harness.up("b"), [0, 1]);
   });
 
-  test("a heartbeat on a link that is not there is heard, and no more", () => {
-    const ear = new Ear(["a", "b"], 2).beats(1, { b: [0, 1] });
-    ear.hear("b", 5, heartbeat(ear.now + 1));
-    assert.deepEqual(ear.up("b"), [0, 1]);
-    assert.equal(ear.state.heardIn.length, 2);
+  test("a heartbeat on an unknown link does not change the link states", () => {
+    const harness = new LinksHarness(["a", "b"], 2).runRounds(1, { b: [0, 1] });
+    harness.receive("b", 5, heartbeat(harness.now + 1));
+    assert.deepEqual(harness.up("b"), [0, 1]);
+    assert.equal(harness.state.lastReceivedRound.length, 2);
   });
 });
 
-describe("when the nodes change", () => {
-  test("what is known of those that stay is kept", () => {
-    const ear = new Ear(["a", "c", "d"], 2).beats(5, { c: [0, 1], d: [0, 1] }).beats(3, { c: [1], d: [0, 1] });
-    ear.state = applyMembershipConfig(ear.state, layout(["a", "b", "c"], 2), ear.now, ear.now);
-    assert.deepEqual([ear.up("b"), ear.up("c"), ear.up("d")], [[], [1], []]);
-    assert.deepEqual(ear.state.deafOn, [{ node: "c", links: [0] }]);
-    ear.beats(1, { b: [0, 1], c: [1] });
-    assert.deepEqual(ear.up("b"), [0, 1]);
-    assert.equal(ear.state.shown.find(({ peer }) => peer === "c")?.address, "198.18.0.3");
+describe("when the node list changes", () => {
+  test("the state of the remaining peers is kept", () => {
+    const harness = new LinksHarness(["a", "c", "d"], 2)
+      .runRounds(5, { c: [0, 1], d: [0, 1] })
+      .runRounds(3, { c: [1], d: [0, 1] });
+    harness.state = applyMembershipConfig(
+      harness.state,
+      membershipConfig(["a", "b", "c"], 2),
+      harness.now,
+      harness.now,
+    );
+    assert.deepEqual([harness.up("b"), harness.up("c"), harness.up("d")], [[], [1], []]);
+    assert.deepEqual(harness.state.downLinks, [{ node: "c", links: [0] }]);
+    harness.runRounds(1, { b: [0, 1], c: [1] });
+    assert.deepEqual(harness.up("b"), [0, 1]);
+    assert.equal(harness.state.statuses.find(({ peer }) => peer === "c")?.address, "198.18.0.3");
   });
 
-  test("another number of links begins anew; this node's heartbeats count on", () => {
-    const ear = new Ear(["a", "b"], 2).beats(5, { b: [0, 1] });
-    ear.state = applyMembershipConfig(ear.state, layout(["a", "b"], 3), ear.now, ear.now);
-    assert.deepEqual(ear.up("b"), []);
-    ear.beats(1, { b: [2] });
-    assert.deepEqual(ear.up("b"), [0, 1, 2]);
-    assert.equal(ear.state.sent, 6);
+  test("a different number of links resets the state but keeps the heartbeat counter", () => {
+    const harness = new LinksHarness(["a", "b"], 2).runRounds(5, { b: [0, 1] });
+    harness.state = applyMembershipConfig(harness.state, membershipConfig(["a", "b"], 3), harness.now, harness.now);
+    assert.deepEqual(harness.up("b"), []);
+    harness.runRounds(1, { b: [2] });
+    assert.deepEqual(harness.up("b"), [0, 1, 2]);
+    assert.equal(harness.state.sent, 6);
   });
 });

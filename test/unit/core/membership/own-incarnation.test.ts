@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Heartbeat } from "../../../../src/core/membership/heartbeat.js";
 import {
+  buildHeartbeat,
   createMembership,
-  heartbeatOf,
   type MembershipEffect,
   type MembershipInput,
   type MembershipState,
@@ -18,14 +18,14 @@ function newNode(incarnation: number): MembershipState {
   return createMembership({ self: "c", incarnation, tokenMs: TOKEN, nodeIds: { a: 1, b: 2, c: 3 } }, 0, 0);
 }
 
-function heartbeat(facts: Partial<Heartbeat>): Heartbeat {
+function heartbeat(overrides: Partial<Heartbeat>): Heartbeat {
   const sender = createMembership({ self: "a", incarnation: 100, tokenMs: TOKEN, nodeIds: { a: 1, b: 2, c: 3 } }, 0, 0);
   const more = { number: 1, revision: { epoch: 0, number: 0 }, downLinks: [], stall: undefined };
-  return { ...heartbeatOf(sender, more), ...facts };
+  return { ...buildHeartbeat(sender, more), ...overrides };
 }
 
-/** The same heartbeat from `a`, five a token, from the start to `until`. */
-function hearing(state: MembershipState, facts: Partial<Heartbeat>, until: number) {
+/** Delivers the same heartbeat from `a` five times per token, from time 0 to `until`. */
+function receiveHeartbeats(state: MembershipState, overrides: Partial<Heartbeat>, until: number) {
   const effects: MembershipEffect[] = [];
   let now = 0;
   const step = (input: MembershipInput) => {
@@ -34,7 +34,7 @@ function hearing(state: MembershipState, facts: Partial<Heartbeat>, until: numbe
     effects.push(...result.effects);
   };
   for (; now <= until; now += TOKEN / 5) {
-    step({ kind: "heartbeat", from: "a", heartbeat: heartbeat(facts) });
+    step({ kind: "heartbeat", from: "a", heartbeat: heartbeat(overrides) });
     step({ kind: "time" });
   }
   return {
@@ -47,42 +47,42 @@ function hearing(state: MembershipState, facts: Partial<Heartbeat>, until: numbe
 const persisted = (effects: readonly MembershipEffect[]) =>
   effects.flatMap((effect) => (effect.kind === "persist-incarnation" ? effect.incarnation : []));
 
-test("a node that is known by a later start puts that on disk, once and after a token, and proposes nothing", () => {
-  assert.deepEqual(persisted(hearing(newNode(3), { unreachable: [OLD] }, 0.8 * TOKEN).effects), []);
-  const { effects, state } = hearing(newNode(3), { unreachable: [OLD] }, 3 * TOKEN);
+test("a node with a stale incarnation persists the higher one after a token, once, and proposes no view", () => {
+  assert.deepEqual(persisted(receiveHeartbeats(newNode(3), { unreachable: [OLD] }, 0.8 * TOKEN).effects), []);
+  const { effects, state } = receiveHeartbeats(newNode(3), { unreachable: [OLD] }, 3 * TOKEN);
   assert.deepEqual(persisted(effects), [500]);
   assert.ok(!effects.some((effect) => effect.kind === "persist-epoch"));
   const end = stepMembership(state, { kind: "incarnation-persisted" }, 3 * TOKEN);
   assert.deepEqual(
     end.effects.map((effect) => effect.kind),
-    ["start-anew"],
+    ["restart"],
   );
   assert.deepEqual(stepMembership(end.state, { kind: "time" }, 4 * TOKEN).effects, []);
 });
 
-test("what cannot be put on disk is tried again, and no start without it", () => {
-  const { state } = hearing(newNode(3), { unreachable: [OLD] }, 1.2 * TOKEN);
+test("a failed incarnation write is retried and does not cause a restart", () => {
+  const { state } = receiveHeartbeats(newNode(3), { unreachable: [OLD] }, 1.2 * TOKEN);
   const failed = stepMembership(state, { kind: "incarnation-persisted", error: "no space" }, 1.2 * TOKEN);
-  assert.ok(!failed.effects.some((effect) => effect.kind === "start-anew"));
+  assert.ok(!failed.effects.some((effect) => effect.kind === "restart"));
   const again = stepMembership(failed.state, { kind: "time" }, 2.2 * TOKEN);
   assert.deepEqual(persisted(again.effects), []);
-  assert.deepEqual(persisted(hearing(failed.state, { unreachable: [OLD] }, 3 * TOKEN).effects), [500]);
+  assert.deepEqual(persisted(receiveHeartbeats(failed.state, { unreachable: [OLD] }, 3 * TOKEN).effects), [500]);
 });
 
-test("its own past is no later start", () => {
-  assert.deepEqual(persisted(hearing(newNode(501), { unreachable: [OLD] }, 3 * TOKEN).effects), []);
-  assert.deepEqual(persisted(hearing(newNode(500), { unreachable: [OLD] }, 3 * TOKEN).effects), []);
+test("a lower or equal incarnation in peers' heartbeats is ignored", () => {
+  assert.deepEqual(persisted(receiveHeartbeats(newNode(501), { unreachable: [OLD] }, 3 * TOKEN).effects), []);
+  assert.deepEqual(persisted(receiveHeartbeats(newNode(500), { unreachable: [OLD] }, 3 * TOKEN).effects), []);
 });
 
-test("two daemons of one name do not outbid each other: the one that is not heard says so and stays out", () => {
-  const { effects, errors } = hearing(newNode(3), { reachable: [OLD] }, 4 * TOKEN);
+test("a daemon that finds a duplicate of itself logs an error and does not restart", () => {
+  const { effects, errors } = receiveHeartbeats(newNode(3), { reachable: [OLD] }, 4 * TOKEN);
   assert.deepEqual(persisted(effects), []);
   assert.equal(errors.length, 1);
 });
 
-test("a heartbeat of long ago counts for nothing once its sender has been heard since", () => {
-  const { state } = hearing(newNode(3), {}, 0.6 * TOKEN);
+test("a replayed heartbeat from a peer's earlier incarnation is ignored", () => {
+  const { state } = receiveHeartbeats(newNode(3), {}, 0.6 * TOKEN);
   const replayed = heartbeat({ incarnation: 50, unreachable: [OLD] });
   const after = stepMembership(state, { kind: "heartbeat", from: "a", heartbeat: replayed }, 0.6 * TOKEN).state;
-  assert.deepEqual(persisted(hearing(after, {}, 3 * TOKEN).effects), []);
+  assert.deepEqual(persisted(receiveHeartbeats(after, {}, 3 * TOKEN).effects), []);
 });

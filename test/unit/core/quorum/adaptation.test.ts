@@ -1,4 +1,4 @@
-/** What a DC makes of the layout by itself, as nodes come and go. */
+/** Automatic changes of the voters and the tie-breaker as nodes join and leave. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { MembershipConfig, QuorumStanding } from "../../../../src/core/cib/membership-config.js";
@@ -19,11 +19,11 @@ const list = (tieBreaker?: string) =>
   );
 const joining = membershipConfig("a b c", {}, { voters: ["a", "b"] });
 
-for (const [what, layout, members, stood, standing, why] of [
-  ["all are there", lms(), "a b c d e", true, "same", ""],
-  ["two are gone, for a moment", lms(), "a b c", false, "same", ""],
+for (const [title, config, members, windowElapsed, standing, reason] of [
+  ["all nodes are present", lms(), "a b c d e", true, "same", ""],
+  ["two nodes are absent for less than the window", lms(), "a b c", false, "same", ""],
   [
-    "two are gone for the window",
+    "two nodes are absent for the whole window",
     lms(),
     "a b c",
     true,
@@ -31,7 +31,7 @@ for (const [what, layout, members, stood, standing, why] of [
     "last_man_standing: d e no longer count",
   ],
   [
-    "one is back, another still gone",
+    "one node returns while another is still absent",
     lms("a b c"),
     "a b d",
     false,
@@ -39,21 +39,21 @@ for (const [what, layout, members, stood, standing, why] of [
     "last_man_standing: d counts now",
   ],
   [
-    "one is back, another gone for the window",
+    "one node returns while another is absent for the whole window",
     lms("a b c"),
     "a b d",
     true,
     { voters: ["a", "b", "d"] },
     "last_man_standing: c no longer counts; last_man_standing: d counts now",
   ],
-  ["all are back", lms("a b"), "a b c d e", false, undefined, "last_man_standing: c d e count now"],
-  ["without the option nobody is left out", membershipConfig("a b c"), "a b", true, "same", ""],
-  ["who was added joins", joining, "a c", false, undefined, "c counts now"],
-  ["who was added is not there", joining, "a b", true, "same", ""],
-  ["the first tie-breaker is there", list(), "a b c", false, "same", ""],
-  ["it is not", list(), "a b d", false, { tieBreaker: "a" }, "auto_tie_breaker: a decides now"],
-  ["it is back", list("a"), "a b c d", false, undefined, "auto_tie_breaker: c decides now"],
-  ["none of the list is there", list("a"), "b d", false, "same", ""],
+  ["all nodes return", lms("a b"), "a b c d e", false, undefined, "last_man_standing: c d e count now"],
+  ["without last_man_standing all votes are kept", membershipConfig("a b c"), "a b", true, "same", ""],
+  ["a new node joins", joining, "a c", false, undefined, "c counts now"],
+  ["a new node has not joined yet", joining, "a b", true, "same", ""],
+  ["the first tie-breaker is present", list(), "a b c", false, "same", ""],
+  ["the first tie-breaker is absent", list(), "a b d", false, { tieBreaker: "a" }, "auto_tie_breaker: a decides now"],
+  ["the first tie-breaker returns", list("a"), "a b c d", false, undefined, "auto_tie_breaker: c decides now"],
+  ["all listed tie-breakers are absent", list("a"), "b d", false, "same", ""],
   [
     "a fixed tie-breaker stays",
     membershipConfig("a b c d", { autoTieBreaker: { kind: "lowest" } }),
@@ -63,9 +63,9 @@ for (const [what, layout, members, stood, standing, why] of [
     "",
   ],
 ] as readonly (readonly [string, MembershipConfig, string, boolean, QuorumStanding | undefined | "same", string])[]) {
-  test(`adaptation: ${what}`, () => {
-    const adapted = adaptMembership(layout, members.split(" "), stood);
+  test(`adaptation: ${title}`, () => {
+    const adapted = adaptMembership(config, members.split(" "), windowElapsed);
     if (standing === "same") assert.equal(adapted, undefined);
-    else assert.deepEqual([adapted?.layout.standing, adapted?.why.text], [standing, why]);
+    else assert.deepEqual([adapted?.config.standing, adapted?.cause.text], [standing, reason]);
   });
 }

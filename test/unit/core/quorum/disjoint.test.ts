@@ -1,6 +1,6 @@
 /**
- * Never two disjoint parts quorate at once: by any layout that passes the checks, and through any sequence of splits,
- * merges, restarts and changes of the layout, whoever of a part was reached by a write.
+ * Two disjoint partitions are never quorate at once: under any valid membership configuration, and through any sequence
+ * of splits, merges and reconfigurations, including writes that reach only some members.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -9,7 +9,7 @@ import { DEFAULT_QUORUM, type MembershipConfig, type TieBreaker } from "../../..
 import { adaptMembership } from "../../../../src/core/quorum/adaptation.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../../../src/core/quorum/membership-edits.js";
 import { validateMembership } from "../../../../src/core/quorum/membership-validation.js";
-import { judgeAlike, judgeQuorum, mostWitnessVotes } from "../../../../src/core/quorum/quorum.js";
+import { evaluateQuorum, haveSameQuorums, maxWitnessVotes } from "../../../../src/core/quorum/quorum.js";
 
 const NAMES = ["a", "b", "c", "d", "e", "f", "g"];
 
@@ -20,7 +20,7 @@ const tieBreaker = (names: readonly string[]): fc.Arbitrary<TieBreaker> =>
     fc.shuffledSubarray([...names], { minLength: 1 }).map((nodes): TieBreaker => ({ kind: "nodes", nodes })),
   );
 
-/** Any that passes; two_node excepted, which gives the promise up. */
+/** Any valid configuration without two_node, which does not have this guarantee. */
 const anyMembership: fc.Arbitrary<MembershipConfig> = fc
   .integer({ min: 1, max: NAMES.length })
   .chain((size) => {
@@ -67,46 +67,51 @@ const anyMembership: fc.Arbitrary<MembershipConfig> = fc
       standing,
     };
   })
-  .filter((layout) => validateMembership(layout).length === 0);
+  .filter((config) => validateMembership(config).length === 0);
 
-test("by one layout: of two disjoint parts one at most is quorate, whoever of them has the witness", () => {
+test("under one configuration, at most one of two disjoint partitions is quorate, whichever has the witness", () => {
   let tried = 0;
   const parts = fc.array(fc.constantFrom("one", "other", "down"), { minLength: 7, maxLength: 7 });
   fc.assert(
-    fc.property(anyMembership, parts, fc.boolean(), (layout, side, witnessOnOne) => {
-      const part = (name: string) => Object.keys(layout.nodes).filter((_, index) => side[index] === name);
+    fc.property(anyMembership, parts, fc.boolean(), (config, side, witnessOnOne) => {
+      const partition = (name: string) => Object.keys(config.nodes).filter((_, index) => side[index] === name);
       const quorate = (members: readonly string[], holds: boolean) =>
-        judgeQuorum({ members, layout, allSeen: true, witnessVotes: holds ? mostWitnessVotes(layout) : 0 }).quorate;
-      const verdicts = [quorate(part("one"), witnessOnOne), quorate(part("other"), !witnessOnOne)];
+        evaluateQuorum({ members, config, allSeen: true, witnessVotes: holds ? maxWitnessVotes(config) : 0 }).quorate;
+      const verdicts = [quorate(partition("one"), witnessOnOne), quorate(partition("other"), !witnessOnOne)];
       if (verdicts.includes(true)) tried += 1;
       assert.notDeepEqual(verdicts, [true, true]);
     }),
     { numRuns: 3000 },
   );
-  assert.ok(tried > 500, `a quorum was there in ${tried} cases only`);
+  assert.ok(tried > 500, `only ${tried} cases had quorum`);
 });
 
 // --- sequences ------------------------------------------------------------------------------------------------------
 
-/** What a node has on disk, as far as quorum goes; `version` grows as revisions do. */
+/** The quorum-related part of a node's newest revision. `epoch` and `number` are its version. */
 interface Disk {
   readonly epoch: number;
   readonly number: number;
-  readonly layout: MembershipConfig;
+  readonly config: MembershipConfig;
   readonly before?: MembershipConfig;
 }
 
-type Step =
+type TestStep =
   | { readonly kind: "split"; readonly sides: readonly number[] }
-  /** The part of this node wants to change the layout; `reached`: whose disks a write comes to before the DC dies. */
+  /** This node's partition edits the configuration. `reached`: the disks that a write reaches before the DC fails. */
   | {
       readonly kind: "change";
       readonly node: number;
       readonly edit: MembershipEdit;
       readonly reached: readonly boolean[];
     }
-  /** The part of this node does by itself what it would do: completes, or adapts. */
-  | { readonly kind: "tend"; readonly node: number; readonly stood: boolean; readonly reached: readonly boolean[] };
+  /** This node's partition completes a joint reconfiguration or adapts the configuration. */
+  | {
+      readonly kind: "maintain";
+      readonly node: number;
+      readonly windowElapsed: boolean;
+      readonly reached: readonly boolean[];
+    };
 
 const reached = fc.oneof(
   { weight: 3, arbitrary: fc.constant(NAMES.map(() => true)) },
@@ -130,25 +135,30 @@ const edit: fc.Arbitrary<MembershipEdit> = fc.oneof(
     )
     .map((set): MembershipEdit => ({ kind: "quorum", set, remove: [] })),
 );
-const step: fc.Arbitrary<Step> = fc.oneof(
+const step: fc.Arbitrary<TestStep> = fc.oneof(
   fc.record({
     kind: fc.constant("split" as const),
     sides: fc.array(fc.nat(2), { minLength: NAMES.length, maxLength: NAMES.length }),
   }),
   fc.record({ kind: fc.constant("change" as const), node: fc.nat(NAMES.length - 1), edit, reached }),
-  fc.record({ kind: fc.constant("tend" as const), node: fc.nat(NAMES.length - 1), stood: fc.boolean(), reached }),
+  fc.record({
+    kind: fc.constant("maintain" as const),
+    node: fc.nat(NAMES.length - 1),
+    windowElapsed: fc.boolean(),
+    reached,
+  }),
 );
 
-/** Disks and who is with whom; what a DC does in one step of `core/node/config/reconfiguration.ts`, without its messages. */
+/** A model of `core/node/config/reconfiguration.ts` without messages: only disks and partitions. */
 class Cluster {
   readonly disks = new Map<string, Disk>();
   sides = new Map<string, number>();
-  /** Each part is a view with an epoch of its own, higher than all that its members have seen. */
+  /** Each partition is a view whose epoch is higher than any that its members have seen. */
   #epochs = new Map<string, number>();
   changes = 0;
 
-  constructor(founders: readonly string[], layout: MembershipConfig) {
-    for (const name of NAMES) this.disks.set(name, { epoch: 0, number: 0, layout });
+  constructor(founders: readonly string[], config: MembershipConfig) {
+    for (const name of NAMES) this.disks.set(name, { epoch: 0, number: 0, config });
     for (const name of founders) this.sides.set(name, 0);
     this.#form();
   }
@@ -161,25 +171,25 @@ class Cluster {
   }
 
   #form(): void {
-    for (const part of this.parts()) {
-      const epoch = Math.max(0, ...part.map((node) => this.#epochs.get(node) ?? 0)) + 1;
-      for (const node of part) this.#epochs.set(node, epoch);
+    for (const partition of this.partitions()) {
+      const epoch = Math.max(0, ...partition.map((node) => this.#epochs.get(node) ?? 0)) + 1;
+      for (const node of partition) this.#epochs.set(node, epoch);
     }
   }
 
-  /** Views: nodes of one side that all have each other in their lists, as those do that know the newest revision. */
-  parts(): readonly (readonly string[])[] {
+  /** The views: on each side, the nodes listed in its newest revision form one, and every other node is alone. */
+  partitions(): readonly (readonly string[])[] {
     return [0, 1, 2].flatMap((side) => {
       const there = NAMES.filter((name) => this.sides.get(name) === side);
       const newest = this.newest(there);
-      const known = there.filter((node) => newest?.layout.nodes[node]);
-      const strangers = there.filter((node) => !known.includes(node)).map((node) => [node]);
-      return [known, ...strangers].filter((part) => part.length > 0);
+      const known = there.filter((node) => newest?.config.nodes[node]);
+      const outsiders = there.filter((node) => !known.includes(node)).map((node) => [node]);
+      return [known, ...outsiders].filter((partition) => partition.length > 0);
     });
   }
 
-  newest(part: readonly string[]): Disk | undefined {
-    const disks = part.flatMap((node) => this.disks.get(node) ?? []);
+  newest(partition: readonly string[]): Disk | undefined {
+    const disks = partition.flatMap((node) => this.disks.get(node) ?? []);
     return disks.reduce<Disk | undefined>(
       (best, disk) =>
         !best || disk.epoch > best.epoch || (disk.epoch === best.epoch && disk.number > best.number) ? disk : best,
@@ -187,25 +197,25 @@ class Cluster {
     );
   }
 
-  isQuorate(part: readonly string[], layout?: MembershipConfig): boolean {
-    const newest = this.newest(part);
+  isQuorate(partition: readonly string[], config?: MembershipConfig): boolean {
+    const newest = this.newest(partition);
     if (!newest) return false;
-    const facts = layout ? { layout } : { layout: newest.layout, layoutBefore: newest.before };
-    return judgeQuorum({ members: part, ...facts, allSeen: true, witnessVotes: 0 }).quorate;
+    const configs = config ? { config: config } : { config: newest.config, previousConfig: newest.before };
+    return evaluateQuorum({ members: partition, ...configs, allSeen: true, witnessVotes: 0 }).quorate;
   }
 
-  partOf(node: number): readonly string[] {
+  partitionOf(node: number): readonly string[] {
     const name = NAMES[node] as string;
-    return this.parts().find((part) => part.includes(name)) ?? [];
+    return this.partitions().find((partition) => partition.includes(name)) ?? [];
   }
 
-  /** A new view brings everybody to the newest revision first; that, too, may end half way. */
-  #write(part: readonly string[], disk: Pick<Disk, "layout" | "before">, reached: readonly boolean[]): boolean {
-    const newest = this.newest(part) as Disk;
-    const epoch = this.#epochs.get(part[0] as string) ?? 0;
-    const number = Math.max(...part.map((node) => this.disks.get(node)?.number ?? 0)) + 1;
+  /** Writes a revision to the disks in `reached`. Returns true if it reached every member. */
+  #write(partition: readonly string[], disk: Pick<Disk, "config" | "before">, reached: readonly boolean[]): boolean {
+    const newest = this.newest(partition) as Disk;
+    const epoch = this.#epochs.get(partition[0] as string) ?? 0;
+    const number = Math.max(...partition.map((node) => this.disks.get(node)?.number ?? 0)) + 1;
     let all = true;
-    for (const node of part) {
+    for (const node of partition) {
       if (reached[NAMES.indexOf(node)]) this.disks.set(node, { epoch: Math.max(epoch, newest.epoch), number, ...disk });
       else all = false;
     }
@@ -214,61 +224,62 @@ class Cluster {
   }
 
   #begin(
-    part: readonly string[],
+    partition: readonly string[],
     before: MembershipConfig,
-    layout: MembershipConfig,
+    config: MembershipConfig,
     reached: readonly boolean[],
   ): void {
-    if (!this.isQuorate(part, layout)) return;
-    if (judgeAlike(before, layout)) this.#write(part, { layout }, reached);
-    else if (this.#write(part, { layout, before }, reached)) this.#write(part, { layout }, reached.toReversed());
+    if (!this.isQuorate(partition, config)) return;
+    if (haveSameQuorums(before, config)) this.#write(partition, { config }, reached);
+    else if (this.#write(partition, { config, before }, reached))
+      this.#write(partition, { config }, reached.toReversed());
   }
 
   change(node: number, wanted: MembershipEdit, reached: readonly boolean[]): void {
-    const part = this.partOf(node);
-    const newest = this.newest(part);
-    if (!newest || newest.before || !this.isQuorate(part)) return;
-    if (wanted.kind === "remove-node" && part.includes(wanted.node)) return;
-    const edited = applyMembershipEdits(newest.layout, [wanted]);
-    if (edited.kind === "refused" || edited.layout.quorum.twoNode) return;
-    const layout = adaptMembership(edited.layout, part, false)?.layout ?? edited.layout;
-    this.#begin(part, newest.layout, layout, reached);
+    const partition = this.partitionOf(node);
+    const newest = this.newest(partition);
+    if (!newest || newest.before || !this.isQuorate(partition)) return;
+    if (wanted.kind === "remove-node" && partition.includes(wanted.node)) return;
+    const edited = applyMembershipEdits(newest.config, [wanted]);
+    if (edited.kind === "refused" || edited.config.quorum.twoNode) return;
+    const config = adaptMembership(edited.config, partition, false)?.config ?? edited.config;
+    this.#begin(partition, newest.config, config, reached);
   }
 
-  tend(node: number, stood: boolean, reached: readonly boolean[]): void {
-    const part = this.partOf(node);
-    const newest = this.newest(part);
-    if (!newest || !this.isQuorate(part)) return;
+  maintain(node: number, windowElapsed: boolean, reached: readonly boolean[]): void {
+    const partition = this.partitionOf(node);
+    const newest = this.newest(partition);
+    if (!newest || !this.isQuorate(partition)) return;
     if (newest.before) {
-      // only when the first step is on every disk of the view
-      const { layout, before } = newest;
-      if (this.#write(part, { layout, before }, reached)) this.#write(part, { layout }, reached.toReversed());
+      // The final step is written only once the joint step is on every disk of the view.
+      const { config, before } = newest;
+      if (this.#write(partition, { config, before }, reached)) this.#write(partition, { config }, reached.toReversed());
       return;
     }
-    const adapted = adaptMembership(newest.layout, part, stood);
-    if (adapted) this.#begin(part, newest.layout, adapted.layout, reached);
+    const adapted = adaptMembership(newest.config, partition, windowElapsed);
+    if (adapted) this.#begin(partition, newest.config, adapted.config, reached);
   }
 
   check(): number {
-    const quorate = this.parts().filter((part) => this.isQuorate(part));
-    assert.ok(quorate.length <= 1, `quorate at once: ${quorate.map((part) => part.join("")).join(" and ")}`);
+    const quorate = this.partitions().filter((partition) => this.isQuorate(partition));
+    assert.ok(quorate.length <= 1, `quorate at once: ${quorate.map((partition) => partition.join("")).join(" and ")}`);
     return quorate.length;
   }
 }
 
-test("through splits, merges and changes that end half way: two parts are never quorate at once", () => {
+test("two partitions are never quorate at once through splits, merges and interrupted changes", () => {
   let changes = 0;
   let quorate = 0;
   fc.assert(
     fc.property(
-      anyMembership.filter((layout) => Object.keys(layout.nodes).length >= 3 && !layout.quorum.witness),
+      anyMembership.filter((config) => Object.keys(config.nodes).length >= 3 && !config.quorum.witness),
       fc.array(step, { minLength: 5, maxLength: 40 }),
-      ({ standing: _standing, ...layout }, steps) => {
-        const cluster = new Cluster(Object.keys(layout.nodes), layout);
+      ({ standing: _standing, ...config }, steps) => {
+        const cluster = new Cluster(Object.keys(config.nodes), config);
         for (const each of steps) {
           if (each.kind === "split") cluster.split(each.sides);
           if (each.kind === "change") cluster.change(each.node, each.edit, each.reached);
-          if (each.kind === "tend") cluster.tend(each.node, each.stood, each.reached);
+          if (each.kind === "maintain") cluster.maintain(each.node, each.windowElapsed, each.reached);
           quorate += cluster.check();
         }
         changes += cluster.changes;
@@ -276,5 +287,5 @@ test("through splits, merges and changes that end half way: two parts are never 
     ),
     { numRuns: 2000 },
   );
-  assert.ok(changes > 1000 && quorate > 1000, `${changes} changes, ${quorate} times quorate: too tame`);
+  assert.ok(changes > 1000 && quorate > 1000, `too little coverage: ${changes} changes, quorate ${quorate} times`);
 });

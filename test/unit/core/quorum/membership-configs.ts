@@ -1,4 +1,4 @@
-/** Layouts for tests. */
+/** Builds membership configurations for tests. */
 import {
   DEFAULT_QUORUM,
   type MembershipConfig,

@@ -1,4 +1,4 @@
-/** Changes of the layout, and which layouts there may be. */
+/** Editing and validating the membership configuration. */
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { MembershipConfig } from "../../../../src/core/cib/membership-config.js";
@@ -11,10 +11,10 @@ const WITNESS = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit", tieBr
 function edit(
   before: MembershipConfig,
   ...edits: readonly MembershipEdit[]
-): { readonly layout: MembershipConfig; readonly notes: string } {
+): { readonly config: MembershipConfig; readonly notes: string } {
   const edited = applyMembershipEdits(before, edits);
   if (edited.kind === "refused") throw new Error(`${edited.code}: ${edited.message}`);
-  return { layout: edited.layout, notes: edited.notes.join("; ") };
+  return { config: edited.config, notes: edited.notes.join("; ") };
 }
 
 const add = (node: string, more: Partial<Extract<MembershipEdit, { kind: "add-node" }>> = {}): MembershipEdit => ({
@@ -26,122 +26,146 @@ const add = (node: string, more: Partial<Extract<MembershipEdit, { kind: "add-no
 const remove = (node: string): MembershipEdit => ({ kind: "remove-node", node });
 const set = (values: Record<string, string>): MembershipEdit => ({ kind: "quorum", set: values, remove: [] });
 
-describe("a node is added", () => {
-  it("with the next id and one vote, which counts when it joins", () => {
-    const { layout } = edit(membershipConfig("a b"), add("z"));
-    assert.deepEqual(layout.nodes.z, { id: 3, addresses: ["198.18.0.99"], votes: 1 });
-    assert.deepEqual(layout.standing, { voters: ["a", "b"] });
+describe("adding a node", () => {
+  it("assigns the next id and one vote, which counts once the node joins", () => {
+    const { config } = edit(membershipConfig("a b"), add("z"));
+    assert.deepEqual(config.nodes.z, { id: 3, addresses: ["198.18.0.99"], votes: 1 });
+    assert.deepEqual(config.standing, { voters: ["a", "b"] });
   });
 
-  it("beside others that have not joined yet", () => {
-    const { layout } = edit(membershipConfig("a b"), add("y"), add("z", { addresses: ["198.18.0.98"], votes: 2 }));
-    assert.deepEqual(layout.standing, { voters: ["a", "b"] });
+  it("works while other new nodes have not joined yet", () => {
+    const { config } = edit(membershipConfig("a b"), add("y"), add("z", { addresses: ["198.18.0.98"], votes: 2 }));
+    assert.deepEqual(config.standing, { voters: ["a", "b"] });
   });
 
-  it("as a third one ends two_node, and says what stays", () => {
-    const { layout, notes } = edit(membershipConfig("a b", { twoNode: true, waitForAll: true }), add("z"));
-    assert.deepEqual([layout.quorum.twoNode, layout.quorum.waitForAll], [false, true]);
+  it("turns two_node off and reports that wait_for_all stays on", () => {
+    const { config, notes } = edit(membershipConfig("a b", { twoNode: true, waitForAll: true }), add("z"));
+    assert.deepEqual([config.quorum.twoNode, config.quorum.waitForAll], [false, true]);
     assert.equal(notes, "two_node is off now, which is for two nodes only (wait_for_all stays on)");
   });
 
-  it("takes expected votes along that were those of the nodes", () => {
-    assert.equal(edit(membershipConfig("a b", { expectedVotes: 2 }), add("z")).layout.quorum.expectedVotes, undefined);
-    assert.equal(edit(membershipConfig("a b", { expectedVotes: 9 }), add("z")).layout.quorum.expectedVotes, 9);
+  it("unsets expected_votes unless it exceeds the nodes' votes", () => {
+    assert.equal(edit(membershipConfig("a b", { expectedVotes: 2 }), add("z")).config.quorum.expectedVotes, undefined);
+    assert.equal(edit(membershipConfig("a b", { expectedVotes: 9 }), add("z")).config.quorum.expectedVotes, 9);
   });
 });
 
-describe("a node is removed", () => {
-  it("with its vote, and its part in expected_votes", () => {
-    const { layout } = edit(membershipConfig("a b c:2", { expectedVotes: 6 }), remove("c"));
-    assert.deepEqual(Object.keys(layout.nodes), ["a", "b"]);
-    assert.equal(layout.quorum.expectedVotes, 4);
+describe("removing a node", () => {
+  it("subtracts its votes from expected_votes", () => {
+    const { config } = edit(membershipConfig("a b c:2", { expectedVotes: 6 }), remove("c"));
+    assert.deepEqual(Object.keys(config.nodes), ["a", "b"]);
+    assert.equal(config.quorum.expectedVotes, 4);
   });
 
-  it("and breaks no ties any longer", () => {
+  it("removes it from the tie-breakers", () => {
     const list = { kind: "nodes", nodes: ["c", "a"] } as const;
-    const { layout, notes } = edit(
+    const { config, notes } = edit(
       membershipConfig("a b c", { autoTieBreaker: list }, { tieBreaker: "c" }),
       remove("c"),
     );
-    assert.deepEqual(layout.quorum.autoTieBreaker, { kind: "nodes", nodes: ["a"] });
-    assert.equal(layout.standing, undefined);
+    assert.deepEqual(config.quorum.autoTieBreaker, { kind: "nodes", nodes: ["a"] });
+    assert.equal(config.standing, undefined);
     assert.equal(notes, "c breaks no ties any longer");
     const alone = { autoTieBreaker: { kind: "nodes", nodes: ["c"] } } as const;
-    assert.deepEqual(edit(membershipConfig("a b c", alone), remove("c")).layout.quorum.autoTieBreaker, {
+    assert.deepEqual(edit(membershipConfig("a b c", alone), remove("c")).config.quorum.autoTieBreaker, {
       kind: "lowest",
     });
   });
 
-  it("out of those that count", () => {
+  it("removes it from the voters", () => {
     const counted = membershipConfig("a b c d", { lastManStanding: true }, { voters: ["a", "b"] });
-    assert.deepEqual(edit(counted, remove("b")).layout.standing, { voters: ["a"] });
-    assert.equal(edit(counted, remove("c"), remove("d")).layout.standing, undefined);
+    assert.deepEqual(edit(counted, remove("b")).config.standing, { voters: ["a"] });
+    assert.equal(edit(counted, remove("c"), remove("d")).config.standing, undefined);
   });
 
-  it("of two, with two_node", () => {
-    assert.equal(edit(membershipConfig("a b", { twoNode: true }), remove("b")).layout.quorum.twoNode, false);
+  it("turns two_node off", () => {
+    assert.equal(edit(membershipConfig("a b", { twoNode: true }), remove("b")).config.quorum.twoNode, false);
   });
 });
 
-describe("options change", () => {
-  it("and those who were left out count again when last_man_standing ends", () => {
+describe("changing options", () => {
+  it("restores all voters when last_man_standing is turned off", () => {
     const counted = membershipConfig("a b c", { lastManStanding: true }, { voters: ["a", "b"] });
-    assert.equal(edit(counted, set({ last_man_standing: "0" })).layout.standing, undefined);
+    assert.equal(edit(counted, set({ last_man_standing: "0" })).config.standing, undefined);
   });
 
-  it("and say that wait_for_all stays when two_node ends", () => {
+  it("reports that wait_for_all stays on when two_node is turned off", () => {
     const two = membershipConfig("a b", { twoNode: true, waitForAll: true });
     assert.equal(edit(two, set({ two_node: "0" })).notes, "wait_for_all stays on");
     assert.equal(edit(two, set({ two_node: "0", wait_for_all: "0" })).notes, "");
   });
 });
 
-describe("what cannot be is refused", () => {
-  for (const [what, before, wanted, code, message] of [
-    ["a node twice", membershipConfig("a b"), add("a"), "already-exists", "a is a node of this cluster already"],
-    ["an id twice", membershipConfig("a b"), add("z", { id: 2 }), "invalid", "z and b have one id: 2"],
+describe("validation", () => {
+  for (const [title, before, change, code, message] of [
     [
-      "an address twice",
+      "rejects a duplicate node",
+      membershipConfig("a b"),
+      add("a"),
+      "already-exists",
+      "a is a node of this cluster already",
+    ],
+    ["rejects a duplicate id", membershipConfig("a b"), add("z", { id: 2 }), "invalid", "z and b have one id: 2"],
+    [
+      "rejects a duplicate address",
       membershipConfig("a"),
       add("z", { addresses: ["198.18.0.1"] }),
       "invalid",
       /have one address: 198.18.0.1/,
     ],
     [
-      "no address",
+      "rejects a node without an address",
       membershipConfig("a"),
       add("z", { addresses: [] }),
       "invalid",
       "z has 0 addresses, but must have 1 to 8",
     ],
     [
-      "a word for an address",
+      "rejects a malformed address",
       membershipConfig("a"),
       add("z", { addresses: ["here"] }),
       "invalid",
       '"here" is no address that z can have',
     ],
     [
-      "two links beside one",
+      "rejects a different number of links",
       membershipConfig("a"),
       add("z", { addresses: ["198.18.0.7", "198.18.1.7"] }),
       "invalid",
       /z has 2 addresses/,
     ],
     [
-      "IPv6 beside IPv4",
+      "rejects mixed address families on a link",
       membershipConfig("a"),
       add("z", { addresses: ["fd00::1"] }),
       "invalid",
       "link 0 is IPv4, but fd00::1 of z is not",
     ],
-    ["a name of digits", membershipConfig("a"), add("7"), "invalid", /"7" is no name for a node/],
-    ["a reserved name", membershipConfig("a"), add("constructor"), "invalid", /"constructor" is no name for a node/],
-    ["an id of 0", membershipConfig("a"), add("z", { id: 0 }), "invalid", /the id of z is 0/],
-    ["half a vote", membershipConfig("a"), add("z", { votes: 0.5 }), "invalid", /the votes of z are 0.5/],
-    ["an unknown node", membershipConfig("a b"), remove("x"), "no-such-object", 'Node "x" is not a cluster node'],
-    ["the last node", membershipConfig("a"), remove("a"), "invalid", "a cluster has at least one node"],
-    ["the last vote", membershipConfig("a b:0"), remove("a"), "invalid", "no node has a vote"],
+    ["rejects an all-digit name", membershipConfig("a"), add("7"), "invalid", /"7" is no name for a node/],
+    [
+      "rejects a reserved name",
+      membershipConfig("a"),
+      add("constructor"),
+      "invalid",
+      /"constructor" is no name for a node/,
+    ],
+    ["rejects an id of 0", membershipConfig("a"), add("z", { id: 0 }), "invalid", /the id of z is 0/],
+    ["rejects fractional votes", membershipConfig("a"), add("z", { votes: 0.5 }), "invalid", /the votes of z are 0.5/],
+    [
+      "rejects removing an unknown node",
+      membershipConfig("a b"),
+      remove("x"),
+      "no-such-object",
+      'Node "x" is not a cluster node',
+    ],
+    [
+      "rejects removing the last node",
+      membershipConfig("a"),
+      remove("a"),
+      "invalid",
+      "a cluster has at least one node",
+    ],
+    ["rejects removing the last vote", membershipConfig("a b:0"), remove("a"), "invalid", "no node has a vote"],
     [
       "__proto__",
       membershipConfig("a b"),
@@ -150,85 +174,85 @@ describe("what cannot be is refused", () => {
       /__proto__/,
     ],
     [
-      "too few expected votes",
+      "rejects too few expected votes",
       membershipConfig("a b c"),
       set({ expected_votes: "2" }),
       "invalid",
       /but the 3 nodes have a vote each/,
     ],
     [
-      "two_node of three",
+      "rejects two_node with three nodes",
       membershipConfig("a b c"),
       set({ two_node: "1" }),
       "invalid",
       /two_node is for clusters of exactly two nodes/,
     ],
     [
-      "two_node with two votes",
+      "rejects two_node with weighted votes",
       membershipConfig("a b:2"),
       set({ two_node: "1" }),
       "invalid",
       /two_node needs both nodes to have one vote/,
     ],
     [
-      "two_node with ties",
+      "rejects two_node with auto_tie_breaker",
       membershipConfig("a b"),
       set({ two_node: "1", auto_tie_breaker: "1" }),
       "invalid",
       /auto_tie_breaker cannot be combined with two_node/,
     ],
     [
-      "two_node and last man",
+      "rejects two_node with last_man_standing",
       membershipConfig("a b"),
       set({ two_node: "1", last_man_standing: "1" }),
       "invalid",
       /last_man_standing cannot be combined/,
     ],
     [
-      "last man of uneven votes",
+      "rejects last_man_standing with weighted votes",
       membershipConfig("a b:2"),
       set({ last_man_standing: "1" }),
       "invalid",
       /last_man_standing needs every node to have one vote/,
     ],
     [
-      "a witness beside two_node",
+      "rejects a witness with two_node",
       membershipConfig("a b", { twoNode: true }),
       set({ witness: "198.18.0.9" }),
       "invalid",
       /switch two_node off/,
     ],
     [
-      "a witness beside ties",
+      "rejects a witness with auto_tie_breaker",
       membershipConfig("a b", { witness: WITNESS }),
       set({ auto_tie_breaker: "1" }),
       "invalid",
       /auto_tie_breaker cannot be combined with a witness/,
     ],
     [
-      "a witness beside last man",
+      "rejects a witness with last_man_standing",
       membershipConfig("a b", { witness: WITNESS }),
       set({ last_man_standing: "1" }),
       "invalid",
       /use witness_algorithm: lms/,
     ],
     [
-      "ffsplit of uneven votes",
+      "rejects ffsplit with weighted votes",
       membershipConfig("a b:2"),
       set({ witness: "198.18.0.9" }),
       "invalid",
       /ffsplit needs every node to have one vote/,
     ],
     [
-      "a misspelt option",
+      "rejects a misspelt option",
       membershipConfig("a b"),
       set({ twonode: "1" }),
       "invalid",
       'twonode is not a quorum option (did you mean "two_node"?)',
     ],
   ] as readonly (readonly [string, MembershipConfig, MembershipEdit, string, string | RegExp])[]) {
-    it(what, () => {
-      const edited = applyMembershipEdits(before, [wanted]);
+    it(title, () => {
+      const edited = applyMembershipEdits(before, [change]);
       assert.equal(edited.kind, "refused");
       if (edited.kind !== "refused") return;
       assert.equal(edited.code, code);
@@ -237,7 +261,7 @@ describe("what cannot be is refused", () => {
     });
   }
 
-  it("and what is fine is not", () => {
+  it("accepts valid configurations", () => {
     assert.deepEqual(
       validateMembership(membershipConfig("a b c d:0 e", { expectedVotes: 7, autoTieBreaker: { kind: "highest" } })),
       [],

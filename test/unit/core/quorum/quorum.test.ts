@@ -6,7 +6,7 @@ import {
   type QuorumOptions,
   type QuorumStanding,
 } from "../../../../src/core/cib/membership-config.js";
-import { judgeQuorum, type QuorumFacts } from "../../../../src/core/quorum/quorum.js";
+import { evaluateQuorum, type QuorumInput } from "../../../../src/core/quorum/quorum.js";
 import { membershipConfig } from "./membership-configs.js";
 
 interface Case {
@@ -17,15 +17,15 @@ interface Case {
   readonly witnessVotes?: number;
 }
 
-function facts({ members, of, before, allSeen = true, witnessVotes = 0 }: Case): QuorumFacts {
+function quorumInput({ members, of, before, allSeen = true, witnessVotes = 0 }: Case): QuorumInput {
   const names = members.split(" ").filter((name) => name !== "");
-  return { members: names, layout: of ?? membershipConfig("a b c"), layoutBefore: before, allSeen, witnessVotes };
+  return { members: names, config: of ?? membershipConfig("a b c"), previousConfig: before, allSeen, witnessVotes };
 }
 
-function rule(what: string, cases: readonly (readonly [facts: Case, verdict: boolean, note: string])[]): void {
+function rule(title: string, cases: readonly (readonly [facts: Case, verdict: boolean, note: string])[]): void {
   for (const [given, quorate, note] of cases) {
-    test(`${what}: [${given.members}] is ${quorate ? "" : "not "}quorate: ${note}`, () => {
-      const verdict = judgeQuorum(facts(given));
+    test(`${title}: [${given.members}] is ${quorate ? "" : "not "}quorate: ${note}`, () => {
+      const verdict = evaluateQuorum(quorumInput(given));
       assert.deepEqual([verdict.quorate, verdict.note], [quorate, note]);
     });
   }
@@ -43,7 +43,7 @@ rule("majority", [
   [{ members: "" }, false, "0 of 3 votes"],
 ]);
 
-rule("votes of a node", [
+rule("weighted votes", [
   [{ members: "a", of: membershipConfig("a:3 b c") }, true, "3 of 5 votes"],
   [{ members: "b c", of: membershipConfig("a:3 b c") }, false, "2 of 5 votes"],
   [{ members: "a", of: membershipConfig("a b:0") }, true, "1 of 1 votes"],
@@ -89,9 +89,9 @@ rule("auto_tie_breaker", [
   [{ members: "c d", of: listed() }, true, "2 of 4 votes (auto_tie_breaker)"],
   [{ members: "a b", of: listed("a") }, true, "2 of 4 votes (auto_tie_breaker)"],
   [{ members: "c d", of: listed("a") }, false, "2 of 4 votes, a would break the tie"],
-  // of no list (any longer): it does not decide
+  // A stored tie-breaker that is no longer in the list is ignored.
   [{ members: "a b", of: listed("b") }, false, "2 of 4 votes, c would break the tie"],
-  // with an odd number of votes there is no tie
+  // An odd number of votes cannot tie.
   [{ members: "a", of: options("a b c", { autoTieBreaker: { kind: "lowest" } }) }, false, "1 of 3 votes"],
 ]);
 
@@ -100,7 +100,7 @@ const lms = (voters: string, more: Partial<QuorumOptions> = {}) =>
 rule("last_man_standing", [
   [{ members: "a b c", of: lms("a b c d e") }, true, "3 of 5 votes (last_man_standing)"],
   [{ members: "a b", of: lms("a b c d e") }, false, "2 of 5 votes"],
-  // those that do not count cannot add up to a second quorum with one that does
+  // Non-voters cannot form a second quorum together with one voter.
   [{ members: "e f g h", of: lms("a b c d e") }, false, "1 of 5 votes"],
   [{ members: "b", of: lms("a b") }, false, "1 of 2 votes"],
   [{ members: "b", of: lms("a b", { autoTieBreaker: { kind: "highest" } }) }, true, "1 of 2 votes (auto_tie_breaker)"],
@@ -121,11 +121,11 @@ rule("witness", [
   [{ members: "d", of: witnessed("a b c d", "lms"), witnessVotes: 3 }, true, "4 of 7 votes (3 of the witness)"],
   [{ members: "a b c", of: witnessed("a b c d", "lms") }, false, "3 of 7 votes"],
   [{ members: "a b c d", of: witnessed("a b c d", "lms") }, true, "4 of 7 votes"],
-  // who has no witness is lent nothing
+  // Witness votes are ignored if no witness is configured.
   [{ members: "a", witnessVotes: 3 }, false, "1 of 3 votes"],
 ]);
 
-rule("while the layout changes", [
+rule("joint reconfiguration", [
   [
     { members: "a b", of: membershipConfig("a b c"), before: membershipConfig("a b c d") },
     false,
@@ -140,8 +140,8 @@ rule("while the layout changes", [
   ],
 ]);
 
-test("what a verdict counts: votes, the expected ones, and how many are enough", () => {
-  const { votes, expected, need } = judgeQuorum(facts({ members: "a b", of: membershipConfig("a:3 b c d") }));
+test("the result reports the votes, the expected votes and the votes needed", () => {
+  const { votes, expected, need } = evaluateQuorum(quorumInput({ members: "a b", of: membershipConfig("a:3 b c d") }));
   assert.deepEqual({ votes, expected, need }, { votes: 4, expected: 6, need: 4 });
   assert.equal(DEFAULT_QUORUM.lastManStandingWindowMs, 10_000);
 });

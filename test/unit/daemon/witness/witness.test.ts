@@ -8,7 +8,7 @@ import { connect } from "node:tls";
 import fc from "fast-check";
 import type { WitnessOptions } from "../../../../src/core/cib/membership-config.js";
 import type { WitnessQueryOutcome } from "../../../../src/core/protocol/host-io.js";
-import type { WitnessQuestion } from "../../../../src/core/witness/question.js";
+import type { WitnessQuestion } from "../../../../src/core/witness/messages.js";
 import { WitnessClient } from "../../../../src/daemon/witness/client.js";
 import { WitnessServer } from "../../../../src/daemon/witness/server.js";
 import { clientOptions, witnessKey } from "../../../../src/daemon/witness/tls.js";

@@ -10,9 +10,9 @@ import { stepFencer } from "../../../../src/core/fencing/fencer.js";
 import {
   type FenceRequest,
   type FencerEffect,
+  type FencerEnvironment,
   type FencerInput,
   type FencerState,
-  type FencerWorld,
   newFencer,
 } from "../../../../src/core/fencing/fencer-state.js";
 
@@ -20,12 +20,12 @@ export function device(id: string, params: Values = { pcmk_host_list: "a b c" })
   return { kind: "primitive", id, agent: { class: "stonith", type: "fence_x" }, params, meta: {}, operations: [] };
 }
 
-/** A fencer and what it did, a line each. */
-export class Story {
+/** Drives a fencer, and records each agent run and outcome as a line of text. */
+export class FencerHarness {
   state: FencerState = newFencer(1);
   lines: string[] = [];
   now = 0;
-  tickets: number[] = [];
+  correlationIds: number[] = [];
   runs: FenceAgentSpec[] = [];
   records: FencingRecord[] = [];
 
@@ -34,22 +34,22 @@ export class Story {
     private members = ["a", "b"],
   ) {}
 
-  private get world(): FencerWorld {
+  private get env(): FencerEnvironment {
     const configuration = { ...EMPTY_CONFIGURATION, ...this.configuration };
     const status = { nodes: {}, fencing: [], oneShotRequests: [] };
     return { configuration, status, members: this.members, tokenMs: 1000, twoNode: false, quorateSince: 0 };
   }
 
   private step(input: FencerInput): this {
-    const { state, effects } = stepFencer(this.state, input, this.world, { mono: this.now, wall: this.now });
+    const { state, effects } = stepFencer(this.state, input, this.env, { mono: this.now, wall: this.now });
     this.state = state;
-    for (const effect of effects) this.note(effect);
+    for (const effect of effects) this.recordEffect(effect);
     return this;
   }
 
-  private note(effect: FencerEffect): void {
+  private recordEffect(effect: FencerEffect): void {
     if (effect.kind === "run") {
-      this.tickets.push(effect.ticket);
+      this.correlationIds.push(effect.correlationId);
       this.runs.push(effect.run);
       this.lines.push(
         `${effect.node} runs ${effect.run.device} ${effect.run.action} ${effect.run.params.port ?? ""}`.trim(),
@@ -65,33 +65,33 @@ export class Story {
     return this.step({ kind: "request", request });
   }
 
-  hangs(): this {
+  agentTimesOut(): this {
     const result = { kind: "timed-out" as const, rc: 1, output: "", exitReason: "killed", execMs: 60_000 };
-    return this.step({ kind: "agent-finished", ticket: this.tickets.at(-1) ?? 0, result });
+    return this.step({ kind: "agent-finished", correlationId: this.correlationIds.at(-1) ?? 0, result });
   }
 
-  decided(...targets: string[]): this {
-    return this.step({ kind: "decided", targets });
+  schedule(...targets: string[]): this {
+    return this.step({ kind: "scheduled", targets });
   }
 
   progress(target: string): string {
     return this.records.findLast((record) => record.target === target)?.progress ?? "";
   }
 
-  ends(rc: number, output = ""): this {
+  agentExits(rc: number, output = ""): this {
     const result = { kind: "exited" as const, rc, output, exitReason: rc === 0 ? "" : "it said no", execMs: 1 };
-    return this.step({ kind: "agent-finished", ticket: this.tickets.at(-1) ?? 0, result });
+    return this.step({ kind: "agent-finished", correlationId: this.correlationIds.at(-1) ?? 0, result });
   }
 
-  loses(member: string): this {
+  loseMember(member: string): this {
     this.members = this.members.filter((node) => node !== member);
     return this.step({ kind: "changed" });
   }
 
-  /** It is back: the next decision needs no shot. */
-  rejoins(node: string): this {
+  /** The node rejoins, so the next transition no longer fences it. */
+  rejoin(node: string): this {
     this.members = [...this.members, node];
-    return this.step({ kind: "changed" }).step({ kind: "decided", targets: [] });
+    return this.step({ kind: "changed" }).step({ kind: "scheduled", targets: [] });
   }
 
   at(now: number): this {

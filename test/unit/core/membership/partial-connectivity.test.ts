@@ -1,4 +1,4 @@
-/** Networks torn at random, too many for stories: whatever is cut, everybody comes to rest, and together again once it is healed. */
+/** Cuts random pairs of nodes. The views must stop changing, and must merge into one after the network heals. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
@@ -6,7 +6,7 @@ import { productionCore } from "../../../../src/sim/node-core.js";
 import { Random } from "../../../../src/sim/random.js";
 import { World } from "../../../../src/sim/world/world.js";
 
-const KINDS: readonly (readonly [nodes: number, cut: number, networks: number])[] = [
+const CASES: readonly (readonly [nodes: number, cut: number, networks: number])[] = [
   [4, 0.4, 6],
   [8, 0.2, 6],
   [8, 0.4, 12],
@@ -15,18 +15,18 @@ const KINDS: readonly (readonly [nodes: number, cut: number, networks: number])[
   [24, 0.3, 1],
 ];
 
-for (const [count, share, networks] of KINDS) {
-  test(`${count} nodes come to rest when ${100 * share} % of their pairs are cut`, () => {
+for (const [count, share, networks] of CASES) {
+  test(`${count} nodes converge when ${100 * share} % of their pairs are cut`, () => {
     for (let seed = 1; seed <= networks; seed++) {
-      const world = running(count, seed);
+      const world = startCluster(count, seed);
       const random = new Random(seed, "cuts");
       for (const [a, b] of pairs(world)) {
         if (random.chance(share)) for (const link of linksBetween(world, a, b)) link.cut = true;
       }
       world.runFor(40_000);
-      const torn = world.now;
+      const convergedAt = world.now;
       world.runFor(10_000);
-      assert.deepEqual(viewsSince(world, torn), [], `network ${seed}`);
+      assert.deepEqual(viewsSince(world, convergedAt), [], `network ${seed}`);
 
       world.network.heal();
       world.runFor(10_000);
@@ -36,7 +36,7 @@ for (const [count, share, networks] of KINDS) {
   });
 }
 
-function running(count: number, seed: number): World<ReturnType<typeof productionCore.create>["state"]> {
+function startCluster(count: number, seed: number): World<ReturnType<typeof productionCore.create>["state"]> {
   const nodes = Array.from({ length: count }, (_, index) => `n${index + 1}`);
   const options = { seed, nodes, tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: Number.POSITIVE_INFINITY };
   const world = new World(productionCore, { ...options, links: 1 });
@@ -45,16 +45,16 @@ function running(count: number, seed: number): World<ReturnType<typeof productio
   return world;
 }
 
-function pairs({ machines }: ReturnType<typeof running>): readonly (readonly [string, string])[] {
+function pairs({ machines }: ReturnType<typeof startCluster>): readonly (readonly [string, string])[] {
   return machines.flatMap((a, index) => machines.slice(0, index).map((b) => [a.name, b.name] as const));
 }
 
-function linksBetween({ network }: ReturnType<typeof running>, a: string, b: string) {
+function linksBetween({ network }: ReturnType<typeof startCluster>, a: string, b: string) {
   return [...network.links(a, b), ...network.links(b, a)];
 }
 
-function viewsSince(world: ReturnType<typeof running>, since: number): readonly string[] {
+function viewsSince(world: ReturnType<typeof startCluster>, since: number): readonly string[] {
   return world.trace
-    .filter(({ at, text }) => at >= since && /^(proposes )?view /.test(text))
+    .filter(({ at, name }) => at >= since && (name === "membership.proposed" || name === "membership.installed"))
     .map(({ at, node, text }) => `${at} ${node} ${text}`);
 }

@@ -1,0 +1,37 @@
+/** Summarizes a node's fencing configuration and history for display. */
+import type { Configuration } from "../cib/configuration.js";
+import type { ClusterStatus, FencingRecord } from "../cib/status.js";
+import type { NodeName, ResourceId } from "../model/names.js";
+import { fenceDevices } from "./device.js";
+import { checkTarget } from "./targets.js";
+import { findTopologyLevels } from "./topology.js";
+import { WATCHDOG } from "./watchdog.js";
+
+/** `levels`: devices in the order they would be tried. `dynamic`: devices that must be queried for their targets. */
+export interface FencingPlan {
+  readonly levels: readonly (readonly ResourceId[])[];
+  readonly dynamic: readonly ResourceId[];
+}
+
+export function fencingPlan(configuration: Configuration, node: NodeName): FencingPlan {
+  const topology = findTopologyLevels(configuration, node);
+  if (topology) return { levels: topology.map(({ devices }) => devices), dynamic: [] };
+  const checks = fenceDevices(configuration).map((device) => ({ id: device.id, kind: checkTarget(device, node).kind }));
+  return {
+    levels: checks.filter(({ kind }) => kind === "yes").map(({ id }) => [id]),
+    dynamic: checks.filter(({ kind }) => kind === "ask").map(({ id }) => id),
+  };
+}
+
+/** The fencing history without the records that an administrator has cleaned up. */
+export function visibleFencingHistory({ fencing }: ClusterStatus): readonly FencingRecord[] {
+  return fencing.filter(({ seen }) => seen !== true);
+}
+
+/** The most recent successful fencing of `node` that a device confirmed. Watchdog fencing does not count. */
+export function lastConfirmedFencing(history: readonly FencingRecord[], node: NodeName): FencingRecord | undefined {
+  return history.findLast(
+    ({ target, state, action, device }) =>
+      target === node && state === "succeeded" && action !== "on" && device !== "" && device !== WATCHDOG,
+  );
+}

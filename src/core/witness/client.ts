@@ -1,0 +1,308 @@
+/**
+ * The node's side of the witness protocol. Every node reports that it is alive, and the DC requests votes for its view.
+ *
+ * In: answers, failures, the time, and the view that this node is the DC of. Out: requests.
+ * Never: votes are counted for a view other than the requested one, or later than `leaseMs` after the request was sent,
+ * by this node's monotonic clock. A lease cannot be revoked; it can only expire.
+ *
+ * Requests are sent several times per token, because the witness uses them to tell which nodes are alive. Only one is
+ * in flight at a time, except that a new view sends its request at once. Without answers, the lease expires after three
+ * tokens.
+ */
+
+import type { WitnessOptions } from "../cib/membership-config.js";
+import { compareVersions, type RevisionVersion } from "../cib/revision.js";
+import type { View } from "../membership/view.js";
+import type { Millis } from "../model/duration.js";
+import { assertNever } from "../model/invariant.js";
+import type { NodeName } from "../model/names.js";
+import type { Step } from "../model/step.js";
+import { storedText, type TraceEvent, type TraceFields, type TraceLevel, type TraceName } from "../model/trace.js";
+import { sameViewId, type ViewId } from "../model/view-id.js";
+import type { WitnessAnswer, WitnessQuestion } from "./messages.js";
+
+export interface WitnessClientState {
+  /** The sequence number of the last request. */
+  readonly number: number;
+  readonly nextAt: Millis;
+  /** Address and port of the witness. */
+  readonly endpoint?: string;
+  readonly inFlight?: InFlightRequest;
+  readonly lease?: { readonly view: ViewId; readonly until: Millis; readonly change?: RevisionVersion };
+  /** The view that needs votes, the revision that the witness must persist (if any), and since when. */
+  readonly wanted?: { readonly view: ViewId; readonly change?: RevisionVersion; readonly since: Millis };
+  /** The last verdict on `wanted`. */
+  readonly lastVerdict?: { readonly verdict: "granted" | "wait" | "refused" | "failed"; readonly why: string };
+  /** Why the last request failed. Empty if it was answered, and absent before the first result. */
+  readonly lastError?: string;
+}
+
+interface InFlightRequest {
+  readonly number: number;
+  readonly at: Millis;
+  readonly leaseMs: Millis;
+  readonly view?: ViewId;
+  readonly change?: RevisionVersion;
+}
+
+export type WitnessClientInput =
+  | { readonly kind: "tick" }
+  | { readonly kind: "answered"; readonly answer: WitnessAnswer }
+  | { readonly kind: "failed"; readonly number: number; readonly why: string };
+
+export interface WitnessClientEnvironment {
+  readonly witness: WitnessOptions | undefined;
+  readonly incarnation: number;
+  readonly tokenMs: Millis;
+  readonly nodeIds: Readonly<Record<NodeName, number>>;
+  /** The newest revision that this node knows. */
+  readonly revision: RevisionVersion;
+  /**
+   * Equal to `revision` if the witness must persist it: it changes the membership configuration, or it was written by a
+   * view that is quorate only with the witness's votes.
+   */
+  readonly change?: RevisionVersion;
+  /** If true, the votes count only once the witness has persisted `change`. Otherwise an earlier grant counts too. */
+  readonly strict: boolean;
+  /** The view in which this node acts as the DC. */
+  readonly view: View | undefined;
+}
+
+type WitnessClientEffect =
+  | { readonly kind: "ask"; readonly witness: WitnessOptions; readonly question: WitnessQuestion }
+  | { readonly kind: "trace"; readonly event: TraceEvent };
+
+type WitnessClientStep = Step<WitnessClientState, WitnessClientEffect>;
+
+const REQUESTS_PER_TOKEN = 5;
+const LEASE_TOKENS = 3;
+/** Address lifetimes are whole seconds and must not outlast the votes, so at least one second must always remain. */
+const MIN_LEASE_MS: Millis = 1500;
+/** How long a view without quorum waits for a verdict before it proceeds without the votes. */
+const VERDICT_TIMEOUT_TOKENS = 1;
+/** The minimum gap between requests, even if the witness suggests an earlier retry. */
+const MIN_RETRY_MS: Millis = 5;
+
+export const INITIAL_WITNESS_CLIENT: WitnessClientState = { number: 0, nextAt: Number.NEGATIVE_INFINITY };
+
+/** True if `view` holds an unexpired lease. With `change`, the witness must also have persisted that revision. */
+export function holdsVotes(
+  { lease }: WitnessClientState,
+  view: View | undefined,
+  change: RevisionVersion | undefined,
+  now: Millis,
+): boolean {
+  const running = lease !== undefined && sameViewId(lease.view, view?.id) && now < lease.until;
+  return running && (change === undefined || sameChange(lease.change, change));
+}
+
+function sameChange(a: RevisionVersion | undefined, b: RevisionVersion | undefined): boolean {
+  return a === b || (a !== undefined && b !== undefined && compareVersions(a, b) === 0);
+}
+
+/** True while a verdict on the view's votes is expected soon, so that decisions that depend on quorum should wait. */
+export function awaitsVotes(
+  state: WitnessClientState,
+  { view, change, strict, tokenMs }: Pick<WitnessClientEnvironment, "view" | "change" | "strict" | "tokenMs">,
+  now: Millis,
+): boolean {
+  if (!view || holdsVotes(state, view, strict ? change : undefined, now)) return false;
+  if (!isAbout(state.wanted, view, change)) return true;
+  const undecided = !state.lastVerdict || state.lastVerdict.verdict === "wait";
+  return undecided && now < verdictDeadline(state, tokenMs);
+}
+
+export function witnessClientDeadline(
+  state: WitnessClientState,
+  { witness, tokenMs }: WitnessClientEnvironment,
+  now: Millis,
+): Millis {
+  if (!witness) return Number.POSITIVE_INFINITY;
+  const next = state.inFlight ? Number.POSITIVE_INFINITY : state.nextAt;
+  const deadline = verdictDeadline(state, tokenMs);
+  return Math.min(
+    next,
+    state.lease?.until ?? Number.POSITIVE_INFINITY,
+    deadline > now ? deadline : Number.POSITIVE_INFINITY,
+  );
+}
+
+function verdictDeadline({ wanted }: WitnessClientState, tokenMs: Millis): Millis {
+  return wanted ? wanted.since + VERDICT_TIMEOUT_TOKENS * tokenMs : Number.NEGATIVE_INFINITY;
+}
+
+export function stepWitnessClient(
+  state: WitnessClientState,
+  input: WitnessClientInput,
+  env: WitnessClientEnvironment,
+  now: Millis,
+): WitnessClientStep {
+  const { witness } = env;
+  if (!witness)
+    return {
+      state: state === INITIAL_WITNESS_CLIENT ? state : { ...INITIAL_WITNESS_CLIENT, number: state.number },
+      effects: [],
+    };
+  const handled = handleInput(dropStaleState(resetIfWitnessChanged(state, witness), env, now), input, env, now);
+  if (!isDue(handled.state, env, now)) return handled;
+  const sent = sendRequest(handled.state, witness, env, now);
+  return { state: sent.state, effects: [...handled.effects, ...sent.effects] };
+}
+
+/** Discards the state if the witness's address has changed. */
+function resetIfWitnessChanged(state: WitnessClientState, { address, port }: WitnessOptions): WitnessClientState {
+  const from = `${address} ${port}`;
+  return state.endpoint === from ? state : { ...INITIAL_WITNESS_CLIENT, number: state.number, endpoint: from };
+}
+
+/** Drops a lease that has expired or belongs to another view, and the verdict on a request that no longer applies. */
+function dropStaleState(
+  state: WitnessClientState,
+  { view, change }: WitnessClientEnvironment,
+  now: Millis,
+): WitnessClientState {
+  const { lease, wanted, lastVerdict, ...rest } = state;
+  const kept = lease && sameViewId(lease.view, view?.id) && now < lease.until ? lease : undefined;
+  const same = view ? isAbout(wanted, view, change) : wanted === undefined;
+  if (same && kept === lease) return state;
+  const leased = kept ? { lease: kept } : {};
+  if (same) return { ...rest, ...leased, ...(wanted && { wanted }), ...(lastVerdict && { lastVerdict }) };
+  return { ...rest, ...leased, ...(view ? { wanted: { ...topic(view, change), since: now } } : {}) };
+}
+
+interface Topic {
+  readonly view?: ViewId;
+  readonly change?: RevisionVersion;
+}
+
+function topic(view: View, change: RevisionVersion | undefined): { view: ViewId; change?: RevisionVersion } {
+  return { view: view.id, ...(change ? { change } : {}) };
+}
+
+function isAbout(request: Topic | undefined, view: View, change: RevisionVersion | undefined): boolean {
+  return sameViewId(request?.view, view.id) && sameChange(request?.change, change);
+}
+
+function sameTopic(a: Topic | undefined, b: Topic | undefined): boolean {
+  return sameViewId(a?.view, b?.view) && sameChange(a?.change, b?.change);
+}
+
+function handleInput(
+  state: WitnessClientState,
+  input: WitnessClientInput,
+  env: WitnessClientEnvironment,
+  now: Millis,
+): WitnessClientStep {
+  switch (input.kind) {
+    case "tick":
+      return { state, effects: [] };
+    case "answered":
+      return state.inFlight?.number === input.answer.number
+        ? handleAnswer(state, input.answer, env, now)
+        : unchanged(state);
+    case "failed":
+      return state.inFlight?.number === input.number ? handleFailure(state, input.why, env, now) : unchanged(state);
+    default:
+      return assertNever(input);
+  }
+}
+
+function unchanged(state: WitnessClientState): WitnessClientStep {
+  return { state, effects: [] };
+}
+
+function handleAnswer(
+  state: WitnessClientState,
+  answer: WitnessAnswer,
+  { tokenMs }: WitnessClientEnvironment,
+  now: Millis,
+): WitnessClientStep {
+  const { inFlight, ...rest } = state;
+  const retryAt = answer.retryMs > 0 ? now + Math.max(answer.retryMs, MIN_RETRY_MS) : Number.POSITIVE_INFINITY;
+  const nextAt = Math.max(now, Math.min(retryAt, (inFlight?.at ?? now) + tokenMs / REQUESTS_PER_TOKEN));
+  const effects = state.lastError ? [trace("info", "quorum.witness-reachable", {}, "the witness answers again")] : [];
+  const next: WitnessClientState = { ...rest, nextAt, lastError: "" };
+  if (!inFlight?.view || !sameTopic(inFlight, state.wanted) || answer.verdict === "noted") {
+    return { state: next, effects };
+  }
+  const { verdict, reason: why } = answer;
+  const lease = verdict === "granted" ? leaseFrom(inFlight, inFlight.view, answer) : {};
+  const same = state.lastVerdict?.verdict === verdict && state.lastVerdict.why === why;
+  const lastVerdict = same ? state.lastVerdict : { verdict, why };
+  return {
+    state: { ...next, ...lease, ...(lastVerdict && { lastVerdict }) },
+    effects: [...effects, ...traceVerdict(state, answer)],
+  };
+}
+
+/** The lease runs from when the request was sent, and is never longer than requested. */
+function leaseFrom(inFlight: InFlightRequest, view: ViewId, answer: WitnessAnswer): Pick<WitnessClientState, "lease"> {
+  const { at, leaseMs, change } = inFlight;
+  return { lease: { view, until: at + Math.min(leaseMs, answer.leaseMs), ...(change ? { change } : {}) } };
+}
+
+function traceVerdict(
+  state: WitnessClientState,
+  { verdict, reason: why }: WitnessAnswer,
+): readonly WitnessClientEffect[] {
+  const known = state.lastVerdict?.verdict === verdict && state.lastVerdict.why === why;
+  if (known || verdict === "granted" || verdict === "noted") return [];
+  return [
+    trace(
+      verdict === "wait" ? "debug" : "info",
+      "quorum.witness-denied",
+      { cause: storedText(why) },
+      `no votes of the witness: ${why}`,
+    ),
+  ];
+}
+
+function handleFailure(
+  state: WitnessClientState,
+  why: string,
+  { tokenMs }: WitnessClientEnvironment,
+  now: Millis,
+): WitnessClientStep {
+  const { inFlight, ...rest } = state;
+  const nextAt = Math.max(now + MIN_RETRY_MS, (inFlight?.at ?? now) + tokenMs / REQUESTS_PER_TOKEN);
+  const failure =
+    inFlight?.view && sameTopic(inFlight, state.wanted) ? ({ lastVerdict: { verdict: "failed", why } } as const) : {};
+  const effects = state.lastError
+    ? []
+    : [trace("warn", "quorum.witness-unreachable", { error: why }, `the witness cannot be asked: ${why}`)];
+  return { state: { ...rest, nextAt, lastError: why, ...failure }, effects };
+}
+
+function isDue(state: WitnessClientState, { view, change }: WitnessClientEnvironment, now: Millis): boolean {
+  if (state.inFlight) return view !== undefined && !isAbout(state.inFlight, view, change);
+  return now >= state.nextAt || (view !== undefined && !state.lastVerdict);
+}
+
+function sendRequest(
+  state: WitnessClientState,
+  witness: WitnessOptions,
+  env: WitnessClientEnvironment,
+  now: Millis,
+): WitnessClientStep {
+  const { incarnation, tokenMs, nodeIds, view, change, revision } = env;
+  const number = state.number + 1;
+  const question: WitnessQuestion = {
+    number,
+    incarnation,
+    tokenMs,
+    leaseMs: Math.max(MIN_LEASE_MS, LEASE_TOKENS * tokenMs),
+    algorithm: witness.algorithm,
+    tieBreaker: witness.tieBreaker,
+    nodeIds,
+    revision,
+    reconfiguring: change !== undefined,
+    ...(view ? { view } : {}),
+    holdsLease: holdsVotes(state, view, undefined, now),
+  };
+  const inFlight = { number, at: now, leaseMs: question.leaseMs, ...(view ? topic(view, change) : {}) };
+  return { state: { ...state, number, inFlight }, effects: [{ kind: "ask", witness, question }] };
+}
+
+function trace(level: TraceLevel, name: TraceName, fields: TraceFields, text: string): WitnessClientEffect {
+  return { kind: "trace", event: { name, level, fields, text } };
+}

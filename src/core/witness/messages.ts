@@ -1,0 +1,58 @@
+/**
+ * The messages between a node and the witness. Each request gets exactly one answer.
+ *
+ * Every node sends several requests per token. Most only show that the node is alive; the DC's also ask for votes for
+ * its view. An answer can say when to retry, so the witness needs no timers and sends no unsolicited messages.
+ */
+import type { TieBreaker, WitnessOptions } from "../cib/membership-config.js";
+import type { RevisionVersion } from "../cib/revision.js";
+import type { View } from "../membership/view.js";
+import type { Millis } from "../model/duration.js";
+import type { NodeName } from "../model/names.js";
+
+export interface WitnessQuestion {
+  /** The daemon's request sequence number, which the answer repeats. */
+  readonly number: number;
+  readonly incarnation: number;
+  readonly tokenMs: Millis;
+  /** The requested lease duration. The node counts it from when it sent this request. */
+  readonly leaseMs: Millis;
+  readonly algorithm: WitnessOptions["algorithm"];
+  readonly tieBreaker: TieBreaker;
+  /** All nodes of the cluster, with their ids. */
+  readonly nodeIds: Readonly<Record<NodeName, number>>;
+  /** The installed view that the sender is the DC of. Absent if the sender only reports that it is alive. */
+  readonly view?: View;
+  /**
+   * The sender's newest revision. With `reconfiguring`, the witness persists it and permanently refuses votes to nodes
+   * that have only an older one.
+   */
+  readonly revision: RevisionVersion;
+  readonly reconfiguring: boolean;
+  /** The sender's lease for `view` was still valid when it sent this request. */
+  readonly holdsLease: boolean;
+}
+
+export interface WitnessAnswer {
+  readonly number: number;
+  /**
+   * - `granted`: the view has the votes until `leaseMs` after the request was sent
+   * - `wait`: a decision is expected soon
+   * - `refused`: another view has the votes, or this view is not eligible
+   * - `noted`: the request did not ask for votes
+   */
+  readonly verdict: "granted" | "wait" | "refused" | "noted";
+  readonly leaseMs: Millis;
+  /** The suggested delay before the next request; 0 for the regular interval. */
+  readonly retryMs: Millis;
+  /** Why the votes were not granted, for logs and status. */
+  readonly reason: string;
+}
+
+/** The assumed maximum error in the rate of any clock. */
+const MAX_CLOCK_DRIFT = 0.01;
+
+/** How long the witness keeps a lease: long enough to outlast a node whose clock is slow while its own is fast. */
+export function leaseWithDrift(leaseMs: Millis): Millis {
+  return leaseMs * ((1 + MAX_CLOCK_DRIFT) / (1 - MAX_CLOCK_DRIFT));
+}
