@@ -16,8 +16,8 @@ import { type ClientFrame, PROOF_DIRECTORIES, PROTOCOL, type ServerFrame } from 
 import { FrameReader, frame } from "../wire/framing.js";
 import { clientFrameCodec, serverFrameCodec } from "../wire/message-codecs.js";
 
-export const DEFAULT_SOCKET = "/run/quorate/quorated.sock";
-export const READ_ONLY_SOCKET_NAME = "quorated.ro.sock";
+const DEFAULT_SOCKET = "/run/quorate/quorated.sock";
+const READ_ONLY_SOCKET_NAME = "quorated.ro.sock";
 
 /** The path of the daemon's socket: $QUORATE_SOCKET, or the default. */
 export function socketPath(): string {
@@ -239,12 +239,14 @@ function connectionError(path: string, error: unknown): NotConnected {
     case "ECONNREFUSED":
       return new NotConnected(
         path,
-        `cannot connect to quorated at ${path}: start it with \`crm cluster start\`, or set QUORATE_SOCKET to its socket`,
+        `cannot connect to quorated at ${path}: ` +
+ "start it with `crm cluster start`, or set QUORATE_SOCKET to its socket",
       );
     case "EACCES":
       return new NotConnected(
         path,
-        `permission denied for ${path}: run as root or as a member of the group haclient (haclient-ro for read-only access)`,
+        `permission denied for ${path}: ` +
+ "run as root or as a member of the group haclient (haclient-ro for read-only access)",
       );
     default:
       return new NotConnected(

@@ -6,7 +6,8 @@
  * codec must name every field of its type, so a field that is added to the type but not to the codec does not compile.
  * The round-trip tests find a field that is missing from proto/.
  *
- * Decoding either returns a complete value or throws `DecodeError`. It copies, so generated objects never reach the core.
+ * Decoding either returns a complete value or throws `DecodeError`. It copies its input, so generated
+ * objects never reach the core.
  */
 
 /** The message starts with the path of the invalid field, for example `refuse.view.node: `. */
@@ -112,7 +113,7 @@ export function list<T>(codec: Codec<T>): Codec<readonly T[]> {
   };
 }
 
-/** An optional list or dictionary. It is wrapped in a message with one field, `items`, so that absent and empty differ. */
+/** An optional list or dictionary. A wrapper message with the field `items` distinguishes absent from empty. */
 export function optionalItems<T>(codec: Codec<T>): Codec<T | undefined> {
   return optional({
     toWire: (items) => ({ items: codec.toWire(items) }),
@@ -162,7 +163,7 @@ export function record<T extends object>(fields: Fields<T>): Codec<T> {
 /** Set while a `strict` codec is decoding. Decoding is synchronous, so the flag cannot leak into another message. */
 let strictMode = false;
 
-/** Rejects unknown fields at any depth. For stored or executed data, where dropping a field would change the meaning. */
+/** Rejects unknown fields at any depth. Used where dropping a field would change stored or executed data. */
 export function strict<T>(codec: Codec<T>): Codec<T> {
   return {
     toWire: codec.toWire,

@@ -10,11 +10,11 @@ export interface FrameLimits {
 /** Rejects if the stream closes or fails, the frame exceeds `maxBytes`, or `timeoutMs` passes. */
 export function readFirstFrame(
   stream: Duplex,
-  { maxBytes: sizeBytes, timeoutMs: withinMs }: FrameLimits,
+  { maxBytes, timeoutMs }: FrameLimits,
 ): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    const reader = new FrameReader(sizeBytes);
-    const timeout = setTimeout(() => reject(new Error("timed out")), withinMs);
+    const reader = new FrameReader(maxBytes);
+    const timeout = setTimeout(() => reject(new Error("timed out")), timeoutMs);
     stream.on("data", (chunk: Buffer) => {
       try {
         reader.push(chunk);

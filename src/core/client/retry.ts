@@ -39,9 +39,9 @@ export type RetryStep =
   /** Send `nextAttempt(submission)` after RETRY_PAUSE_MS. */
   | { readonly kind: "retry"; readonly submission: Submission };
 
-export function nextAttempt({ request, id, since, uncertainError: doubt }: Submission): Request {
+export function nextAttempt({ request, id, since, uncertainError }: Submission): Request {
   if (!["revision", "status"].includes(REQUEST_CLASSES[request.kind])) return request;
-  return { ...request, attempt: doubt === undefined ? { id } : { id, retrySince: since } };
+  return { ...request, attempt: uncertainError === undefined ? { id } : { id, retrySince: since } };
 }
 
 /** How long to wait for the response to one attempt. Undefined if the request runs an agent, which has a timeout. */
@@ -57,11 +57,11 @@ export function afterAttempt(previous: Submission, result: AttemptResult, now: n
     return { kind: "finished", response: result };
   }
   const code = classifyFailure(previous.request, result);
-  const submission = code === "outcome-unknown" ? { doubt: result.message, ...previous } : previous;
+  const submission = code === "outcome-unknown" ? { uncertainError: result.message, ...previous } : previous;
   if (now < submission.retryUntil && mayRetry(submission, result, code)) return { kind: "retry", submission };
-  const { uncertainError: doubt } = submission;
-  if (doubt === undefined) return { kind: "finished", response: { kind: "refused", code, message: result.message } };
-  const message = doubt === result.message ? doubt : `${doubt}; the last retry failed: ${result.message}`;
+  const { uncertainError } = submission;
+  if (uncertainError === undefined) return { kind: "finished", response: { kind: "refused", code, message: result.message } };
+  const message = uncertainError === result.message ? uncertainError : `${uncertainError}; the last retry failed: ${result.message}`;
   return { kind: "finished", response: { kind: "refused", code: "outcome-unknown", message } };
 }
 
@@ -72,9 +72,9 @@ function classifyFailure(request: Request, failure: Failure): RefusalCode {
 }
 
 /** A missing daemon or quorum is reported at once, unless waiting for it could resolve an unknown outcome. */
-function mayRetry({ request, uncertainError: doubt }: Submission, failure: Failure, code: RefusalCode): boolean {
+function mayRetry({ request, uncertainError }: Submission, failure: Failure, code: RefusalCode): boolean {
   const isTransient = code === "not-connected" || code === "try-again";
-  if (doubt === undefined) return isTransient && failure.kind === "refused";
+  if (uncertainError === undefined) return isTransient && failure.kind === "refused";
   return (
     REQUEST_CLASSES[request.kind] !== "once" && (isTransient || code === "outcome-unknown" || code === "no-quorum")
   );

@@ -115,7 +115,7 @@ export interface CommandRefusal {
   readonly message: string;
 }
 
-export type DiskComponent = "epoch" | "configuration" | "journal" | "state";
+type DiskComponent = "epoch" | "configuration" | "journal" | "state";
 
 /** A resource operation, or a fencing action if `resource` is empty. */
 export interface DispatchedAction {

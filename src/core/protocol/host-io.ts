@@ -21,7 +21,7 @@ import type { Heartbeat } from "../membership/heartbeat.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
-import { type TraceEvent } from "../model/trace.js";
+import type { TraceEvent } from "../model/trace.js";
 import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js";
 import type { WitnessAnswer, WitnessQuestion } from "../witness/messages.js";
 import type { Request, Response } from "./client-api.js";

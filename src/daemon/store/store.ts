@@ -255,6 +255,7 @@ function assessStorage(
   const newest = newestVersion(history.revisions.map(({ version }) => version));
   const reportMissing = (name: string, { missing }: { readonly missing: boolean }) =>
     missing && !isNew ? [`${join(directory, name)} is missing`] : [];
+  const historyPath = join(directory, "history");
   const losses = [
     ...reportMissing("epoch", epoch),
     ...(epoch.damage ? [epoch.damage] : []),
@@ -262,7 +263,7 @@ function assessStorage(
     ...history.damage,
     ...(recorded?.newest && endsBefore(newest, recorded.newest)
       ? [
-          `${join(directory, "history")} ends before revision ${formatVersion(recorded.newest)}, which was stored earlier`,
+          `${historyPath} ends before revision ${formatVersion(recorded.newest)}, which was stored earlier`,
         ]
       : []),
   ];

@@ -50,9 +50,9 @@ async function daemon(context: TestContext) {
     run,
     socket,
     readOnly: join(run, "quorated.ro.sock"),
-    asked: received,
+    received,
     refused,
-    shown: stateReads,
+    stateReads,
     change,
   };
 }
@@ -81,11 +81,11 @@ function rawClient(context: TestContext, path: string) {
   socket.on("close", () => frames.put("closed"));
   context.after(() => socket.destroy());
   const send = (message: ClientFrame) => socket.write(frame(clientFrameCodec.encode(message)));
-  return { socket, heard: frames, say: send };
+  return { socket, frames, send };
 }
 
 test("responses are matched to their requests in any order", async (context) => {
-  const { server, socket, asked: received } = await daemon(context);
+  const { server, socket, received } = await daemon(context);
   const one = await client(context, socket);
   const two = await client(context, socket);
   const responses = [
@@ -102,10 +102,10 @@ test("responses are matched to their requests in any order", async (context) => 
 });
 
 test("the author of a request is the verified user, not the claimed one", async (context) => {
-  const { socket, run, asked: received } = await daemon(context);
+  const { socket, run, received } = await daemon(context);
   const proofs = join(run, "clients");
   const authorOf = async (proof: string) => {
-    const { say: send } = rawClient(context, socket);
+    const { send } = rawClient(context, socket);
     send({ kind: "hello", ...PROTOCOL, user: "ada\n", proof });
     send({ kind: "request", id: 1, request: FENCE });
     return (await received.take()).author;
@@ -147,23 +147,23 @@ test("a subscriber receives the current state immediately, and the newest one af
 });
 
 test("a subscriber that does not read skips to the newest state", async (context) => {
-  const { socket, shown, change } = await daemon(context);
+  const { socket, stateReads, change } = await daemon(context);
   const slow = rawClient(context, socket);
   const large = "x".repeat(4_000_000);
   slow.socket.pause();
-  slow.say({ kind: "hello", ...PROTOCOL, user: "root", proof: "" });
-  slow.say({ kind: "watch", id: 1 });
-  await shown.take();
+  slow.send({ kind: "hello", ...PROTOCOL, user: "root", proof: "" });
+  slow.send({ kind: "watch", id: 1 });
+  await stateReads.take();
   const fast = rawClient(context, socket);
-  fast.say({ kind: "hello", ...PROTOCOL, user: "root", proof: "" });
-  fast.say({ kind: "watch", id: 1 });
+  fast.send({ kind: "hello", ...PROTOCOL, user: "root", proof: "" });
+  fast.send({ kind: "watch", id: 1 });
   for (const name of ["second", "third", "fourth", "fifth"]) {
     change(`${name} ${large}`);
-    await fast.heard.until((activity) => activity.startsWith(name));
+    await fast.frames.until((activity) => activity.startsWith(name));
   }
   slow.socket.resume();
   const seen: string[] = [];
-  while (!seen.at(-1)?.startsWith("fifth")) seen.push(await slow.heard.take());
+  while (!seen.at(-1)?.startsWith("fifth")) seen.push(await slow.frames.take());
   assert.ok(seen.length < 5, seen.join(", "));
 });
 
@@ -186,7 +186,7 @@ test("a subscription finishes on close, and throws NotConnected when the daemon 
 });
 
 test("the read-only socket masks passwords and refuses changes", async (context) => {
-  const { server, readOnly, socket, asked: received } = await daemon(context);
+  const { server, readOnly, socket, received } = await daemon(context);
   const reader = await client(context, readOnly);
   const refused = await reader.request({ kind: "fence", node: "lb2" });
   assert.equal(refused.kind === "refused" && refused.code, "not-permitted");
@@ -198,15 +198,15 @@ test("the read-only socket masks passwords and refuses changes", async (context)
     const response = reader.request({ kind: "get-state" });
     server.reply((await received.take()).id, { kind: "state", state: stateWithActivity("") });
     assert.match(JSON.stringify(await response), new RegExp(`"password":"${password.replaceAll("*", "\\*")}"`));
-    const [shown] = [await reader.watch()[Symbol.asyncIterator]().next()];
-    assert.match(JSON.stringify(shown.value), new RegExp(`"password":"${password.replaceAll("*", "\\*")}"`));
+    const [first] = [await reader.watch()[Symbol.asyncIterator]().next()];
+    assert.match(JSON.stringify(first.value), new RegExp(`"password":"${password.replaceAll("*", "\\*")}"`));
   }
   assert.equal(statSync(readOnly).mode & 0o777, 0o666);
   assert.equal(statSync(socket).mode & 0o777, 0o660);
 });
 
 test("a user who may not open the main socket falls back to the read-only one", async (context) => {
-  const { run, socket, shown } = await daemon(context);
+  const { run, socket, stateReads } = await daemon(context);
   chmodSync(run, 0o755);
   chmodSync(socket, 0);
   const isRoot = process.getuid?.() === 0;
@@ -215,11 +215,11 @@ test("a user who may not open the main socket falls back to the read-only one", 
   const reader = await opening;
   context.after(() => reader.close());
   await reader.watch()[Symbol.asyncIterator]().next();
-  assert.equal(await shown.take(), "first");
+  assert.equal(await stateReads.take(), "first");
 });
 
 test("an invalid frame closes only that connection, with a reason", async (context) => {
-  const { socket, server, asked: received } = await daemon(context);
+  const { socket, server, received } = await daemon(context);
   const other = await client(context, socket);
   const hello = frame(clientFrameCodec.encode({ kind: "hello", ...PROTOCOL, user: "root", proof: "" }));
   const old = frame(
@@ -236,8 +236,8 @@ test("an invalid frame closes only that connection, with a reason", async (conte
   for (const [bytes, reason] of cases) {
     const bad = rawClient(context, socket);
     bad.socket.write(bytes);
-    assert.match(await bad.heard.take(), reason);
-    assert.equal(await bad.heard.take(), "closed");
+    assert.match(await bad.frames.take(), reason);
+    assert.equal(await bad.frames.take(), "closed");
   }
   const response = other.request({ kind: "get-history" });
   server.reply((await received.take()).id, { kind: "history", revisions: [] });
@@ -245,7 +245,7 @@ test("an invalid frame closes only that connection, with a reason", async (conte
 });
 
 test("requests beyond the per-client limit are refused, and other clients are served", async (context) => {
-  const { socket, asked: received } = await daemon(context);
+  const { socket, received } = await daemon(context);
   const greedy = await client(context, socket);
   const responses = Array.from({ length: 65 }, () => greedy.request({ kind: "restart", resource: "a" }));
   for (const response of responses.slice(0, 64)) response.catch(() => undefined);
@@ -257,7 +257,7 @@ test("requests beyond the per-client limit are refused, and other clients are se
 });
 
 test("a response for a disconnected client is dropped", async (context) => {
-  const { server, socket, asked: received } = await daemon(context);
+  const { server, socket, received } = await daemon(context);
   const disconnected = await client(context, socket);
   disconnected.request({ kind: "restart", resource: "a" }).catch(() => undefined);
   const { id } = await received.take();
@@ -324,11 +324,11 @@ test("another program on the socket is detected", async (context) => {
 const ANONYMOUS: ClientFrame = { kind: "hello", ...PROTOCOL, user: "nobody", proof: "" };
 
 test("a client that does not read its responses is not read from, and others are served", async (context) => {
-  const { server, socket, asked: received } = await daemon(context);
+  const { server, socket, received } = await daemon(context);
   const flooder = rawClient(context, socket);
   flooder.socket.pause();
-  flooder.say(ANONYMOUS);
-  for (let id = 0; id < 100; id++) flooder.say({ kind: "request", id, request: { kind: "get-state" } });
+  flooder.send(ANONYMOUS);
+  for (let id = 0; id < 100; id++) flooder.send({ kind: "request", id, request: { kind: "get-state" } });
   server.reply((await received.take()).id, { kind: "state", state: stateWithActivity("x".repeat(4_000_000)) });
   const other = await client(context, socket);
   const revisions = ["old", "new"].map((comment) => ({ ...stateWithActivity("").revision, comment }));
@@ -347,10 +347,10 @@ test("idle connections lock out neither new readers nor established subscribers"
   const readers = [];
   for (let count = 0; count < 210; count++) {
     const reader = rawClient(context, readOnly);
-    reader.say({ ...ANONYMOUS, user: `user${count}` });
-    reader.say({ kind: "watch", id: 1 });
-    assert.doesNotMatch(await reader.heard.take(), /goodbye|closed/);
-    readers.push(reader.heard);
+    reader.send({ ...ANONYMOUS, user: `user${count}` });
+    reader.send({ kind: "watch", id: 1 });
+    assert.doesNotMatch(await reader.frames.take(), /goodbye|closed/);
+    readers.push(reader.frames);
   }
   assert.match(await (readers[100] ?? assert.fail()).take(), /more than 64 connections/);
   change("second");
@@ -358,7 +358,7 @@ test("idle connections lock out neither new readers nor established subscribers"
 });
 
 test("a client that cannot prove to be root may not send huge frames", async (context) => {
-  const { socket, say: send, heard: frames } = rawClient(context, (await daemon(context)).socket);
+  const { socket, send, frames } = rawClient(context, (await daemon(context)).socket);
   send({ ...ANONYMOUS, user: "root" });
   socket.write(Buffer.from([1, 0, 0, 0]));
   assert.match(await frames.take(), /over the limit/);

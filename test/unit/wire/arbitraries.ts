@@ -189,7 +189,7 @@ const constraint = oneOf<Constraint>({
   ),
 });
 
-export const configuration: fc.Arbitrary<Configuration> = withOptional(
+const configuration: fc.Arbitrary<Configuration> = withOptional(
   {
     properties: values,
     nodes: dictionary(
@@ -413,7 +413,7 @@ export const request: fc.Arbitrary<Request> = fc
   .tuple(requestBody, withOptional({}, { attempt: withOptional({ id: fc.constant("id") }, { retrySince: version }) }))
   .map(([body, attempt]) => ({ ...body, ...attempt }));
 
-export const clusterState: fc.Arbitrary<ClusterState> = withOptional(
+const clusterState: fc.Arbitrary<ClusterState> = withOptional(
   {
     cluster: text,
     self: text,
@@ -547,7 +547,7 @@ const journalEntry: fc.Arbitrary<JournalEntry> = withOptional(
 );
 const journalSpan = fc.record({ view: viewId, first: count, last: count });
 
-export const response = oneOf<Response>({
+const response = oneOf<Response>({
   done: fc.record({ message: text }),
   state: fc.record({ state: clusterState }),
   history: fc.record({ revisions: fc.array(revision, few) }),
