@@ -1175,7 +1175,7 @@ export namespace quorate {
         faults?: (quorate.FaultReports.$Properties|null);
         witness?: (quorate.WitnessStatus.$Properties|null);
         keyRotation?: (quorate.KeyRotation.$Properties|null);
-        machines: quorate.PeerReport.$Properties[];
+        peers: quorate.PeerReport.$Properties[];
         static encode(message: quorate.ClusterState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClusterState & quorate.ClusterState.$Shape;
     }
@@ -1198,7 +1198,7 @@ export namespace quorate {
             faults?: (quorate.FaultReports.$Properties|null);
             witness?: (quorate.WitnessStatus.$Properties|null);
             keyRotation?: (quorate.KeyRotation.$Properties|null);
-            machines?: (quorate.PeerReport.$Properties[]|null);
+            peers?: (quorate.PeerReport.$Properties[]|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -1218,7 +1218,7 @@ export namespace quorate {
           faults?: quorate.FaultReports.$Shape|null;
           witness?: quorate.WitnessStatus.$Shape|null;
           keyRotation?: quorate.KeyRotation.$Shape|null;
-          machines?: quorate.PeerReport.$Shape[]|null;
+          peers?: quorate.PeerReport.$Shape[]|null;
           $unknowns?: Uint8Array[];
         };
     }

@@ -4841,7 +4841,7 @@ export const quorate = $root.quorate = (() => {
         const ClusterState = function (properties) {
             this.links = [];
             this.stalls = [];
-            this.machines = [];
+            this.peers = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -4864,7 +4864,7 @@ export const quorate = $root.quorate = (() => {
         ClusterState.prototype.faults = null;
         ClusterState.prototype.witness = null;
         ClusterState.prototype.keyRotation = null;
-        ClusterState.prototype.machines = $util.emptyArray;
+        ClusterState.prototype.peers = $util.emptyArray;
 
         let $oneOfFields;
 
@@ -4935,9 +4935,9 @@ export const quorate = $root.quorate = (() => {
                     $root.quorate.StallReport.encode(message.stalls[i], writer.uint32(106).fork(), _depth + 1).ldelim();
             if (message.witness != null && $Object.hasOwnProperty.call(message, "witness"))
                 $root.quorate.WitnessStatus.encode(message.witness, writer.uint32(114).fork(), _depth + 1).ldelim();
-            if (message.machines != null && message.machines.length)
-                for (let i = 0; i < message.machines.length; ++i)
-                    $root.quorate.PeerReport.encode(message.machines[i], writer.uint32(122).fork(), _depth + 1).ldelim();
+            if (message.peers != null && message.peers.length)
+                for (let i = 0; i < message.peers.length; ++i)
+                    $root.quorate.PeerReport.encode(message.peers[i], writer.uint32(122).fork(), _depth + 1).ldelim();
             if (message.faults != null && $Object.hasOwnProperty.call(message, "faults"))
                 $root.quorate.FaultReports.encode(message.faults, writer.uint32(162).fork(), _depth + 1).ldelim();
             if (message.keyRotation != null && $Object.hasOwnProperty.call(message, "keyRotation"))
@@ -5101,9 +5101,9 @@ export const quorate = $root.quorate = (() => {
                 case 15: {
                         if (wireType !== 2)
                             break;
-                        if (!(message.machines && message.machines.length))
-                            message.machines = [];
-                        message.machines.push($root.quorate.PeerReport.decode(reader, reader.size(), $undefined, _depth + 1));
+                        if (!(message.peers && message.peers.length))
+                            message.peers = [];
+                        message.peers.push($root.quorate.PeerReport.decode(reader, reader.size(), $undefined, _depth + 1));
                         continue;
                     }
                 }

@@ -240,13 +240,13 @@ function connectionError(path: string, error: unknown): NotConnected {
       return new NotConnected(
         path,
         `cannot connect to quorated at ${path}: ` +
- "start it with `crm cluster start`, or set QUORATE_SOCKET to its socket",
+          "start it with `crm cluster start`, or set QUORATE_SOCKET to its socket",
       );
     case "EACCES":
       return new NotConnected(
         path,
         `permission denied for ${path}: ` +
- "run as root or as a member of the group haclient (haclient-ro for read-only access)",
+          "run as root or as a member of the group haclient (haclient-ro for read-only access)",
       );
     default:
       return new NotConnected(

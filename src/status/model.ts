@@ -5,7 +5,7 @@
 
 import { EMPTY_CONFIGURATION } from "../core/cib/configuration.js";
 import { plainProperties } from "../core/cib/options/plain-values.js";
-import { factsOf } from "../core/client/table-facts.js";
+import { extractSchedulerInput } from "../core/client/scheduler-input.js";
 import { errorSummary } from "../core/model/invariant.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { checkedView } from "../core/scheduler/checked-view.js";
@@ -25,7 +25,7 @@ export interface StatusModel extends ViewPicture {
 
 /** If the scheduler cannot read the configuration, the picture shows the nodes and the error, but no resources. */
 export function takePicture(state: ClusterState, now: number): StatusModel {
-  const facts = factsOf(state, now);
+  const facts = extractSchedulerInput(state, now);
   try {
     const view = checkedView(facts);
     return { state, now, view };

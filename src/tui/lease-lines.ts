@@ -3,7 +3,7 @@
  * scheduler that will decide it.
  */
 
-import { factsOf } from "../core/client/table-facts.js";
+import { extractSchedulerInput } from "../core/client/scheduler-input.js";
 import { sortedNames } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { instanceViews } from "../core/scheduler/current.js";
@@ -17,7 +17,7 @@ export type Heirs = Readonly<Record<string, Placement>>;
 export function heirsOf(state: ClusterState): Heirs {
   const { leases } = state.status;
   if (!leases || leases.over) return {};
-  return schedule({ ...factsOf(state, leases.until), leases: "over" }).placements;
+  return schedule({ ...extractSchedulerInput(state, leases.until), leases: "over" }).placements;
 }
 
 export function leaseLines({ state, view, now }: StatusModel, heirs: Heirs): Line[] {

@@ -8,10 +8,7 @@ export interface FrameLimits {
 }
 
 /** Rejects if the stream closes or fails, the frame exceeds `maxBytes`, or `timeoutMs` passes. */
-export function readFirstFrame(
-  stream: Duplex,
-  { maxBytes, timeoutMs }: FrameLimits,
-): Promise<Buffer> {
+export function readFirstFrame(stream: Duplex, { maxBytes, timeoutMs }: FrameLimits): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const reader = new FrameReader(maxBytes);
     const timeout = setTimeout(() => reject(new Error("timed out")), timeoutMs);

@@ -23,7 +23,7 @@ export async function explainResources(state: ClusterState, id?: string, name?: 
 
 /** Runs the scheduler on the current state. It is loaded on demand, so that other commands start faster. */
 export async function scheduleCurrentState(state: ClusterState): Promise<SchedulerRun> {
-  const [{ runScheduler }, { schedulerInput }] = await Promise.all([
+  const [{ runScheduler }, { buildSchedulerInput: schedulerInput }] = await Promise.all([
     import("../../core/scheduler/pipeline.js"),
     import("../../client/scheduler-input.js"),
   ]);

@@ -5,7 +5,7 @@
  * Members of a group or clone are reported under their top-level resource.
  */
 
-import { schedulerInput } from "../../client/scheduler-input.js";
+import { buildSchedulerInput } from "../../client/scheduler-input.js";
 import { formatScore } from "../../core/model/score.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { compile } from "../../core/scheduler/compile/compile.js";
@@ -29,7 +29,7 @@ interface Listing {
 }
 
 export function listConstraints(state: ClusterState, id: string, recursive: boolean): CommandOutput {
-  const input = schedulerInput(state, Date.now());
+  const input = buildSchedulerInput(state, Date.now());
   const settings = resolve(input);
   const model = compile(input, settings, observe(input, settings));
   const resource = topLevelId(model, model.instancesOf(requireResource(state, id))) ?? id;

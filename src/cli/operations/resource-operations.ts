@@ -3,7 +3,7 @@
  * active resources are listed, from their last start onwards.
  */
 
-import { schedulerInput } from "../../client/scheduler-input.js";
+import { buildSchedulerInput } from "../../client/scheduler-input.js";
 import { formatAgent } from "../../core/cib/configuration.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { type OperationHistory, Status } from "../../core/scheduler/input.js";
@@ -23,7 +23,7 @@ export interface OperationQuery {
 
 export function listOperations(state: ClusterState, { resource, node, all }: OperationQuery): CommandOutput {
   const { observation } = takePicture(state, Date.now()).view;
-  const { states } = schedulerInput(state, Date.now());
+  const { states } = buildSchedulerInput(state, Date.now());
   const resourceId = resource === undefined ? undefined : requireResource(state, resource);
   const nodeName = node === undefined ? undefined : requireNode(state, node);
   const instances = observation.instances.filter(

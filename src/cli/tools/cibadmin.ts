@@ -4,7 +4,7 @@
  * Changes through XML are refused with the `crm` command to use instead.
  */
 
-import { schedulerInput } from "../../client/scheduler-input.js";
+import { buildSchedulerInput } from "../../client/scheduler-input.js";
 import { EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -106,7 +106,7 @@ function query(options: ParsedOptions, state: ClusterState): CommandOutput {
   const { version, time, author, configuration } = state.revision;
   // The scheduler input has secrets resolved, so print the stored configuration instead.
   const cib = schedulerInputElement(
-    { ...schedulerInput(state, Date.now()), configuration },
+    { ...buildSchedulerInput(state, Date.now()), configuration },
     {
       admin_epoch: String(version.epoch),
       epoch: String(version.number),

@@ -63,7 +63,7 @@ export function projectJournal(entries: readonly JournalEntry[], projection: Pro
 function projectState(state: ClusterState, projection: Projection): ClusterState {
   return {
     ...pick(state, "cluster", "self", "version", "view", "dc", "quorate", "quorumNote"),
-    ...pick(state, "links", "witness", "stalls", "machines", "faults", "keyRotation"),
+    ...pick(state, "links", "witness", "stalls", "peers", "faults", "keyRotation"),
     activity: projection.output(state.activity),
     layout: projectMembership(state.layout),
     revision: projectRevision(state.revision, projection),

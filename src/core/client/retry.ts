@@ -60,8 +60,10 @@ export function afterAttempt(previous: Submission, result: AttemptResult, now: n
   const submission = code === "outcome-unknown" ? { uncertainError: result.message, ...previous } : previous;
   if (now < submission.retryUntil && mayRetry(submission, result, code)) return { kind: "retry", submission };
   const { uncertainError } = submission;
-  if (uncertainError === undefined) return { kind: "finished", response: { kind: "refused", code, message: result.message } };
-  const message = uncertainError === result.message ? uncertainError : `${uncertainError}; the last retry failed: ${result.message}`;
+  if (uncertainError === undefined)
+    return { kind: "finished", response: { kind: "refused", code, message: result.message } };
+  const message =
+    uncertainError === result.message ? uncertainError : `${uncertainError}; the last retry failed: ${result.message}`;
   return { kind: "finished", response: { kind: "refused", code: "outcome-unknown", message } };
 }
 

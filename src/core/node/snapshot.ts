@@ -35,7 +35,7 @@ export function clusterState(state: NodeState): ClusterState {
     links: state.links.statuses,
     stalls: stallReports(state),
     ...(faults.length > 0 ? { faults } : {}),
-    machines: machineReports(state),
+    peers: machineReports(state),
     ...(witness ? { witness } : {}),
   };
 }

@@ -214,7 +214,7 @@ export interface ClusterState {
   /** The partial failures that this node knows of. Absent if there are none. */
   readonly faults?: readonly FaultReport[];
   /** The peers from which this node has received heartbeats, sorted by name. */
-  readonly machines: readonly PeerReport[];
+  readonly peers: readonly PeerReport[];
 }
 
 export interface PeerReport {

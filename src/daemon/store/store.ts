@@ -262,9 +262,7 @@ function assessStorage(
     ...reportMissing("history", history),
     ...history.damage,
     ...(recorded?.newest && endsBefore(newest, recorded.newest)
-      ? [
-          `${historyPath} ends before revision ${formatVersion(recorded.newest)}, which was stored earlier`,
-        ]
+      ? [`${historyPath} ends before revision ${formatVersion(recorded.newest)}, which was stored earlier`]
       : []),
   ];
   const lost = losses.length > 0 || (epoch.record && !recorded);

@@ -23,7 +23,7 @@ export const clusterState = record<ClusterState>({
   activity: text,
   keyRotation: optional(record({ waitingFor: list(text) })),
   links: list(record<LinkStatus>({ peer: text, link: count, address: text, up: flag, since: number })),
-  machines: list(record<PeerReport>({ node: text, version: text, clockAheadMs: number })),
+  peers: list(record<PeerReport>({ node: text, version: text, clockAheadMs: number })),
   faults: optionalItems(list(record<FaultReport>({ node: text, message: text }))),
   stalls: list(
     record<StallReport>({ node: text, lateMs: number, time: number, tokenMs: number, suggestedTokenMs: number }),

@@ -24,7 +24,7 @@ export function stateWithActivity(activity: string): ClusterState {
     quorumNote: "",
     links: [],
     stalls: [],
-    machines: [],
+    peers: [],
   };
   return { ...common, revision, status, activity };
 }

@@ -36,7 +36,7 @@ export function puppets(manners: Manners): NodeCore<Puppet> {
       quorumNote: "",
       links: [],
       stalls: [],
-      machines: [],
+      peers: [],
       revision: {
         version: { epoch: 0, number: 0 },
         author: "",

@@ -142,7 +142,7 @@ export function clusterState({ nodes = {}, configuration = CONFIGURATION, state,
     quorumNote: "3 of 3 votes",
     links: [],
     stalls: [],
-    machines: [],
+    peers: [],
     revision: {
       version: { epoch: 1, number: 4 },
       author: "root",

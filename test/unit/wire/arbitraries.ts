@@ -429,7 +429,7 @@ const clusterState: fc.Arbitrary<ClusterState> = withOptional(
       fc.record({ node: text, lateMs: number, time: number, tokenMs: number, suggestedTokenMs: number }),
       few,
     ),
-    machines: fc.array(fc.record({ node: text, version: text, clockAheadMs: number }), few),
+    peers: fc.array(fc.record({ node: text, version: text, clockAheadMs: number }), few),
   },
   {
     view: fc.record({ id: viewId, members }),

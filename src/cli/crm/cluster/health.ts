@@ -77,8 +77,8 @@ function checkLinks({ links, status }: ClusterState): readonly string[] {
   );
 }
 
-function checkClocks({ machines, self }: ClusterState, { clockSynchronized }: LocalHealth): readonly string[] {
-  const skewed = machines.filter(({ clockAheadMs }) => clockAheadMs !== 0);
+function checkClocks({ peers, self }: ClusterState, { clockSynchronized }: LocalHealth): readonly string[] {
+  const skewed = peers.filter(({ clockAheadMs }) => clockAheadMs !== 0);
   const problems = skewed.map(({ node, clockAheadMs }) => {
     const offset = `${formatRoundedDuration(Math.abs(clockAheadMs))} ${clockAheadMs > 0 ? "ahead of" : "behind"}`;
     return `${node} is ${offset} ${self}; run a time service such as chrony on both`;
@@ -89,8 +89,8 @@ function checkClocks({ machines, self }: ClusterState, { clockSynchronized }: Lo
   ];
 }
 
-function checkVersions({ machines, version, self }: ClusterState): readonly string[] {
-  const others = machines.filter((machine) => machine.version !== version);
+function checkVersions({ peers, version, self }: ClusterState): readonly string[] {
+  const others = peers.filter((machine) => machine.version !== version);
   return others.map(
     (other) => `${other.node} runs ${other.version} but ${self} runs ${version}; upgrade the nodes one at a time`,
   );

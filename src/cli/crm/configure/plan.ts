@@ -3,7 +3,7 @@
  * status, and apply it.
  */
 
-import { schedulerInput } from "../../../client/scheduler-input.js";
+import { buildSchedulerInput } from "../../../client/scheduler-input.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { formatVersion } from "../../../core/cib/revision.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -47,7 +47,7 @@ export async function runSimulation(
   flags: readonly string[],
 ): Promise<readonly string[]> {
   const options = readSimulateOptions([...whatIf, ...flags]);
-  const live = schedulerInput(await draft.state(), Date.now());
+  const live = buildSchedulerInput(await draft.state(), Date.now());
   const input =
     statusFile === undefined ? live : { ...(await readStatusFile(statusFile)), configuration: live.configuration };
   return (await simulateCluster(options, { input, document: undefined })).lines;
@@ -91,7 +91,7 @@ async function readPlannedConfiguration(
 }
 
 function formatImpact(state: ClusterState): readonly string[] {
-  const run = runScheduler(schedulerInput(state, Date.now()));
+  const run = runScheduler(buildSchedulerInput(state, Date.now()));
   const summary = transitionSummary(run, { why: true });
   if (summary.length === 0) return ["The cluster would take no action."];
   const downtime = outageLines(run);

@@ -23,7 +23,7 @@ test("clock, version, link, key and disk problems are reported with remedies", (
     { node: "lb3", version: "0.1.0", clockAheadMs: -90_000 },
   ];
   const links = [{ peer: "lb2", link: 1, address: "198.18.1.2", up: false, since: 0 }];
-  const found = problems({ machines, links }, { keyProblem: "open", freeBytes: 5e6, clockSynchronized: false });
+  const found = problems({ peers: machines, links }, { keyProblem: "open", freeBytes: 5e6, clockSynchronized: false });
   for (const expected of [
     "links: link 1 to lb2 (198.18.1.2) is down; check the cable, switch and firewall",
     "clocks: lb3 is 90 s behind lb1; run a time service such as chrony on both",

@@ -8,7 +8,7 @@ import { World } from "../../../../../src/sim/world/world.js";
 function reported(world: World<NodeState>): readonly number[] {
   const state = world.machine("a").daemon?.state;
   assert.ok(state);
-  return clusterState(state).machines.map(({ clockAheadMs }) => Math.round(clockAheadMs / 1000));
+  return clusterState(state).peers.map(({ clockAheadMs }) => Math.round(clockAheadMs / 1000));
 }
 
 test("clocks that are apart are told of when that lasts, and no longer when they are right", () => {
