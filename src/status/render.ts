@@ -71,5 +71,5 @@ function checkFocus(picture: StatusModel, options: DisplayOptions): void {
 
 function unknownName(kind: string, name: string, known: readonly string[]): CommandError {
   const nearest = nearestName(name, known);
-  return noSuchObject(`no ${kind} and no tag is called '${name}'${nearest ? `, nearest: ${nearest}` : ""}`);
+  return noSuchObject(`no ${kind} and no tag is called '${name}'${nearest ? ` (did you mean "${nearest}"?)` : ""}`);
 }

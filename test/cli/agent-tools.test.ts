@@ -36,7 +36,7 @@ test("an agent sets its promotion score", async () => {
     '> {"kind":"set-status-attributes","node":"lb2","set":{},"remove":["master-other"]}\nexit 0',
   );
   assert.match(await run("crm_master -r db -v -INFINITY", AGENT_ENVIRONMENT), /"set":\{"master-db":"-INFINITY"\}/);
-  assert.match(await run("crm_attribute -p -v 10"), /^crm_attribute: whose promotion score\?.*\nexit 64$/);
+  assert.match(await run("crm_attribute -p -v 10"), /^crm_attribute: no resource given.*\nexit 64$/);
 });
 
 test("an agent stores values in its own property set", async () => {
@@ -48,7 +48,7 @@ test("an agent stores values in its own property set", async () => {
     edit('"set":{"db_REPL":"lb1"},"remove":[],"propertySet":"redis_replication"'),
   );
   assert.equal(await run(`${common} -D`), edit('"set":{},"remove":["db_REPL"],"propertySet":"redis_replication"'));
-  assert.equal(await run(`${common} --query -q`), "crm_attribute: there is no attribute db_REPL\nexit 105");
+  assert.equal(await run(`${common} --query -q`), "crm_attribute: attribute db_REPL not found\nexit 105");
 });
 
 test("queries print scores, attributes and node information", async () => {
@@ -57,14 +57,17 @@ test("queries print scores, attributes and node information", async () => {
     ["crm_attribute -p db -G -N lb2 -q", "10\nexit 0"],
     ["crm_attribute -p db -GQ -U lb2", "10\nexit 0"],
     ["crm_attribute --attr-name site --get-value --node-uname lb2", "scope=nodes  name=site value=west\nexit 0"],
-    ["crm_attribute -p db -G -N lb3", "crm_attribute: there is no attribute master-db\nexit 105"],
+    ["crm_attribute -p db -G -N lb3", "crm_attribute: attribute master-db not found\nexit 105"],
     ["crm_attribute -n site -N lb2", "scope=nodes  name=site value=west\nexit 0"],
     ["crm_attribute -n site -N lb3 -d east -q", "east\nexit 0"],
     ["crm_attribute -n no-quorum-policy -G", "scope=crm_config  name=no-quorum-policy value=stop\nexit 0"],
-    ["crm_attribute -n site -N lb9 -G", 'crm_attribute: Node "lb9" is not a cluster node, nearest: lb1\nexit 105'],
+    [
+      "crm_attribute -n site -N lb9 -G",
+      'crm_attribute: Node "lb9" is not a cluster node (did you mean "lb1"?)\nexit 105',
+    ],
     ["attrd_updater -n pingd -Q -N lb2", 'name="pingd" host="lb2" value="300"\nexit 0'],
     ["attrd_updater -n pingd -Q -A", 'name="pingd" host="lb2" value="300"\nexit 0'],
-    ["attrd_updater -n pingd -Q", "attrd_updater: there is no attribute pingd\nexit 105"],
+    ["attrd_updater -n pingd -Q", "attrd_updater: attribute pingd not found\nexit 105"],
     ["crm_node -n", "lb1\nexit 0"],
     ["crm_node -q", "1\nexit 0"],
     ["crm_node -N 2", "lb2\nexit 0"],
@@ -113,8 +116,8 @@ test("an invalid command line sends no request", async () => {
     await run("crm_attribute -G -D -n a"),
     /^crm_attribute: --query and --delete cannot be combined\nexit 64$/,
   );
-  assert.match(await run("crm_attribute -G"), /name of the attribute is missing.*\nexit 64$/);
-  assert.match(await run("attrd_updater -n a"), /what to do with it\?.*\nexit 64$/);
+  assert.match(await run("crm_attribute -G"), /no attribute name given.*\nexit 64$/);
+  assert.match(await run("attrd_updater -n a"), /no command given.*\nexit 64$/);
   assert.match(await run("crm_node --lsit"), /^crm_node: unknown option '--lsit'.*\nexit 64$/);
-  assert.match(await run("crm_attribute -n a -t tickets -G"), /--type tickets is not supported yet: .*\nexit 3$/);
+  assert.match(await run("crm_attribute -n a -t tickets -G"), /--type tickets is not supported: .*\nexit 3$/);
 });

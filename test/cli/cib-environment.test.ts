@@ -28,7 +28,7 @@ for (const [variable, line] of [
 ] as const) {
   test(`${line} refuses ${variable}`, async () => {
     const { exitCode, stderr } = await run(line, { [variable]: "other" });
-    assert.match(stderr, new RegExp(`${variable} is not supported yet: unset it`));
+    assert.match(stderr, new RegExp(`${variable} is not supported: unset it`));
     assert.equal(exitCode, 3);
   });
 }

@@ -40,7 +40,7 @@ $ crm cib commit t
 $ crm -c t configure location l2 d 5: lb2
 $ crm -c t resource stop vip
 $ crm -c t node fence lb2 --yes
-! ERROR: node.fence: that is about the running cluster, not about the shadow t: leave out --cib, or unset CIB_shadow
+! ERROR: node.fence: this command needs the live cluster, but the shadow CIB t is active: omit --cib, or unset CIB_shadow
 exit 64
 $ crm cib diff t
 + vip: meta target-role: Stopped
@@ -59,10 +59,10 @@ $ crm cib new t
 ! ERROR: cib.new: shadow CIB t already exists; add --force to overwrite it
 exit 108
 $ crm cib new ../t
-! ERROR: cib.new: '../t' is no name for a shadow: letters, digits, . - _
+! ERROR: cib.new: invalid shadow CIB name '../t': use letters, digits, '.', '-' and '_'
 exit 64
 $ crm -c tt configure show
-! ERROR: configure.show: there is no shadow tt, nearest: t
+! ERROR: configure.show: shadow CIB tt does not exist (did you mean "t"?)
 exit 105
 $ crm cib delete t
 ! INFO: t shadow CIB deleted
@@ -81,8 +81,8 @@ op-inject api_monitor_10000@lb2=7
 live
 ${notice}
 ${notice}
-! ERROR: cibstatus.op: unknown result 'not_runing', nearest: not_running
-! ERROR: cibstatus.node: Node "lb9" is not a cluster node, nearest: lb1
+! ERROR: cibstatus.op: unknown result 'not_runing' (did you mean "not_running"?)
+! ERROR: cibstatus.node: Node "lb9" is not a cluster node (did you mean "lb1"?)
 exit 64
 `,
     `cibstatus

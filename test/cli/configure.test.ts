@@ -161,22 +161,22 @@ $ crm configure location l2 g-wbe 100: lb9
 ! ERROR: configure.location: unknown node "lb9" (did you mean "lb1"?)
 exit 78
 $ crm configure set vpi.ip 192.0.2.20
-! ERROR: configure.set: object vpi does not exist, nearest: vip
+! ERROR: configure.set: object vpi does not exist (did you mean "vip"?)
 exit 105
 $ crm configure set vip.montor.timeout 30s
-! ERROR: configure.set: vip has no operation montor, nearest: monitor
+! ERROR: configure.set: vip has no operation montor (did you mean "monitor"?)
 exit 105
 $ crm configure modgroup g-web add d before hapoxy
-! ERROR: configure.modgroup: hapoxy is not in g-web, nearest: haproxy
+! ERROR: configure.modgroup: hapoxy is not in g-web (did you mean "haproxy"?)
 exit 105
 $ crm configure delete lb1
 ! ERROR: configure.delete: lb1 is a node; to remove it, run: crm node delete lb1
 exit 64
 $ crm configure show type:grop
-! ERROR: configure.show: unknown type 'grop', nearest: group
+! ERROR: configure.show: unknown type 'grop' (did you mean "group"?)
 exit 64
 $ crm configure erase
-! ERROR: configure.erase: there is no terminal to ask on: "Do you want to delete all resources, constraints and options?"; add --yes to mean it
+! ERROR: configure.erase: confirmation required: "Do you want to delete all resources, constraints and options?"; run the command again with --yes
 exit 107
 `);
 });

@@ -92,7 +92,7 @@ $ crm_resource -W -r vpi --output-as=xml
 <pacemaker-result api-version="2.25" request="crm_resource -W -r vpi --output-as=xml">
   <status code="105" message="No such object">
     <errors>
-      <error>Resource 'vpi' not found, nearest: vip</error>
+      <error>Resource 'vpi' not found (did you mean &quot;vip&quot;?)</error>
     </errors>
   </status>
 </pacemaker-result>
@@ -117,10 +117,10 @@ $ crm_resource -m -p target-role -v Stopped -r g-web
 Set 'g-web' option: id=g-web-meta_attributes-target-role set=g-web-meta_attributes name=target-role value=Stopped
 > {"kind":"edit","edit":{"kind":"resource-meta","resource":"g-web","set":{"target-role":"Stopped"},"remove":[]},"comment":"crm_resource -m -p target-role -v Stopped -r g-web"}
 $ crm_resource -m -p target-role -r vip
-! crm_resource: to what? add --parameter-value VALUE
+! crm_resource: no value given: add --parameter-value VALUE
 exit 64
 $ crm_resource -m -z -g cpu -r vip
-! crm_resource: --meta or --utilization, not both
+! crm_resource: --meta and --utilization cannot be combined
 exit 64
 $ crm_resource -Q -d prot -r vip
 `,
@@ -140,7 +140,7 @@ $ crm_resource -M -r vip
 ! INFO: Use \`crm resource clear vip\` to remove this constraint
 > {"kind":"edit","edit":{"kind":"add-location","resource":"vip","node":"lb1","score":-1000000},"comment":"crm_resource -M -r vip"}
 $ crm_resource -M -r vip -N lb9
-! crm_resource: Node "lb9" is not a cluster node, nearest: lb1
+! crm_resource: Node "lb9" is not a cluster node (did you mean "lb1"?)
 exit 105
 $ crm_resource -B -r cl-api
 ! crm_resource: cl-api is running on lb1 lb2; specify one of these nodes
@@ -156,7 +156,7 @@ $ crm_resource -C -r haproxy -N lb1 -n monitor -I 10s
 ! INFO: Cleaned up haproxy on lb1
 > {"kind":"cleanup","resource":"haproxy","node":"lb1","operation":"monitor_10000"}
 $ crm_resource -C -r haproxy -n monitor -I soon
-! crm_resource: 'soon' is no interval: 10s is
+! crm_resource: invalid interval 'soon': use a duration such as 10s
 exit 64
 $ crm_resource -R
 ! INFO: Cleaned up all resources on all nodes
@@ -170,7 +170,7 @@ test("an invalid command line sends no request", async () => {
     { daemon },
     `
 $ crm_resource -W
-! crm_resource: which resource? add --resource ID
+! crm_resource: no resource given: add --resource ID
 exit 64
 $ crm_resource --locaet -r vip
 ! crm_resource: unknown option '--locaet' (Did you mean --locate?)
@@ -182,16 +182,16 @@ $ crm_resource stray
 ! crm_resource: unexpected argument 'stray'
 exit 64
 $ crm_resource --digests -r vip
-! crm_resource: --digests is not supported yet: use \`crm explain RSC\` to see why a resource is restarted
+! crm_resource: --digests is not supported: use \`crm explain RSC\` to see why a resource is restarted
 exit 3
 $ crm_resource --output-as=yaml -L
-! crm_resource: there is no output as 'yaml': text and xml are known
+! crm_resource: unknown output format 'yaml': use text or xml
 exit 64
 $ crm_resource --output-to /nonexistent/file -L
 ! crm_resource: --output-to /nonexistent/file: ENOENT: no such file or directory, open '/nonexistent/file'
 exit 73
 $ crm_resource --list-agents heartbeat
-! crm_resource: 'heartbeat' is no standard: ocf, lsb, service, systemd, stonith
+! crm_resource: unknown agent standard 'heartbeat': use one of ocf, lsb, service, systemd, stonith
 exit 64
 $ crm_resource -r
 ! crm_resource: option '-r, --resource <rsc>' argument missing
@@ -220,13 +220,13 @@ test("--delete requires the correct resource type", async () => {
     { daemon },
     `
 $ crm_resource -D -r haproxy
-! crm_resource: of which type is it? add --resource-type primitive, group or clone
+! crm_resource: --delete requires --resource-type primitive, group or clone
 exit 64
 $ crm_resource -D -r haproxy -t group
 ! crm_resource: haproxy is a primitive, not a group
 exit 64
 $ crm_resource -D -r haproxy -t primitve
-! crm_resource: 'primitve' is no type: primitive, group, clone, master
+! crm_resource: unknown resource type 'primitve': use one of primitive, group, clone, master
 exit 64
 $ crm_resource -D -r cl-api -t clone
 ! crm_resource: cl-api: still used by location l-ban, colocation c-web; delete those as well, or add --force
@@ -240,7 +240,7 @@ test("--fail marks a resource as failed on a node", async () => {
     { daemon },
     `
 $ crm_resource -F -r haproxy
-! crm_resource: on which node? add --node NAME
+! crm_resource: no node given: add --node NAME
 exit 64
 $ crm_resource -F -r haproxy -N lb1
 ! INFO: fail done
@@ -267,7 +267,7 @@ $ crm_resource --force-check=10 -r vip --output-as=xml
 > {"kind":"force-operation","resource":"vip","operation":"monitor","level":"10"}
 exit 7
 $ crm_resource --force-start -r vip
-! crm_resource: vip is active on lb1 already, and would be active twice; add --force if that is not so
+! crm_resource: vip is active on lb1 already, so this could create a second instance; use --force to run the operation anyway
 exit 107
 $ crm_resource --force-start -r vip -T 5s -f
 Operation start for vip (ocf:heartbeat:IPaddr2) returned 0 (ok)
@@ -277,13 +277,13 @@ Operation monitor for vip (ocf:heartbeat:IPaddr2) returned 7 (not running)
 > {"kind":"force-operation","resource":"vip","operation":"monitor"}
 exit 7
 $ crm maintenance action vip moniter
-! ERROR: maintenance.action: unknown action 'moniter', nearest: monitor
+! ERROR: maintenance.action: unknown action 'moniter' (did you mean "monitor"?)
 exit 64
 $ crm_resource --force-stop -r g-web
 ! crm_resource: g-web is a group: name one of its primitives
 exit 64
 $ crm_resource --force-stop -r vip -T soon
-! crm_resource: --timeout: 'soon' is no time: 30s is
+! crm_resource: invalid --timeout 'soon': use a duration such as 30s
 exit 64
 `,
   );
@@ -298,7 +298,7 @@ $ crm_resource --validate --provider quorate --agent Dummy --option state
 ! crm_resource: invalid parameter 'state': expected NAME=VALUE
 exit 64
 $ crm_resource --validate
-! crm_resource: of what? add --resource ID, or --agent TYPE with --option NAME=VALUE
+! crm_resource: nothing to validate: add --resource ID, or --agent TYPE with --option NAME=VALUE
 exit 64
 `,
   );
@@ -309,10 +309,10 @@ test("an option that does not apply to the command is refused", async () => {
     { daemon },
     `
 $ crm_resource --wait -T 5s
-! crm_resource: --timeout means nothing to --wait
+! crm_resource: --timeout cannot be used with --wait
 exit 64
 $ crm_resource -W -r vip -u PT1H
-! crm_resource: --lifetime means nothing to --locate
+! crm_resource: --lifetime cannot be used with --locate
 exit 64
 `,
   );

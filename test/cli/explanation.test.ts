@@ -110,14 +110,14 @@ cl-api is not placed on lb2:
   [
     "crm explain hparoxy",
     `
-! ERROR: explain: Resource 'hparoxy' not found, nearest: haproxy
+! ERROR: explain: Resource 'hparoxy' not found (did you mean "haproxy"?)
 exit 105
 `,
   ],
   [
     "crm explain vip lb9",
     `
-! ERROR: explain: Node "lb9" is not a cluster node, nearest: lb1
+! ERROR: explain: Node "lb9" is not a cluster node (did you mean "lb1"?)
 exit 105
 `,
   ],

@@ -301,7 +301,7 @@ test("resource and node filter the entries", async () => {
   assert.equal(
     await runHistory("node", "lb7"),
     `
-! ERROR: history.node: Node "lb7" is not a cluster node, nearest: lb1
+! ERROR: history.node: Node "lb7" is not a cluster node (did you mean "lb1"?)
 exit 105
 `,
   );
@@ -355,7 +355,7 @@ test("the journal of a report can be read without a cluster", async () => {
     assert.equal(fromReport.stdout, live.stdout);
   }
   const none = await runTool("crm", ["-H", directory, "history", "latest"], "/nonexistent.sock");
-  assert.match(none.stderr, /is no report of crm report: ENOENT/);
+  assert.match(none.stderr, /cannot read the journal from the report .*: ENOENT/);
   assert.equal(none.exitCode, 66);
   rmSync(directory, { recursive: true });
 });

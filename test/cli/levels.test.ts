@@ -36,7 +36,7 @@ test("crm ra lists, describes and validates agents", async () => {
   );
   assert.equal(
     await runCrm("ra info ocf:quorate:vpi"),
-    "! ERROR: ra.info: ocf:quorate:vpi is not installed on this node, nearest: vip\nexit 105\n",
+    '! ERROR: ra.info: ocf:quorate:vpi is not installed on this node (did you mean "vip"?)\nexit 105\n',
   );
   assert.match(await runCrm("ra list nix"), /unknown class 'nix', known: lsb ocf service stonith systemd\nexit 105\n$/);
   assert.equal(await runCrm("ra validate ocf:quorate:Dummy"), "");
@@ -53,7 +53,7 @@ test("crm ra lists, describes and validates agents", async () => {
 test("crm maintenance applies to the cluster or to one resource", async () => {
   assert.match(await runCrm("maintenance on"), /"maintenance-mode":"true"/);
   assert.match(await runCrm("maintenance off vip"), /"resource":"vip","set":\{"maintenance":"false"\}/);
-  assert.match(await runCrm("maintenance on vpi"), /Resource 'vpi' not found, nearest: vip\nexit 105\n$/);
+  assert.match(await runCrm("maintenance on vpi"), /Resource 'vpi' not found \(did you mean "vip"\?\)\nexit 105\n$/);
 });
 
 test("crm verify and crm simulate show the planned actions", async () => {
@@ -63,7 +63,10 @@ test("crm verify and crm simulate show the planned actions", async () => {
     await runCrm("simulate --fail lb1"),
     /^Failing node lb1\nPlanned actions:\n {2}\* Fence \(reboot\) lb1 .*\n {2}\* Move +vip .*\n {6}because: /s,
   );
-  assert.match(await runCrm("simulate --down lb9"), /Node "lb9" is not a cluster node, nearest: lb1\nexit 105\n$/);
+  assert.match(
+    await runCrm("simulate --down lb9"),
+    /Node "lb9" is not a cluster node \(did you mean "lb1"\?\)\nexit 105\n$/,
+  );
   assert.match(await runCrm("simulate"), /specify an event with .*\nexit 64\n$/);
 });
 

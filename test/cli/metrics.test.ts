@@ -61,6 +61,9 @@ test("every object has a series, and quorate_up is 0 once the daemon is gone", a
 test("an invalid listen address is a usage error", async (context) => {
   const child = start(context, "/nonexistent.sock", "--listen", "lb1:http");
   const [message] = await once(child.stderr, "data");
-  assert.equal(String(message), "quorate-metrics: 'lb1:http' is no place to listen: use 127.0.0.1:9665\n");
+  assert.equal(
+    String(message),
+    "quorate-metrics: invalid listen address 'lb1:http': use [ADDRESS:]PORT, such as 127.0.0.1:9665\n",
+  );
   assert.deepEqual(await once(child, "close"), [64, null]);
 });

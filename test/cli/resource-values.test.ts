@@ -29,7 +29,7 @@ $ crm resource param vip show prot
 ! ERROR: resource.param: Attribute 'prot' not found for 'vip'
 exit 105
 $ crm resource param vpi show ip
-! ERROR: resource.param: Resource 'vpi' not found, nearest: vip
+! ERROR: resource.param: Resource 'vpi' not found (did you mean "vip"?)
 exit 105
 $ crm resource param vip set ip 192.0.2.11
 Set 'vip' option: id=vip-instance_attributes-ip set=vip-instance_attributes name=ip value=192.0.2.11
@@ -48,7 +48,7 @@ $ crm resource meta vip show resource-stickiness
 10
 $ crm resource meta api set is-managed false
 Set 'cl-api' option: id=cl-api-meta_attributes-is-managed set=cl-api-meta_attributes name=is-managed value=false
-! INFO: is-managed is kept on cl-api, the clone of api
+! INFO: using is-managed of cl-api, the clone that contains api
 > {"kind":"edit","edit":{"kind":"resource-meta","resource":"cl-api","set":{"is-managed":"false"},"remove":[]},"comment":"crm resource meta api set is-managed false"}
 $ crm resource utilization vip show cpu
 2
@@ -68,7 +68,7 @@ scope=status  name=fail-count-haproxy value=1
 $ crm resource failcount cl-api show lb1
 scope=status  name=fail-count-api value=0
 $ crm resource failcount g-web show lb1
-! ERROR: resource.failcount: g-web has no fail count of its own: ask for one of vip, haproxy
+! ERROR: resource.failcount: g-web has no fail count of its own: specify one of vip, haproxy
 exit 64
 $ crm resource failcount haproxy set lb1 INFINITY start
 > {"kind":"set-status-attributes","node":"lb1","set":{"fail-count-haproxy#start_0":"INFINITY"},"remove":["fail-count-haproxy#monitor_10000","last-failure-haproxy#monitor_10000"]}
@@ -81,7 +81,7 @@ $ crm resource failcount haproxy delete lb1
 ! INFO: Cleaned up haproxy on lb1
 > {"kind":"cleanup","resource":"haproxy","node":"lb1"}
 $ crm resource failcount haproxy delete lb9
-! ERROR: resource.failcount: Node "lb9" is not a cluster node, nearest: lb1
+! ERROR: resource.failcount: Node "lb9" is not a cluster node (did you mean "lb1"?)
 exit 105
 `,
   );

@@ -33,7 +33,7 @@ $ crm resource secret d show other
 ! ERROR: resource.secret: parameter other of d is not a secret
 exit 105
 $ crm resource secret d stsh key
-! ERROR: resource.secret: unknown action 'stsh', nearest: stash; known: set, stash, unstash, delete, show, check
+! ERROR: resource.secret: unknown action 'stsh' (did you mean "stash"?); known: set, stash, unstash, delete, show, check
 exit 64
 $ crm resource secret d set key
 ! ERROR: resource.secret: expected: set NAME VALUE (quote a value that contains spaces)

@@ -62,7 +62,7 @@ never read
 
 test("a script stops at its first error unless forced", async () => {
   const lines = "node shwo\nnode show lb1\n";
-  const error = "! ERROR: crm: unknown command 'shwo' of `crm node`, nearest: show\n";
+  const error = "! ERROR: crm: unknown command 'shwo' of `crm node` (did you mean \"show\"?)\n";
   assert.equal(await runCrm(lines), `${error}exit 64\n`);
   assert.equal(await runCrm(lines, "-F", "-f", "-"), `lb1(1): member\n${error}exit 64\n`);
   assert.equal(await runCrm('node show "lb1\n'), `! ERROR: crm: this " is not closed on its line\nexit 64\n`);
@@ -76,12 +76,12 @@ test("configuration changes are committed on leaving the level, and discarded af
   const change = "> crm configure delete l-web: 0 constraints\n";
   assert.equal(
     await runCrm("configure delete l-web\nnode shwo\n"),
-    `! ERROR: crm: unknown command 'shwo' of \`crm node\`, nearest: show\n${change}exit 64\n`,
+    `! ERROR: crm: unknown command 'shwo' of \`crm node\` (did you mean "show"?)\n${change}exit 64\n`,
   );
   assert.equal(await runCrm("delete l-web\n", "configure"), change);
   assert.equal(
     await runCrm("configure\ndelete l-web\nshwo\n"),
-    "! ERROR: configure: unknown command 'shwo' of `crm configure`, nearest: show\n! WARNING: discarded the uncommitted changes\nexit 64\n",
+    "! ERROR: configure: unknown command 'shwo' of `crm configure` (did you mean \"show\"?)\n! WARNING: discarded the uncommitted changes\nexit 64\n",
   );
   const file = join(home, "change.crm");
   writeFileSync(file, "configure\r\ndelete l-web\r\nup\r\nnode show lb1\r\n");
@@ -94,7 +94,7 @@ test("control characters and oversized lines get a short error", async () => {
     /^! ERROR: crm: control character at position 2 of "l\\u0007b1"\nexit 64\n$/,
   );
   const long = await runCrm(`${"x".repeat(1024 * 1024)}\n`);
-  assert.match(long, /^! ERROR: crm: unknown command 'x+\[\d+ more\]x*', known: .*\nexit 64\n$/);
+  assert.match(long, /^! ERROR: crm: unknown command 'x+\[\d+ more characters\]x*', known: .*\nexit 64\n$/);
   assert.ok(long.length < 2100);
 });
 
@@ -130,7 +130,7 @@ test("the interactive shell prompts, completes, asks about pending changes and s
   shell.type("node\r");
   await shell.expect("crm(live/lb1)node# ");
   shell.type("shwo\r");
-  await shell.expect("ERROR: node: unknown command 'shwo' of `crm node`, nearest: show");
+  await shell.expect("ERROR: node: unknown command 'shwo' of `crm node` (did you mean \"show\"?)");
   shell.type("show lb2\r");
   await shell.expect("lb2(2): member");
   await shell.expect("node# ");

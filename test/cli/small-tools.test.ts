@@ -31,14 +31,14 @@ $ crm_attribute -z -n cpu -N lb1 -v 4
 $ crm_attribute -t rsc_defaults -n resource-stickiness -G -q
 10
 $ crm_attribute -t rsc_defaults -n constructor -G
-! crm_attribute: there is no attribute constructor
+! crm_attribute: attribute constructor not found
 exit 105
 $ crm_attribute -P fail-count -N lb1 -l reboot -G
 scope=status  name=fail-count-haproxy#monitor_10000 value=1
 $ crm_attribute -P ^fail-count -N lb1 -l reboot -D
 > {"kind":"set-status-attributes","node":"lb1","set":{},"remove":["fail-count-haproxy#monitor_10000"]}
 $ crm_attribute -P ( -G
-! crm_attribute: --pattern: '(' is no regular expression
+! crm_attribute: invalid --pattern '(': not a regular expression
 exit 64
 `,
   );
@@ -60,10 +60,10 @@ $ crm_failcount -G -r haproxy -N lb1 --output-as=xml
 $ crm_failcount -D -r haproxy -N lb1 -n monitor -I 10s
 > {"kind":"cleanup","resource":"haproxy","node":"lb1","operation":"monitor_10000"}
 $ crm_failcount -r haproxy
-! crm_failcount: what to do with it? --query or --delete
+! crm_failcount: no command given: add --query or --delete
 exit 64
 $ crm_failcount -G -r g-web
-! crm_failcount: g-web has no fail count of its own: ask for one of vip, haproxy
+! crm_failcount: g-web has no fail count of its own: specify one of vip, haproxy
 exit 64
 `,
   );
@@ -80,7 +80,7 @@ $ crm_standby -v on -N lb2
 $ crm_standby -v on -N lb2 -l reboot
 > {"kind":"set-status-attributes","node":"lb2","set":{"standby":"on"},"remove":[]}
 $ crm_standby -v of -N lb2
-! crm_standby: --update: 'of' is neither on nor off
+! crm_standby: invalid --update 'of': use on or off
 exit 64
 $ crm_standby -D -N lb2
 > {"kind":"edit","edit":{"kind":"node-attribute","node":"lb2","set":{},"remove":["standby"]},"comment":"crm_standby of lb2"}
@@ -104,10 +104,10 @@ pcmk_rc_node_unknown - Node not found
 ENOENT - No such file or directory
 Unknown - Error
 $ crm_error -r -X 1
-! crm_error: a code is of one kind: --exit or --rc
+! crm_error: --exit and --rc cannot be combined
 exit 64
 $ crm_error -X x
-! crm_error: 'x' is no code: a number is
+! crm_error: invalid code 'x': use an integer
 exit 64
 `,
   );
@@ -128,10 +128,10 @@ cluster node: lb1 (1)
 cluster node: lb2 (2)
 cluster node: lb3 (3)
 $ crmadmin -N bogus
-! crmadmin: --nodes: 'bogus' is no type: all, cluster, guest, remote
+! crmadmin: unknown node type 'bogus': use all, cluster, guest or remote
 exit 64
 $ crmadmin
-! crmadmin: what to show? --dc_lookup, --nodes, --status NODE or --pacemakerd
+! crmadmin: no command given: add --dc_lookup, --nodes, --status NODE or --pacemakerd
 exit 64
 `,
   );
@@ -155,16 +155,16 @@ $ cibadmin -Q -o nodes
   <node id="3" uname="lb3"/>
 </nodes>
 $ cibadmin -Q -o constraint
-! cibadmin: there is no section 'constraint', nearest: constraints
+! cibadmin: unknown section 'constraint' (did you mean "constraints"?)
 exit 64
 $ cibadmin -E
-! cibadmin: this removes every resource, constraint and option; add --force to mean it
+! cibadmin: --erase deletes all resources, constraints and options; add --force to confirm
 exit 107
 $ cibadmin -R -x f.xml
-! cibadmin: --replace is not supported yet: use \`crm configure load replace FILE\`, which accepts YAML, crm syntax and CIB XML
+! cibadmin: --replace is not supported: use \`crm configure load replace FILE\`, which accepts YAML, crm syntax and CIB XML
 exit 3
 $ cibadmin -Q -A //nvpair
-! cibadmin: --xpath is not supported yet: use \`cibadmin -Q | xmllint --xpath EXPRESSION -\`
+! cibadmin: --xpath is not supported: use \`cibadmin -Q | xmllint --xpath EXPRESSION -\`
 exit 3
 `,
   );
@@ -180,11 +180,11 @@ $ crm_verify -x package.json
 ! crm_verify: package.json:1:1: text between elements is not allowed
 exit 65
 $ crm_verify -X '<cib><configuration><resources><primitive id="a" clas="ocf"/></resources></configuration></cib>'
-! crm_verify: --xml-text:1:32: agents of the class "" are not known
-! crm_verify: --xml-text:1:32: <primitive> without type
+! crm_verify: --xml-text:1:32: unsupported agent class ""
+! crm_verify: --xml-text:1:32: <primitive> has no type attribute
 exit 78
 $ crm_verify
-! crm_verify: which configuration? --live-check, --xml-file FILE, --xml-text TEXT or --xml-pipe
+! crm_verify: no input given: add --live-check, --xml-file FILE, --xml-text TEXT or --xml-pipe
 exit 64
 `,
   );
@@ -209,7 +209,7 @@ $ crm_diff -O '<cib><configuration/></cib>' -n test/fixtures/cib/web.xml
 + constraint c-web: colocation web with cl-api INFINITY
 exit 1
 $ crm_diff -o test/fixtures/cib/web.xml
-! crm_diff: compare what? add --new FILE
+! crm_diff: two CIBs are required: add --new FILE
 exit 64
 `,
   );
@@ -226,7 +226,7 @@ Membership information
          1          1 lb1 (local)
          2          1 lb2
 $ corosync-quorumtool -e 5
-! corosync-quorumtool: --expected is not supported yet: use \`crm cluster quorum set expected_votes N\`
+! corosync-quorumtool: --expected is not supported: use \`crm cluster quorum set expected_votes N\`
 exit 3
 `,
   );
@@ -250,9 +250,9 @@ nodeid: 2 reachable
    LINK: 0 (198.18.0.1->198.18.0.2) enabled connected
 
 $ corosync-cfgtool -R
-! INFO: nothing to reload: changes apply to all nodes immediately
+! INFO: nothing to reload: configuration changes take effect on all nodes immediately
 $ corosync-cfgtool -H
-! corosync-cfgtool: --shutdown is not supported yet: use \`systemctl stop quorated\`
+! corosync-cfgtool: --shutdown is not supported: use \`systemctl stop quorated\`
 exit 3
 `,
   );
@@ -263,10 +263,10 @@ test("unsupported tools name their alternative", async () => {
     { daemon },
     `
 $ crm_ticket -t a -g
-! crm_ticket: crm_ticket is not supported yet: a cluster has one site, and needs no tickets
+! crm_ticket: crm_ticket is not supported: Quorate has no multi-site clusters or tickets
 exit 3
 $ crm_rule -c -r x
-! crm_rule: crm_rule is not supported yet: \`crm explain RSC NODE\` says which rules hold now, and what follows
+! crm_rule: crm_rule is not supported: use \`crm explain RSC NODE\` to see which rules apply
 exit 3
 $ crm_rule --version
 crm_rule 0.1.0

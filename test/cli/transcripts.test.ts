@@ -115,10 +115,10 @@ $ crm node standby reboot
 ! INFO: standby node lb1
 > {"kind":"set-status-attributes","node":"lb1","set":{"standby":"on"},"remove":[]}
 $ crm node standby lb9
-! ERROR: node.standby: Node "lb9" is not a cluster node, nearest: lb1
+! ERROR: node.standby: Node "lb9" is not a cluster node (did you mean "lb1"?)
 exit 105
 $ crm node fence lb2
-! ERROR: node.fence: there is no terminal to ask on: "Do you want to fence lb2?"; add --yes to mean it
+! ERROR: node.fence: confirmation required: "Do you want to fence lb2?"; run the command again with --yes
 exit 107
 $ crm -F node fence lb2
 ! INFO: lb2 will be fenced
@@ -170,7 +170,7 @@ $ crm resource trace vip monitor 7s
 ! ERROR: resource.trace: vip has no monitor with interval 7s; its recurring operations are monitor 10s
 exit 105
 $ crm resource trace vip strat
-! ERROR: resource.trace: unknown operation 'strat', nearest: start
+! ERROR: resource.trace: unknown operation 'strat' (did you mean "start"?)
 exit 64
 $ crm resource untrace vip
 ! INFO: Stop tracing vip
@@ -188,7 +188,7 @@ $ crm configure property no-quorum-policy=freeze
 > {"kind":"replace-configuration","comment":"crm configure property no-quorum-policy=freeze","resources":3}
 exit 103
 $ crm configure property no-quorum-polcy=freeze
-! ERROR: configure.property: unknown property 'no-quorum-polcy', nearest: no-quorum-policy
+! ERROR: configure.property: unknown property 'no-quorum-polcy' (did you mean "no-quorum-policy"?)
 exit 78
 $ crm configure load replace /nonexistent/web.yaml
 ! ERROR: configure.load: cannot read /nonexistent/web.yaml: ENOENT: no such file or directory, stat '/nonexistent/web.yaml'
@@ -214,7 +214,7 @@ test("load asks for confirmation before deleting all resources", async () => {
   await play(
     `
 $ crm configure load replace -
-! ERROR: configure.load: there is no terminal to ask on: "Do you want to delete all resources?"; add --yes to mean it
+! ERROR: configure.load: confirmation required: "Do you want to delete all resources?"; run the command again with --yes
 exit 107
 `,
     "properties: { stonith-enabled: false }\n",
@@ -270,7 +270,7 @@ primitive vip IPaddr2 \\
 	op monitor interval=10s
 group g-web vip haproxy
 $ crm configure show vpi
-! ERROR: configure.show: object vpi does not exist, nearest: vip
+! ERROR: configure.show: object vpi does not exist (did you mean "vip"?)
 exit 105
 `);
   await play(
@@ -364,13 +364,13 @@ test("show xml prints the configuration as a CIB", async () => {
 test("unknown and unsupported commands are rejected", async () => {
   await play(`
 $ crm cluster geo_init
-! ERROR: cluster.geo_init: \`crm cluster geo_init\` is not supported: one cluster can span the sites, with a witness at a third; a rule on a node attribute keeps a resource at a site
+! ERROR: cluster.geo_init: \`crm cluster geo_init\` is not supported: stretch one cluster across the sites, with a witness at a third site, and place resources with node attribute rules
 exit 3
 $ crm ndoe show
-! ERROR: crm: unknown command 'ndoe', nearest: node
+! ERROR: crm: unknown command 'ndoe' (did you mean "node"?)
 exit 64
 $ crm status tickets
-! ERROR: status: \`crm status tickets\` is not supported yet: one cluster can span the sites, with a witness at a third; a rule on a node attribute keeps a resource at a site
+! ERROR: status: \`crm status tickets\` is not supported: stretch one cluster across the sites, with a witness at a third site, and place resources with node attribute rules
 exit 3
 $ crm_mon --bogus
 ! crm_mon: unknown option '--bogus'
@@ -399,10 +399,10 @@ $ crm cluster init -n web/1
 ! ERROR: cluster.init: 'web/1' is not a valid cluster name: use letters, digits, ".", "_" and "-"
 exit 64
 $ crm cluster init -N lb2
-! ERROR: cluster.init: -N/--nodes is not supported yet: run \`crm cluster join TOKEN\` on each of the other machines
+! ERROR: cluster.init: -N/--nodes is not supported: run \`crm cluster join TOKEN\` on each of the other machines
 exit 3
 $ crm cluster init csync2
-! ERROR: cluster.init: the stage csync2 is not supported yet: run the command without a stage: it performs all steps and resumes after an interruption
+! ERROR: cluster.init: the stage csync2 is not supported: run the command without a stage: it performs all steps and resumes after an interruption
 exit 3
 $ crm cluster stop lb9
 ! ERROR: cluster.stop: unknown node 'lb9'; the nodes are lb1 lb2 lb3
@@ -441,7 +441,7 @@ test("crm_mon writes its output to a file", async () => {
   await play(`
 $ crm_mon -1 --output-to=${file}
 $ crm_mon -1 --output-to=/nonexistent/status.txt
-! crm_mon: /nonexistent/status.txt cannot be written: ENOENT: no such file or directory, open '/nonexistent/status.txt'
+! crm_mon: cannot write /nonexistent/status.txt: ENOENT: no such file or directory, open '/nonexistent/status.txt'
 exit 73
 `);
   assert.match(await readFile(file, "utf8"), /^Cluster Summary:\n/);
@@ -451,10 +451,10 @@ exit 73
 test("crm_mon rejects an unknown node or resource", async () => {
   await play(`
 $ crm_mon -1 --node=lb9
-! crm_mon: no node and no tag is called 'lb9', nearest: lb1
+! crm_mon: no node and no tag is called 'lb9' (did you mean "lb1"?)
 exit 105
 $ crm_mon -1 --resource=vipp
-! crm_mon: no resource and no tag is called 'vipp', nearest: vip
+! crm_mon: no resource and no tag is called 'vipp' (did you mean "vip"?)
 exit 105
 `);
 });
@@ -477,13 +477,13 @@ votes:
 $ crm cluster quorum set two_node 0 auto_tie_breaker=1
 > {"kind":"change-membership","edits":[{"kind":"quorum","set":{"two_node":"0","auto_tie_breaker":"1"},"remove":[]}],"force":false,"comment":"crm cluster quorum set two_node 0 auto_tie_breaker=1"}
 $ crm cluster quorum set two_nodes 0
-! ERROR: cluster.quorum: unknown quorum option 'two_nodes', nearest: two_node
+! ERROR: cluster.quorum: unknown quorum option 'two_nodes' (did you mean "two_node"?)
 exit 64
 $ crm cluster quorum set two_node
 ! ERROR: cluster.quorum: the value of two_node is missing: set NAME VALUE
 exit 64
 $ crm cluster quorum set allow_downscale 1
-! ERROR: cluster.quorum: allow_downscale is not supported yet: remove nodes explicitly with crm node delete NODE
+! ERROR: cluster.quorum: allow_downscale is not supported: remove nodes explicitly with crm node delete NODE
 exit 3
 $ crm cluster quorum unset expected_votes
 > {"kind":"change-membership","edits":[{"kind":"quorum","set":{},"remove":["expected_votes"]}],"force":false,"comment":"crm cluster quorum unset expected_votes"}
@@ -506,7 +506,7 @@ $ crm node votes lb2 many
 ! ERROR: node.votes: the number of votes must be a whole number, not 'many'
 exit 64
 $ crm node delete lb3
-! ERROR: node.delete: there is no terminal to ask on: "Do you want to remove lb3 from the cluster?"; add --yes to mean it
+! ERROR: node.delete: confirmation required: "Do you want to remove lb3 from the cluster?"; run the command again with --yes
 exit 107
 $ crm node delete lb3 --yes
 ! ERROR: node.delete: lb3 is a member of the cluster: stop its daemon first
@@ -517,7 +517,7 @@ $ crm node delete lb3 -F
 ! INFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid
 > {"kind":"change-membership","edits":[{"kind":"remove-node","node":"lb3"}],"force":true,"comment":"crm node delete lb3 -F"}
 $ crm cluster remove lb9 -F
-! ERROR: cluster.remove: Node "lb9" is not a cluster node, nearest: lb1
+! ERROR: cluster.remove: Node "lb9" is not a cluster node (did you mean "lb1"?)
 exit 105
 $ crm corosync show
 totem {
@@ -554,7 +554,7 @@ quorum {
 $ crm corosync get quorum.two_node
 0
 $ crm corosync get quorum.two_nod
-! ERROR: corosync.get: unknown path quorum.two_nod, nearest: quorum.two_node
+! ERROR: corosync.get: unknown path quorum.two_nod (did you mean "quorum.two_node"?)
 exit 105
 $ crm corosync set quorum.two_node 1
 > {"kind":"change-membership","edits":[{"kind":"quorum","set":{"two_node":"1"},"remove":[]}],"force":false,"comment":"crm corosync set quorum.two_node 1"}

@@ -29,7 +29,7 @@ export function usageError(message: string): CommandError {
 
 /** A feature of Pacemaker's, corosync's or crmsh's tools that Quorate lacks. `advice` names the alternative. */
 export function notSupported(feature: string, advice?: string): CommandError {
-  return new CommandError(ExitCode.unimplemented, `${feature} is not supported yet${advice ? `: ${advice}` : ""}`);
+  return new CommandError(ExitCode.unimplemented, `${feature} is not supported${advice ? `: ${advice}` : ""}`);
 }
 
 export function noSuchObject(message: string): CommandError {
@@ -43,7 +43,9 @@ export function errorLines({ message }: CommandError): readonly string[] {
   return message.split("\n").map((line) => {
     const excess = line.length - MAX_LINE_LENGTH;
     const short =
-      excess <= 0 ? line : `${line.slice(0, MAX_LINE_LENGTH / 2)}[${excess} more]${line.slice(-MAX_LINE_LENGTH / 2)}`;
+      excess <= 0
+        ? line
+        : `${line.slice(0, MAX_LINE_LENGTH / 2)}[${excess} more characters]${line.slice(-MAX_LINE_LENGTH / 2)}`;
     return short.replace(/[^\P{Cc}\t]/gu, (character) => JSON.stringify(character).slice(1, -1));
   });
 }
@@ -55,7 +57,7 @@ export function asCommandError(error: unknown): CommandError {
     return new CommandError(ExitCode.invalidConfiguration, error.message);
   if (isFileError(error)) return new CommandError(ExitCode.inputOutput, error.message);
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return new CommandError(ExitCode.internal, `this is a fault of the program, please report it: ${stack}`);
+  return new CommandError(ExitCode.internal, `internal error, please report it: ${stack}`);
 }
 
 function isFileError(error: unknown): error is NodeJS.ErrnoException {
@@ -64,4 +66,4 @@ function isFileError(error: unknown): error is NodeJS.ErrnoException {
 
 /** The advice given for multi-site features, such as tickets. */
 export const MULTI_SITE_ADVICE =
-  "one cluster can span the sites, with a witness at a third; a rule on a node attribute keeps a resource at a site";
+  "stretch one cluster across the sites, with a witness at a third site, and place resources with node attribute rules";

@@ -121,7 +121,7 @@ function replaceFile(path: string, text: string): void {
   } catch (error) {
     rmSync(next, { force: true });
     const reason = (error as Error).message.replaceAll(next, path);
-    throw new CommandError(ExitCode.cannotCreate, `${path} cannot be written: ${reason}`);
+    throw new CommandError(ExitCode.cannotCreate, `cannot write ${path}: ${reason}`);
   }
 }
 

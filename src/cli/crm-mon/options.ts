@@ -108,7 +108,7 @@ export function readMonOptions(argv: readonly string[], hasScreen: boolean): Mon
   const daemonize = options.has("daemonize");
   const pidFile = options.get("pid-file");
   if (daemonize && outputTo === undefined && !agent)
-    throw usageError("nobody sees what it does in the background: add --output-to FILE or --external-agent FILE");
+    throw usageError("--daemonize needs a destination: add --output-to FILE or --external-agent FILE");
   return {
     daemonize,
     action: readAction(options, format, hasScreen && outputTo === undefined && !agent),
@@ -133,7 +133,7 @@ function readFormat(options: ParsedOptions): Format {
   if (options.has("disable-ncurses")) return "text";
   const name = options.get("output-as") ?? "console";
   const format = FORMATS.find((known) => known === name);
-  if (format === undefined) throw usageError(`unknown output form '${name}': use ${FORMATS.join(", ")}`);
+  if (format === undefined) throw usageError(`unknown output format '${name}': use ${FORMATS.join(", ")}`);
   return format;
 }
 
@@ -148,14 +148,14 @@ function readAgent(options: ParsedOptions): AgentOptions | undefined {
   const fencing = options.has("watch-fencing");
   if (path !== undefined) return { path, fencing, ...(recipient === undefined ? {} : { recipient }) };
   if (recipient === undefined && !fencing) return undefined;
-  throw usageError("--external-recipient and --watch-fencing are for --external-agent FILE");
+  throw usageError("--external-recipient and --watch-fencing require --external-agent FILE");
 }
 
 function readPage(options: ParsedOptions, format: Format): PageOptions {
   const title = options.get("html-title");
   const stylesheet = options.get("html-stylesheet");
   if ((title ?? stylesheet) !== undefined && format !== "html")
-    throw usageError("--html-stylesheet and --html-title are for --output-as=html");
+    throw usageError("--html-stylesheet and --html-title require --output-as=html");
   return { title: title ?? "Cluster Status", ...(stylesheet === undefined ? {} : { stylesheet }) };
 }
 
@@ -207,6 +207,6 @@ function parseFencingLevel(text: string): FencingLevel {
 
 function readInterval(text: string): number {
   const interval = parseDuration(text);
-  if (!interval) throw usageError(`'${text}' is no interval: use 5, 5s or 500ms`);
+  if (!interval) throw usageError(`invalid interval '${text}': use a duration such as 5s or 500ms`);
   return interval;
 }

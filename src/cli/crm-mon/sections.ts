@@ -43,5 +43,7 @@ function parseSection(name: string): readonly Section[] {
   const section = SECTIONS.find((candidate) => candidate === name);
   if (section) return [section];
   const nearest = nearestName(name, known);
-  throw usageError(`unknown section '${name}'${nearest ? `, nearest: ${nearest}` : `, known: ${known.join(", ")}`}`);
+  throw usageError(
+    `unknown section '${name}'${nearest ? ` (did you mean "${nearest}"?)` : `, known: ${known.join(", ")}`}`,
+  );
 }

@@ -30,7 +30,8 @@ function providersOf(type: string): string[] {
 /** `spec` is a standard with an optional provider, such as `stonith` or `ocf:heartbeat`. */
 export function listAgents(spec: string): CommandOutput {
   const [standard = "", provider] = spec.split(":");
-  if (!STANDARDS.includes(standard)) throw usageError(`'${standard}' is no standard: ${STANDARDS.join(", ")}`);
+  if (!STANDARDS.includes(standard))
+    throw usageError(`unknown agent standard '${standard}': use one of ${STANDARDS.join(", ")}`);
   if (standard === "systemd") throw notSupported("--list-agents systemd", "use `systemctl list-unit-files`");
   if (standard === "lsb" || standard === "service") throw notSupported(`--list-agents ${standard}`, "see /etc/init.d");
   const agents = installedAgents()
@@ -52,7 +53,7 @@ export function listAgents(spec: string): CommandOutput {
 
 export async function showMetadata(spec: string): Promise<CommandOutput> {
   const agent = parseAgent(spec);
-  if (!agent) throw usageError(`'${spec}' is no agent: ocf:heartbeat:IPaddr2 is`);
+  if (!agent) throw usageError(`invalid agent '${spec}': use STANDARD:[PROVIDER:]TYPE, such as ocf:heartbeat:IPaddr2`);
   const text = await readMetadataText(agent);
   if (typeof text !== "string") throw noSuchObject(`${spec}: ${text.reason}`);
   return { lines: [text.trimEnd()], xml: [textElement("metadata", text)] };

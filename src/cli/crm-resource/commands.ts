@@ -50,7 +50,7 @@ export const COMMANDS: Readonly<Record<CommandName, Handler>> = {
   refresh: (invocation) => clearHistory(invocation, "refresh"),
   "set-parameter": (invocation) => {
     const value = invocation.text("parameter-value");
-    if (value === undefined) throw usageError("to what? add --parameter-value VALUE");
+    if (value === undefined) throw usageError("no value given: add --parameter-value VALUE");
     return change(invocation, invocation.text("set-parameter") ?? "", value);
   },
   "delete-parameter": (invocation) => change(invocation, invocation.text("delete-parameter") ?? ""),
@@ -69,7 +69,7 @@ export const COMMANDS: Readonly<Record<CommandName, Handler>> = {
   },
   fail: async ({ session, options, resource }) => {
     const node = options.get("node");
-    if (!node) throw usageError("on which node? add --node NAME");
+    if (!node) throw usageError("no node given: add --node NAME");
     const state = await session.state();
     requireResource(state, resource);
     requireNode(state, node);
@@ -133,7 +133,8 @@ async function change(invocation: ResourceInvocation, name: string, value?: stri
 }
 
 function valueKind({ options }: ResourceInvocation): ValueKind {
-  if (options.has("meta") && options.has("utilization")) throw usageError("--meta or --utilization, not both");
+  if (options.has("meta") && options.has("utilization"))
+    throw usageError("--meta and --utilization cannot be combined");
   return options.has("meta") ? "meta" : options.has("utilization") ? "utilization" : "param";
 }
 

@@ -15,9 +15,10 @@ const KINDS: Readonly<Record<string, Resource["kind"]>> = {
 
 export async function deleteResource({ session, options, resource, line }: ResourceInvocation): Promise<number> {
   const type = options.get("resource-type");
-  if (type === undefined) throw usageError("of which type is it? add --resource-type primitive, group or clone");
+  if (type === undefined) throw usageError("--delete requires --resource-type primitive, group or clone");
   const kind = Object.hasOwn(KINDS, type) ? KINDS[type] : undefined;
-  if (kind === undefined) throw usageError(`'${type}' is no type: ${Object.keys(KINDS).join(", ")}`);
+  if (kind === undefined)
+    throw usageError(`unknown resource type '${type}': use one of ${Object.keys(KINDS).join(", ")}`);
   const state = await session.state();
   const id = requireResource(state, resource);
   const found = allResources(state.revision.configuration).find((each) => each.id === id);

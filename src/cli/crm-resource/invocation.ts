@@ -20,7 +20,7 @@ export class ResourceInvocation {
   get resource(): string {
     const id = this.options.get("resource");
     if (id) return id;
-    throw usageError("which resource? add --resource ID");
+    throw usageError("no resource given: add --resource ID");
   }
 
   /** Runs `crm resource NAME` with these arguments and options. */

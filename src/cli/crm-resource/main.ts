@@ -17,7 +17,8 @@ export function crmResource(argv: readonly string[]): Promise<number> {
 async function run(options: ParsedOptions, session: Session, line: string): Promise<CommandOutput | number> {
   const command = selectCommand(options, COMMAND_NAMES) ?? "list";
   for (const [name, commands] of Object.entries(ONLY_WITH))
-    if (options.has(name) && !commands.includes(command)) throw usageError(`--${name} means nothing to --${command}`);
+    if (options.has(name) && !commands.includes(command))
+      throw usageError(`--${name} cannot be used with --${command}`);
   const { COMMANDS } = await import("./commands.js");
   return COMMANDS[command](new ResourceInvocation(options, session, line));
 }

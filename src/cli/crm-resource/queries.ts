@@ -64,7 +64,7 @@ export function showResourceXml(state: ClusterState, id: string, raw: boolean): 
   const resourceId = requireResource(state, id);
   const config = allResources(obscureSecrets(state.revision.configuration)).find((each) => each.id === resourceId);
   if (!raw && config?.kind === "primitive" && config.template !== undefined) {
-    throw notSupported(`--query-xml of what has a template (${config.template})`, "use --query-xml-raw");
+    throw notSupported(`--query-xml for a resource with a template (${config.template})`, "use --query-xml-raw");
   }
   const status = takePicture(state, Date.now());
   const resource = findResource(status.view.resources, resourceId);

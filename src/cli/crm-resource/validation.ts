@@ -8,13 +8,14 @@ import type { ResourceInvocation } from "./invocation.js";
 
 export async function validate(invocation: ResourceInvocation): Promise<number> {
   const { session, options, line } = invocation;
-  if (options.get("validate")) throw notSupported("--validate LEVEL", "the agent looks at everything");
+  if (options.get("validate"))
+    throw notSupported("--validate LEVEL", "omit the level to run the agent's default validation");
   const { runCrmCommand } = await import("../crm/main.js");
   const { agent, pairs } = options.has("resource")
     ? agentFromResource(await session.state(), invocation.resource)
     : agentFromOptions(invocation);
   if (!options.has("resource") && !options.has("option"))
-    session.info("without parameters: --option NAME=VALUE adds one");
+    session.info("validating without parameters; add them with --option NAME=VALUE");
   return runCrmCommand("ra", "validate", { args: [formatAgent(agent), ...pairs], options: {}, line, session });
 }
 
@@ -32,9 +33,10 @@ function agentFromOptions({ options }: ResourceInvocation): {
   readonly pairs: readonly string[];
 } {
   const type = options.get("agent");
-  if (!type) throw usageError("of what? add --resource ID, or --agent TYPE with --option NAME=VALUE");
+  if (!type) throw usageError("nothing to validate: add --resource ID, or --agent TYPE with --option NAME=VALUE");
   const standard = options.get("class") ?? "ocf";
-  if (standard !== "ocf") throw usageError(`agents of class ${standard} cannot judge parameters: only those of ocf`);
+  if (standard !== "ocf")
+    throw usageError(`cannot validate an agent of class ${standard}: only ocf agents support validation`);
   return {
     agent: { class: "ocf", provider: options.get("provider") ?? "heartbeat", type },
     pairs: options.all("option"),

@@ -37,6 +37,6 @@ function xmlFiles(directory: string): readonly string[] {
       .sort();
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new CommandError(ExitCode.noInput, `${directory} cannot be read: ${reason}`);
+    throw new CommandError(ExitCode.noInput, `cannot read ${directory}: ${reason}`);
   }
 }

@@ -101,7 +101,9 @@ async function injectOperation({ args, session }: Invocation): Promise<number> {
   const rc = RESULTS[result] ?? (/^\d{1,3}$/.test(result) ? Number(result) : undefined);
   if (rc === undefined) {
     const nearest = nearestName(result, Object.keys(RESULTS));
-    throw usageError(`unknown result '${result}'${nearest === undefined ? ": use a number" : `, nearest: ${nearest}`}`);
+    throw usageError(
+      `unknown result '${result}'${nearest === undefined ? ": use a number" : ` (did you mean "${nearest}"?)`}`,
+    );
   }
   const [status = "done", nodeName] =
     more.length === 1 && more[0] !== undefined && isNode(state, more[0]) ? ["done", more[0]] : more;

@@ -72,7 +72,7 @@ export const COROSYNC: Commands = {
 
 function formatSuggestion(path: string, known: readonly string[]): string {
   const name = nearestName(path, known);
-  return name === undefined ? "" : `, nearest: ${name}`;
+  return name === undefined ? "" : ` (did you mean "${name}"?)`;
 }
 
 function formatStatus(subject: string, state: ClusterState): readonly string[] {

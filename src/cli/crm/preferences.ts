@@ -83,7 +83,7 @@ function parseSetting(setting: string): [name: PreferenceName, value: string] {
     const names = PREFERENCES.map(({ name }) => name);
     const nearest = nearestName(givenName || setting, names);
     throw usageError(
-      `unknown option in '${setting}', ${nearest ? `nearest: ${nearest}` : `known: ${names.join(" ")}`}`,
+      `unknown option in '${setting}'${nearest ? ` (did you mean "${nearest}"?)` : `, known: ${names.join(" ")}`}`,
     );
   }
   const problem = checkValue(option.value, value);

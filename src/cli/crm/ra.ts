@@ -89,7 +89,7 @@ async function resolveAgent(text: string): Promise<AgentName> {
     all.map(({ type }) => type),
   );
   throw noSuchObject(
-    `${formatAgent(agent)} is not installed on this node${nearest === undefined ? "" : `, nearest: ${nearest}`}`,
+    `${formatAgent(agent)} is not installed on this node${nearest === undefined ? "" : ` (did you mean "${nearest}"?)`}`,
   );
 }
 

@@ -69,9 +69,9 @@ function parseKeyword(word: string): DisplayChange | StatusForm {
     throw usageError(`ambiguous argument '${word}': it could be ${match.candidates.join(", ")}`);
   if (match.kind === "unknown") {
     const hint = match.nearest
-      ? `nearest: ${match.nearest}`
-      : `known: ${[...KEYWORDS.keys(), ...FORMATS.keys()].join(" ")}`;
-    throw usageError(`unknown argument '${word}', ${hint}`);
+      ? ` (did you mean "${match.nearest}"?)`
+      : `, known: ${[...KEYWORDS.keys(), ...FORMATS.keys()].join(" ")}`;
+    throw usageError(`unknown argument '${word}'${hint}`);
   }
   if (match.value === "tickets") throw notSupported("`crm status tickets`", MULTI_SITE_ADVICE);
   return match.value;

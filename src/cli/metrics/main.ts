@@ -64,7 +64,7 @@ function parseListenAddress(text: string): ListenAddress {
   const [, host = "127.0.0.1", digits = ""] = /^(?:\[?([^[\]]+?)\]?:)?(\d{1,5})$/.exec(text) ?? [];
   const port = Number(digits);
   if (digits === "" || port === 0 || port > 65535)
-    throw usageError(`'${text}' is no place to listen: use ${DEFAULT_LISTEN}`);
+    throw usageError(`invalid listen address '${text}': use [ADDRESS:]PORT, such as ${DEFAULT_LISTEN}`);
   return { host, port };
 }
 

@@ -28,18 +28,18 @@ const FENCING_STATES = ["pending", "succeeded", "failed"] as const;
 const METRICS: readonly Metric[] = [
   {
     name: "info",
-    help: "Always 1: which cluster this is, which node was asked, and its version",
+    help: "Always 1. The labels give the cluster name, the local node and its version",
     samples: ({ state: { cluster, self, version } }) => [[{ cluster, node: self, version }, 1]],
   },
   {
     name: "health",
-    help: "As crm_mon -s says it: 0 OK, 1 WARN, 2 CRIT",
+    help: "Overall health as reported by crm_mon -s: 0 OK, 1 WARN, 2 CRIT",
     samples: (status) => [[{}, simpleStatus(status).exitCode]],
   },
-  { name: "quorate", help: "Whether there is quorum", samples: ({ state }) => [[{}, state.quorate]] },
+  { name: "quorate", help: "Whether the local partition has quorum", samples: ({ state }) => [[{}, state.quorate]] },
   {
     name: "votes",
-    help: "Votes: counted now, expected, and needed for quorum",
+    help: "Number of votes: counted, expected, and needed for quorum",
     samples: ({ state }) => {
       const { votes, expected, need } = quorumFigures(state);
       return [
@@ -51,17 +51,17 @@ const METRICS: readonly Metric[] = [
   },
   {
     name: "maintenance_mode",
-    help: "Whether the whole cluster is left alone",
+    help: "Whether the cluster is in maintenance mode",
     samples: ({ view }) => [[{}, view.settings.options["maintenance-mode"]]],
   },
   {
     name: "configuration_changed_seconds",
-    help: "When the configuration was changed last, in seconds since 1970",
+    help: "Unix time of the last configuration change",
     samples: ({ state }) => [[{}, state.revision.time / 1000]],
   },
   {
     name: "node",
-    help: "Whether a node is in that state; it may be in several",
+    help: "Whether a node is in the given state. A node can be in several states",
     samples: ({ view }) =>
       view.nodes.flatMap((node) => {
         const flags = { ...node, unclean: node.unclean !== undefined };
@@ -75,7 +75,7 @@ const METRICS: readonly Metric[] = [
   },
   {
     name: "link_up",
-    help: "Whether the node that was asked and a peer hear each other on a link",
+    help: "Whether a link between the local node and a peer is up",
     samples: ({ state }) => state.links.map(({ peer, link, up }) => [{ peer, link }, up]),
   },
   {
@@ -95,12 +95,12 @@ const METRICS: readonly Metric[] = [
   },
   {
     name: "resource_managed",
-    help: "Whether the cluster takes care of a resource",
+    help: "Whether a resource is managed",
     samples: (status) => byResource(status).map(([resource, all]) => [{ resource }, all.every((one) => one.managed)]),
   },
   {
     name: "resource_fail_count",
-    help: "Failures of a resource on a node that count",
+    help: "Fail count of a resource on a node",
     samples: (status) =>
       status.view.nodes.flatMap(({ name: node }) =>
         historyOn(node, status, DEFAULT_DISPLAY).map(
@@ -110,7 +110,7 @@ const METRICS: readonly Metric[] = [
   },
   {
     name: "resource_banned",
-    help: "Whether failures keep a resource off a node",
+    help: "Whether a resource is banned from a node because of failures",
     samples: (status) => {
       const bans = failureBans(status);
       return resourceNodePairs(status).map(([resource, node]) => [
@@ -121,7 +121,7 @@ const METRICS: readonly Metric[] = [
   },
   {
     name: "fencing_proved_seconds",
-    help: "When a device was last seen to fence a node, in seconds since 1970; 0 for never",
+    help: "Unix time at which a device last fenced the node successfully, or 0",
     samples: ({ view, state }) =>
       view.nodes.map(({ name }) => [
         { node: name },
@@ -130,7 +130,7 @@ const METRICS: readonly Metric[] = [
   },
   {
     name: "fencing_actions",
-    help: "Fencing of a node that is remembered",
+    help: "Number of actions against a node in the fencing history",
     samples: ({ view, state }) =>
       view.nodes.flatMap(({ name: node }) =>
         FENCING_STATES.map((outcome): Sample => {
@@ -141,7 +141,7 @@ const METRICS: readonly Metric[] = [
   },
   {
     name: "backend_servers",
-    help: "Servers of a proxy's backend, as its agent tells it",
+    help: "Number of servers in a proxy backend, as reported by its agent",
     samples: (status) => {
       const reports = status.view.nodes.map(({ name: node }) => ({ node, backends: backendsOn(node, status) }));
       const names = new Set(reports.flatMap(({ backends }) => backends.map(({ backend }) => backend)));
@@ -161,7 +161,7 @@ const METRICS: readonly Metric[] = [
 /** Renders the metrics. `status` is undefined if the daemon is unreachable; only `quorate_up 0` is reported then. */
 export async function renderMetrics(status: StatusModel | undefined): Promise<string> {
   const registry = new Registry();
-  const up = gauge(registry, "up", "Whether the cluster daemon of this node answers", []);
+  const up = gauge(registry, "up", "Whether the local cluster daemon responds", []);
   up.set(status ? 1 : 0);
   if (status) for (const metric of METRICS) addMetric(registry, metric, status);
   return registry.metrics();

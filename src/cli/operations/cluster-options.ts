@@ -43,6 +43,6 @@ export function requireProperty(name: string): string {
     name,
     CLUSTER_PROPERTIES.map((option) => option.name),
   );
-  const hint = nearest === undefined ? "" : `, nearest: ${nearest}`;
+  const hint = nearest === undefined ? "" : ` (did you mean "${nearest}"?)`;
   throw new CommandError(ExitCode.invalidConfiguration, `unknown property '${name}'${hint}`);
 }

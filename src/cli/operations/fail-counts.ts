@@ -16,7 +16,7 @@ export function resolveFailCountResource(state: ClusterState, id: string): strin
   const [only, ...more] = primitivesOf(resource);
   if (only && more.length === 0) return only.id;
   const names = primitivesOf(resource).map((member) => member.id);
-  throw usageError(`${known} has no fail count of its own: ask for one of ${names.join(", ")}`);
+  throw usageError(`${known} has no fail count of its own: specify one of ${names.join(", ")}`);
 }
 
 /**
@@ -30,7 +30,7 @@ export function failCount(state: ClusterState, resource: string, node: string, o
 export function failureOperationKey(operation: string | undefined, interval = "0"): string | undefined {
   if (operation === undefined) return undefined;
   const ms = parseDuration(interval);
-  if (ms === undefined) throw usageError(`'${interval}' is no interval: 10s is`);
+  if (ms === undefined) throw usageError(`invalid interval '${interval}': use a duration such as 10s`);
   return `${operation}_${ms}`;
 }
 

@@ -56,8 +56,8 @@ export async function waitForState<T>(
   for (;;) {
     const next = await withTimeout(iterator.next(), deadline - performance.now());
     if (next === "late")
-      throw new CommandError(ExitCode.timeout, `gave up waiting after ${timeoutMs / 1000}s: ${description}`);
-    if (next.done) throw new CommandError(ExitCode.disconnected, "the connection to the daemon ended while waiting");
+      throw new CommandError(ExitCode.timeout, `timed out after ${timeoutMs / 1000}s: ${description}`);
+    if (next.done) throw new CommandError(ExitCode.disconnected, "lost the connection to the daemon while waiting");
     const found = find(next.value);
     if (found !== undefined) return found;
   }

@@ -65,12 +65,12 @@ function refuseIfActive(state: ClusterState, id: string): void {
   );
   const conflicts = isCloned ? activeNodes.filter((node) => node === state.self) : activeNodes;
   if (conflicts.length === 0) return;
-  const problem = `${id} is active on ${conflicts.join(" ")} already, and would be active twice`;
-  throw new CommandError(ExitCode.unsafe, `${problem}; add --force if that is not so`);
+  const problem = `${id} is active on ${conflicts.join(" ")} already, so this could create a second instance`;
+  throw new CommandError(ExitCode.unsafe, `${problem}; use --force to run the operation anyway`);
 }
 
 function parseTimeout(text: string | undefined): number | undefined {
   const ms = text === undefined ? undefined : parseDuration(text);
-  if (text !== undefined && !ms) throw usageError(`--timeout: '${text}' is no time: 30s is`);
+  if (text !== undefined && !ms) throw usageError(`invalid --timeout '${text}': use a duration such as 30s`);
   return ms;
 }

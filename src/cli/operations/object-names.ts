@@ -22,7 +22,7 @@ export function requireDevice({ revision }: ClusterState, id: string): FenceDevi
   const found = devices.find((device) => device.id === id);
   if (found) return found;
   throw notFoundError(
-    `there is no fence device '${id}'`,
+    `fence device '${id}' not found`,
     id,
     devices.map((device) => device.id),
   );
@@ -47,5 +47,5 @@ export function unknownObject(id: string, known: readonly string[]): CommandErro
 
 function notFoundError(text: string, name: string, known: readonly string[]): CommandError {
   const nearest = nearestName(name, known);
-  return noSuchObject(nearest === undefined ? text : `${text}, nearest: ${nearest}`);
+  return noSuchObject(nearest === undefined ? text : `${text} (did you mean "${nearest}"?)`);
 }

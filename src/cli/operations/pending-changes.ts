@@ -129,7 +129,7 @@ export class PendingChanges {
       const lastChange = `${author} (${formatVersion(version)}: ${comment})`;
       throw new CommandError(
         conflict.exitCode,
-        `${paths} was changed by somebody else meanwhile; last was ${lastChange}`,
+        `${paths} was changed concurrently; the latest change is by ${lastChange}`,
       );
     }
     this.base = now;

@@ -55,7 +55,7 @@ export async function changeValue(session: Session, change: ValueChange, comment
   const state = await session.state();
   const requestedId = requireResource(state, change.id);
   const id = kind === "meta" ? (cloneOf(state, requestedId) ?? requestedId) : requestedId;
-  if (id !== requestedId) session.info(`${name} is kept on ${id}, the clone of ${requestedId}`);
+  if (id !== requestedId) session.info(`using ${name} of ${id}, the clone that contains ${requestedId}`);
   if (value === undefined && !isConfigured(state, { kind, id, name })) {
     await session.request(confirmationRequest(state));
     return [];

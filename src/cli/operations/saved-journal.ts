@@ -19,7 +19,7 @@ export function readReportJournal(source: string): readonly JournalEntry[] {
     return parseJournal(text);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new CommandError(ExitCode.noInput, `${source} is no report of crm report: ${reason}`);
+    throw new CommandError(ExitCode.noInput, `cannot read the journal from the report ${source}: ${reason}`);
   }
 }
 

@@ -107,14 +107,14 @@ export class Session {
   async liveState(): Promise<ClusterState> {
     const response = await this.exchange({ kind: "get-state" });
     if (response.kind === "state") return response.state;
-    throw new CommandError(ExitCode.error, "the daemon answered with something else than the state of the cluster");
+    throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected the cluster state");
   }
 
   /** The configuration revisions stored on this node, oldest first. */
   async revisions(): Promise<readonly Revision[]> {
     const response = await this.exchange({ kind: "get-history" });
     if (response.kind === "history") return response.revisions;
-    throw new CommandError(ExitCode.error, "the daemon answered with something else than its history");
+    throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected the configuration history");
   }
 
   /** All journal entries of this node or of the selected report, in order. */
@@ -122,7 +122,7 @@ export class Session {
     if (this.report !== undefined) return (await import("./saved-journal.js")).readReportJournal(this.report);
     const response = await this.exchange({ kind: "get-journal" });
     if (response.kind === "journal") return response.entries;
-    throw new CommandError(ExitCode.error, "the daemon answered with something else than its journal");
+    throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected the journal");
   }
 
   /** Whether the current command has changed the cluster. */
@@ -171,7 +171,7 @@ export class Session {
   ): Promise<Extract<Response, { kind: "operation" }>> {
     const response = await this.exchange(request);
     if (response.kind === "operation") return response;
-    throw new CommandError(ExitCode.error, "the daemon answered with something else than how the operation ended");
+    throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected an operation result");
   }
 
   async joinTokens(): Promise<readonly JoinTokenInfo[]> {
@@ -200,7 +200,7 @@ export class Session {
     if (this.options.no) return false;
     if (this.options.yes || this.options.force) return true;
     if (!this.terminal.isTty) {
-      const reason = `there is no terminal to ask on: "${question}?"; add --yes to mean it`;
+      const reason = `confirmation required: "${question}?"; run the command again with --yes`;
       throw new CommandError(ExitCode.unsafe, reason);
     }
     for (const line of notice) this.terminal.printError(line);

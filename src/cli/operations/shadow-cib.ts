@@ -26,7 +26,8 @@ const STATUS_PREFIX = "status.";
 
 export class ShadowCib {
   constructor(readonly name: string) {
-    if (!/^[\w.-]+$/.test(name)) throw usageError(`'${name}' is no name for a shadow: letters, digits, . - _`);
+    if (!/^[\w.-]+$/.test(name))
+      throw usageError(`invalid shadow CIB name '${name}': use letters, digits, '.', '-' and '_'`);
   }
 
   get path(): string {
@@ -56,7 +57,7 @@ export class ShadowCib {
     try {
       return parseSavedStatus(text);
     } catch (error) {
-      const advice = `make it again: crm cib new ${this.name} withstatus force`;
+      const advice = `to recreate it, run: crm cib new ${this.name} withstatus force`;
       throw new CommandError(ExitCode.data, `${this.statusPath} is damaged (${(error as Error).message}): ${advice}`);
     }
   }
@@ -76,8 +77,9 @@ export class ShadowCib {
       if (error.code !== "ENOENT")
         throw new CommandError(ExitCode.noInput, `cannot read ${this.path}: ${error.message}`);
       const nearest = nearestName(this.name, await shadowNames());
-      const hint = nearest === undefined ? `: \`crm cib new ${this.name}\` makes one` : `, nearest: ${nearest}`;
-      throw noSuchObject(`there is no shadow ${this.name}${hint}`);
+      const hint =
+        nearest === undefined ? `; to create it, run: crm cib new ${this.name}` : ` (did you mean "${nearest}"?)`;
+      throw noSuchObject(`shadow CIB ${this.name} does not exist${hint}`);
     });
   }
 
@@ -107,7 +109,7 @@ export class ShadowCib {
     if (request.kind === "replace-configuration") return this.write(request.configuration, version, live);
     if (request.kind !== "edit")
       throw usageError(
-        `that is about the running cluster, not about the shadow ${this.name}: leave out --cib, or unset CIB_shadow`,
+        `this command needs the live cluster, but the shadow CIB ${this.name} is active: omit --cib, or unset CIB_shadow`,
       );
     const edited = applyEdit(configuration, request.edit, Object.keys(live.layout.nodes));
     if (edited.kind === "refused") throw new CommandError(refusalExitCode(edited.code), edited.message);

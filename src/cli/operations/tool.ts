@@ -115,7 +115,7 @@ function reportError({ name }: Tool, error: CommandError, terminal: Terminal): n
 function wantsXml(options: ParsedOptions): boolean {
   const format = options.get("output-as") ?? "text";
   if (format === "xml" || format === "text") return format === "xml";
-  throw usageError(`there is no output as '${format}': text and xml are known`);
+  throw usageError(`unknown output format '${format}': use text or xml`);
 }
 
 /** Applies `--output-to`, where `-` means standard output. */

@@ -60,8 +60,8 @@ export async function waitUntilQuiet(
     const result = await withTimeout(next, until - performance.now());
     if (result === "late" && last && quietSince !== undefined) return last;
     if (result === "late")
-      throw new CommandError(ExitCode.timeout, `gave up waiting after ${TIMEOUT_MS / 1000}s: ${activity}`);
-    if (result.done) throw new CommandError(ExitCode.disconnected, "the connection to the daemon ended while waiting");
+      throw new CommandError(ExitCode.timeout, `timed out after ${TIMEOUT_MS / 1000}s: ${activity}`);
+    if (result.done) throw new CommandError(ExitCode.disconnected, "lost the connection to the daemon while waiting");
     last = result.value;
     activity = busy(last);
     quietSince = activity === undefined ? (quietSince ?? performance.now()) : undefined;

@@ -149,26 +149,26 @@ function readTask(options: ParsedOptions): AdminTask {
   };
   const command = selectCommand(options, Object.keys(commands)) ?? "";
   const task = commands[command]?.(options.get(command) ?? "");
-  if (!task) throw usageError("name one thing to do, as in --list-registered; --help lists them");
+  if (!task) throw usageError("no command given; see stonith_admin --help");
   return task;
 }
 
 function readAgent(options: ParsedOptions): string {
   const name = options.get("agent");
-  if (name === undefined) throw usageError("which agent? add --agent NAME");
+  if (name === undefined) throw usageError("no agent given: add --agent NAME");
   return name.replace(/^stonith:/, "");
 }
 
 function readLevel(options: ParsedOptions): number {
   const index = options.get("index");
-  if (index === undefined) throw usageError("which level? add --index 1 to 9");
-  if (!/^[1-9]$/.test(index)) throw usageError(`--index ${index}: 1 to 9`);
+  if (index === undefined) throw usageError("no fencing level given: add --index with a number from 1 to 9");
+  if (!/^[1-9]$/.test(index)) throw usageError(`invalid --index '${index}': use a number from 1 to 9`);
   return Number(index);
 }
 
 function readDevices(options: ParsedOptions): readonly string[] {
   const devices = options.all("device").filter((device) => device !== "");
-  if (devices.length === 0) throw usageError("with which devices? add --device ID");
+  if (devices.length === 0) throw usageError("no devices given: add --device ID");
   return devices;
 }
 
@@ -176,7 +176,7 @@ function readParams(options: ParsedOptions): Readonly<Record<string, string>> {
   return Object.fromEntries(
     options.all("option").map((pair) => {
       const at = pair.indexOf("=");
-      if (at < 1) throw usageError(`'${pair}' is no parameter: NAME=VALUE`);
+      if (at < 1) throw usageError(`invalid parameter '${pair}': use NAME=VALUE`);
       return [pair.slice(0, at), pair.slice(at + 1)];
     }),
   );
@@ -184,6 +184,6 @@ function readParams(options: ParsedOptions): Readonly<Record<string, string>> {
 
 function readSeconds(options: ParsedOptions, name: string, defaultSeconds: number): Millis {
   const text = options.get(name) ?? String(defaultSeconds);
-  if (!/^\d{1,6}$/.test(text)) throw usageError(`--${name} ${text}: whole seconds`);
+  if (!/^\d{1,6}$/.test(text)) throw usageError(`invalid --${name} '${text}': use a whole number of seconds`);
   return Number(text) * 1000;
 }

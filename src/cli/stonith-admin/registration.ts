@@ -48,7 +48,7 @@ export async function changeLevel(session: Session, task: Extract<AdminTask, { k
   const comment =
     devices.length > 0
       ? `fencing level ${index} of ${target}: ${devices.join(" ")}`
-      : `no fencing level ${index} of ${target}`;
+      : `remove fencing level ${index} of ${target}`;
   session.pendingChanges.stage(state, changed, comment);
   await session.pendingChanges.commit();
   return ExitCode.ok;

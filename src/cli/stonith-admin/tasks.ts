@@ -177,8 +177,7 @@ async function last(session: Session, name: string, quiet: boolean): Promise<num
   const node = requireNode(state, name);
   const record = lastConfirmedFencing(state.status.fencing, node);
   if (quiet) session.print([record ? String(Math.floor(record.time / 1000)) : "0"]);
-  else
-    session.print([`Node ${node} last fenced at: ${record ? formatDate(record.time) : "never, as far as is known"}`]);
+  else session.print([`Node ${node} last fenced at: ${record ? formatDate(record.time) : "never"}`]);
   return ExitCode.ok;
 }
 

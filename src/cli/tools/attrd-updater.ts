@@ -51,10 +51,10 @@ export function attrdUpdater(argv: readonly string[], caller?: Caller): Promise<
 
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
   const command = selectCommand(options, COMMANDS);
-  if (command === undefined) throw usageError("what to do with it? --update VALUE, --query or --delete");
+  if (command === undefined) throw usageError("no command given: add --update VALUE, --query or --delete");
   if (command === "refresh" || command === "update-delay") return ExitCode.ok;
   const name = options.get("name");
-  if (!name) throw usageError("the name of the attribute is missing: --name NAME");
+  if (!name) throw usageError("no attribute name given: add --name NAME");
   if (command === "query") return query(options, name, session);
   const value = command === "delete" ? undefined : options.get(command);
   await changeAttribute(session, await targetNode(options, session), name, "reboot", value, readDelay(options));
@@ -65,7 +65,7 @@ function readDelay(options: ParsedOptions): number {
   const text = options.get("delay");
   if (text === undefined) return 0;
   const ms = parseDuration(text);
-  if (ms === undefined) throw usageError(`--delay: '${text}' is no time: 5, 5s or 500ms is`);
+  if (ms === undefined) throw usageError(`invalid --delay '${text}': use a duration such as 5s or 500ms`);
   return ms;
 }
 
@@ -76,7 +76,7 @@ async function query(options: ParsedOptions, name: string, session: Session): Pr
     const value = readAttribute(state, host, name, "reboot");
     return value === undefined ? [] : [{ name, host, value }];
   });
-  if (found.length === 0) throw noSuchObject(`there is no attribute ${name}`);
+  if (found.length === 0) throw noSuchObject(`attribute ${name} not found`);
   return {
     lines: found.map(({ host, value }) => `name="${name}" host="${host}" value="${value}"`),
     xml: found.map((attribute) => element("attribute", attribute)),

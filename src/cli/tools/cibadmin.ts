@@ -98,7 +98,7 @@ async function run(options: ParsedOptions, session: Session): Promise<CommandOut
     case "erase":
       return erase(options, session);
     case undefined:
-      throw usageError("what to do with it? --query prints it");
+      throw usageError("no command given: add --query, --erase or --empty");
   }
 }
 
@@ -127,7 +127,7 @@ function findSection(cib: XmlElement, name: string | undefined): XmlElement {
   if (found && SECTIONS.includes(name)) return found;
   const nearest = nearestName(name, SECTIONS);
   throw usageError(
-    `there is no section '${name}'${nearest === undefined ? `: ${SECTIONS.join(", ")}` : `, nearest: ${nearest}`}`,
+    `unknown section '${name}'${nearest === undefined ? `: ${SECTIONS.join(", ")}` : ` (did you mean "${nearest}"?)`}`,
   );
 }
 
@@ -139,7 +139,7 @@ async function erase(options: ParsedOptions, session: Session): Promise<number> 
   if (!options.has("force"))
     throw new CommandError(
       ExitCode.unsafe,
-      "this removes every resource, constraint and option; add --force to mean it",
+      "--erase deletes all resources, constraints and options; add --force to confirm",
     );
   const { validateAndStage } = await import("../operations/staging.js");
   const state = await session.pendingChanges.state();

@@ -42,9 +42,9 @@ async function run(options: ParsedOptions, session: Session): Promise<number> {
       session.print(nodeStatusLines(await session.state()));
       return ExitCode.ok;
     case "reload":
-      session.info("nothing to reload: changes apply to all nodes immediately");
+      session.info("nothing to reload: configuration changes take effect on all nodes immediately");
       return ExitCode.ok;
     case undefined:
-      throw usageError("what to show? -s or -n");
+      throw usageError("no command given: add -s or -n");
   }
 }

@@ -99,7 +99,7 @@ function readTarget(options: ParsedOptions, environment: Environment): Target {
     return { kind: "node", name: scoreName(resource, environment), lifetime: readLifetime(lifetime ?? "reboot") };
   }
   const name = options.get("name") || options.get("pattern");
-  if (!name) throw usageError("the name of the attribute is missing: --name NAME, or --promotion");
+  if (!name) throw usageError("no attribute name given: add --name NAME, or --promotion");
   if (options.has("utilization")) return { kind: "capacity", name };
   const isNodeAttribute = lifetime !== undefined || options.has("node") || options.has("pattern");
   const type = options.get("type") ?? (isNodeAttribute ? "nodes" : "crm_config");
@@ -107,18 +107,18 @@ function readTarget(options: ParsedOptions, environment: Environment): Target {
   if (type === "crm_config") return { kind: "option", name, ...(set && { set }) };
   if (type === "rsc_defaults" || type === "op_defaults") return { kind: "default", name, section: type };
   if (type !== "nodes" && type !== "status") {
-    throw notSupported(`--type ${type}`, "crm_config, rsc_defaults, op_defaults, nodes and status are");
+    throw notSupported(`--type ${type}`, "use crm_config, rsc_defaults, op_defaults, nodes or status");
   }
   const effectiveLifetime = readLifetime(lifetime ?? (type === "status" ? "reboot" : "forever"));
   if (options.has("name")) return { kind: "node", name, lifetime: effectiveLifetime };
   const pattern = compilePattern(name);
-  if (!pattern) throw usageError(`--pattern: '${name}' is no regular expression`);
+  if (!pattern) throw usageError(`invalid --pattern '${name}': not a regular expression`);
   return { kind: "pattern", name, pattern, lifetime: effectiveLifetime };
 }
 
 function scoreName(resource: string, environment: Environment): string {
   const name = resource || environment.OCF_RESOURCE_INSTANCE;
-  if (!name) throw usageError("whose promotion score? --promotion RSC; only an agent's own is known without");
+  if (!name) throw usageError("no resource given: outside an agent, use --promotion RSC (crm_master: --resource RSC)");
   return `master-${name}`;
 }
 
@@ -132,7 +132,7 @@ async function query(options: ParsedOptions, target: Target, session: Session): 
     const value = currentValue(state, node, target, name) || options.get("default");
     return value === undefined ? [] : [{ name, value }];
   });
-  if (found.length === 0) throw noSuchObject(`there is no attribute ${target.name}`);
+  if (found.length === 0) throw noSuchObject(`attribute ${target.name} not found`);
   const scope = scopeOf(target);
   return {
     lines: found.map(({ name, value }) =>

@@ -43,7 +43,7 @@ async function run(options: ParsedOptions): Promise<CommandOutput> {
 async function read(options: ParsedOptions, which: "original" | "new"): Promise<Configuration> {
   const file = options.get(which);
   const text = options.get(`${which}-string`) ?? (file === undefined ? undefined : await readText(file));
-  if (text === undefined) throw usageError(`compare what? add --${which} FILE`);
+  if (text === undefined) throw usageError(`two CIBs are required: add --${which} FILE`);
   const { configuration, problems } = readCib(text, file ?? `--${which}-string`);
   if (problems.length === 0) return configuration;
   throw new CommandError(ExitCode.data, problems.map(formatProblem).join("\n"));

@@ -50,7 +50,7 @@ interface CodeTable {
 }
 
 function selectTable(options: ParsedOptions): CodeTable {
-  if (options.has("exit") && options.has("rc")) throw usageError("a code is of one kind: --exit or --rc");
+  if (options.has("exit") && options.has("rc")) throw usageError("--exit and --rc cannot be combined");
   if (options.has("exit")) return { known: KNOWN_EXIT_CODES, describe: exitCode };
   if (!options.has("rc")) return { known: systemErrors(), describe: systemError };
   const pacemakerCodes = Object.keys(RETURN_CODES).map(Number);
@@ -88,5 +88,5 @@ function systemErrors(): readonly number[] {
 
 function readCode(text: string): number {
   if (/^-?\d{1,9}$/.test(text)) return Number(text);
-  throw usageError(`'${text}' is no code: a number is`);
+  throw usageError(`invalid code '${text}': use an integer`);
 }

@@ -35,9 +35,9 @@ export function crmFailcount(argv: readonly string[], caller?: Caller): Promise<
 
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
   const command = selectCommand(options, ["query", "delete"]);
-  if (command === undefined) throw usageError("what to do with it? --query or --delete");
+  if (command === undefined) throw usageError("no command given: add --query or --delete");
   const id = options.get("resource");
-  if (!id) throw usageError("which resource? add --resource ID");
+  if (!id) throw usageError("no resource given: add --resource ID");
   const state = await session.state();
   const resource = resolveFailCountResource(state, id);
   const node = requireNode(state, await targetNode(options, session));

@@ -42,7 +42,7 @@ async function run(options: ParsedOptions, session: Session): Promise<number> {
   const command = options.entries
     .map(([name]) => name)
     .findLast((name): name is Command => (COMMANDS as readonly string[]).includes(name));
-  if (command === undefined) throw usageError("what to show? --name, --list, --partition, --quorum...");
+  if (command === undefined) throw usageError("no command given; see crm_node --help");
   if (command === "remove") {
     const { removeNode } = await import("../operations/node-removal.js");
     const name = options.get("remove") ?? "";
@@ -74,7 +74,7 @@ function lines(
     case "name-for-id": {
       const id = options.get("name-for-id");
       const name = sortedKeys(layout.nodes).find((node) => String(layout.nodes[node]?.id) === id);
-      if (name === undefined) throw noSuchObject(`no node has the number ${id}`);
+      if (name === undefined) throw noSuchObject(`no node has the ID ${id}`);
       return [name];
     }
   }

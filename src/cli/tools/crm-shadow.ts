@@ -49,7 +49,7 @@ const NAMED = ["create", "create-empty", "commit", "delete", "reset", "switch"] 
 
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
   const command = selectCommand(options, [...ACTIVE, ...NAMED]);
-  if (command === undefined) throw usageError("what shall be done? --help lists it");
+  if (command === undefined) throw usageError("no command given; see crm_shadow --help");
   const name = options.get(command) ?? "";
   switch (command) {
     case "which":
@@ -79,7 +79,7 @@ async function run(options: ParsedOptions, session: Session): Promise<CommandOut
 
 function activeShadow({ shadow }: Session): ShadowCib {
   if (shadow !== undefined) return new ShadowCib(shadow);
-  throw new CommandError(ExitCode.noSuchObject, "no shadow is active: the environment variable CIB_shadow names none");
+  throw new CommandError(ExitCode.noSuchObject, "no shadow CIB is active: set the environment variable CIB_shadow");
 }
 
 function textOutput(lines: readonly string[]): CommandOutput {
@@ -92,10 +92,10 @@ async function crm(session: Session, ...args: readonly string[]): Promise<number
 
 function activateShadow(name: string, options: ParsedOptions, { terminal }: Session): number {
   if (options.has("batch") || !terminal.isTty) {
-    terminal.print(`To work on the shadow ${name}, type:  export CIB_shadow=${name}`);
+    terminal.print(`To use the shadow CIB ${name}, run: export CIB_shadow=${name}`);
     return ExitCode.ok;
   }
-  terminal.print(`This shell works on the shadow ${name}; exit leaves it.`);
+  terminal.print(`This shell uses the shadow CIB ${name}. Type exit to leave it.`);
   const { status } = spawnSync(process.env.SHELL || "/bin/sh", {
     stdio: "inherit",
     env: { ...process.env, CIB_shadow: name },

@@ -65,6 +65,6 @@ function lifetimesOf(options: ParsedOptions): readonly Lifetime[] {
 
 function readUpdate(text: string): boolean {
   const value = parseBoolean(text);
-  if (value === undefined) throw usageError(`--update: '${text}' is neither on nor off`);
+  if (value === undefined) throw usageError(`invalid --update '${text}': use on or off`);
   return value;
 }

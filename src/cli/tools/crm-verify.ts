@@ -68,7 +68,7 @@ async function check(options: ParsedOptions, session: Session): Promise<Verifica
     case "xml-text":
       return checkText(options.get("xml-text") ?? "", "--xml-text");
     case undefined:
-      throw usageError("which configuration? --live-check, --xml-file FILE, --xml-text TEXT or --xml-pipe");
+      throw usageError("no input given: add --live-check, --xml-file FILE, --xml-text TEXT or --xml-pipe");
   }
 }
 

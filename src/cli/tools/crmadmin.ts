@@ -58,7 +58,7 @@ function query(options: ParsedOptions, state: ClusterState): CommandOutput {
         xml: [element("pacemakerd", { sys_from: "quorated", state: "running" })],
       };
     case undefined:
-      throw usageError("what to show? --dc_lookup, --nodes, --status NODE or --pacemakerd");
+      throw usageError("no command given: add --dc_lookup, --nodes, --status NODE or --pacemakerd");
   }
 }
 
@@ -66,7 +66,7 @@ function listNodes(options: ParsedOptions, { layout }: ClusterState): CommandOut
   const type = options.get("nodes") || "all";
   const types = type.split(",");
   const invalid = types.find((each) => !["all", "cluster", "guest", "remote"].includes(each));
-  if (invalid !== undefined) throw usageError(`--nodes: '${invalid}' is no type: all, cluster, guest, remote`);
+  if (invalid !== undefined) throw usageError(`unknown node type '${invalid}': use all, cluster, guest or remote`);
   const hasClusterNodes = types.some((each) => each === "all" || each === "cluster");
   const nodes = hasClusterNodes ? nodesById(layout).map((name) => ({ name, id: String(layout.nodes[name]?.id) })) : [];
   const formatNode = ({ name, id }: { name: string; id: string }) => {
@@ -79,7 +79,7 @@ function listNodes(options: ParsedOptions, { layout }: ClusterState): CommandOut
 
 function controllerStateOf(node: string, state: ClusterState): string {
   if (state.status.nodes[node]?.state !== "member")
-    throw new CommandError(ExitCode.disconnected, `${node} is no member of the cluster now`);
+    throw new CommandError(ExitCode.disconnected, `${node} is not currently a member of the cluster`);
   if (node !== state.dc) return "S_NOT_DC";
   return describeActivity(state) === undefined ? "S_IDLE" : "S_TRANSITION_ENGINE";
 }

@@ -8,7 +8,7 @@ export type Lifetime = "reboot" | "forever";
 
 export function readLifetime(text: string): Lifetime {
   if (text === "reboot" || text === "forever") return text;
-  throw usageError(`'${text}' is no lifetime: reboot or forever is`);
+  throw usageError(`invalid lifetime '${text}': use reboot or forever`);
 }
 
 /** Returns undefined if the attribute is not set. Throws CommandError if the node is unknown. */

@@ -18,8 +18,5 @@ function unsupportedTool(name: string, advice: string): (argv: readonly string[]
     );
 }
 
-export const crmTicket = unsupportedTool("crm_ticket", "a cluster has one site, and needs no tickets");
-export const crmRule = unsupportedTool(
-  "crm_rule",
-  "`crm explain RSC NODE` says which rules hold now, and what follows",
-);
+export const crmTicket = unsupportedTool("crm_ticket", "Quorate has no multi-site clusters or tickets");
+export const crmRule = unsupportedTool("crm_rule", "use `crm explain RSC NODE` to see which rules apply");

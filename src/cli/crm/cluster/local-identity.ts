@@ -47,7 +47,7 @@ function resolveInterface(word: string, own: readonly OwnAddress[]): string {
   const names = own.flatMap(({ device, address }) => [device, address]);
   const nearest = nearestName(word, names);
   throw usageError(
-    `'${word}' is not an interface or address of this machine, ${nearest ? `nearest: ${nearest}` : `available: ${names.join(" ")}`}`,
+    `'${word}' is not an interface or address of this machine${nearest ? ` (did you mean "${nearest}"?)` : `, available: ${names.join(" ")}`}`,
   );
 }
 

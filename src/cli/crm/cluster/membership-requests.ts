@@ -50,6 +50,6 @@ export function checkQuorumOption(name: string): string {
   if (Object.hasOwn(QUORUM_OPTIONS, name)) return name;
   if (Object.hasOwn(UNSUPPORTED_OPTIONS, name)) throw notSupported(name, UNSUPPORTED_OPTIONS[name]);
   const nearest = nearestName(name, QUORUM_OPTION_NAMES);
-  const hint = nearest === undefined ? `known: ${QUORUM_OPTION_NAMES.join(", ")}` : `nearest: ${nearest}`;
-  throw usageError(`unknown quorum option '${name}', ${hint}`);
+  const hint = nearest === undefined ? `, known: ${QUORUM_OPTION_NAMES.join(", ")}` : ` (did you mean "${nearest}"?)`;
+  throw usageError(`unknown quorum option '${name}'${hint}`);
 }

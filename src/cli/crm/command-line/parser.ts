@@ -182,7 +182,7 @@ function resolveWord(level: string, word: string, all: ReadonlyMap<string, strin
         levels.length > 0
           ? `: use ${levels.map((each) => `\`crm ${each} ${word}\``).join(" or ")}`
           : match.nearest
-            ? `, nearest: ${match.nearest}`
+            ? ` (did you mean "${match.nearest}"?)`
             : `, known: ${[...new Set(all.values())].join(" ")}`;
       throw usageError(`unknown command '${word}'${where}${hint}`);
     }

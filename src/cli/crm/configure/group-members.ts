@@ -44,7 +44,9 @@ function memberIndex(group: Group, members: readonly Primitive[], neighbour: str
     neighbour,
     members.map(({ id }) => id),
   );
-  throw noSuchObject(`${neighbour} is not in ${group.id}${nearest === undefined ? "" : `, nearest: ${nearest}`}`);
+  throw noSuchObject(
+    `${neighbour} is not in ${group.id}${nearest === undefined ? "" : ` (did you mean "${nearest}"?)`}`,
+  );
 }
 
 /** The removed member becomes a top-level resource. */

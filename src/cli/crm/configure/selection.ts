@@ -109,7 +109,7 @@ function knownType(word: string): string {
 
 function formatSuggestion(word: string, known: readonly string[]): string {
   const nearest = nearestName(word, known);
-  return nearest === undefined ? "" : `, nearest: ${nearest}`;
+  return nearest === undefined ? "" : ` (did you mean "${nearest}"?)`;
 }
 
 /** The identifiers that a statement refers to, ignoring NAME=VALUE pairs. */

@@ -110,5 +110,5 @@ function findOperation({ id, operations }: Primitive, name: string, interval: st
   if (named.length > 0)
     throw noSuchObject(`${id} has no ${name} with interval ${interval}; configured intervals: ${intervals}`);
   const nearest = nearestName(name, known);
-  throw noSuchObject(`${id} has no operation ${name}${nearest === undefined ? "" : `, nearest: ${nearest}`}`);
+  throw noSuchObject(`${id} has no operation ${name}${nearest === undefined ? "" : ` (did you mean "${nearest}"?)`}`);
 }

@@ -39,7 +39,9 @@ export async function secretCommand({ args, session }: Invocation): Promise<numb
 function unknownAction(action: string): CommandError {
   const known = [...SECRET_CHANGES, "show", "check"];
   const nearest = nearestName(action, known);
-  return usageError(`unknown action '${action}'${nearest ? `, nearest: ${nearest}` : ""}; known: ${known.join(", ")}`);
+  return usageError(
+    `unknown action '${action}'${nearest ? ` (did you mean "${nearest}"?)` : ""}; known: ${known.join(", ")}`,
+  );
 }
 
 function readSecret({ revision }: ClusterState, resource: string, name: string): string {

@@ -126,7 +126,7 @@ function parseRun(
 
 function unknownOperation(word: string): CommandError {
   const nearest = nearestName(word, TRACEABLE);
-  return usageError(`unknown operation '${word}'${nearest === undefined ? "" : `, nearest: ${nearest}`}`);
+  return usageError(`unknown operation '${word}'${nearest === undefined ? "" : ` (did you mean "${nearest}"?)`}`);
 }
 
 function checkInterval(primitive: Primitive, { revision }: ClusterState, operation: string, interval: Millis): void {

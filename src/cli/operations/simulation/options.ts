@@ -111,8 +111,7 @@ export const CRM_SIMULATE: ProgramSpec = {
 export function readSimulateOptions(argv: readonly string[]): SimulateOptions {
   const options = parseOptions(CRM_SIMULATE, argv);
   const outputAs = options.get("output-as");
-  if (outputAs !== undefined && outputAs !== "text")
-    throw usageError(`the output form '${outputAs}' is not supported: text`);
+  if (outputAs !== undefined && outputAs !== "text") throw usageError(`unknown output format '${outputAs}': use text`);
   const inPlace = options.has("in-place");
   const simulate = inPlace || options.has("simulate") || options.has("op-fail");
   return {
@@ -175,7 +174,7 @@ function parseInjectedResult(text: string): InjectedResult {
   const match = RESULT_SYNTAX.exec(text);
   if (!match)
     throw usageError(
-      `'${text}' is no operation with its result: RSC_OP_INTERVAL@NODE=RC is, such as vip_monitor_10000@lb1=7`,
+      `invalid operation result '${text}': use RSC_OP_INTERVAL@NODE=RC, such as vip_monitor_10000@lb1=7`,
     );
   const [, resource = "", operation = "", interval, node = "", rc] = match;
   return { text, resource, operation, interval: Number(interval), node, rc: Number(rc) };
@@ -184,6 +183,6 @@ function parseInjectedResult(text: string): InjectedResult {
 function readCount(text: string | undefined): number {
   if (text === undefined) return 1;
   const count = Number(text);
-  if (!Number.isInteger(count) || count < 1) throw usageError(`'${text}' is no number of times`);
+  if (!Number.isInteger(count) || count < 1) throw usageError(`invalid --repeat '${text}': use a positive integer`);
   return count;
 }

@@ -11,8 +11,9 @@ import type { LoadedCluster } from "./source.js";
 /** Checks, before the scheduler runs, that `--in-place` is possible. */
 export function checkSaving({ inPlace, source }: SimulateOptions, { document }: LoadedCluster): void {
   if (!inPlace) return;
-  if (source.kind !== "file") throw usageError("--in-place writes to the file that was read: name it with -x");
-  if (!document) throw usageError("--in-place: our YAML holds no status; write the result elsewhere with -O");
+  if (source.kind !== "file") throw usageError("--in-place requires an input file: add -x FILE");
+  if (!document)
+    throw usageError("--in-place cannot store a status in a YAML file: use -O FILE to save the result as XML");
 }
 
 export async function saveInput(path: string, source: LoadedCluster, input: ScheduleInput): Promise<void> {
@@ -67,6 +68,6 @@ function writeOutput(path: string, text: string): void {
     writeFileSync(path === "-" ? 1 : path, text, { mode: 0o600 });
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new CommandError(ExitCode.error, `${path} cannot be written: ${reason}`);
+    throw new CommandError(ExitCode.error, `cannot write ${path}: ${reason}`);
   }
 }

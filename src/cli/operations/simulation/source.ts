@@ -30,7 +30,7 @@ function readText(from: number | string, name: string): string {
     return bytes.toString(isAscii(bytes) ? "latin1" : "utf8");
   } catch (error) {
     const reason = error instanceof Error ? error.message.replace(/, .*/, "") : String(error);
-    throw new CommandError(ExitCode.noInput, `${name} cannot be read: ${reason}`);
+    throw new CommandError(ExitCode.noInput, `cannot read ${name}: ${reason}`);
   }
 }
 

@@ -12,7 +12,7 @@ export interface SimulatedTime {
 export function chooseTime(requested: string | undefined, executionDate: number | undefined): SimulatedTime {
   if (requested !== undefined) {
     const now = parseTime(requested);
-    if (now === undefined) throw usageError(`'${requested}' is no date and time (ISO 8601)`);
+    if (now === undefined) throw usageError(`invalid time '${requested}': use ISO 8601, such as 2030-01-31T12:00:00Z`);
     return { now, notice: [`Setting effective cluster time: ${requested}`] };
   }
   if (executionDate === undefined) return { now: undefined, notice: [] };

@@ -52,6 +52,6 @@ test("changes are rebased onto a concurrent commit", async () => {
 
 test("a commit fails if it conflicts, or if it replaces the whole configuration", async () => {
   const same = commitAfterConcurrentChange(false, { "batch-limit": "7" });
-  await assert.rejects(same, /properties.batch-limit was changed by somebody else .* root \(1.5: concurrent change\)/);
+  await assert.rejects(same, /properties.batch-limit was changed concurrently.* root \(1.5: concurrent change\)/);
   await assert.rejects(commitAfterConcurrentChange(true, {}), /the configuration has changed since/);
 });

@@ -24,15 +24,15 @@ test("Pacemaker's options select one command", () => {
 
 test("an invalid command line is refused with the reason", () => {
   for (const [argv, expected] of [
-    [[], /name one thing/],
+    [[], /no command given/],
     [["-L", "-I"], /cannot be combined/],
     [["-M"], /--agent NAME/],
-    [["-F", "lb1", "-t", "soon"], /--timeout soon: whole seconds/],
-    [["-K", "-a", "x", "-o", "ip"], /'ip' is no parameter/],
-    [["-F", "lb1", "-y", "soon"], /--delay soon: whole seconds/],
-    [["-r", "lb1"], /which level/],
-    [["-r", "lb1", "-i", "1"], /with which devices/],
-    [["-r", "lb1", "-i", "10", "-v", "x"], /--index 10: 1 to 9/],
+    [["-F", "lb1", "-t", "soon"], /invalid --timeout 'soon': use a whole number of seconds/],
+    [["-K", "-a", "x", "-o", "ip"], /invalid parameter 'ip'/],
+    [["-F", "lb1", "-y", "soon"], /invalid --delay 'soon': use a whole number of seconds/],
+    [["-r", "lb1"], /no fencing level given/],
+    [["-r", "lb1", "-i", "1"], /no devices given/],
+    [["-r", "lb1", "-i", "10", "-v", "x"], /invalid --index '10': use a number from 1 to 9/],
     [["--bogus"], /unknown option/],
   ] as const)
     assert.throws(() => readAdminOptions(argv), expected);

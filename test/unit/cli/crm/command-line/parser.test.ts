@@ -73,7 +73,7 @@ test("a level's own commands take precedence over top-level commands", () => {
     ["help standby", "help node standby"],
     ["help status", "help status"],
     ["bye", "leave"],
-    ["stnadby", "64: unknown command 'stnadby' of `crm node`, nearest: standby"],
+    ["stnadby", "64: unknown command 'stnadby' of `crm node` (did you mean \"standby\"?)"],
   ];
   for (const [line, command] of lines) assert.equal(resolveLine(line, "node"), command, line);
   assert.equal(resolveLine("node lb1 attributes rack=r1", "configure"), "configure node lb1 attributes rack=r1");
@@ -82,15 +82,15 @@ test("a level's own commands take precedence over top-level commands", () => {
 test("invalid command lines are rejected with a suggestion", () => {
   const lines: readonly (readonly [string, RegExp])[] = [
     ["cd nod/xyz", /^64: unknown command 'xyz', known: /],
-    ["ndoe standby", /^64: unknown command 'ndoe', nearest: node$/],
+    ["ndoe standby", /^64: unknown command 'ndoe' \(did you mean "node"\?\)$/],
     ["standby lb1", /^64: unknown command 'standby': use `crm node standby`$/],
     ["rename web2", /^64: unknown command 'rename': use `crm configure rename` or `crm cluster rename`$/],
-    ["node stnadby", /^64: unknown command 'stnadby' of `crm node`, nearest: standby$/],
+    ["node stnadby", /^64: unknown command 'stnadby' of `crm node` \(did you mean "standby"\?\)$/],
     ["node xyz", /^64: unknown command 'xyz' of `crm node`, known: standby online /],
     ["resource st vip", /^64: ambiguous command 'st' of `crm resource`: it could be status, start, stop$/],
     ["--frce node", /^64: unknown option '--frce' \(Did you mean --force\?\)$/],
     ["-D pink status", /^64: unknown display style 'pink': use plain, color or color-always$/],
-    ["-D uppercase status", /^3: the display style uppercase is not supported yet: use plain, color, color-always$/],
+    ["-D uppercase status", /^3: the display style uppercase is not supported: use plain, color, color-always$/],
     ["node standby l\u0007b1", /^64: control character at position 2 of "l\\u0007b1"$/],
   ];
   for (const [line, error] of lines) assert.match(resolveLine(line), error, line);
@@ -139,7 +139,7 @@ test("-o overrides preferences and rejects invalid ones", () => {
   const { options } = parseGlobalLine(["-o", "wait=yes", "-o", "core.pager=cat", "status"]);
   assert.equal(effectiveOptions(options, false).wait, true);
   assert.equal(effectiveOptions(parseGlobalLine(["status"]).options, false).wait, false);
-  assert.throws(() => parseGlobalLine(["-o", "wiat=yes"]), /unknown option in 'wiat=yes', nearest: wait/);
+  assert.throws(() => parseGlobalLine(["-o", "wiat=yes"]), /unknown option in 'wiat=yes' \(did you mean "wait"\?\)/);
   assert.throws(() => parseGlobalLine(["-o", "wait=perhaps"]), /wait must be true or false, not 'perhaps'/);
 });
 

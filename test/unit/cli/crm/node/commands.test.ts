@@ -22,7 +22,7 @@ test("node names, --all and the lifetime are parsed", () => {
   assert.deepEqual(parseNodeArguments([], true, STATE), { nodes: ["lb1", "lb2", "lb3"], reboot: false });
   assert.throws(() => parseNodeArguments(["lb9"], false, STATE), {
     exitCode: 105,
-    message: 'Node "lb9" is not a cluster node, nearest: lb1',
+    message: 'Node "lb9" is not a cluster node (did you mean "lb1"?)',
   });
   assert.throws(() => parseNodeArguments(["lb1"], true, STATE), { exitCode: 64 });
   assert.throws(() => parseNodeArguments(["__proto__"], false, STATE), { exitCode: 105 });

@@ -51,7 +51,7 @@ test("--pin or a lifetime turns a move into a location constraint", () => {
 test("invalid moves are rejected", () => {
   const wrong: readonly (readonly [string, number, RegExp])[] = [
     ["g-web", 64, /^Move requires either a target node or 'force'$/],
-    ["g-wep lb2", 105, /^Resource 'g-wep' not found, nearest: g-web$/],
+    ["g-wep lb2", 105, /^Resource 'g-wep' not found \(did you mean "g-web"\?\)$/],
     ["g-web lb9", 105, /^Node "lb9" is not a cluster node/],
     ["g-web lb2 lb3", 64, /^unexpected argument 'lb3'/],
     ["g-web lb2 P0D", 64, /lifetime 'P0D' is invalid or in the past/],
@@ -128,7 +128,10 @@ test("cleanup and refresh accept an optional resource and node", () => {
     resource: "vip",
     node: "lb2",
   });
-  assert.throws(() => clearHistoryRequest("cleanup", ["vpi"], STATE), /Resource 'vpi' not found, nearest: vip/);
+  assert.throws(
+    () => clearHistoryRequest("cleanup", ["vpi"], STATE),
+    /Resource 'vpi' not found \(did you mean "vip"\?\)/,
+  );
   const orphaned = clusterState({ configuration: { ...CONFIGURATION, resources: [FENCE] } });
   assert.deepEqual(clearHistoryRequest("cleanup", ["vip"], orphaned), { kind: "cleanup", resource: "vip" });
 });
