@@ -10,14 +10,14 @@ import type { Millis } from "../core/model/duration.js";
  * Rounds up to a multiple of 2^-10 ms. Sums and differences of such numbers are exact, so a node that is woken at its
  * deadline finds that the deadline has come.
  */
-export function onGrid(time: Millis): Millis {
+export function roundToTick(time: Millis): Millis {
   return Math.ceil(time * 1024) / 1024;
 }
 
 interface Entry {
   readonly at: Millis;
   readonly order: number;
-  readonly happen: () => void;
+  readonly run: () => void;
 }
 
 export class EventQueue {
@@ -34,22 +34,22 @@ export class EventQueue {
     return this.#heap[0]?.at ?? Number.POSITIVE_INFINITY;
   }
 
-  at(time: Millis, happen: () => void): void {
-    this.#rise({ at: Math.max(onGrid(time), this.#now), order: this.#order++, happen });
+  at(time: Millis, run: () => void): void {
+    this.#siftUp({ at: Math.max(roundToTick(time), this.#now), order: this.#order++, run });
   }
 
-  after(delay: Millis, happen: () => void): void {
-    this.at(this.#now + delay, happen);
+  after(delay: Millis, run: () => void): void {
+    this.at(this.#now + delay, run);
   }
 
   /** Advances the clock to the next event and runs it. */
-  turn(): void {
+  runNext(): void {
     const first = this.#heap[0];
     if (!first) return;
     const last = this.#heap.pop();
-    if (last && last !== first) this.#sink(last);
+    if (last && last !== first) this.#siftDown(last);
     this.#now = first.at;
-    first.happen();
+    first.run();
   }
 
   /** Advances the clock. Throws a RangeError if an event is due before `time`. */
@@ -58,30 +58,31 @@ export class EventQueue {
     this.#now = Math.max(this.#now, time);
   }
 
-  #rise(entry: Entry): void {
+  #siftUp(entry: Entry): void {
     const heap = this.#heap;
     let hole = heap.length;
     while (hole > 0) {
-      const above = (hole - 1) >> 1;
-      const parent = heap[above] as Entry;
+      const parentIndex = (hole - 1) >> 1;
+      const parent = heap[parentIndex] as Entry;
       if (!before(entry, parent)) break;
       heap[hole] = parent;
-      hole = above;
+      hole = parentIndex;
     }
     heap[hole] = entry;
   }
 
-  #sink(entry: Entry): void {
+  #siftDown(entry: Entry): void {
     const heap = this.#heap;
     let hole = 0;
     for (;;) {
-      let below = 2 * hole + 1;
-      if (below >= heap.length) break;
-      if (below + 1 < heap.length && before(heap[below + 1] as Entry, heap[below] as Entry)) below++;
-      const child = heap[below] as Entry;
+      let childIndex = 2 * hole + 1;
+      if (childIndex >= heap.length) break;
+      if (childIndex + 1 < heap.length && before(heap[childIndex + 1] as Entry, heap[childIndex] as Entry))
+        childIndex++;
+      const child = heap[childIndex] as Entry;
       if (!before(child, entry)) break;
       heap[hole] = child;
-      hole = below;
+      hole = childIndex;
     }
     heap[hole] = entry;
   }

@@ -1,141 +1,161 @@
-/**
- * `npm run sim`: cluster stories, worlds of random faults, and broken cores.
- *
- *     npm run sim -- test/scenario/x.scn...    plays stories and says which of their steps print something else
- *         --rewrite        puts the output that they have now into the files: read the diff
- *         --trace          prints them, with the finest lines of the trace, and compares nothing
- *         --disturbed 20   plays each so often with a fault or two more, and looks only for broken promises; --from 1: the first seed
- *
- *     npm run sim -- --seeds 100               that many worlds, each with faults of its own; stops at the first broken promise
- *         --from 1         the first seed; by default it is drawn at random and printed
- *         --nodes 3        how many nodes each world has
- *         --minutes 2      simulated time in which faults begin; after each of them all is healed, and it is proved that the cluster settles
- *         --token 1s       by default each seed draws its own: 250, 500 or 1000 ms
- *         --links 2        links between any two nodes; by default each seed draws its own: 1 to 3
- *         --quorum auto_tie_breaker,last_man_standing_window=2s    options of votequorum(5); by default each seed draws its own
- *         --witness lms    the same as --quorum witness=198.18.9.9,witness_algorithm=lms; ffsplit with ffsplit
- *         --forgetful      power cuts may also spoil disks: they come back empty, older, or with a damaged file
- *         --watchdog       nothing but watchdogs fences; by default so in one world of eight
- *         --leased         the service's address is leased; by default so in one world of eight
- *         --workers 2      threads; by default one for each core of this machine. What is found does not depend on it
- *
- *     npm run sim -- --seed 17                 one of those worlds again, with the same options
- *         --only 3,7       with these of its faults only, by their numbers; `none`: without any
- *         --trace          prints what happened
- *
- *     npm run sim -- --mutants                 broken cores: how many seeds each needs to be caught, and by which rule
- *         --bound 200      one that is not caught within so many is a failure
- *
- * Exit code 0: all stories print what they should, no promise was broken, all mutants were caught. 1: not so. 2: asked for
- * wrongly.
- */
+/** `npm run sim`: runs scenarios, fuzzes simulated clusters, and tests the invariants against mutant cores. */
 import { randomInt } from "node:crypto";
+import { readdirSync, statSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { parseArgs } from "node:util";
-import { hunt } from "./fuzz/mutation-testing.js";
+import { join } from "node:path";
+import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
+import { type Millis, parseDuration } from "../core/model/duration.js";
+import type { FuzzOptions } from "./fuzz/cluster.js";
+import { testMutants } from "./fuzz/mutation-testing.js";
 import { replay, search } from "./fuzz/search.js";
-import { disturbStories, playStories } from "./scenario/files.js";
-import { duration } from "./scenario/scenario.js";
+import type { SeedRange } from "./fuzz/seed-pool.js";
+import { runFilesWithExtraFaults, runScenarioFiles } from "./scenario/files.js";
+
+interface Options extends Partial<Pick<FuzzOptions, "seed" | "links" | "quorum" | "diskLoss" | "watchdog" | "leased">> {
+  readonly rewrite?: boolean;
+  readonly trace?: boolean;
+  readonly extraFaults?: number;
+  readonly seeds?: number;
+  readonly from?: number;
+  readonly only?: readonly number[];
+  readonly mutants?: boolean;
+  readonly bound: number;
+  readonly workers: number;
+  readonly nodes: number;
+  readonly minutes: number;
+  readonly token?: Millis;
+  readonly witness?: string;
+}
+
+const USAGE_ERROR = 2;
+
+const EXAMPLES = `
+Examples:
+  npm run sim -- test/scenario                     check the output of all scenarios
+  npm run sim -- test/scenario/lease --rewrite     update their output, then read git diff
+  npm run sim -- --seeds 100 --nodes 5             fuzz until an invariant is violated
+  npm run sim -- --seed 17 --only 3,7 --trace      replay one seed with two of its faults
+
+Exit status: 0 on success; 1 if a scenario differs, an invariant is violated or a mutant is
+not caught; 2 for a usage error. The scenario verbs are listed in src/sim/scenario/verbs.ts.`;
 
 process.exitCode = await main(process.argv.slice(2));
 
 async function main(argv: readonly string[]): Promise<number> {
   try {
-    return await run(argv);
+    const command = createCommand().parse(argv, { from: "user" });
+    return await run(command.args.flatMap(scenarioFiles), command.opts<Options>());
   } catch (error) {
-    if (!(error instanceof TypeError || error instanceof RangeError || isSystemError(error))) throw error;
-    console.error(error.message);
-    return 2;
+    // Commander has already printed its help or error message.
+    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : USAGE_ERROR;
+    if (!(error instanceof RangeError || isSystemError(error))) throw error;
+    console.error(`error: ${error.message}`);
+    return USAGE_ERROR;
   }
 }
 
-/** Such as a file that is not there. */
-function isSystemError(error: unknown): error is Error {
-  return error instanceof Error && "syscall" in error;
+function createCommand(): Command {
+  return new Command("npm run sim --")
+    .description("Run Quorate's core in a deterministic simulation, and check its safety invariants.")
+    .argument("[scenario...]", "scenario files (.scn), or folders that contain them")
+    .option("--trace", "print every event with its log message; scenarios are not compared")
+    .optionsGroup("Scenarios:")
+    .option("--rewrite", "replace the expected output with the actual output")
+    .option(
+      "--extra-faults <runs>",
+      "run each scenario with random extra faults; check only the invariants",
+      parseCount,
+    )
+    .optionsGroup("Fuzzing:")
+    .option("--seeds <count>", "run this many seeds; stop at the first violation", parseCount)
+    .option("--from <seed>", "the first seed, also for --extra-faults (default: random)", parseCount)
+    .option("--seed <seed>", "replay one seed; repeat the cluster options that found it", parseCount)
+    .option("--only <faults>", "with --seed: inject only these faults, as in 3,7, or none", parseFaultNumbers)
+    .option("--mutants", "check that the invariants catch each deliberately broken core")
+    .option("--bound <count>", "with --mutants: the maximum number of seeds per mutant", parseCount, 200)
+    .option("--workers <count>", "the number of threads; does not affect results", parseCount, availableParallelism())
+    .optionsGroup("The fuzzed cluster:")
+    .option("--nodes <count>", "the number of nodes", parseCount, 3)
+    .option("--minutes <number>", "simulated minutes of faults per seed", parsePositive, 2)
+    .option("--token <duration>", "the token timeout (default: 250ms, 500ms or 1s, by seed)", parseToken)
+    .option("--links <count>", "the number of links between nodes (default: 1 to 3, by seed)", parseCount)
+    .option("--quorum <options>", "comma-separated votequorum(5) options (default: by seed)")
+    .addOption(new Option("--witness <algorithm>", "add a witness").choices(["ffsplit", "lms"]))
+    .option("--disk-loss", "let power cuts wipe, roll back or damage disks")
+    .option("--watchdog", "fence with watchdogs only (default: one seed in eight)")
+    .option("--leased", "lease the service address (default: one seed in eight)")
+    .addHelpText("after", EXAMPLES)
+    .exitOverride();
 }
 
-async function run(argv: readonly string[]): Promise<number> {
-  const { values, positionals } = parseArgs({
-    args: [...argv],
-    allowPositionals: true,
-    options: {
-      rewrite: { type: "boolean", default: false },
-      trace: { type: "boolean", default: false },
-      disturbed: { type: "string" },
-      seeds: { type: "string" },
-      from: { type: "string" },
-      nodes: { type: "string" },
-      minutes: { type: "string", default: "2" },
-      token: { type: "string" },
-      links: { type: "string" },
-      quorum: { type: "string" },
-      witness: { type: "string" },
-      forgetful: { type: "boolean", default: false },
-      watchdog: { type: "boolean", default: false },
-      leased: { type: "boolean", default: false },
-      workers: { type: "string", default: String(availableParallelism()) },
-      seed: { type: "string" },
-      only: { type: "string" },
-      mutants: { type: "boolean", default: false },
-      bound: { type: "string", default: "200" },
-    },
-  });
-  if (positionals.length > 0 && values.disturbed !== undefined) {
-    const seeds = seedRange(values.from, whole("disturbed", values.disturbed));
-    return disturbStories(positionals, seeds, values.trace);
+async function run(files: readonly string[], options: Options): Promise<number> {
+  const { rewrite = false, trace = false, extraFaults, from, seed, seeds, workers } = options;
+  if (files.length > 0) {
+    if (extraFaults === undefined) return runScenarioFiles(files, rewrite, trace);
+    return runFilesWithExtraFaults(files, seedRange(from, extraFaults), trace);
   }
-  if (positionals.length > 0) return playStories(positionals, values.rewrite, values.trace);
-  const workers = whole("workers", values.workers);
-  const kind = {
-    nodes: whole("nodes", values.nodes ?? "3"),
-    minutes: above0("minutes", values.minutes),
-    forgetful: values.forgetful,
-    ...(values.watchdog ? { watchdog: true } : {}),
-    ...(values.leased ? { leased: true } : {}),
-    ...(values.token === undefined ? {} : { tokenMs: duration(values.token) }),
-    ...(values.links === undefined ? {} : { links: whole("links", values.links) }),
-    ...quorumWords(values.quorum, values.witness),
+  const cluster = clusterOptions(options);
+  if (seed !== undefined) return replay({ ...cluster, seed }, options.only, trace);
+  if (options.mutants) return testMutants(cluster, options.bound, workers);
+  if (seeds !== undefined) return search(seedRange(from, seeds), cluster, workers);
+  throw new RangeError("specify scenario files, --seeds, --seed or --mutants; see npm run sim -- --help");
+}
+
+function scenarioFiles(path: string): readonly string[] {
+  if (!statSync(path).isDirectory()) return [path];
+  const names = readdirSync(path, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".scn"));
+  return names.sort().map((name) => join(path, name));
+}
+
+function clusterOptions(options: Options): Omit<FuzzOptions, "seed"> {
+  const { nodes, minutes, token, links, witness, diskLoss, watchdog, leased } = options;
+  const witnessOptions = witness && `witness=198.18.9.9,witness_algorithm=${witness}`;
+  const quorum = witnessOptions ? [options.quorum ?? [], witnessOptions].flat().join(",") : options.quorum;
+  return {
+    nodes,
+    minutes,
+    ...(diskLoss ? { diskLoss } : {}),
+    ...(watchdog ? { watchdog } : {}),
+    ...(leased ? { leased } : {}),
+    ...(token === undefined ? {} : { tokenMs: token }),
+    ...(links === undefined ? {} : { links }),
+    ...(quorum === undefined ? {} : { quorum }),
   };
-  if (values.seed !== undefined) {
-    return replay({ ...kind, seed: whole("seed", values.seed) }, chosen(values.only), values.trace);
-  }
-  if (values.mutants) return hunt(kind, whole("bound", values.bound), workers);
-  if (values.seeds !== undefined) {
-    return search(seedRange(values.from, whole("seeds", values.seeds)), kind, workers);
-  }
-  throw new RangeError("give it stories (FILE.scn...), --seeds COUNT, --seed SEED or --mutants");
 }
 
-/** A fixed default would test the same few worlds for ever. */
-function seedRange(first: string | undefined, count: number): { readonly from: number; readonly count: number } {
-  if (first !== undefined) return { from: whole("from", first), count };
+/** The first seed is random by default, so that repeated runs cover new cases. */
+function seedRange(first: number | undefined, count: number): SeedRange {
+  if (first !== undefined) return { from: first, count };
   const from = randomInt(1, 2 ** 30);
   console.log(`seeds ${from} to ${from + count - 1} (repeat with --from ${from})`);
   return { from, count };
 }
 
-function quorumWords(quorum: string | undefined, algorithm: string | undefined): { readonly quorum?: string } {
-  if (algorithm === undefined) return quorum === undefined ? {} : { quorum };
-  return { quorum: [quorum ?? [], `witness=198.18.9.9,witness_algorithm=${algorithm}`].flat().join(",") };
-}
-
-function above0(option: string, text: string): number {
+function parsePositive(text: string): number {
   const value = Number(text);
-  if (!(value > 0)) throw new RangeError(`--${option} ${text}: a number above 0`);
+  if (!(value > 0)) throw new InvalidArgumentError("Expected a number above 0.");
   return value;
 }
 
-function whole(option: string, text: string): number {
-  const value = above0(option, text);
-  if (!Number.isSafeInteger(value)) throw new RangeError(`--${option} ${text}: a whole number`);
+function parseCount(text: string): number {
+  const value = Number(text);
+  if (!Number.isSafeInteger(value) || value <= 0) throw new InvalidArgumentError("Expected an integer above 0.");
   return value;
 }
 
-/** The numbers of faults; undefined for all of them. */
-function chosen(text: string | undefined): readonly number[] | undefined {
-  if (text === undefined || text === "none") return text && [];
-  return text.split(",").map((number) => {
-    if (!/^\d+$/.test(number)) throw new RangeError(`--only ${text}: numbers of faults, as in 3,7; or none`);
-    return Number(number);
-  });
+function parseToken(text: string): Millis {
+  const ms = parseDuration(text);
+  if (ms === undefined) throw new InvalidArgumentError("Expected a duration such as 500ms or 1s.");
+  return ms;
+}
+
+function parseFaultNumbers(text: string): readonly number[] {
+  if (text === "none") return [];
+  if (!/^\d+(,\d+)*$/.test(text)) throw new InvalidArgumentError("Expected fault numbers such as 3,7, or none.");
+  return text.split(",").map(Number);
+}
+
+/** An error of the operating system, such as a missing file. */
+function isSystemError(error: unknown): error is Error {
+  return error instanceof Error && "syscall" in error;
 }

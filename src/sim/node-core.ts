@@ -13,7 +13,7 @@ export interface NodeCore<State> {
   step(state: State, input: NodeInput, now: Now): Step<State, NodeEffect>;
   nextDeadline(state: State): number;
   /** The state with the replicated status, which the scheduler uses. */
-  look(state: State): ClusterState;
+  clusterState(state: State): ClusterState;
   /** The state as reported to clients, if it differs. */
   report?(state: State): ClusterState;
   journal(state: State): readonly JournalEntry[];
@@ -23,7 +23,7 @@ export const productionCore: NodeCore<NodeState> = {
   create: createNode,
   step: stepNode,
   nextDeadline,
-  look: (state) => ({ ...clusterState(state), status: state.status }),
+  clusterState: (state) => ({ ...clusterState(state), status: state.status }),
   report: clusterState,
   journal: ({ journal }) => journal.entries,
 };

@@ -4,7 +4,7 @@
  * Each component has its own stream, so that removing one fault from a plan does not change the behaviour of the
  * network. Shrinking depends on that.
  */
-import { onGrid } from "./event-queue.js";
+import { roundToTick } from "./event-queue.js";
 
 export class Random {
   #a: number;
@@ -32,7 +32,7 @@ export class Random {
 
   /** A number from `low` to `high`, rounded to the clock's resolution. */
   between(low: number, high: number): number {
-    return onGrid(low + this.next() * (high - low));
+    return roundToTick(low + this.next() * (high - low));
   }
 
   /** 0 to `below` - 1. */

@@ -19,14 +19,14 @@ import { type Placement, schedule } from "../../core/scheduler/schedule.js";
 import type { World } from "../world/world.js";
 
 /** Describes how the quorate partitions differ from the scheduler's placement. Empty if they have converged. */
-export function unsettled<State>(world: World<State>): readonly string[] {
-  return coordinators(world)
+export function convergenceProblems<State>(world: World<State>): readonly string[] {
+  return dcStates(world)
     .filter((state) => state.quorate)
-    .flatMap((state) => amissWith(world, state));
+    .flatMap((state) => partitionProblems(world, state));
 }
 
 /** The state of each running DC: one in a healthy cluster, otherwise none or several. */
-export function coordinators<State>(world: World<State>): readonly ClusterState[] {
+export function dcStates<State>(world: World<State>): readonly ClusterState[] {
   return world.machines.flatMap(({ name, daemon }) => {
     const state = daemon?.frozen ? undefined : world.stateOf(name);
     return state?.dc === name ? [state] : [];
@@ -34,8 +34,8 @@ export function coordinators<State>(world: World<State>): readonly ClusterState[
 }
 
 /** Empty if all nodes are in one quorate view. */
-export function notTogether<State>(world: World<State>): readonly string[] {
-  const dcs = coordinators(world);
+export function membershipProblems<State>(world: World<State>): readonly string[] {
+  const dcs = dcStates(world);
   if (dcs.length !== 1) return [`there are ${dcs.length} DCs: ${dcs.map((state) => state.self).join(" ")}`];
   const [state] = dcs;
   const members = memberNames(state?.view);
@@ -61,7 +61,7 @@ function versionsIn(revisions: readonly Revision[]): string {
     .join(" ");
 }
 
-function amissWith<State>(world: World<State>, state: ClusterState): readonly string[] {
+function partitionProblems<State>(world: World<State>, state: ClusterState): readonly string[] {
   const { revision, status, layout, quorate, self } = state;
   const configuration = withSecretValues(revision);
   const now = world.machine(self).wall;
@@ -74,47 +74,49 @@ function amissWith<State>(world: World<State>, state: ClusterState): readonly st
     now,
   });
   const left = graph.actions.filter((action) => action.kind !== "pseudo");
-  if (left.length > 0) return left.map((action) => `${self} would still ${inWords(action)}`);
+  if (left.length > 0) return left.map((action) => `${self} would still ${formatAction(action)}`);
   const members = memberNames(state.view);
   return [
-    ...Object.entries(placements).flatMap(([instance, placement]) => misplaced(world, members, instance, placement)),
-    ...members.flatMap((node) => misjudged(world, state, node)),
+    ...Object.entries(placements).flatMap(([instance, placement]) =>
+      placementMismatches(world, members, instance, placement),
+    ),
+    ...members.flatMap((node) => roleMismatches(world, state, node)),
   ];
 }
 
 /** Compares the instances that the DC has as promoted on a node with those that really are. */
-function misjudged<State>(world: World<State>, state: ClusterState, node: NodeName): readonly string[] {
+function roleMismatches<State>(world: World<State>, state: ClusterState, node: NodeName): readonly string[] {
   const known = sortedNames(promotedOn(state, node)).join(" ");
-  const truly = sortedNames(world.machine(node).resources.promoted).join(" ");
-  return known === truly
+  const actual = sortedNames(world.machine(node).resources.promoted).join(" ");
+  return known === actual
     ? []
-    : [`promoted on ${node}: ${truly || "nothing"}; according to ${state.self}: ${known || "nothing"}`];
+    : [`promoted on ${node}: ${actual || "nothing"}; according to ${state.self}: ${known || "nothing"}`];
 }
 
 function promotedOn({ revision, status, layout, quorate }: ClusterState, node: NodeName): ReadonlySet<string> {
   const configuration = withSecretValues(revision);
-  const facts = { configuration, status, nodeIds: nodeIdsByName(layout), quorate, now: 0 };
-  const instances = currentView(facts).resources.flatMap(instanceViews);
+  const input = { configuration, status, nodeIds: nodeIdsByName(layout), quorate, now: 0 };
+  const instances = currentView(input).resources.flatMap(instanceViews);
   const promoted = instances.filter(({ on }) => on.some((place) => place.node === node && place.role === "Promoted"));
   return new Set(promoted.map(({ historyId }) => historyId));
 }
 
-function misplaced<State>(
+function placementMismatches<State>(
   world: World<State>,
   members: readonly NodeName[],
   instance: string,
   { node }: Placement,
 ): readonly string[] {
-  const [resource = instance, copy] = instance.split(":");
+  const [resource = instance, cloneIndex] = instance.split(":");
   const holders = world.holders(resource).filter((holder) => members.includes(holder));
   if (node !== undefined && !holders.includes(node)) return [`${instance} should run on ${node} and does not`];
-  if (node === undefined && copy === undefined && holders.length > 0) {
+  if (node === undefined && cloneIndex === undefined && holders.length > 0) {
     return [`${instance} should not run, and does on ${holders.join(" ")}`];
   }
   return [];
 }
 
-function inWords(action: Action): string {
+function formatAction(action: Action): string {
   switch (action.kind) {
     case "resource":
       return `${action.operation} ${action.instance} on ${action.node}`;
@@ -129,7 +131,7 @@ function inWords(action: Action): string {
 
 /** Empty if every member has the same journal entries as its DC, in the same order. */
 export function differingJournals<State>(world: World<State>): readonly string[] {
-  return coordinators(world).flatMap(({ self, view }) => {
+  return dcStates(world).flatMap(({ self, view }) => {
     const own = world.journalOf(self);
     return memberNames(view).flatMap((node) => {
       const other = world.journalOf(node);

@@ -39,7 +39,7 @@ import { Violation } from "./violation.js";
 export const MARK_PREFIX = "sim-write-";
 
 /** The true state of the world, which no node can see. */
-export interface Truth {
+export interface GroundTruth {
   readonly nodes: readonly NodeName[];
   active(node: NodeName): Iterable<ResourceId>;
   isActive(node: NodeName, resource: ResourceId): boolean;
@@ -50,36 +50,36 @@ export interface Truth {
   revisionsOnDisk(node: NodeName): readonly Revision[];
 }
 
-interface Standing {
+interface QuorumClaim {
   readonly view: View;
   readonly quorate: boolean;
   /** With two_node, both partitions may be quorate. */
   readonly twoNode: boolean;
   /** A follower whose quorum depends on witness votes learns slightly late that their lease has expired. */
-  readonly hearsay: boolean;
+  readonly isIndirect: boolean;
 }
 
 export class Invariants {
   readonly #membersOf = new Map<string, string>();
   readonly #lastView = new Map<NodeName, ViewId>();
-  readonly #standing = new Map<NodeName, Standing>();
+  readonly #claims = new Map<NodeName, QuorumClaim>();
   readonly #promised = new Map<NodeName, number>();
   /** The view that each node was in when it stalled. */
   readonly #stalledIn = new Map<NodeName, ViewId>();
   /** Per resource, the machines that lost power while it was active there and are not yet known to be off. */
-  readonly #ghosts = new Map<ResourceId, Set<NodeName>>();
+  readonly #unfenced = new Map<ResourceId, Set<NodeName>>();
   /** The same for promoted instances. */
-  readonly #promotedGhosts = new Map<ResourceId, Set<NodeName>>();
-  readonly #liedAbout = new Set<NodeName>();
+  readonly #unfencedPromoted = new Map<ResourceId, Set<NodeName>>();
+  readonly #falselyFenced = new Set<NodeName>();
   readonly #revisions = new Map<string, Revision>();
   /** Per mark, the members of the view in which it was written. */
   readonly #writtenIn = new Map<string, readonly NodeName[]>();
   /** Per mark, the nodes whose disks had it and lost it. */
-  readonly #forgottenBy = new Map<string, Set<NodeName>>();
+  readonly #lostBy = new Map<string, Set<NodeName>>();
   readonly #acknowledged = new Set<string>();
   readonly #refused = new Set<string>();
   #newest: RevisionVersion | undefined;
-  #manyAtOnce: ReadonlySet<ResourceId> = new Set();
+  #multiInstance: ReadonlySet<ResourceId> = new Set();
   #promotedOnce: ReadonlySet<ResourceId> = new Set();
   /** Leased addresses, which must have a single holder even without fencing. */
   #leased: ReadonlySet<ResourceId> = new Set();
@@ -87,84 +87,86 @@ export class Invariants {
   #fencing = true;
   #maintenance = false;
 
-  constructor(private readonly truth: Truth) {}
+  constructor(private readonly truth: GroundTruth) {}
 
   get acknowledgedMarks(): readonly string[] {
     return sortedNames(this.#acknowledged);
   }
 
   becameActive(node: NodeName, resource: ResourceId): void {
-    if (!(this.#fencing || this.#leased.has(resource)) || this.#manyAtOnce.has(resource)) return;
-    const believed = this.truth.nodes.filter((other) => other !== node && !this.#liedAbout.has(other));
-    const elsewhere = believed.filter((other) => this.truth.isActive(other, resource));
+    if (!(this.#fencing || this.#leased.has(resource)) || this.#multiInstance.has(resource)) return;
+    const candidates = this.truth.nodes.filter((other) => other !== node && !this.#falselyFenced.has(other));
+    const elsewhere = candidates.filter((other) => this.truth.isActive(other, resource));
     if (elsewhere.length > 0) throw new Violation("S1: active on two nodes", { resource, node, elsewhere });
-    const ghosts = [...(this.#ghosts.get(resource) ?? [])].filter((other) => other !== node);
-    if (ghosts.length > 0) throw new Violation("S1: started before fencing", { resource, node, lastSeenOn: ghosts });
+    const unfenced = [...(this.#unfenced.get(resource) ?? [])].filter((other) => other !== node);
+    if (unfenced.length > 0)
+      throw new Violation("S1: started before fencing", { resource, node, lastSeenOn: unfenced });
   }
 
   becamePromoted(node: NodeName, resource: ResourceId): void {
     if (!this.#fencing || !this.#promotedOnce.has(resource)) return;
     const elsewhere = this.truth.nodes.filter((other) => other !== node && this.truth.promoted(other).has(resource));
     if (elsewhere.length > 0) throw new Violation("S1: promoted on two nodes", { resource, node, elsewhere });
-    const ghosts = [...(this.#promotedGhosts.get(resource) ?? [])].filter((other) => other !== node);
-    if (ghosts.length > 0) throw new Violation("S1: promoted before fencing", { resource, node, lastSeenOn: ghosts });
+    const unfenced = [...(this.#unfencedPromoted.get(resource) ?? [])].filter((other) => other !== node);
+    if (unfenced.length > 0)
+      throw new Violation("S1: promoted before fencing", { resource, node, lastSeenOn: unfenced });
   }
 
   /** Must be called before the machine loses power, while its resources are still active. */
   losesPower(node: NodeName): void {
-    this.#standing.delete(node);
-    if (this.#liedAbout.has(node)) return;
-    haunt(this.#ghosts, node, this.truth.active(node));
-    haunt(this.#promotedGhosts, node, this.truth.promoted(node));
+    this.#claims.delete(node);
+    if (this.#falselyFenced.has(node)) return;
+    markUnfenced(this.#unfenced, node, this.truth.active(node));
+    markUnfenced(this.#unfencedPromoted, node, this.truth.promoted(node));
   }
 
   /** A device falsely reported the node as off. No cluster can detect that, so its resources are exempt from S1. */
-  liedAbout(node: NodeName): void {
+  falselyFenced(node: NodeName): void {
     this.knownEmpty(node);
-    this.#liedAbout.add(node);
+    this.#falselyFenced.add(node);
   }
 
   /** The node was fenced or has booted, so none of its earlier resources can be active. */
   knownEmpty(node: NodeName): void {
-    this.#liedAbout.delete(node);
-    for (const ghosts of [...this.#ghosts.values(), ...this.#promotedGhosts.values()]) ghosts.delete(node);
+    this.#falselyFenced.delete(node);
+    for (const unfenced of [...this.#unfenced.values(), ...this.#unfencedPromoted.values()]) unfenced.delete(node);
   }
 
   /** The resource's lease on that node has expired, possibly after the node lost power. */
-  leaseEnded(node: NodeName, resource: ResourceId): void {
-    this.#ghosts.get(resource)?.delete(node);
+  leaseExpired(node: NodeName, resource: ResourceId): void {
+    this.#unfenced.get(resource)?.delete(node);
   }
 
-  daemonEnded(node: NodeName): void {
-    this.#standing.delete(node);
+  daemonExited(node: NodeName): void {
+    this.#claims.delete(node);
     this.#stalledIn.delete(node);
   }
 
   stateChanged(node: NodeName, state: Pick<ClusterState, "view" | "quorate" | "layout" | "witness">): void {
     const { view, quorate } = state;
     if (!view) {
-      const last = this.#standing.get(node);
-      if (last) this.#standing.set(node, { ...last, quorate: false });
+      const last = this.#claims.get(node);
+      if (last) this.#claims.set(node, { ...last, quorate: false });
       return;
     }
-    if (this.#standing.get(node)?.view !== view) this.#installed(node, view);
+    if (this.#claims.get(node)?.view !== view) this.#checkInstalledView(node, view);
     const { twoNode } = state.layout.quorum;
-    const hearsay = view.id.node !== node && (state.witness?.lent ?? 0) > 0;
-    this.#standing.set(node, { view, quorate, twoNode, hearsay });
-    if (quorate && !twoNode && !hearsay) this.#onlyOneQuorum(node, view);
+    const isIndirect = view.id.node !== node && (state.witness?.lent ?? 0) > 0;
+    this.#claims.set(node, { view, quorate, twoNode, isIndirect });
+    if (quorate && !twoNode && !isIndirect) this.#checkSingleQuorum(node, view);
   }
 
   /** The node has stalled for longer than a token, whether or not it noticed. */
   stalled(node: NodeName): void {
-    const standing = this.#standing.get(node);
-    if (standing) this.#stalledIn.set(node, standing.view.id);
+    const claim = this.#claims.get(node);
+    if (claim) this.#stalledIn.set(node, claim.view.id);
   }
 
   /** The node starts a non-recurring operation. */
-  begins(node: NodeName, operation: string): void {
+  startsOperation(node: NodeName, operation: string): void {
     const view = this.#stalledIn.get(node);
     // A node that learns that it was reported as fenced stops all its resources at once.
-    if (!view || (operation === "stop" && this.#liedAbout.has(node))) return;
+    if (!view || (operation === "stop" && this.#falselyFenced.has(node))) return;
     throw new Violation("S4: acted after a stall", { node, view: formatViewId(view), operation });
   }
 
@@ -186,7 +188,7 @@ export class Invariants {
       case "handover-data":
         return;
       case "leave": {
-        const mayStay = (resource: ResourceId) => this.#manyAtOnce.has(resource) || this.#unmanaged.has(resource);
+        const mayStay = (resource: ResourceId) => this.#multiInstance.has(resource) || this.#unmanaged.has(resource);
         const active = [...this.truth.active(node)].filter((resource) => !mayStay(resource));
         if (active.length === 0 || this.#maintenance) return;
         throw new Violation("a node leaves only with nothing running", { node, active });
@@ -200,29 +202,29 @@ export class Invariants {
     }
   }
 
-  shoots(node: NodeName, target: NodeName | undefined, pictures: readonly ClusterState[]): void {
+  fences(node: NodeName, target: NodeName | undefined, memberStates: readonly ClusterState[]): void {
     if (node === target) throw new Violation("a node never fences itself", { node });
     const known = ({ status }: ClusterState) =>
       status.fencing.some((record) => record.target === target && record.state === "pending");
-    const ignorant = pictures.filter((state) => !known(state)).map(({ self }) => self);
-    if (ignorant.length > 0) throw new Violation("intent before action", { node, target, ignorant });
+    const unaware = memberStates.filter((state) => !known(state)).map(({ self }) => self);
+    if (unaware.length > 0) throw new Violation("intent before action", { node, target, unaware });
   }
 
   /**
    * Checks that every member knew of an operation before it starts. Exempt is a repair, the start of a resource that
    * the node already has as active, because it adds nothing to what could be active.
    */
-  isIntended(
+  checkIntent(
     node: NodeName,
     { resource, operation, interval }: Pick<OperationSpec, "resource" | "operation" | "interval">,
-    pictures: readonly ClusterState[],
+    memberStates: readonly ClusterState[],
   ): void {
     const key = operationKey(resource, operation, interval);
-    const own = pictures.find(({ self }) => self === node);
+    const own = memberStates.find(({ self }) => self === node);
     if (operation === "start" && isActiveThere(own?.status.nodes[node], resource)) return;
     const isKnown = ({ status }: ClusterState) => status.nodes[node]?.operations[key]?.outcome === "pending";
-    const ignorant = pictures.filter((picture) => !isKnown(picture)).map(({ self }) => self);
-    if (ignorant.length > 0) throw new Violation("intent before action", { node, operation: key, ignorant });
+    const unaware = memberStates.filter((state) => !isKnown(state)).map(({ self }) => self);
+    if (unaware.length > 0) throw new Violation("intent before action", { node, operation: key, unaware });
   }
 
   persists(node: NodeName, revision: Revision): void {
@@ -231,7 +233,7 @@ export class Invariants {
     if (known && deepEqual(known, revision)) return;
     if (known !== undefined) throw new Violation("S2: one version, two revisions", { node, version });
     this.#revisions.set(version, revision);
-    this.#newRevision(node, revision);
+    this.#checkNewRevision(node, revision);
   }
 
   /**
@@ -240,13 +242,13 @@ export class Invariants {
    */
   acknowledges(node: NodeName, mark: string, isRetry = false): void {
     if (isRetry && this.#writtenIn.has(mark)) {
-      const holders = memberNames(this.#standing.get(node)?.view).filter((member) => this.#isOnDisk(member, mark));
+      const holders = memberNames(this.#claims.get(node)?.view).filter((member) => this.#isOnDisk(member, mark));
       if (holders.length > 0) this.#writtenIn.set(mark, holders);
     }
     const members = this.#writtenIn.get(mark);
     if (!members) throw new Violation("S2: confirmed a write that was never stored", { node, mark });
-    const forgotten = this.#forgottenBy.get(mark) ?? new Set();
-    const lacking = members.filter((member) => !forgotten.has(member) && !this.#isOnDisk(member, mark));
+    const lostBy = this.#lostBy.get(mark) ?? new Set();
+    const lacking = members.filter((member) => !lostBy.has(member) && !this.#isOnDisk(member, mark));
     if (lacking.length > 0) throw new Violation("S2: confirmed before it was on every disk", { mark, lacking });
     if (members.some((member) => this.#isOnDisk(member, mark))) this.#acknowledged.add(mark);
   }
@@ -257,7 +259,7 @@ export class Invariants {
   }
 
   /** The node's disk was wiped, rolled back or damaged. `before` holds its previous revisions. */
-  diskForgot(node: NodeName, before: readonly Revision[]): void {
+  diskLostData(node: NodeName, before: readonly Revision[]): void {
     this.#lastView.delete(node);
     this.#promised.delete(node);
     const marks = new Set(before.flatMap(({ configuration }) => [...marksIn(configuration)]));
@@ -265,7 +267,7 @@ export class Invariants {
       // A disk restored from a backup may have a change without its revert.
       this.#refused.delete(mark);
       if (this.#isOnDisk(node, mark)) continue;
-      this.#forgottenBy.set(mark, (this.#forgottenBy.get(mark) ?? new Set()).add(node));
+      this.#lostBy.set(mark, (this.#lostBy.get(mark) ?? new Set()).add(node));
       const members = this.#writtenIn.get(mark) ?? [];
       if (!members.some((member) => this.#isOnDisk(member, mark))) this.#acknowledged.delete(mark);
     }
@@ -276,7 +278,7 @@ export class Invariants {
   }
 
   /** Checks that the configuration contains every acknowledged write and no refused one. */
-  containsAllWrites(node: NodeName, configuration: Configuration): void {
+  checkWrites(node: NodeName, configuration: Configuration): void {
     const marks = marksIn(configuration);
     const lost = this.acknowledgedMarks.filter((mark) => !marks.has(mark));
     if (lost.length > 0) throw new Violation("S2: lost a confirmed write", { node, lost });
@@ -285,27 +287,27 @@ export class Invariants {
   }
 
   /** Registers the revision that is on every disk at the start. */
-  given(revision: Revision): void {
+  preloaded(revision: Revision): void {
     this.#revisions.set(formatVersion(revision.version), revision);
     this.configured(revision.configuration);
   }
 
   /** Sets the configuration in force. */
   configured(configuration: Configuration): void {
-    this.#manyAtOnce = runsManyTimes(configuration);
-    this.#promotedOnce = isPromotedOnce(configuration);
-    this.#leased = areLeased(configuration);
-    this.#unmanaged = areUnmanaged(configuration);
+    this.#multiInstance = multiInstanceResources(configuration);
+    this.#promotedOnce = singlyPromotedResources(configuration);
+    this.#leased = leasedResources(configuration);
+    this.#unmanaged = unmanagedResources(configuration);
     this.#fencing = clusterProperty(configuration, "stonith-enabled");
     this.#maintenance = clusterProperty(configuration, "maintenance-mode");
   }
 
-  #newRevision(node: NodeName, { version, configuration, parent, comment }: Revision): void {
+  #checkNewRevision(node: NodeName, { version, configuration, parent, comment }: Revision): void {
     const before = parent && this.#revisions.get(formatVersion(parent));
     if (before && marksIn(before.configuration).has(comment))
       throw new Violation("S2: applied a write twice", { node, mark: comment });
-    this.containsAllWrites(node, configuration);
-    const view = this.#standing.get(node)?.view;
+    this.checkWrites(node, configuration);
+    const view = this.#claims.get(node)?.view;
     for (const mark of marksIn(configuration)) {
       if (!this.#writtenIn.has(mark)) this.#writtenIn.set(mark, memberNames(view));
     }
@@ -314,7 +316,7 @@ export class Invariants {
     this.configured(configuration);
   }
 
-  #installed(node: NodeName, view: View): void {
+  #checkInstalledView(node: NodeName, view: View): void {
     const id = viewKey(view.id);
     const members = view.members.map((member) => `${member.node}#${member.incarnation}`).join(" ");
     const known = this.#membersOf.get(id) ?? members;
@@ -328,12 +330,12 @@ export class Invariants {
     this.#lastView.set(node, view.id);
   }
 
-  #onlyOneQuorum(node: NodeName, view: View): void {
+  #checkSingleQuorum(node: NodeName, view: View): void {
     const mine = new Set(memberNames(view));
-    for (const [other, standing] of this.#standing) {
-      if (!standing.quorate || standing.twoNode || standing.hearsay || this.truth.isFrozen(other)) continue;
-      if (memberNames(standing.view).some((member) => mine.has(member))) continue;
-      const views = { [node]: formatViewId(view.id), [other]: formatViewId(standing.view.id) };
+    for (const [other, claim] of this.#claims) {
+      if (!claim.quorate || claim.twoNode || claim.isIndirect || this.truth.isFrozen(other)) continue;
+      if (memberNames(claim.view).some((member) => mine.has(member))) continue;
+      const views = { [node]: formatViewId(view.id), [other]: formatViewId(claim.view.id) };
       throw new Violation("S3: two partitions are quorate", views);
     }
   }
@@ -345,23 +347,23 @@ function marksIn(configuration: Configuration): ReadonlySet<string> {
   return new Set([...attributes, ...utilizations].flatMap(Object.keys).filter((name) => name.startsWith(MARK_PREFIX)));
 }
 
-function haunt(ghosts: Map<ResourceId, Set<NodeName>>, node: NodeName, resources: Iterable<ResourceId>): void {
-  for (const resource of resources) ghosts.set(resource, (ghosts.get(resource) ?? new Set()).add(node));
+function markUnfenced(unfenced: Map<ResourceId, Set<NodeName>>, node: NodeName, resources: Iterable<ResourceId>): void {
+  for (const resource of resources) unfenced.set(resource, (unfenced.get(resource) ?? new Set()).add(node));
 }
 
-function areLeased({ resources }: Configuration): ReadonlySet<ResourceId> {
+function leasedResources({ resources }: Configuration): ReadonlySet<ResourceId> {
   const leased = resources.flatMap(primitivesOf).filter(({ meta }) => meta.requires === "lease");
   return new Set(leased.map(({ id }) => id));
 }
 
 /** Only the resource's own `is-managed` is considered. */
-function areUnmanaged({ resources }: Configuration): ReadonlySet<ResourceId> {
+function unmanagedResources({ resources }: Configuration): ReadonlySet<ResourceId> {
   const left = resources.flatMap(primitivesOf).filter(({ meta }) => meta["is-managed"] === "false");
   return new Set(left.map(({ id }) => id));
 }
 
 /** The primitives of clones with promoted-max=1, the default. */
-function isPromotedOnce(configuration: Configuration): ReadonlySet<ResourceId> {
+function singlyPromotedResources(configuration: Configuration): ReadonlySet<ResourceId> {
   return new Set(
     configuration.resources.flatMap((resource) => {
       const once = resource.kind === "clone" && (resource.meta["promoted-max"] ?? "1") === "1";
@@ -371,7 +373,7 @@ function isPromotedOnce(configuration: Configuration): ReadonlySet<ResourceId> {
 }
 
 /** Clone instances, and fence devices, whose "start" only enables monitoring on that node. */
-function runsManyTimes(configuration: Configuration): ReadonlySet<ResourceId> {
+function multiInstanceResources(configuration: Configuration): ReadonlySet<ResourceId> {
   return new Set(
     configuration.resources.flatMap((resource) =>
       primitivesOf(resource)
@@ -386,8 +388,8 @@ function isActiveThere(row: NodeStatus | undefined, resource: ResourceId): boole
   const records = Object.values(row?.operations ?? {}).filter((record) => record.resource === resource);
   const lastOf = (which: (record: OperationRecord) => boolean) =>
     Math.max(-1, ...records.filter(which).map(({ callId }) => callId));
-  const shown = lastOf(
+  const lastSuccess = lastOf(
     ({ operation, outcome, rc }) => operation !== "stop" && outcome === "complete" && rc === OcfRc.ok,
   );
-  return shown > lastOf(({ operation }) => operation === "stop");
+  return lastSuccess > lastOf(({ operation }) => operation === "stop");
 }

@@ -3,11 +3,11 @@ import { memberNames } from "../../core/membership/view.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 import { sameViewId } from "../../core/model/view-id.js";
-import { Faults } from "../faults/injector.js";
+import { FaultInjector } from "../faults/injector.js";
 import { partialFailure } from "../faults/plan.js";
 import { Random } from "../random.js";
 import type { World } from "../world/world.js";
-import { coordinators } from "./convergence.js";
+import { dcStates } from "./convergence.js";
 import { MARK_PREFIX } from "./invariants.js";
 import { Violation } from "./violation.js";
 
@@ -26,10 +26,10 @@ export function checkLiveness<State>(world: World<State>): void {
   const check = (holds: boolean, problem: string) => {
     if (!holds) throw new Violation("the majority makes progress during a partial failure", { fault, problem });
   };
-  const view = () => coordinators(world).find(({ quorate }) => quorate)?.view;
+  const view = () => dcStates(world).find(({ quorate }) => quorate)?.view;
   world.runFor(random.between(8000, 9000));
   const began = world.now;
-  new Faults(world).begin(fault);
+  new FaultInjector(world).begin(fault);
   // A disk or an executor is only seen to hang when it has work.
   if (fault.kind === "hang" || random.chance(0.5)) world.mark(random.pick(nodes), "before");
   const deadline = began + EVICTION_TOKENS * tokenMs + EVICTION_MS[fault.kind === "hang" ? fault.part : "tcp"];

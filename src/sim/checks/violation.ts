@@ -2,15 +2,15 @@
 export class Violation extends Error {
   constructor(
     readonly rule: string,
-    readonly facts: Readonly<Record<string, unknown>>,
+    readonly details: Readonly<Record<string, unknown>>,
   ) {
-    super(`${rule} ${JSON.stringify(facts)}`);
+    super(`${rule} ${JSON.stringify(details)}`);
     this.name = "Violation";
   }
 }
 
 /** Runs `act` and returns the Violation that it throws, if any. Other errors propagate. */
-export function violationOf(act: () => void): Violation | undefined {
+export function catchViolation(act: () => void): Violation | undefined {
   try {
     act();
     return undefined;

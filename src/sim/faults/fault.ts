@@ -9,10 +9,10 @@ import type { Values } from "../../core/cib/configuration.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import type { DamagedFile } from "../world/disk.js";
-import type { DeviceManner } from "../world/fence-devices.js";
+import type { DeviceBehaviour } from "../world/fence-devices.js";
 import type { HangingPart } from "../world/gate.js";
 import type { Link, TcpCondition } from "../world/network.js";
-import type { Misbehaviour } from "../world/resources.js";
+import type { AgentFault } from "../world/resources.js";
 
 export type Fault =
   | PowerFault
@@ -21,16 +21,16 @@ export type Fault =
   | DiskFault
   | ClockFault
   | MembershipFault
-  | WorkFault
+  | ResourceFault
   | WitnessFault;
 
 export type PowerFault =
-  | { readonly kind: "power-cut"; readonly node: NodeName; readonly disk?: DiskSpoiled; readonly clockReset?: boolean }
+  | { readonly kind: "power-cut"; readonly node: NodeName; readonly disk?: DiskDamage; readonly clockReset?: boolean }
   /** All machines lose power at once, and boot at once. */
   | { readonly kind: "blackout" };
 
 /** The state of a disk that did not survive a power cut. */
-export type DiskSpoiled =
+export type DiskDamage =
   | { readonly kind: "lost" }
   /** An old backup was restored. */
   | { readonly kind: "restored"; readonly ageMs: Millis }
@@ -64,7 +64,7 @@ export type NetworkFault =
   /** One interface of one node: that link fails to all peers, in both directions. */
   | { readonly kind: "interface-down"; readonly node: NodeName; readonly number: number }
   /** Exactly these directed pairs are cut, on all links. */
-  | { readonly kind: "torn-network"; readonly broken: readonly (readonly [from: NodeName, to: NodeName])[] }
+  | { readonly kind: "partial-partition"; readonly broken: readonly (readonly [from: NodeName, to: NodeName])[] }
   /** All links between two nodes go down and up repeatedly, in both directions. */
   | { readonly kind: "flapping-link"; readonly between: readonly [NodeName, NodeName]; readonly everyMs: Millis };
 
@@ -87,12 +87,12 @@ export type MembershipFault =
   | { readonly kind: "replaced-node"; readonly node: NodeName };
 
 /** How the daemon learns that a resource has died: its process exited, its address was removed, or not at all. */
-export type Death = "process" | "address" | "silent";
+export type DeathDetection = "process" | "address" | "silent";
 
-export type WorkFault =
-  | { readonly kind: "bad-agent"; readonly misbehaviour: Misbehaviour }
-  | { readonly kind: "bad-device"; readonly device: ResourceId; readonly manner: DeviceManner }
-  | { readonly kind: "resource-dies"; readonly resource: ResourceId; readonly how: Death }
+export type ResourceFault =
+  | { readonly kind: "bad-agent"; readonly agentFault: AgentFault }
+  | { readonly kind: "bad-device"; readonly device: ResourceId; readonly behaviour: DeviceBehaviour }
+  | { readonly kind: "resource-dies"; readonly resource: ResourceId; readonly how: DeathDetection }
   | { readonly kind: "standby"; readonly node: NodeName }
   | { readonly kind: "move"; readonly resource: ResourceId; readonly to: NodeName }
   | { readonly kind: "restart"; readonly resource: ResourceId }

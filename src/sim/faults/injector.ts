@@ -8,20 +8,20 @@
 import { assertNever } from "../../core/model/invariant.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
-import { coordinators } from "../checks/convergence.js";
+import { dcStates } from "../checks/convergence.js";
 import type { Disk } from "../world/disk.js";
 import type { Link } from "../world/network.js";
 import type { World } from "../world/world.js";
-import type { DiskSpoiled, Fault, NetworkFault } from "./fault.js";
+import type { DiskDamage, Fault, NetworkFault } from "./fault.js";
 
-interface Lasting {
+interface ActiveFault {
   readonly fault: NetworkFault;
   /** For a flapping link: whether it is currently up. */
   up: boolean;
 }
 
-export class Faults<State> {
-  #network: Lasting[] = [];
+export class FaultInjector<State> {
+  #network: ActiveFault[] = [];
 
   constructor(private readonly world: World<State>) {}
 
@@ -53,10 +53,10 @@ export class Faults<State> {
       case "bad-link":
       case "bad-network":
       case "interface-down":
-      case "torn-network":
+      case "partial-partition":
       case "flapping-link":
       case "bad-tcp":
-        this.#disturb(fault);
+        this.#addNetworkFault(fault);
         return;
       case "bad-disk":
         Object.assign(world.machine(fault.node).disk, { full: fault.full, syncMs: fault.syncMs });
@@ -68,20 +68,20 @@ export class Faults<State> {
         world.machine(fault.node).wallOffsetMs = fault.byMs;
         return;
       case "votes":
-        this.#changeLayout([{ kind: "node-votes", node: fault.node, votes: fault.votes }]);
+        this.#changeMembership([{ kind: "node-votes", node: fault.node, votes: fault.votes }]);
         return;
       case "quorum-options":
-        this.#changeLayout([{ kind: "quorum", set: fault.set, remove: [] }]);
+        this.#changeMembership([{ kind: "quorum", set: fault.set, remove: [] }]);
         return;
       case "replaced-node":
         if (world.machine(fault.node).daemon) world.shutdown(fault.node);
-        world.queue.after(STOPS_WITHIN_MS, () => this.#changeLayout([{ kind: "remove-node", node: fault.node }]));
+        world.queue.after(STOPS_WITHIN_MS, () => this.#changeMembership([{ kind: "remove-node", node: fault.node }]));
         return;
       case "witness-cut":
-        for (const node of fault.nodes) world.witness.line(node).cut = true;
+        for (const node of fault.nodes) world.witness.link(node).cut = true;
         return;
       case "witness-slow":
-        world.witness.line(fault.node).delayMs = fault.delayMs;
+        world.witness.link(fault.node).delayMs = fault.delayMs;
         return;
       case "witness-down":
         world.witness.stop(fault.silently);
@@ -90,10 +90,10 @@ export class Faults<State> {
         world.witness.clockRate = fault.rate;
         return;
       case "bad-agent":
-        world.misbehaviours.push({ ...fault.misbehaviour });
+        world.agentFaults.push({ ...fault.agentFault });
         return;
       case "bad-device":
-        Object.assign(world.devices.manner(fault.device), fault.manner);
+        Object.assign(world.devices.behaviour(fault.device), fault.behaviour);
         return;
       case "resource-dies":
         for (const node of world.holders(fault.resource)) world.killResource(node, fault.resource, fault.how);
@@ -102,13 +102,13 @@ export class Faults<State> {
         this.#setStandby(fault.node, "on");
         return;
       case "move":
-        this.#ask({ kind: "move", resource: fault.resource, to: fault.to });
+        this.#request({ kind: "move", resource: fault.resource, to: fault.to });
         return;
       case "restart":
-        this.#ask({ kind: "restart", resource: fault.resource });
+        this.#request({ kind: "restart", resource: fault.resource });
         return;
       case "cleanup":
-        this.#ask({ kind: "cleanup" });
+        this.#request({ kind: "cleanup" });
         return;
       case "write":
         if (world.machine(fault.via).daemon) world.mark(fault.via, fault.mark);
@@ -144,14 +144,14 @@ export class Faults<State> {
       case "bad-link":
       case "bad-network":
       case "interface-down":
-      case "torn-network":
+      case "partial-partition":
       case "flapping-link":
       case "bad-tcp":
-        this.#network = this.#network.filter((lasting) => lasting.fault !== fault);
+        this.#network = this.#network.filter((active) => active.fault !== fault);
         this.#applyNetwork();
         return;
       case "bad-disk":
-        world.machine(fault.node).disk.mend();
+        world.machine(fault.node).disk.repair();
         return;
       case "clock-drift":
         world.changeClockRate(fault.node, 1);
@@ -171,7 +171,7 @@ export class Faults<State> {
         return;
       case "witness-cut":
       case "witness-slow":
-        world.witness.mendLines();
+        world.witness.repairLinks();
         return;
       case "witness-down":
         world.witness.start();
@@ -200,9 +200,9 @@ export class Faults<State> {
     world.network.heal();
     world.devices.heal();
     world.witness.heal();
-    world.misbehaviours.length = 0;
+    world.agentFaults.length = 0;
     for (const machine of world.machines) {
-      machine.disk.mend();
+      machine.disk.repair();
       machine.wallOffsetMs = 0;
       world.changeClockRate(machine.name, 1);
       if (!machine.daemon) continue;
@@ -218,21 +218,21 @@ export class Faults<State> {
       if (powered) this.#restart(name);
       else this.world.boot(name);
     }
-    this.#addWhoIsMissing();
+    this.#addMissingNodes();
   }
 
   /** Adds the replaced nodes that could not be added when their fault ended. */
-  #addWhoIsMissing(): void {
-    for (const { layout, quorate } of coordinators(this.world)) {
+  #addMissingNodes(): void {
+    for (const { layout, quorate } of dcStates(this.world)) {
       const missing = this.world.options.nodes.filter((node) => !layout.nodes[node]);
       if (quorate) for (const node of missing) this.#add(node);
     }
   }
 
-  #cutPower(node: NodeName, disk: DiskSpoiled | undefined, clockReset: boolean): void {
+  #cutPower(node: NodeName, disk: DiskDamage | undefined, clockReset: boolean): void {
     const machine = this.world.machine(node);
     this.world.crash(node);
-    if (disk) this.world.spoilDisk(node, (found) => spoil(found, disk));
+    if (disk) this.world.corruptDisk(node, (found) => corrupt(found, disk));
     if (clockReset) machine.resetWallClock();
   }
 
@@ -243,19 +243,19 @@ export class Faults<State> {
 
   // --- the network
 
-  #disturb(fault: NetworkFault): void {
-    const lasting = { fault, up: false };
-    this.#network.push(lasting);
+  #addNetworkFault(fault: NetworkFault): void {
+    const active = { fault, up: false };
+    this.#network.push(active);
     this.#applyNetwork();
-    if (fault.kind === "flapping-link") this.#flapLater(lasting, fault.everyMs);
+    if (fault.kind === "flapping-link") this.#flapLater(active, fault.everyMs);
   }
 
-  #flapLater(lasting: Lasting, everyMs: number): void {
+  #flapLater(active: ActiveFault, everyMs: number): void {
     this.world.queue.after(everyMs, () => {
-      if (!this.#network.includes(lasting)) return;
-      lasting.up = !lasting.up;
+      if (!this.#network.includes(active)) return;
+      active.up = !active.up;
       this.#applyNetwork();
-      this.#flapLater(lasting, everyMs);
+      this.#flapLater(active, everyMs);
     });
   }
 
@@ -263,14 +263,14 @@ export class Faults<State> {
     const { network } = this.world;
     network.reset();
     for (const { fault, up } of this.#network) {
-      if (!up) for (const [link, change] of this.#disturbed(fault)) Object.assign(link, change);
+      if (!up) for (const [link, change] of this.#affectedLinks(fault)) Object.assign(link, change);
     }
     network.resume();
   }
 
-  #disturbed(fault: NetworkFault): readonly (readonly [Link, Partial<Link>])[] {
+  #affectedLinks(fault: NetworkFault): readonly (readonly [Link, Partial<Link>])[] {
     const { network, options } = this.world;
-    const pairs = directions(options.nodes);
+    const pairs = directedPairs(options.nodes);
     const on = (which: readonly (readonly [NodeName, NodeName])[], change: Partial<Link>, number?: number) =>
       which
         .flatMap(([from, to]) => (number === undefined ? network.links(from, to) : [network.link(from, to, number)]))
@@ -291,7 +291,7 @@ export class Faults<State> {
         return on(pairs, fault.link, fault.number);
       case "interface-down":
         return network.interfaceLinks(fault.node, fault.number).map((link) => [link, CUT] as const);
-      case "torn-network":
+      case "partial-partition":
         return on(fault.broken, CUT);
       case "flapping-link": {
         const [a, b] = fault.between;
@@ -312,19 +312,24 @@ export class Faults<State> {
 
   #setStandby(node: NodeName, value: "on" | "off"): void {
     const edit = { kind: "node-attribute", node, set: { standby: value }, remove: [] } as const;
-    this.#ask({ kind: "edit", edit, comment: `standby ${value} ${node}` });
+    this.#request({ kind: "edit", edit, comment: `standby ${value} ${node}` });
   }
 
   #add(node: NodeName): void {
     const addresses = this.world.addressesOf(node);
-    this.#changeLayout([{ kind: "add-node", node, addresses }]);
+    this.#changeMembership([{ kind: "add-node", node, addresses }]);
   }
 
-  #changeLayout(edits: readonly MembershipEdit[]): void {
-    this.#ask({ kind: "change-membership", edits, force: false, comment: edits.map((edit) => edit.kind).join(" ") });
+  #changeMembership(edits: readonly MembershipEdit[]): void {
+    this.#request({
+      kind: "change-membership",
+      edits,
+      force: false,
+      comment: edits.map((edit) => edit.kind).join(" "),
+    });
   }
 
-  #ask(request: Parameters<World<State>["request"]>[2]): void {
+  #request(request: Parameters<World<State>["request"]>[2]): void {
     const machine = this.world.machines.find(({ daemon }) => daemon && !daemon.frozen);
     if (machine) this.world.request(machine.name, request.kind, request);
   }
@@ -334,10 +339,10 @@ export class Faults<State> {
 const STOPS_WITHIN_MS = 4000;
 const CUT: Partial<Link> = { cut: true };
 
-function spoil(disk: Disk, how: DiskSpoiled): void {
+function corrupt(disk: Disk, how: DiskDamage): void {
   switch (how.kind) {
     case "lost":
-      disk.loseEverything();
+      disk.wipe();
       return;
     case "restored":
       disk.restore(how.ageMs);
@@ -350,6 +355,6 @@ function spoil(disk: Disk, how: DiskSpoiled): void {
   }
 }
 
-export function directions(nodes: readonly NodeName[]): readonly (readonly [NodeName, NodeName])[] {
+export function directedPairs(nodes: readonly NodeName[]): readonly (readonly [NodeName, NodeName])[] {
   return nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => [from, to] as const));
 }

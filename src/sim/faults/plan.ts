@@ -8,8 +8,8 @@ import type { NodeName } from "../../core/model/names.js";
 import { MIGRATABLE, PROMOTABLE } from "../fuzz/configuration.js";
 import { Random } from "../random.js";
 import type { Link } from "../world/network.js";
-import type { Death, DiskSpoiled, Fault } from "./fault.js";
-import { directions } from "./injector.js";
+import type { DeathDetection, DiskDamage, Fault } from "./fault.js";
+import { directedPairs } from "./injector.js";
 
 export interface PlannedFault {
   /** The index in the original plan, which shrinking does not change. */
@@ -25,7 +25,7 @@ export interface PlanOptions {
   readonly tokenMs: Millis;
   readonly links: number;
   /** Whether a power cut may corrupt a disk. */
-  readonly forgetful: boolean;
+  readonly diskLoss: boolean;
   /** Faults begin within this time. */
   readonly duration: Millis;
   /** The resources that may be killed, moved or restarted, and whose agents may misbehave. */
@@ -35,11 +35,11 @@ export interface PlanOptions {
   readonly witness: boolean;
 }
 
-const DEATHS: readonly Death[] = ["process", "address", "silent"];
+const DETECTIONS: readonly DeathDetection[] = ["process", "address", "silent"];
 
-type Drawn = Pick<PlannedFault, "lasts" | "fault">;
+type TimedFault = Pick<PlannedFault, "lasts" | "fault">;
 
-interface Drawing extends PlanOptions {
+interface DrawContext extends PlanOptions {
   readonly random: Random;
   readonly node: NodeName;
   readonly resource: string;
@@ -47,58 +47,67 @@ interface Drawing extends PlanOptions {
 }
 
 /** Time for the cluster to form before the first fault. */
-const PEACE_MS = 5000;
+const FIRST_FAULT_MS = 5000;
 /** The mean time between the beginnings of two faults. */
-const BETWEEN_MS = 6000;
-const FLAPS_MS = 20_000;
+const MEAN_GAP_MS = 6000;
+const MAX_FLAPPING_MS = 20_000;
 
 export function planFaults(options: PlanOptions): readonly PlannedFault[] {
   const random = new Random(options.seed, "plan");
-  const drawers = someDrawers(options, random);
+  const generators = pickGenerators(options, random);
   const plan: PlannedFault[] = [];
-  let at = PEACE_MS;
+  let at = FIRST_FAULT_MS;
   while (at < options.duration) {
-    plan.push({ number: plan.length, at, ...oneFault(options, random, drawers, plan.length) });
-    at += random.between(0, 2 * BETWEEN_MS);
+    plan.push({ number: plan.length, at, ...drawFault(options, random, generators, plan.length) });
+    at += random.between(0, 2 * MEAN_GAP_MS);
   }
   return plan;
 }
 
 export function describeFault({ number, at, lasts, fault }: PlannedFault): string {
-  const { kind, ...facts } = fault;
+  const { kind, ...details } = fault;
   const time = `${(at / 1000).toFixed(1)}s`.padStart(7);
-  return `#${number} ${time} for ${formatDuration(Math.round(lasts))}: ${kind} ${JSON.stringify(facts)}`;
+  return `#${number} ${time} for ${formatDuration(Math.round(lasts))}: ${kind} ${JSON.stringify(details)}`;
 }
 
 /**
  * Picks about half of the fault kinds (swarm testing: Groce et al., 2012). With all kinds enabled, some faults mask
  * others, and bugs that need two faults of one kind are rarely hit.
  */
-function someDrawers({ witness }: PlanOptions, random: Random): readonly Drawer[] {
-  const all = witness ? [...DRAWERS, ...WITNESS_DRAWERS] : DRAWERS;
+function pickGenerators({ witness }: PlanOptions, random: Random): readonly FaultGenerator[] {
+  const all = witness ? [...GENERATORS, ...WITNESS_GENERATORS] : GENERATORS;
   const some = all.filter(() => random.chance(0.5));
   return some.length > 0 ? some : all;
 }
 
-function oneFault(options: PlanOptions, random: Random, drawers: readonly Drawer[], number: number): Drawn {
+function drawFault(
+  options: PlanOptions,
+  random: Random,
+  generators: readonly FaultGenerator[],
+  number: number,
+): TimedFault {
   const node = random.pick(options.nodes);
   const resource = random.pick(options.resources);
-  return draw(drawers, random)({ ...options, random, node, resource, number });
+  return draw(generators, random)({ ...options, random, node, resource, number });
 }
 
-type Drawer = readonly [weight: number, drawer: (drawing: Drawing) => Drawn];
+type FaultGenerator = readonly [weight: number, generate: (context: DrawContext) => TimedFault];
 
-const DRAWERS: readonly Drawer[] = [
+const GENERATORS: readonly FaultGenerator[] = [
   [3, powerCut],
   [3, ({ random, node }) => ({ lasts: random.between(10, 10_000), fault: { kind: "daemon-killed", node } })],
   [3, ({ random, node, tokenMs }) => ({ lasts: random.between(0.2, 8) * tokenMs, fault: { kind: "frozen", node } })],
   [2, slowLoop],
   [2, ({ random, node }) => ({ lasts: random.between(1000, 30_000), fault: { kind: "clean-stop", node } })],
   [3, ({ random, nodes }) => lasting(random, 30_000, { kind: "partition", groups: splitAtRandom(nodes, random) })],
-  [3, ({ random, ...drawing }) => lasting(random, 20_000, badLink(drawing, random))],
+  [3, ({ random, ...context }) => lasting(random, 20_000, badLink(context, random))],
   [2, badNetwork],
   [1, interfaceDown],
-  [1, ({ random, nodes }) => lasting(random, 20_000, { kind: "torn-network", broken: torn(nodes, random) })],
+  [
+    1,
+    ({ random, nodes }) =>
+      lasting(random, 20_000, { kind: "partial-partition", broken: randomCutPairs(nodes, random) }),
+  ],
   [1, flappingLink],
   [3, ({ random, node, nodes, links }) => lasting(random, 40_000, partialFailure(node, nodes, links, random))],
   [2, ({ random, node }) => lasting(random, 10_000, badDisk(node, random))],
@@ -109,7 +118,10 @@ const DRAWERS: readonly Drawer[] = [
   [1, ({ random, node }) => ({ lasts: random.between(5000, 40_000), fault: { kind: "replaced-node", node } })],
   [3, ({ random, resource }) => ({ lasts: 0, fault: badAgent(resource, random) })],
   [3, ({ random, devices }) => lasting(random, 40_000, badDevice(random.pick(devices), random))],
-  [2, ({ random, resource }) => ({ lasts: 0, fault: { kind: "resource-dies", resource, how: random.pick(DEATHS) } })],
+  [
+    2,
+    ({ random, resource }) => ({ lasts: 0, fault: { kind: "resource-dies", resource, how: random.pick(DETECTIONS) } }),
+  ],
   [2, ({ random, node }) => ({ lasts: random.between(1000, 20_000), fault: { kind: "standby", node } })],
   [2, ({ resource, node }) => ({ lasts: 0, fault: { kind: "move", resource, to: node } })],
   [2, ({ resource }) => ({ lasts: 0, fault: { kind: "restart", resource } })],
@@ -117,7 +129,7 @@ const DRAWERS: readonly Drawer[] = [
   [4, ({ node, number }) => ({ lasts: 0, fault: { kind: "write", via: node, mark: String(number) } })],
 ];
 
-const WITNESS_DRAWERS: readonly Drawer[] = [
+const WITNESS_GENERATORS: readonly FaultGenerator[] = [
   [5, ({ random, nodes }) => lasting(random, 20_000, { kind: "witness-cut", nodes: someOf(nodes, random) })],
   [2, ({ random, node, tokenMs }) => lasting(random, 20_000, slowWitness(node, tokenMs, random))],
   [5, ({ random }) => lasting(random, 20_000, { kind: "witness-down", silently: random.chance(0.5) })],
@@ -125,29 +137,29 @@ const WITNESS_DRAWERS: readonly Drawer[] = [
   [2, ({ random }) => ({ lasts: 0, fault: { kind: "quorum-options", set: witnessOptions(random) } })],
 ];
 
-function draw(drawers: readonly Drawer[], random: Random): (drawing: Drawing) => Drawn {
-  let left = random.integer(drawers.reduce((sum, [weight]) => sum + weight, 0));
-  for (const [weight, drawer] of drawers) {
-    if (left < weight) return drawer;
+function draw(generators: readonly FaultGenerator[], random: Random): (context: DrawContext) => TimedFault {
+  let left = random.integer(generators.reduce((sum, [weight]) => sum + weight, 0));
+  for (const [weight, generate] of generators) {
+    if (left < weight) return generate;
     left -= weight;
   }
   throw new RangeError("unreachable: the drawn number exceeds the total weight");
 }
 
-function lasting(random: Random, longest: Millis, fault: Fault): Drawn {
+function lasting(random: Random, longest: Millis, fault: Fault): TimedFault {
   return { lasts: random.between(500, longest), fault };
 }
 
 /** Usually one machine with its disk intact; sometimes all machines, a reset clock or a corrupted disk. */
-function powerCut({ random, node, duration, forgetful }: Drawing): Drawn {
+function powerCut({ random, node, duration, diskLoss }: DrawContext): TimedFault {
   const lasts = random.between(100, 30_000);
   if (random.chance(0.08)) return { lasts, fault: { kind: "blackout" } };
   const clock = random.chance(0.1) ? { clockReset: true } : {};
-  const disk = forgetful && random.chance(0.2) ? { disk: spoiled(random, duration) } : {};
+  const disk = diskLoss && random.chance(0.2) ? { disk: randomDiskDamage(random, duration) } : {};
   return { lasts, fault: { kind: "power-cut", node, ...disk, ...clock } };
 }
 
-function spoiled(random: Random, duration: Millis): DiskSpoiled {
+function randomDiskDamage(random: Random, duration: Millis): DiskDamage {
   return random.pick([
     { kind: "lost" },
     { kind: "restored", ageMs: random.between(0, duration) },
@@ -156,7 +168,7 @@ function spoiled(random: Random, duration: Millis): DiskSpoiled {
 }
 
 /** Ranges from a slight lag to an event loop that cannot keep up with the heartbeats. */
-function slowLoop({ random, node, tokenMs }: Drawing): Drawn {
+function slowLoop({ random, node, tokenMs }: DrawContext): TimedFault {
   const lagMs = random.pick([0.005, 0.02, 0.05, 0.15]) * tokenMs;
   return { lasts: random.between(1000, 20_000), fault: { kind: "slow-loop", node, lagMs } };
 }
@@ -170,14 +182,14 @@ export function splitAtRandom(nodes: readonly NodeName[], random: Random): reado
 }
 
 /** A random subset of all directed pairs. */
-function torn(nodes: readonly NodeName[], random: Random): readonly (readonly [NodeName, NodeName])[] {
+function randomCutPairs(nodes: readonly NodeName[], random: Random): readonly (readonly [NodeName, NodeName])[] {
   const share = random.between(0.05, 0.6);
-  return directions(nodes).filter(() => random.chance(share));
+  return directedPairs(nodes).filter(() => random.chance(share));
 }
 
-function badLink({ nodes, tokenMs, links }: Omit<Drawing, "random">, random: Random): Fault {
+function badLink({ nodes, tokenMs, links }: Omit<DrawContext, "random">, random: Random): Fault {
   const [from, to] = pair(nodes, random);
-  const link = random.chance(0.5) ? { cut: true } : weather(tokenMs, random);
+  const link = random.chance(0.5) ? { cut: true } : randomImpairment(tokenMs, random);
   return { kind: "bad-link", from, to, ...someLink(links, random), link };
 }
 
@@ -197,17 +209,25 @@ export function partialFailure(
   return { kind: "bad-tcp", pairs, ...someLink(links, random), tcp: random.pick(["drop", "reset", "mtu"] as const) };
 }
 
-function badNetwork({ random, tokenMs, links }: Drawing): Drawn {
-  return lasting(random, 20_000, { kind: "bad-network", ...someLink(links, random), link: weather(tokenMs, random) });
+function badNetwork({ random, tokenMs, links }: DrawContext): TimedFault {
+  return lasting(random, 20_000, {
+    kind: "bad-network",
+    ...someLink(links, random),
+    link: randomImpairment(tokenMs, random),
+  });
 }
 
-function interfaceDown({ random, node, links }: Drawing): Drawn {
+function interfaceDown({ random, node, links }: DrawContext): TimedFault {
   return lasting(random, 30_000, { kind: "interface-down", node, number: random.integer(links) });
 }
 
 /** The link is down for half a token, then up for half a token: noticeable, but too short for a timeout. */
-function flappingLink({ random, nodes, tokenMs }: Drawing): Drawn {
-  return lasting(random, FLAPS_MS, { kind: "flapping-link", between: pair(nodes, random), everyMs: tokenMs / 2 });
+function flappingLink({ random, nodes, tokenMs }: DrawContext): TimedFault {
+  return lasting(random, MAX_FLAPPING_MS, {
+    kind: "flapping-link",
+    between: pair(nodes, random),
+    everyMs: tokenMs / 2,
+  });
 }
 
 function pair(nodes: readonly NodeName[], random: Random): readonly [NodeName, NodeName] {
@@ -220,7 +240,7 @@ function someLink(links: number, random: Random): { readonly number?: number } {
   return links > 1 && random.chance(0.7) ? { number: random.integer(links) } : {};
 }
 
-function weather(tokenMs: Millis, random: Random): Partial<Link> {
+function randomImpairment(tokenMs: Millis, random: Random): Partial<Link> {
   return {
     loss: random.between(0, 0.4),
     duplication: random.between(0, 0.3),
@@ -233,12 +253,12 @@ function badDisk(node: NodeName, random: Random): Fault {
   return { kind: "bad-disk", node, full: random.chance(0.3), syncMs: random.between(5, 1500) };
 }
 
-function clockDrift({ random, node }: Drawing): Drawn {
+function clockDrift({ random, node }: DrawContext): TimedFault {
   return lasting(random, 60_000, { kind: "clock-drift", node, rate: random.between(0.99, 1.01) });
 }
 
 /** Steps the wall clock by up to an hour back or a day forward, as NTP might. */
-function wallJump({ random, node }: Drawing): Drawn {
+function wallJump({ random, node }: DrawContext): TimedFault {
   const byMs = random.pick([-3_600_000, -5000, 5000, 300_000, 86_400_000]);
   return lasting(random, 60_000, { kind: "wall-jump", node, byMs });
 }
@@ -272,22 +292,22 @@ function witnessOptions(random: Random): Values {
 
 function badAgent(resource: string, random: Random): Fault {
   // Monitors of the promotable resource never misreport its role: no cluster could detect that.
-  const looks = resource === PROMOTABLE ? ["promote", "demote"] : ["monitor", "monitor"];
+  const checks = resource === PROMOTABLE ? ["promote", "demote"] : ["monitor", "monitor"];
   const moves = MIGRATABLE.includes(resource) ? ["migrate_to", "migrate_from"] : [];
-  const operation = random.pick(["start", "stop", ...looks, ...moves]);
+  const operation = random.pick(["start", "stop", ...checks, ...moves]);
   const leavesRunning = random.chance(0.5);
-  const sayable = operation === "start" && !leavesRunning ? [1, 2, 5, 7] : [1];
+  const exitCodes = operation === "start" && !leavesRunning ? [1, 2, 5, 7] : [1];
   const how = random.pick([
-    { kind: "fails", rc: random.pick(sayable), leavesRunning },
+    { kind: "fails", rc: random.pick(exitCodes), leavesRunning },
     { kind: "hangs", leavesRunning },
     { kind: "slow", takesMs: random.between(100, 15_000) },
     { kind: "lies", rc: operation === "monitor" ? random.pick([0, 1]) : 1 },
   ] as const);
-  return { kind: "bad-agent", misbehaviour: { resource, operation, times: 1 + random.integer(3), how } };
+  return { kind: "bad-agent", agentFault: { resource, operation, times: 1 + random.integer(3), how } };
 }
 
 function badDevice(device: string, random: Random): Fault {
-  const manner = random.pick(["works", "fails", "hangs", "late"] as const);
+  const mode = random.pick(["works", "fails", "hangs", "late"] as const);
   const [takesMs, lateMs] = [random.between(100, 8000), random.between(1000, 90_000)];
-  return { kind: "bad-device", device, manner: { manner, takesMs, lateMs } };
+  return { kind: "bad-device", device, behaviour: { mode, takesMs, lateMs } };
 }

@@ -9,7 +9,7 @@ import { minWatchdogTimeout } from "../../core/fencing/watchdog.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 import { Random } from "../random.js";
-import { type FuzzVariety, fuzzConfiguration } from "./configuration.js";
+import { type ConfigurationVariant, fuzzConfiguration } from "./configuration.js";
 
 export interface FuzzOptions {
   readonly seed: number;
@@ -24,18 +24,18 @@ export interface FuzzOptions {
   /** Quorum options, as in `auto_tie_breaker,last_man_standing_window=2s`; empty for none. Random by default. */
   readonly quorum?: string;
   /** Whether a power cut may wipe, roll back or damage a disk. Off by default. */
-  readonly forgetful?: boolean;
+  readonly diskLoss?: boolean;
   /** Fence with watchdogs only. By default one seed in eight does, but never with two_node. */
   readonly watchdog?: boolean;
   /** Lease the service address. By default one seed in eight does. */
   readonly leased?: boolean;
 }
 
-export interface FuzzWorld {
+export interface FuzzCluster {
   readonly nodes: readonly NodeName[];
   readonly tokenMs: Millis;
   readonly links: number;
-  readonly thinkingMs: Millis;
+  readonly schedulerMs: Millis;
   readonly quorum: QuorumOptions;
   readonly configuration: Configuration;
   /** The watchdog timeout of every machine, if watchdogs are the only fencing. */
@@ -46,10 +46,10 @@ export interface FuzzWorld {
 const TOKENS_MS: readonly Millis[] = [250, 500, 1000, 1000, 1000, 1000, 1000, 1000];
 const LINKS: readonly number[] = [1, 1, 1, 1, 1, 2, 2, 3];
 /** The duration of a scheduler run. Most clusters are small. */
-const THINKING_MS: readonly Millis[] = [0, 0, 0, 0, 1, 20, 400];
+const SCHEDULER_MS: readonly Millis[] = [0, 0, 0, 0, 1, 20, 400];
 /** Excludes `ignore`, under which two partitions may legitimately start the same resource. */
 const POLICIES: readonly string[] = ["stop", "stop", "freeze", "demote", "suicide"];
-const FENCING: readonly FuzzVariety["fencing"][] = ["one", "one", "fallback", "both"];
+const FENCING: readonly ConfigurationVariant["fencing"][] = ["one", "one", "fallback", "both"];
 
 const LEASED_SHARE = 1 / 8;
 const WATCHDOG_SHARE = 1 / 8;
@@ -67,7 +67,7 @@ const QUORUMS: readonly string[] = [
   `${WINDOW},auto_tie_breaker`,
 ];
 
-export function fuzzWorld({ seed, nodes, tokenMs, links, quorum, ...more }: FuzzOptions): FuzzWorld {
+export function fuzzCluster({ seed, nodes, tokenMs, links, quorum, ...more }: FuzzOptions): FuzzCluster {
   const random = new Random(seed, "kind of cluster");
   const drawn = { tokenMs: random.pick(TOKENS_MS), links: random.pick(LINKS) };
   const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
@@ -75,31 +75,36 @@ export function fuzzWorld({ seed, nodes, tokenMs, links, quorum, ...more }: Fuzz
   const noQuorumPolicy = random.pick(POLICIES);
   const fencing = random.pick(FENCING);
   const options = quorum ?? (nodes === 2 ? "two_node" : new Random(seed, "quorum").pick(QUORUMS));
-  const guarded = more.watchdog ?? new Random(seed, "watchdog").chance(WATCHDOG_SHARE);
-  const watchdog = guarded && !options.includes("two_node");
+  const withWatchdog = more.watchdog ?? new Random(seed, "watchdog").chance(WATCHDOG_SHARE);
+  const watchdog = withWatchdog && !options.includes("two_node");
   const leased = more.leased ?? new Random(seed, "leased").chance(LEASED_SHARE);
   return {
     nodes: names,
     tokenMs: token,
     links: links ?? drawn.links,
-    thinkingMs: new Random(seed, "thinking").pick(THINKING_MS),
+    schedulerMs: new Random(seed, "thinking").pick(SCHEDULER_MS),
     quorum: quorumOptions(options, names),
-    ...fenced(names, { noQuorumPolicy, ...(leased ? { leased } : {}) }, watchdog ? undefined : fencing, token),
+    ...configureFencing(
+      names,
+      { noQuorumPolicy, ...(leased ? { leased } : {}) },
+      watchdog ? undefined : fencing,
+      token,
+    ),
   };
 }
 
 /** Configures fence devices, or watchdogs if `fencing` is undefined. */
-function fenced(
+function configureFencing(
   names: readonly NodeName[],
-  variety: Pick<FuzzVariety, "noQuorumPolicy" | "leased">,
-  fencing: FuzzVariety["fencing"] | undefined,
+  variety: Pick<ConfigurationVariant, "noQuorumPolicy" | "leased">,
+  fencing: ConfigurationVariant["fencing"] | undefined,
   tokenMs: Millis,
-): Pick<FuzzWorld, "configuration" | "watchdogMs"> {
+): Pick<FuzzCluster, "configuration" | "watchdogMs"> {
   if (fencing) return { configuration: fuzzConfiguration(names, { ...variety, fencing }) };
   const watchdogMs = WATCHDOG_TOKENS * tokenMs;
   const watchdogTimeoutMs = minWatchdogTimeout(watchdogMs, tokenMs);
-  const guarded = { ...variety, fencing: "watchdog", watchdogTimeoutMs } as const;
-  return { watchdogMs, configuration: fuzzConfiguration(names, guarded) };
+  const withWatchdog = { ...variety, fencing: "watchdog", watchdogTimeoutMs } as const;
+  return { watchdogMs, configuration: fuzzConfiguration(names, withWatchdog) };
 }
 
 /** Throws a RangeError for options that are not in votequorum(5). */

@@ -7,7 +7,7 @@ import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 
 /** The parts of the configuration that differ between seeds. */
-export interface FuzzVariety {
+export interface ConfigurationVariant {
   readonly noQuorumPolicy: string;
   /**
    * `one`: a single device. `fallback`: a second device is tried if the first fails. `both`: two devices must both
@@ -44,24 +44,24 @@ const STORE: Primitive = {
 const DB = dummy("db", { "migration-threshold": "3", "failure-timeout": "60s", "allow-migrate": "true" });
 const GROUP_MEMBERS = [dummy("vip"), dummy("web")];
 
-export function fuzzConfiguration(nodes: readonly NodeName[], variety: FuzzVariety): Configuration {
+export function fuzzConfiguration(nodes: readonly NodeName[], variety: ConfigurationVariant): Configuration {
   const { watchdogTimeoutMs } = variety;
   const watchdog: Values =
     watchdogTimeoutMs === undefined ? {} : { "stonith-watchdog-timeout": `${watchdogTimeoutMs}ms` };
   return {
     ...SERVICE,
     properties: { "stonith-timeout": "20s", "no-quorum-policy": variety.noQuorumPolicy, ...watchdog },
-    resources: [...devices(variety).map(fenceDevice), ...(variety.leased ? LEASING : SERVICE.resources)],
+    resources: [...devices(variety).map(fenceDevice), ...(variety.leased ? LEASED_RESOURCES : SERVICE.resources)],
     fencingTopology: nodes.flatMap((target) => levels(target, variety)),
   };
 }
 
-function devices({ fencing }: FuzzVariety): readonly string[] {
+function devices({ fencing }: ConfigurationVariant): readonly string[] {
   if (fencing === "watchdog") return [];
   return fencing === "one" ? FUZZ_DEVICES.slice(0, 1) : FUZZ_DEVICES;
 }
 
-function levels(target: NodeName, { fencing }: FuzzVariety): readonly FencingLevel[] {
+function levels(target: NodeName, { fencing }: ConfigurationVariant): readonly FencingLevel[] {
   switch (fencing) {
     case "one":
     case "watchdog":
@@ -102,7 +102,7 @@ const SERVICE: Configuration = {
 };
 
 /** With a lease, the group holds only the address: other members would have to wait for fencing. */
-const LEASING = SERVICE.resources.map((resource) =>
+const LEASED_RESOURCES = SERVICE.resources.map((resource) =>
   resource.id === "service"
     ? { ...resource, members: [dummy("vip", { requires: "lease", "allow-migrate": "true" })] }
     : resource,

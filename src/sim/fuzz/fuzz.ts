@@ -6,16 +6,22 @@
 
 import type { Configuration } from "../../core/cib/configuration.js";
 import type { Millis } from "../../core/model/duration.js";
-import { coordinators, differingHistories, differingJournals, notTogether, unsettled } from "../checks/convergence.js";
+import {
+  convergenceProblems,
+  dcStates,
+  differingHistories,
+  differingJournals,
+  membershipProblems,
+} from "../checks/convergence.js";
 import { checkLiveness } from "../checks/liveness.js";
-import { Violation, violationOf } from "../checks/violation.js";
-import { Faults } from "../faults/injector.js";
+import { catchViolation, Violation } from "../checks/violation.js";
+import { FaultInjector } from "../faults/injector.js";
 import { type PlannedFault, planFaults } from "../faults/plan.js";
 import type { NodeCore } from "../node-core.js";
 import { Random } from "../random.js";
 import { formatLogLine } from "../trace-log.js";
 import { World } from "../world/world.js";
-import { type FuzzOptions, fuzzWorld } from "./cluster.js";
+import { type FuzzOptions, fuzzCluster } from "./cluster.js";
 import { FUZZ_DEVICES, FUZZ_RESOURCES } from "./configuration.js";
 
 export interface FuzzResult {
@@ -27,19 +33,19 @@ export interface FuzzResult {
 }
 
 /** The time a healed cluster may take to converge: pending fencing, a boot, and the timeouts of hung agents. */
-const SETTLES_WITHIN_MS = 300_000;
+const CONVERGENCE_MS = 300_000;
 const BOOT_MS = 8000;
 /** Convergence is checked this often, because the next fault usually hides a stuck state. */
-const CHAPTER_MS = 60_000;
+const ROUND_MS = 60_000;
 
 export function fuzzPlan(options: FuzzOptions): readonly PlannedFault[] {
-  const { nodes, tokenMs, links, quorum } = fuzzWorld(options);
+  const { nodes, tokenMs, links, quorum } = fuzzCluster(options);
   return planFaults({
     seed: options.seed,
     nodes,
     tokenMs,
     links,
-    forgetful: options.forgetful ?? false,
+    diskLoss: options.diskLoss ?? false,
     duration: options.minutes * 60_000,
     resources: FUZZ_RESOURCES,
     devices: FUZZ_DEVICES,
@@ -54,12 +60,12 @@ export function fuzz<State>(
   plan: readonly PlannedFault[] = fuzzPlan(options),
 ): FuzzResult {
   const world = newWorld(options, core);
-  const faults = new Faults(world);
-  const violation = violationOf(() => {
+  const faults = new FaultInjector(world);
+  const violation = catchViolation(() => {
     const duration = options.minutes * 60_000;
-    for (let from = 0; from < duration; from += CHAPTER_MS) {
-      const lasts = Math.min(CHAPTER_MS, duration - from);
-      befall(
+    for (let from = 0; from < duration; from += ROUND_MS) {
+      const lasts = Math.min(ROUND_MS, duration - from);
+      scheduleFaults(
         world,
         faults,
         plan.filter(({ at }) => at >= from && at < from + lasts),
@@ -67,7 +73,7 @@ export function fuzz<State>(
       );
       world.runFor(lasts + 1);
       faults.healEverything();
-      proveSettled(world, faults);
+      checkConvergence(world, faults);
     }
   });
   const liveness = violation || options.nodes < 3 ? undefined : fuzzLiveness(options, core);
@@ -79,7 +85,7 @@ export function fuzzLiveness<State>(options: FuzzOptions, core: NodeCore<State>)
   const world = newWorld(options, core);
   return resultOf(
     world,
-    violationOf(() => checkLiveness(world)),
+    catchViolation(() => checkLiveness(world)),
     [],
   );
 }
@@ -94,9 +100,9 @@ function resultOf<State>(
 }
 
 /** Schedules the faults; `from` is the time in the plan that corresponds to now. */
-function befall<State>(
+function scheduleFaults<State>(
   world: World<State>,
-  faults: Faults<State>,
+  faults: FaultInjector<State>,
   planned: readonly PlannedFault[],
   from: Millis,
 ): void {
@@ -124,7 +130,7 @@ function writeAround<State>(world: World<State>, faultNumber: number, begins: Mi
 }
 
 function newWorld<State>(options: FuzzOptions, core: NodeCore<State>): World<State> {
-  const { configuration, ...kind } = fuzzWorld(options);
+  const { configuration, ...kind } = fuzzCluster(options);
   const world = new World(core, { ...kind, seed: options.seed, bootMs: BOOT_MS });
   world.clientsRetry = true;
   preload(world, configuration);
@@ -136,27 +142,28 @@ function preload<State>(world: World<State>, configuration: Configuration): void
   const version = { epoch: 0, number: 1 };
   const revision = { version, author: "root", time: 0, comment: "given", configuration };
   for (const machine of world.machines) machine.disk.preload({ epoch: 0, revisions: [revision] });
-  world.invariants.given(revision);
+  world.invariants.preloaded(revision);
 }
 
 /** The cluster may be idle on the way, as between two fencing attempts, so the check repeats until the bound. */
-function proveSettled<State>(world: World<State>, faults: Faults<State>): void {
-  const bound = world.now + SETTLES_WITHIN_MS;
-  let amiss: readonly string[];
+function checkConvergence<State>(world: World<State>, faults: FaultInjector<State>): void {
+  const bound = world.now + CONVERGENCE_MS;
+  let problems: readonly string[];
   do {
     faults.startEverything();
     world.runFor(1000);
-    const rests = world.runUntilIdle(bound - world.now);
-    amiss = [
-      ...(rests ? [] : ["the cluster never becomes idle"]),
-      ...notTogether(world),
-      ...unsettled(world),
+    const isIdle = world.runUntilIdle(bound - world.now);
+    problems = [
+      ...(isIdle ? [] : ["the cluster never becomes idle"]),
+      ...membershipProblems(world),
+      ...convergenceProblems(world),
       ...differingHistories(world),
       ...differingJournals(world),
     ];
-  } while (amiss.length > 0 && world.now < bound);
-  if (amiss.length > 0) throw new Violation("S5: the healed cluster settles where its scheduler wants it", { amiss });
-  for (const { self, revision } of coordinators(world)) {
-    world.invariants.containsAllWrites(self, revision.configuration);
+  } while (problems.length > 0 && world.now < bound);
+  if (problems.length > 0)
+    throw new Violation("S5: the healed cluster settles where its scheduler wants it", { problems });
+  for (const { self, revision } of dcStates(world)) {
+    world.invariants.checkWrites(self, revision.configuration);
   }
 }

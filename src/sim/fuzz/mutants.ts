@@ -15,26 +15,26 @@ import type { FuzzOptions } from "./cluster.js";
 export interface Mutant {
   readonly name: string;
   /** The invariant that the mutant must violate. */
-  readonly promise: "S1" | "S2" | "S3" | "S4" | "S5";
+  readonly invariant: "S1" | "S2" | "S3" | "S4" | "S5";
   /** A description of the injected bug. */
-  readonly fault: string;
+  readonly defect: string;
   readonly core: NodeCore<NodeState>;
   /** The fuzzer options that the bug needs in order to show. */
-  readonly kind?: Pick<FuzzOptions, "watchdog">;
+  readonly options?: Pick<FuzzOptions, "watchdog">;
 }
 
 type Step = ReturnType<typeof productionCore.step>;
 
 export const MUTANTS: readonly Mutant[] = [
   mutant("recover-before-fencing", "S1", "treats a lost node as fenced", { after: lostCountsAsFenced }),
-  mutant("skip-fence-agent", "S1", "reports fencing as done without running the agent", { after: shotCountsAsDone }),
+  mutant("skip-fence-agent", "S1", "reports fencing as done without running the agent", { after: skipsFenceAgent }),
   {
     ...mutant("always-feed-watchdog", "S1", "feeds its watchdog without a membership lease", { after: feedsAlways }),
-    kind: { watchdog: true },
+    options: { watchdog: true },
   },
   {
-    ...mutant("wait-too-short", "S1", "does not wait for the watchdog timeout", { before: hasWaited }),
-    kind: { watchdog: true },
+    ...mutant("wait-too-short", "S1", "does not wait for the watchdog timeout", { before: skipsWatchdogWait }),
+    options: { watchdog: true },
   },
   mutant("skip-probes", "S1", "reports every probe as not running", { after: probesFindNothing }),
   mutant("acknowledge-before-sync", "S2", "acknowledges a revision before it is on disk", { after: writtenAtOnce }),
@@ -48,22 +48,22 @@ export const MUTANTS: readonly Mutant[] = [
   mutant("succeed-when-unknown", "S2", "reports an interrupted write as committed", {
     after: unknownBecomes({ kind: "done", message: "" }),
   }),
-  mutant("act-on-old-epoch", "S3", "keeps acting in its old view after promising a newer one", { after: actsOn }),
+  mutant("act-on-old-epoch", "S3", "keeps acting in its old view after promising a newer one", { after: keepsActing }),
   mutant("forget-epochs", "S3", "starts without the epoch on its disk", { disk: (disk) => ({ ...disk, epoch: 0 }) }),
   mutant("count-votes-wrongly", "S3", "counts its own vote a hundredfold", { settings: manyVotes }),
   mutant("skip-stall-check", "S4", "ignores its own stalls", { before: neverLate }),
   mutant("believe-stale-heartbeats", "S5", "ignores the new incarnation of a restarted peer", {
     input: oldIncarnation,
   }),
-  mutant("skip-monitors", "S5", "never runs recurring monitors", { after: looksOnce }),
+  mutant("skip-monitors", "S5", "never runs recurring monitors", { after: skipsMonitors }),
   mutant("never-settle", "S5", "keeps running the scheduler although nothing changes", {
-    before: inItsTime,
-    after: wantsMore,
+    before: throttleRescheduling,
+    after: alwaysReschedules,
   }),
 ];
 
 /** `name` is `production` or the name of a mutant. */
-export function coreNamed(name: string): NodeCore<NodeState> {
+export function findCore(name: string): NodeCore<NodeState> {
   const core = name === "production" ? productionCore : MUTANTS.find((mutant) => mutant.name === name)?.core;
   if (!core)
     throw new RangeError(`unknown core ${name}; the mutants are ${MUTANTS.map((mutant) => mutant.name).join(", ")}`);
@@ -71,7 +71,7 @@ export function coreNamed(name: string): NodeCore<NodeState> {
 }
 
 /** Hooks that alter the production core's settings, disk state, input, state before a step, and result of a step. */
-interface Spoiling {
+interface Hooks {
   readonly settings?: (settings: NodeSettings) => NodeSettings;
   readonly disk?: (disk: DiskState) => DiskState;
   readonly input?: (input: NodeInput, state: NodeState) => NodeInput | undefined;
@@ -79,18 +79,18 @@ interface Spoiling {
   readonly after?: (step: Step, now: Now, before: NodeState) => Step;
 }
 
-function mutant(name: string, promise: Mutant["promise"], fault: string, spoiling: Spoiling): Mutant {
+function mutant(name: string, invariant: Mutant["invariant"], defect: string, hooks: Hooks): Mutant {
   const same = <T>(value: T): T => value;
-  const { settings = same, disk = same, input = same, before = same, after = same } = spoiling;
+  const { settings = same, disk = same, input = same, before = same, after = same } = hooks;
   const core: NodeCore<NodeState> = {
     ...productionCore,
     create: (given, found, now) => productionCore.create(settings(given), disk(found), now),
-    step: (state, handed, now) => {
-      const taken = input(handed, state);
+    step: (state, original, now) => {
+      const taken = input(original, state);
       return taken ? after(productionCore.step(before(state, now), taken, now), now, state) : { state, effects: [] };
     },
   };
-  return { name, promise, fault, core };
+  return { name, invariant, defect, core };
 }
 
 // --- S1
@@ -104,16 +104,16 @@ function lostCountsAsFenced(step: Step): Step {
   return { ...step, state: { ...step.state, status: { ...status, nodes } } };
 }
 
-function shotCountsAsDone({ state, effects }: Step, now: Now): Step {
-  const shot = effects.find((effect) => effect.kind === "run-fence-agent" && effect.run.action !== "list");
-  if (shot?.kind !== "run-fence-agent") return { state, effects };
+function skipsFenceAgent({ state, effects }: Step, now: Now): Step {
+  const fencing = effects.find((effect) => effect.kind === "run-fence-agent" && effect.run.action !== "list");
+  if (fencing?.kind !== "run-fence-agent") return { state, effects };
   const result = { kind: "exited", rc: 0, output: "", exitReason: "", execMs: 0 } as const;
   const after = productionCore.step(
     state,
-    { kind: "fence-agent-finished", correlationId: shot.correlationId, result },
+    { kind: "fence-agent-finished", correlationId: fencing.correlationId, result },
     now,
   );
-  return { state: after.state, effects: [...effects.filter((effect) => effect !== shot), ...after.effects] };
+  return { state: after.state, effects: [...effects.filter((effect) => effect !== fencing), ...after.effects] };
 }
 
 function feedsAlways({ state, effects }: Step): Step {
@@ -121,7 +121,7 @@ function feedsAlways({ state, effects }: Step): Step {
   return { state, effects: [...effects, { kind: "watchdog", action: "feed" }] };
 }
 
-function hasWaited(state: NodeState, { mono }: Now): NodeState {
+function skipsWatchdogWait(state: NodeState, { mono }: Now): NodeState {
   const { dc, watchdog } = state;
   if (dc?.quorateSince === undefined) return state;
   return { ...state, dc: { ...dc, quorateSince: mono - watchdog.timeoutMs } };
@@ -186,7 +186,7 @@ function withoutRequestId(input: NodeInput): NodeInput {
 
 // --- S3
 
-function actsOn(step: Step, _now: Now, before: NodeState): Step {
+function keepsActing(step: Step, _now: Now, before: NodeState): Step {
   const { membership } = step.state;
   const agreeing = membership.attempt.kind !== "none";
   if (!agreeing || !before.membership.acting || membership.view !== before.membership.view) return step;
@@ -213,21 +213,21 @@ function oldIncarnation(input: NodeInput, state: NodeState): NodeInput {
   return known ? { ...input, heartbeat: { ...input.heartbeat, incarnation: known.incarnation } } : input;
 }
 
-function looksOnce({ state, effects }: Step): Step {
+function skipsMonitors({ state, effects }: Step): Step {
   const once = effects.filter((effect) => effect.kind !== "run-operation" || effect.operation.interval === 0);
   return { state, effects: once };
 }
 
 const NO_REASON = "for no reason";
 
-function wantsMore(step: Step): Step {
+function alwaysReschedules(step: Step): Step {
   const { dc } = step.state;
   if (dc?.phase !== "ready" || dc.transition || dc.rescheduleReason !== undefined) return step;
   return { ...step, state: { ...step.state, dc: { ...dc, rescheduleReason: NO_REASON } } };
 }
 
 /** Limits the needless scheduler runs to one per second; one per step would take minutes to simulate. */
-function inItsTime(state: NodeState, now: Now): NodeState {
+function throttleRescheduling(state: NodeState, now: Now): NodeState {
   const { dc, steppedAt } = state;
   if (dc?.rescheduleReason !== NO_REASON || Math.floor(now.mono / 1000) !== Math.floor(steppedAt / 1000)) return state;
   return { ...state, dc: { ...dc, rescheduleReason: undefined } };

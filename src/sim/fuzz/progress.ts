@@ -10,7 +10,7 @@ export class Progress {
   #shownAt = this.#began;
 
   /** `suffix` follows the count, as in `of 100 seeds`. */
-  constructor(private readonly ofWhat: string) {}
+  constructor(private readonly suffix: string) {}
 
   add({ simulatedMs }: SeedOutcome): void {
     this.#seeds++;
@@ -19,7 +19,7 @@ export class Progress {
     if (!process.stderr.isTTY || now - this.#shownAt < EVERY_MS) return;
     this.#shownAt = now;
     const speed = Math.round(this.#simulatedMs / (now - this.#began));
-    process.stderr.write(`\r${this.#seeds} ${this.ofWhat}, ${speed} simulated seconds per second\x1b[K`);
+    process.stderr.write(`\r${this.#seeds} ${this.suffix}, ${speed} simulated seconds per second\x1b[K`);
   }
 
   end(): void {

@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { describeFault, type PlannedFault } from "../faults/plan.js";
 import { shrink } from "../faults/shrink.js";
 import { productionCore } from "../node-core.js";
-import { type FuzzOptions, fuzzWorld } from "./cluster.js";
+import { type FuzzOptions, fuzzCluster } from "./cluster.js";
 import { type FuzzResult, fuzz, fuzzPlan } from "./fuzz.js";
 import { Progress } from "./progress.js";
 import type { SeedOutcome } from "./seed-outcome.js";
@@ -15,24 +15,28 @@ import { runSeeds, type SeedRange } from "./seed-pool.js";
 const SHRINK_TRIES = 200;
 const LAST_LINES = 40;
 
-type Kind = Omit<FuzzOptions, "seed">;
+type ClusterOptions = Omit<FuzzOptions, "seed">;
 
 /** Returns the exit code: 0 if no seed violates an invariant, otherwise 1. */
-export async function search(range: SeedRange, kind: Kind, workers: number): Promise<number> {
+export async function search(range: SeedRange, cluster: ClusterOptions, workers: number): Promise<number> {
   const began = performance.now();
   const progress = new Progress(`of ${range.count} seeds`);
-  const outcomes = await runSeeds(range, kind, { workers, core: "production", onDone: (done) => progress.add(done) });
+  const outcomes = await runSeeds(range, cluster, {
+    workers,
+    core: "production",
+    onDone: (done) => progress.add(done),
+  });
   progress.end();
   const last = outcomes.at(-1);
-  if (last?.broken !== undefined) {
-    report({ ...kind, seed: last.seed });
+  if (last?.violatedRule !== undefined) {
+    report({ ...cluster, seed: last.seed });
     return 1;
   }
-  summarise(outcomes, kind, (performance.now() - began) / 1000);
+  summarise(outcomes, cluster, (performance.now() - began) / 1000);
   return 0;
 }
 
-function summarise(outcomes: readonly SeedOutcome[], { nodes, minutes }: Kind, seconds: number): void {
+function summarise(outcomes: readonly SeedOutcome[], { nodes, minutes }: ClusterOptions, seconds: number): void {
   const simulated = outcomes.reduce((sum, { simulatedMs }) => sum + simulatedMs, 0) / 1000;
   const digest = createHash("sha256");
   for (const outcome of outcomes) digest.update(outcome.digest);
@@ -43,41 +47,41 @@ function summarise(outcomes: readonly SeedOutcome[], { nodes, minutes }: Kind, s
 }
 
 function report(options: FuzzOptions): void {
-  const whole = fuzz(options, productionCore);
-  const smallest = shrunk(options, whole);
+  const original = fuzz(options, productionCore);
+  const smallest = shrinkFailure(options, original);
   console.log(`seed ${options.seed}: ${smallest.violation?.message}`);
-  if (smallest.violation?.facts.stack) console.log(smallest.violation.facts.stack);
+  if (smallest.violation?.details.stack) console.log(smallest.violation.details.stack);
   describeWorld(options);
   console.log(
-    `${smallest.plan.length} of its ${whole.plan.length} faults are enough (times exclude the healing phases):`,
+    `${smallest.plan.length} of its ${original.plan.length} faults are enough (times exclude the healing phases):`,
   );
   for (const fault of smallest.plan) console.log(`  ${describeFault(fault)}`);
   for (const line of smallest.trace().slice(-LAST_LINES)) console.log(line);
   console.log(`replay: npm run sim -- ${replayArguments(options, smallest.plan)} --trace`);
 }
 
-function shrunk(options: FuzzOptions, whole: FuzzResult): FuzzResult {
-  const rule = whole.violation?.rule ?? "";
+function shrinkFailure(options: FuzzOptions, original: FuzzResult): FuzzResult {
+  const rule = original.violation?.rule ?? "";
   const broken = (plan: readonly PlannedFault[]) => fuzz(options, productionCore, plan).violation?.rule;
-  const begun = whole.plan.filter(({ at }) => at <= whole.simulatedMs);
+  const begun = original.plan.filter(({ at }) => at <= original.simulatedMs);
   return fuzz(options, productionCore, shrink(begun, broken, rule, SHRINK_TRIES));
 }
 
 function describeWorld(options: FuzzOptions): void {
-  const { tokenMs, links, configuration } = fuzzWorld(options);
+  const { tokenMs, links, configuration } = fuzzCluster(options);
   const { "no-quorum-policy": policy } = configuration.properties;
   const levels = configuration.fencingTopology.length > 0 ? ", a fencing topology" : "";
   console.log(`${options.nodes} nodes, token ${tokenMs} ms, links ${links}, no-quorum-policy ${policy}${levels}`);
 }
 
 function replayArguments(options: FuzzOptions, plan: readonly PlannedFault[]): string {
-  const { seed, nodes, minutes, tokenMs, links, quorum, forgetful, watchdog, leased } = options;
+  const { seed, nodes, minutes, tokenMs, links, quorum, diskLoss, watchdog, leased } = options;
   const only = plan.map((fault) => fault.number).join(",");
   const pinned = [
     ...(tokenMs === undefined ? [] : [`--token ${tokenMs}ms`]),
     ...(links === undefined ? [] : [`--links ${links}`]),
     ...(quorum === undefined ? [] : [`--quorum "${quorum}"`]),
-    ...(forgetful ? ["--forgetful"] : []),
+    ...(diskLoss ? ["--disk-loss"] : []),
     ...(watchdog ? ["--watchdog"] : []),
     ...(leased ? ["--leased"] : []),
   ];

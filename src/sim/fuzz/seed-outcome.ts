@@ -11,11 +11,11 @@ export interface SeedOutcome {
   /** The SHA-256 of the trace. */
   readonly digest: string;
   /** The violated rule, if any. */
-  readonly broken: string | undefined;
+  readonly violatedRule: string | undefined;
 }
 
-export function seedOutcome<State>(options: FuzzOptions, core: NodeCore<State>): SeedOutcome {
+export function runSeed<State>(options: FuzzOptions, core: NodeCore<State>): SeedOutcome {
   const { simulatedMs, violation, trace } = fuzz(options, core);
   const digest = createHash("sha256").update(trace().join("\n")).digest("hex");
-  return { seed: options.seed, simulatedMs, digest, broken: violation?.rule };
+  return { seed: options.seed, simulatedMs, digest, violatedRule: violation?.rule };
 }

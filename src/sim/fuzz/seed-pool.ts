@@ -6,8 +6,8 @@
  */
 import { Worker } from "node:worker_threads";
 import type { FuzzOptions } from "./cluster.js";
-import { coreNamed } from "./mutants.js";
-import { type SeedOutcome, seedOutcome } from "./seed-outcome.js";
+import { findCore } from "./mutants.js";
+import { runSeed, type SeedOutcome } from "./seed-outcome.js";
 
 export interface SeedRange {
   readonly from: number;
@@ -24,47 +24,56 @@ export interface PoolOptions {
   readonly onDone?: (outcome: SeedOutcome) => void;
 }
 
-type Kind = Omit<FuzzOptions, "seed">;
+type ClusterOptions = Omit<FuzzOptions, "seed">;
 
 /** Returns the outcomes in seed order, up to and including the first matching violation. */
-export async function runSeeds(range: SeedRange, kind: Kind, options: PoolOptions): Promise<readonly SeedOutcome[]> {
+export async function runSeeds(
+  range: SeedRange,
+  cluster: ClusterOptions,
+  options: PoolOptions,
+): Promise<readonly SeedOutcome[]> {
   const queue = new SeedQueue(range, options.rule ?? "");
-  const take = (outcome: SeedOutcome) => {
+  const onOutcome = (outcome: SeedOutcome) => {
     queue.done(outcome);
     options.onDone?.(outcome);
   };
-  coreNamed(options.core);
+  findCore(options.core);
   const threads = Math.min(options.workers, range.count);
-  if (threads <= 1) runHere(queue, kind, options.core, take);
-  else await Promise.all(Array.from({ length: threads }, () => runInThread(queue, kind, options.core, take)));
+  if (threads <= 1) runHere(queue, cluster, options.core, onOutcome);
+  else await Promise.all(Array.from({ length: threads }, () => runInThread(queue, cluster, options.core, onOutcome)));
   return queue.outcomes();
 }
 
-function runHere(queue: SeedQueue, kind: Kind, core: string, take: (outcome: SeedOutcome) => void): void {
+function runHere(
+  queue: SeedQueue,
+  cluster: ClusterOptions,
+  core: string,
+  onOutcome: (outcome: SeedOutcome) => void,
+): void {
   for (let seed = queue.next(); seed !== undefined; seed = queue.next()) {
-    take(seedOutcome({ ...kind, seed }, coreNamed(core)));
+    onOutcome(runSeed({ ...cluster, seed }, findCore(core)));
   }
 }
 
 function runInThread(
   queue: SeedQueue,
-  kind: Kind,
+  cluster: ClusterOptions,
   core: string,
-  take: (outcome: SeedOutcome) => void,
+  onOutcome: (outcome: SeedOutcome) => void,
 ): Promise<unknown> {
   const worker = new Worker(new URL("./seed-worker.js", import.meta.url), { workerData: { core } });
   return new Promise((resolve, reject) => {
-    const goOn = () => {
+    const sendNextSeed = () => {
       const seed = queue.next();
       if (seed === undefined) worker.terminate().then(resolve, reject);
-      else worker.postMessage({ ...kind, seed });
+      else worker.postMessage({ ...cluster, seed });
     };
     worker.on("error", reject);
     worker.on("message", (outcome: SeedOutcome) => {
-      take(outcome);
-      goOn();
+      onOutcome(outcome);
+      sendNextSeed();
     });
-    goOn();
+    sendNextSeed();
   });
 }
 
@@ -88,7 +97,7 @@ class SeedQueue {
 
   done(outcome: SeedOutcome): void {
     this.#outcomes.push(outcome);
-    if (outcome.broken?.startsWith(this.rule)) this.#last = Math.min(this.#last, outcome.seed);
+    if (outcome.violatedRule?.startsWith(this.rule)) this.#last = Math.min(this.#last, outcome.seed);
   }
 
   outcomes(): readonly SeedOutcome[] {

@@ -1,10 +1,10 @@
 /** A worker thread of seed-pool.ts: runs each seed that it receives against one core. */
 import { parentPort, workerData } from "node:worker_threads";
 import type { FuzzOptions } from "./cluster.js";
-import { coreNamed } from "./mutants.js";
-import { seedOutcome } from "./seed-outcome.js";
+import { findCore } from "./mutants.js";
+import { runSeed } from "./seed-outcome.js";
 
 const { core } = workerData as { readonly core: string };
 parentPort?.on("message", (options: FuzzOptions) => {
-  parentPort?.postMessage(seedOutcome(options, coreNamed(core)));
+  parentPort?.postMessage(runSeed(options, findCore(core)));
 });

@@ -29,18 +29,22 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
   "resource restart": (resource) => ({ kind: "restart", resource }),
   "resource move": (resource, to) => ({ kind: "move", resource, ...(to === undefined ? {} : { to }) }),
   "resource secret": (resource, change, [, , name = "", value]) => changeSecret(resource, change, name, value),
-  "resource cleanup": (resource, node) => ({ kind: "cleanup", ...narrowed(resource, node) }),
-  "resource refresh": (resource, node) => ({ kind: "refresh", ...narrowed(resource, node) }),
+  "resource cleanup": (resource, node) => ({ kind: "cleanup", ...optionalScope(resource, node) }),
+  "resource refresh": (resource, node) => ({ kind: "refresh", ...optionalScope(resource, node) }),
   "resource fail": (resource, node = "") => ({ kind: "fail", resource, node }),
   "resource check": (resource) => ({ kind: "force-operation", resource, operation: "monitor" }),
-  "node votes": (node, votes) => changeLayout([{ kind: "node-votes", node, votes: Number(votes) }], `votes of ${node}`),
-  "node delete": (node, force) => changeLayout([{ kind: "remove-node", node }], `delete ${node}`, force === "-F"),
+  "node votes": (node, votes) =>
+    changeMembership([{ kind: "node-votes", node, votes: Number(votes) }], `votes of ${node}`),
+  "node delete": (node, force) => changeMembership([{ kind: "remove-node", node }], `delete ${node}`, force === "-F"),
   "cluster add": (node, addresses = "") =>
-    changeLayout([{ kind: "add-node", node, addresses: addresses.split(",") }], `add ${node}`),
+    changeMembership([{ kind: "add-node", node, addresses: addresses.split(",") }], `add ${node}`),
   "cluster quorum": (verb, _name, [, ...options]) => {
     const isUnset = verb === "unset";
     const [set, remove] = isUnset ? [{}, options] : [Object.fromEntries(options.map(assignment)), []];
-    return changeLayout([{ kind: "quorum", set, remove }], `quorum ${isUnset ? "without " : ""}${options.join(" ")}`);
+    return changeMembership(
+      [{ kind: "quorum", set, remove }],
+      `quorum ${isUnset ? "without " : ""}${options.join(" ")}`,
+    );
   },
   "cluster rotate-key": (option) => ({
     kind: "change-credentials",
@@ -55,7 +59,7 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
   }),
 };
 
-function changeLayout(edits: readonly MembershipEdit[], comment: string, force = false): Request {
+function changeMembership(edits: readonly MembershipEdit[], comment: string, force = false): Request {
   return { kind: "change-membership", edits, force, comment };
 }
 
@@ -76,7 +80,10 @@ function changeSecret(resource: string, change: string | undefined, name: string
   return { kind: "change-secret", resource, name, change: found, comment, ...(value === undefined ? {} : { value }) };
 }
 
-function narrowed(resource: string, node: string | undefined): { readonly resource?: string; readonly node?: string } {
+function optionalScope(
+  resource: string,
+  node: string | undefined,
+): { readonly resource?: string; readonly node?: string } {
   return { ...(resource === "" ? {} : { resource }), ...(node === undefined ? {} : { node }) };
 }
 

@@ -6,63 +6,63 @@
  */
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
-import { Violation, violationOf } from "../checks/violation.js";
+import { catchViolation, Violation } from "../checks/violation.js";
 import type { Fault } from "../faults/fault.js";
-import { Faults } from "../faults/injector.js";
+import { FaultInjector } from "../faults/injector.js";
 import { type PlannedFault, splitAtRandom } from "../faults/plan.js";
 import type { NodeCore } from "../node-core.js";
 import { Random } from "../random.js";
 import { formatLogLine } from "../trace-log.js";
 import type { World } from "../world/world.js";
 import { readConfiguration } from "./configuration-text.js";
-import { Story } from "./scenario.js";
+import { Scenario } from "./scenario.js";
 import { parseScenario, type ScenarioStep } from "./syntax.js";
 import { runVerb } from "./verbs.js";
 
-export interface DisturbedStory {
+export interface ExtraFaultsResult {
   readonly violation: Violation | undefined;
   readonly faults: readonly PlannedFault[];
   readonly trace: () => readonly string[];
 }
 
 /** How long the healed cluster keeps running: enough for pending fencing, boots and hung agents. */
-const WATCHED_MS: Millis = 120_000;
+const OBSERVATION_MS: Millis = 120_000;
 const NODE_WIDTH = 8;
 
 /**
  * Returns a function that runs the scenario with the extra faults of a seed, deterministically. Throws a Violation if
  * the scenario violates an invariant without extra faults.
  */
-export function disturbing<State>(text: string, core: NodeCore<State>): (seed: number) => DisturbedStory {
+export function withExtraFaults<State>(text: string, core: NodeCore<State>): (seed: number) => ExtraFaultsResult {
   const steps = parseScenario(text);
-  const { world } = play(steps, new Story(core, true), []);
+  const { world } = runSteps(steps, new Scenario(core, true), []);
   return (seed) => {
     const faults = drawFaults(world, new Random(seed, "disturbed"));
-    const story = new Story(core, true);
-    const violation = violationOf(() => play(steps, story, faults));
-    return { violation, faults, trace: () => story.world.trace.map((line) => formatLogLine(line, 0, NODE_WIDTH)) };
+    const scenario = new Scenario(core, true);
+    const violation = catchViolation(() => runSteps(steps, scenario, faults));
+    return { violation, faults, trace: () => scenario.world.trace.map((line) => formatLogLine(line, 0, NODE_WIDTH)) };
   };
 }
 
-function play<State>(
+function runSteps<State>(
   steps: readonly ScenarioStep[],
-  story: Story<State>,
+  scenario: Scenario<State>,
   planned: readonly PlannedFault[],
-): Story<State> {
-  let faults: Faults<State> | undefined;
+): Scenario<State> {
+  let faults: FaultInjector<State> | undefined;
   for (const { verb, words, body } of steps) {
-    unlessImpossible(() => runVerb(story, verb, words, body, readConfiguration));
-    faults ??= begin(story.world, planned);
+    unlessImpossible(() => runVerb(scenario, verb, words, body, readConfiguration));
+    faults ??= begin(scenario.world, planned);
   }
-  if (!faults || planned.length === 0) return story;
+  if (!faults || planned.length === 0) return scenario;
   faults.healEverything();
   faults.startEverything();
-  story.world.runFor(WATCHED_MS);
-  return story;
+  scenario.world.runFor(OBSERVATION_MS);
+  return scenario;
 }
 
-function begin<State>(world: World<State>, planned: readonly PlannedFault[]): Faults<State> {
-  const faults = new Faults(world);
+function begin<State>(world: World<State>, planned: readonly PlannedFault[]): FaultInjector<State> {
+  const faults = new FaultInjector(world);
   for (const { at, lasts, fault } of planned) {
     world.queue.at(at, () => faults.begin(fault));
     world.queue.at(at + lasts, () => faults.end(fault));

@@ -4,23 +4,23 @@ import { describeFault } from "../faults/plan.js";
 import type { SeedRange } from "../fuzz/seed-pool.js";
 import { productionCore } from "../node-core.js";
 import { readConfiguration } from "./configuration-text.js";
-import { disturbing } from "./extra-faults.js";
-import { playScenario } from "./run.js";
+import { withExtraFaults } from "./extra-faults.js";
+import { runScenario } from "./run.js";
 import { ScenarioError } from "./syntax.js";
 
 const LAST_LINES = 40;
 
 /** Returns the exit code: 0 if every file has the expected output, otherwise 1. */
-export function playStories(files: readonly string[], rewrite: boolean, trace: boolean): number {
-  return files.map((file) => playFile(file, rewrite, trace)).every((fine) => fine) ? 0 : 1;
+export function runScenarioFiles(files: readonly string[], rewrite: boolean, trace: boolean): number {
+  return files.map((file) => runFile(file, rewrite, trace)).every((passed) => passed) ? 0 : 1;
 }
 
-function playFile(file: string, rewrite: boolean, trace: boolean): boolean {
+function runFile(file: string, rewrite: boolean, trace: boolean): boolean {
   try {
     const text = readFileSync(file, "utf8");
-    const { text: fresh, differing } = playScenario(text, productionCore, readConfiguration, trace);
-    if (trace) console.log(fresh);
-    else if (rewrite) writeFileSync(file, fresh);
+    const { text: actual, differing } = runScenario(text, productionCore, readConfiguration, trace);
+    if (trace) console.log(actual);
+    else if (rewrite) writeFileSync(file, actual);
     else
       for (const step of differing)
         console.log(
@@ -35,20 +35,20 @@ function playFile(file: string, rewrite: boolean, trace: boolean): boolean {
 }
 
 /** Runs each file once per seed with extra faults. Returns the exit code: 1 for a violation, otherwise 0. */
-export function disturbStories(files: readonly string[], seeds: SeedRange, trace: boolean): number {
-  return files.map((file) => disturbFile(file, seeds, trace)).every((fine) => fine) ? 0 : 1;
+export function runFilesWithExtraFaults(files: readonly string[], seeds: SeedRange, trace: boolean): number {
+  return files.map((file) => runFileWithExtraFaults(file, seeds, trace)).every((passed) => passed) ? 0 : 1;
 }
 
-function disturbFile(file: string, { from, count }: SeedRange, traced: boolean): boolean {
-  const disturb = disturbing(readFileSync(file, "utf8"), productionCore);
+function runFileWithExtraFaults(file: string, { from, count }: SeedRange, printTrace: boolean): boolean {
+  const run = withExtraFaults(readFileSync(file, "utf8"), productionCore);
   for (let seed = from; seed < from + count; seed++) {
-    const { violation, faults, trace } = disturb(seed);
-    if (traced) console.log(trace().join("\n"));
+    const { violation, faults, trace } = run(seed);
+    if (printTrace) console.log(trace().join("\n"));
     if (!violation) continue;
     console.log(`${file}: ${violation.message}\nwith these extra faults:`);
     for (const fault of faults) console.log(`  ${describeFault(fault)}`);
-    if (!traced) console.log(trace().slice(-LAST_LINES).join("\n"));
-    console.log(`replay: npm run sim -- ${file} --disturbed 1 --from ${seed} --trace`);
+    if (!printTrace) console.log(trace().slice(-LAST_LINES).join("\n"));
+    console.log(`replay: npm run sim -- ${file} --extra-faults 1 --from ${seed} --trace`);
     return false;
   }
   return true;

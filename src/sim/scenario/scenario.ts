@@ -3,19 +3,20 @@ import type { Configuration } from "../../core/cib/configuration.js";
 import { entryKey, type JournalEntry } from "../../core/journal/entry.js";
 import { formatDuration, type Millis, parseDuration } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
-import { unsettled } from "../checks/convergence.js";
+import { convergenceProblems } from "../checks/convergence.js";
 import { Violation } from "../checks/violation.js";
 import type { NodeCore } from "../node-core.js";
 import { foldTrace, formatLine, formatLogLine, TraceFormatter } from "../trace-log.js";
-import { World, type WorldOptions } from "../world/world.js";
+import type { WorldOptions } from "../world/options.js";
+import { World } from "../world/world.js";
 
-export class Story<State> {
+export class Scenario<State> {
   #world: World<State> | undefined;
   #off: readonly NodeName[] = [];
   #begun = false;
-  #shown = 0;
+  #printedLines = 0;
   readonly formatter = new TraceFormatter();
-  readonly #entriesShown = new Set<string>();
+  readonly #printedEntries = new Set<string>();
 
   constructor(
     private readonly core: NodeCore<State>,
@@ -32,7 +33,7 @@ export class Story<State> {
     return this.#begun;
   }
 
-  found(options: WorldOptions, off: readonly NodeName[]): void {
+  createWorld(options: WorldOptions, off: readonly NodeName[]): void {
     if (this.#world) throw new RangeError("a scenario can have only one cluster step");
     this.#world = new World(this.core, options);
     this.#off = off;
@@ -42,10 +43,10 @@ export class Story<State> {
   /** Puts the configuration on every disk before the nodes start. */
   preload(configuration: Configuration): void {
     const version = { epoch: 0, number: 1 };
-    const comment = this.world.noteCause("", { code: "initial", text: "initial configuration" });
+    const comment = this.world.recordCause("", { code: "initial", text: "initial configuration" });
     const revision = { version, author: "root", time: 0, comment, configuration };
     for (const machine of this.world.machines) machine.disk.preload({ epoch: 0, revisions: [revision] });
-    this.world.invariants.given(revision);
+    this.world.invariants.preloaded(revision);
   }
 
   /** Boots all nodes at once. Called by the first `run` step. */
@@ -59,35 +60,35 @@ export class Story<State> {
 
   runFor(duration: Millis): readonly string[] {
     this.begin();
-    return this.#traced(() => this.world.runFor(duration));
+    return this.#runAndPrint(() => this.world.runFor(duration));
   }
 
   runUntilIdle(bound: Millis): readonly string[] {
     this.begin();
-    return this.#traced(() => {
+    return this.#runAndPrint(() => {
       if (!this.world.runUntilIdle(bound)) {
         throw new Violation("S5: the cluster settles", { within: formatDuration(bound) });
       }
-      const amiss = unsettled(this.world);
-      if (amiss.length > 0) throw new Violation("S5: the cluster is where its scheduler wants it", { amiss });
+      const problems = convergenceProblems(this.world);
+      if (problems.length > 0) throw new Violation("S5: the cluster is where its scheduler wants it", { problems });
     });
   }
 
   /** Returns the entries that no earlier call has returned. */
-  unshown(entries: readonly JournalEntry[]): readonly JournalEntry[] {
-    const fresh = entries.filter(({ id }) => !this.#entriesShown.has(entryKey(id)));
-    for (const { id } of fresh) this.#entriesShown.add(entryKey(id));
+  takeNewEntries(entries: readonly JournalEntry[]): readonly JournalEntry[] {
+    const fresh = entries.filter(({ id }) => !this.#printedEntries.has(entryKey(id)));
+    for (const { id } of fresh) this.#printedEntries.add(entryKey(id));
     return fresh;
   }
 
-  #traced(run: () => void): readonly string[] {
+  #runAndPrint(run: () => void): readonly string[] {
     const { world } = this;
     const since = world.now;
     run();
-    const speakers = [...world.options.nodes, ...(world.options.quorum.witness ? ["witness"] : [])];
-    const width = Math.max(...speakers.map((name) => name.length));
-    const lines = world.trace.slice(this.#shown);
-    this.#shown = world.trace.length;
+    const names = [...world.options.nodes, ...(world.options.quorum.witness ? ["witness"] : [])];
+    const width = Math.max(...names.map((name) => name.length));
+    const lines = world.trace.slice(this.#printedLines);
+    this.#printedLines = world.trace.length;
     const events = lines.flatMap((line) => {
       this.formatter.learn(line);
       return line.level === "debug" ? [] : { ...line, event: this.formatter.event(line.name, line.fields) };
@@ -97,7 +98,7 @@ export class Story<State> {
   }
 }
 
-export function duration(text: string): Millis {
+export function requireDuration(text: string): Millis {
   const ms = parseDuration(text);
   if (ms === undefined) throw new RangeError(`invalid duration "${text}"; use a form such as 500ms, 5s or 2min`);
   return ms;

@@ -69,14 +69,14 @@ import { deepEqual } from "../../core/model/deep-equal.js";
 import { type NodeName, sortedKeys, sortedNames } from "../../core/model/names.js";
 import { storedText } from "../../core/model/trace.js";
 import { currentView, instanceViews } from "../../core/scheduler/current.js";
-import { coordinators } from "../checks/convergence.js";
-import { directions } from "../faults/injector.js";
+import { dcStates } from "../checks/convergence.js";
+import { directedPairs } from "../faults/injector.js";
 import { type Gate, HANGING_PARTS } from "../world/gate.js";
 import { type Link, TCP_CONDITIONS } from "../world/network.js";
-import type { Misbehaviour } from "../world/resources.js";
+import type { AgentFault } from "../world/resources.js";
 import { commandRequest } from "./commands.js";
 import { formatEntry } from "./journal-text.js";
-import { duration, type Story } from "./scenario.js";
+import { requireDuration, type Scenario } from "./scenario.js";
 
 export type ParseConfiguration = (
   lines: readonly string[],
@@ -85,153 +85,176 @@ export type ParseConfiguration = (
 
 /** The arguments of a step: positional ones in order, and `name=value` ones by name. */
 interface Arguments {
-  readonly bare: readonly string[];
+  readonly positional: readonly string[];
   readonly named: ReadonlyMap<string, string>;
   readonly body: readonly string[];
 }
 
-type Handler = <State>(story: Story<State>, args: Arguments) => readonly string[] | undefined;
+type Handler = <State>(scenario: Scenario<State>, args: Arguments) => readonly string[] | undefined;
 
 export function runVerb<State>(
-  story: Story<State>,
+  scenario: Scenario<State>,
   verb: string,
   words: readonly string[],
   body: readonly string[],
   parse: ParseConfiguration,
 ): readonly string[] {
   const named = new Map<string, string>();
-  const bare: string[] = [];
+  const positional: string[] = [];
   for (const word of words) {
     const match = /^([a-z_]+)=(.*)$/.exec(word);
     if (match?.[1] && verb !== "crm") named.set(match[1], match[2] ?? "");
-    else bare.push(word);
+    else positional.push(word);
   }
-  if (verb === "config") return configure(story, body, parse);
-  if (verb === "repeat") return repeat(story, Number(word(words, 0)), body, parse);
+  if (verb === "config") return configure(scenario, body, parse);
+  if (verb === "repeat") return repeat(scenario, Number(requireArgument(words, 0)), body, parse);
   const handler = HANDLERS[verb];
   if (!handler)
     throw new RangeError(`unknown verb ${verb}; use one of: config, repeat, ${sortedKeys(HANDLERS).join(", ")}`);
-  return handler(story, { bare, named, body }) ?? [];
+  return handler(scenario, { positional, named, body }) ?? [];
 }
 
 function repeat<State>(
-  story: Story<State>,
+  scenario: Scenario<State>,
   times: number,
   body: readonly string[],
   parse: ParseConfiguration,
 ): readonly string[] {
   const steps = body.map((line) => line.split(/\s+/));
   return Array.from({ length: times }, () =>
-    steps.flatMap(([verb = "", ...words]) => runVerb(story, verb, words, [], parse)),
+    steps.flatMap(([verb = "", ...words]) => runVerb(scenario, verb, words, [], parse)),
   ).flat();
 }
 
 const HANDLERS: Readonly<Record<string, Handler>> = {
-  cluster: (story, args) => foundCluster(story, args),
-  run: (story, { named }) =>
+  cluster: (scenario, args) => createCluster(scenario, args),
+  run: (scenario, { named }) =>
     named.get("until") === "idle"
-      ? story.runUntilIdle(duration(named.get("within") ?? "120s"))
-      : story.runFor(duration(need(named, "for"))),
-  crash: (story, { bare }) => each(bare, (node) => story.world.crash(node)),
-  boot: (story, { bare }) => each(bare, (node) => story.world.boot(node)),
-  kill: (story, { bare }) => each(bare, (node) => story.world.killDaemon(node)),
-  restart: (story, { bare }) => each(bare, (node) => story.world.startDaemon(node)),
-  reset: (story, { bare }) => each(bare, (node) => story.world.resetConnections(node)),
-  freeze: (story, { bare }) => each(bare, (node) => story.world.freeze(node)),
-  thaw: (story, { bare }) => each(bare, (node) => story.world.thaw(node)),
-  "slow-loop": (story, { bare, named }) =>
-    silently(() => story.world.slowDown(word(bare, 0), duration(need(named, "lag")))),
-  shutdown: (story, { bare }) => each(bare, (node) => story.world.shutdown(node)),
-  partition: (story, { bare }) => partition(story, bare),
-  heal: (story) => silently(() => story.world.heal()),
-  cut: (story, args) => setLinks(story, args, args.bare[0], { cut: true }),
-  mend: (story, args) => setLinks(story, args, args.bare[0], { cut: false }),
-  loss: (story, args) => setLinks(story, args, args.bare[1], { loss: share(args.bare[0]) }),
-  duplicate: (story, args) => setLinks(story, args, args.bare[1], { duplication: share(args.bare[0]) }),
-  delay: (story, args) => setLinks(story, args, args.bare[1], { delayMs: duration(word(args.bare, 0)) }),
-  jitter: (story, args) => setLinks(story, args, args.bare[1], { jitterMs: duration(word(args.bare, 0)) }),
-  tcp: (story, args) => setLinks(story, args, args.bare[1], { tcp: oneOf(TCP_CONDITIONS, word(args.bare, 0)) }),
-  hang: (story, { bare }) => silently(() => gateOf(story, bare).hang()),
-  release: (story, { bare }) => silently(() => gateOf(story, bare).release()),
-  reported: (story, { bare }) => shown(story, word(bare, 0)),
-  "link-down": (story, { bare }) =>
-    silently(() => story.world.setInterface(word(bare, 0), Number(word(bare, 1)), "down")),
-  "link-up": (story, { bare }) => silently(() => story.world.setInterface(word(bare, 0), Number(word(bare, 1)), "up")),
-  disk: (story, args) => disk(story, args),
-  clock: (story, args) => clock(story, args),
-  "fence-device": (story, args) => fenceDevice(story, args),
-  "op-fail": (story, args) =>
-    misbehave(story, args, { kind: "fails", rc: exitCode(args), leavesRunning: leavesRunning(args) }),
-  "op-hang": (story, args) => misbehave(story, args, { kind: "hangs", leavesRunning: leavesRunning(args) }),
-  "op-lie": (story, args) => misbehave(story, args, { kind: "lies", rc: exitCode(args) }),
-  "op-slow": (story, args) => misbehave(story, args, { kind: "slow", takesMs: duration(need(args.named, "takes")) }),
-  "kill-resource": (story, { bare }) => {
-    const [resource = "", on, node = "", how = "process"] = bare;
+      ? scenario.runUntilIdle(requireDuration(named.get("within") ?? "120s"))
+      : scenario.runFor(requireDuration(requireNamed(named, "for"))),
+  crash: (scenario, { positional }) => each(positional, (node) => scenario.world.crash(node)),
+  boot: (scenario, { positional }) => each(positional, (node) => scenario.world.boot(node)),
+  kill: (scenario, { positional }) => each(positional, (node) => scenario.world.killDaemon(node)),
+  restart: (scenario, { positional }) => each(positional, (node) => scenario.world.startDaemon(node)),
+  reset: (scenario, { positional }) => each(positional, (node) => scenario.world.resetConnections(node)),
+  freeze: (scenario, { positional }) => each(positional, (node) => scenario.world.freeze(node)),
+  thaw: (scenario, { positional }) => each(positional, (node) => scenario.world.thaw(node)),
+  "slow-loop": (scenario, { positional, named }) =>
+    withoutOutput(() =>
+      scenario.world.slowDown(requireArgument(positional, 0), requireDuration(requireNamed(named, "lag"))),
+    ),
+  shutdown: (scenario, { positional }) => each(positional, (node) => scenario.world.shutdown(node)),
+  partition: (scenario, { positional }) => partition(scenario, positional),
+  heal: (scenario) => withoutOutput(() => scenario.world.heal()),
+  cut: (scenario, args) => setLinks(scenario, args, args.positional[0], { cut: true }),
+  mend: (scenario, args) => setLinks(scenario, args, args.positional[0], { cut: false }),
+  loss: (scenario, args) => setLinks(scenario, args, args.positional[1], { loss: parsePercentage(args.positional[0]) }),
+  duplicate: (scenario, args) =>
+    setLinks(scenario, args, args.positional[1], { duplication: parsePercentage(args.positional[0]) }),
+  delay: (scenario, args) =>
+    setLinks(scenario, args, args.positional[1], { delayMs: requireDuration(requireArgument(args.positional, 0)) }),
+  jitter: (scenario, args) =>
+    setLinks(scenario, args, args.positional[1], { jitterMs: requireDuration(requireArgument(args.positional, 0)) }),
+  tcp: (scenario, args) =>
+    setLinks(scenario, args, args.positional[1], { tcp: oneOf(TCP_CONDITIONS, requireArgument(args.positional, 0)) }),
+  hang: (scenario, { positional }) => withoutOutput(() => findGate(scenario, positional).hang()),
+  release: (scenario, { positional }) => withoutOutput(() => findGate(scenario, positional).release()),
+  reported: (scenario, { positional }) => reported(scenario, requireArgument(positional, 0)),
+  "link-down": (scenario, { positional }) =>
+    withoutOutput(() =>
+      scenario.world.setInterface(requireArgument(positional, 0), Number(requireArgument(positional, 1)), "down"),
+    ),
+  "link-up": (scenario, { positional }) =>
+    withoutOutput(() =>
+      scenario.world.setInterface(requireArgument(positional, 0), Number(requireArgument(positional, 1)), "up"),
+    ),
+  disk: (scenario, args) => disk(scenario, args),
+  clock: (scenario, args) => clock(scenario, args),
+  "fence-device": (scenario, args) => fenceDevice(scenario, args),
+  "op-fail": (scenario, args) =>
+    injectAgentFault(scenario, args, { kind: "fails", rc: exitCode(args), leavesRunning: leavesRunning(args) }),
+  "op-hang": (scenario, args) =>
+    injectAgentFault(scenario, args, { kind: "hangs", leavesRunning: leavesRunning(args) }),
+  "op-lie": (scenario, args) => injectAgentFault(scenario, args, { kind: "lies", rc: exitCode(args) }),
+  "op-slow": (scenario, args) =>
+    injectAgentFault(scenario, args, { kind: "slow", takesMs: requireDuration(requireNamed(args.named, "takes")) }),
+  "kill-resource": (scenario, { positional }) => {
+    const [resource = "", on, node = "", how = "process"] = positional;
     if (on !== "on" || (how !== "process" && how !== "silent" && how !== "address")) {
       throw new RangeError("usage: kill-resource RSC on NODE [silent|address]");
     }
-    story.world.killResource(node, resource, how);
+    scenario.world.killResource(node, resource, how);
     return [];
   },
-  witness: (story, args) => witness(story, args),
-  watchdog: (story, { bare }) => silently(() => breakWatchdog(story, word(bare, 0), word(bare, 1))),
-  crm: (story, { bare }) => crm(story, bare),
-  join: (story, { bare }) => join(story, word(bare, 0), word(bare, 1)),
-  "finish-join": (story) => joined(story),
-  attribute: (story, { bare, named }) => {
-    const [node, name, value] = [word(bare, 0), word(bare, 1), word(bare, 2)];
+  witness: (scenario, args) => witness(scenario, args),
+  watchdog: (scenario, { positional }) =>
+    withoutOutput(() => breakWatchdog(scenario, requireArgument(positional, 0), requireArgument(positional, 1))),
+  crm: (scenario, { positional }) => crm(scenario, positional),
+  join: (scenario, { positional }) => join(scenario, requireArgument(positional, 0), requireArgument(positional, 1)),
+  "finish-join": (scenario) => finishJoin(scenario),
+  attribute: (scenario, { positional, named }) => {
+    const [node, name, value] = [
+      requireArgument(positional, 0),
+      requireArgument(positional, 1),
+      requireArgument(positional, 2),
+    ];
     const delayMs = named.get("delay");
     const request = { kind: "set-status-attributes", node, set: { [name]: value }, remove: [] } as const;
-    story.world.request(node, `attribute ${name}=${value}`, {
+    scenario.world.request(node, `attribute ${name}=${value}`, {
       ...request,
-      ...(delayMs === undefined ? {} : { delayMs: duration(delayMs) }),
+      ...(delayMs === undefined ? {} : { delayMs: requireDuration(delayMs) }),
     });
     return [];
   },
-  retries: (story) => {
-    story.world.clientsRetry = true;
+  retries: (scenario) => {
+    scenario.world.clientsRetry = true;
     return [];
   },
-  write: (story, { bare, named }) => silently(() => story.world.mark(typedOn(story, named.get("via")), word(bare, 0))),
-  status: (story) => status(story),
-  history: (story, { bare }) => history(story, word(bare, 0)),
-  journal: (story, { bare }) => journal(story, word(bare, 0)),
-  notifications: (story, { bare }) => [...story.world.machine(word(bare, 0)).resources.takeNotifications()],
-  fencing: (story, { bare }) => fencing(story, word(bare, 0)),
-  holders: (story, { bare }) => {
-    const resource = word(bare, 0);
-    return [`${resource}: ${story.world.holders(resource).join(" ") || "none"}`];
+  write: (scenario, { positional, named }) =>
+    withoutOutput(() => scenario.world.mark(commandNode(scenario, named.get("via")), requireArgument(positional, 0))),
+  status: (scenario) => status(scenario),
+  history: (scenario, { positional }) => history(scenario, requireArgument(positional, 0)),
+  journal: (scenario, { positional }) => journal(scenario, requireArgument(positional, 0)),
+  notifications: (scenario, { positional }) => [
+    ...scenario.world.machine(requireArgument(positional, 0)).resources.takeNotifications(),
+  ],
+  fencing: (scenario, { positional }) => fencing(scenario, requireArgument(positional, 0)),
+  holders: (scenario, { positional }) => {
+    const resource = requireArgument(positional, 0);
+    return [`${resource}: ${scenario.world.holders(resource).join(" ") || "none"}`];
   },
 };
 
-function foundCluster<State>(story: Story<State>, { bare, named }: Arguments): undefined {
+function createCluster<State>(scenario: Scenario<State>, { positional, named }: Arguments): undefined {
   const boot = named.get("boot") ?? "10s";
   const later = named.get("later")?.split(",") ?? [];
-  const listed = bare.filter((word) => !Object.hasOwn(QUORUM_OPTIONS, word)).map((word) => word.split(":"));
-  const founders = listed.map(([name = ""]) => name);
-  const nodes = [...founders, ...later];
+  const listed = positional.filter((word) => !Object.hasOwn(QUORUM_OPTIONS, word)).map((word) => word.split(":"));
+  const initialNodes = listed.map(([name = ""]) => name);
+  const nodes = [...initialNodes, ...later];
   const options = {
     seed: Number(named.get("seed") ?? 1),
     nodes,
-    tokenMs: duration(named.get("token") ?? "1s"),
-    founders,
+    tokenMs: requireDuration(named.get("token") ?? "1s"),
+    initialNodes,
     votes: Object.fromEntries(listed.flatMap(([name = "", votes]) => (votes ? [[name, Number(votes)]] : []))),
-    quorum: storyQuorum(bare, named, nodes),
+    quorum: parseQuorumOptions(positional, named, nodes),
     links: Number(named.get("links") ?? 1),
-    ...(named.has("watchdog") ? { watchdogMs: duration(need(named, "watchdog")) } : {}),
-    unguarded: named.get("no_watchdog")?.split(",") ?? [],
-    bootMs: boot === "never" ? Number.POSITIVE_INFINITY : duration(boot),
+    ...(named.has("watchdog") ? { watchdogMs: requireDuration(requireNamed(named, "watchdog")) } : {}),
+    withoutWatchdog: named.get("no_watchdog")?.split(",") ?? [],
+    bootMs: boot === "never" ? Number.POSITIVE_INFINITY : requireDuration(boot),
   };
-  story.found(options, [...(named.get("off")?.split(",") ?? []), ...later]);
+  scenario.createWorld(options, [...(named.get("off")?.split(",") ?? []), ...later]);
 }
 
 /** Reads the quorum options among the arguments of `cluster`. */
-function storyQuorum(
-  bare: readonly string[],
+function parseQuorumOptions(
+  positional: readonly string[],
   named: ReadonlyMap<string, string>,
   nodes: readonly NodeName[],
 ): QuorumOptions {
-  const switches = bare.filter((word) => Object.hasOwn(QUORUM_OPTIONS, word)).map((word) => [word, "true"] as const);
+  const switches = positional
+    .filter((word) => Object.hasOwn(QUORUM_OPTIONS, word))
+    .map((word) => [word, "true"] as const);
   const values = [...named].filter(([name]) => Object.hasOwn(QUORUM_OPTIONS, name));
   const ids = Object.fromEntries(nodes.map((name, index) => [name, { id: index + 1 }]));
   const { options, problems: complaints } = readQuorumOptions(Object.fromEntries([...switches, ...values]), ids);
@@ -239,45 +262,49 @@ function storyQuorum(
   return options;
 }
 
-function configure<State>(story: Story<State>, body: readonly string[], parse: ParseConfiguration): readonly string[] {
-  const configuration = parse(body, nodeIdsByName(story.world.layout));
-  if (!story.begun) story.preload(configuration);
+function configure<State>(
+  scenario: Scenario<State>,
+  body: readonly string[],
+  parse: ParseConfiguration,
+): readonly string[] {
+  const configuration = parse(body, nodeIdsByName(scenario.world.membership));
+  if (!scenario.begun) scenario.preload(configuration);
   else {
     const request = {
       kind: "replace-configuration",
       configuration,
       comment: "load",
     } as const;
-    story.world.request(typedOn(story), "crm configure load", request);
+    scenario.world.request(commandNode(scenario), "crm configure load", request);
   }
   return [];
 }
 
-function crm<State>(story: Story<State>, words: readonly string[]): readonly string[] {
+function crm<State>(scenario: Scenario<State>, words: readonly string[]): readonly string[] {
   const via = words.find((text) => text.startsWith("via="))?.slice(4);
   const line = words.filter((text) => !text.startsWith("via="));
   const request = commandRequest(line);
-  story.world.request(typedOn(story, via), `crm ${line.join(" ")}`, request);
+  scenario.world.request(commandNode(scenario, via), `crm ${line.join(" ")}`, request);
   return [];
 }
 
-function join<State>(story: Story<State>, node: NodeName, address: string): readonly string[] {
-  const [dc] = coordinators(story.world);
+function join<State>(scenario: Scenario<State>, node: NodeName, address: string): readonly string[] {
+  const [dc] = dcStates(scenario.world);
   if (!dc) return ["no DC"];
   const admission = admitNode(dc.layout, { node, addresses: [address] });
   if (admission.kind === "known") return ["already a member"];
   if (admission.kind === "refused") return ["refused"];
   const request = { kind: "change-membership", edits: admission.edits, force: false, comment: `join ${node}` } as const;
-  story.world.request(dc.self, `join ${node}`, request);
+  scenario.world.request(dc.self, `join ${node}`, request);
   return [];
 }
 
-function joined<State>(story: Story<State>): readonly string[] {
-  const [dc] = coordinators(story.world);
+function finishJoin<State>(scenario: Scenario<State>): readonly string[] {
+  const [dc] = dcStates(scenario.world);
   const set = dc && quorumForSize(dc.layout);
   if (!set) return ["quorum options unchanged"];
   const edits = [{ kind: "quorum", set, remove: [] }] as const;
-  story.world.request(dc.self, "finish-join", {
+  scenario.world.request(dc.self, "finish-join", {
     kind: "change-membership",
     edits,
     force: false,
@@ -287,38 +314,38 @@ function joined<State>(story: Story<State>): readonly string[] {
 }
 
 /** The node that receives a command: `via`, or else the first one with a responsive daemon. */
-function typedOn<State>(story: Story<State>, via?: NodeName): NodeName {
+function commandNode<State>(scenario: Scenario<State>, via?: NodeName): NodeName {
   if (via !== undefined) return via;
-  const machine = story.world.machines.find(({ daemon }) => daemon && !daemon.frozen);
+  const machine = scenario.world.machines.find(({ daemon }) => daemon && !daemon.frozen);
   if (!machine) throw new RangeError("no daemon is running to receive the command");
   return machine.name;
 }
 
-function partition<State>(story: Story<State>, words: readonly string[]): readonly string[] {
+function partition<State>(scenario: Scenario<State>, words: readonly string[]): readonly string[] {
   const groups = words
     .join(" ")
     .split("|")
     .map((group) => group.trim().split(/\s+/));
-  for (const node of groups.flat()) story.world.machine(node);
-  const missing = story.world.options.nodes.filter((node) => !groups.flat().includes(node));
+  for (const node of groups.flat()) scenario.world.machine(node);
+  const missing = scenario.world.options.nodes.filter((node) => !groups.flat().includes(node));
   if (missing.length > 0) throw new RangeError(`every node must be in a partition; missing: ${missing.join(" ")}`);
-  story.world.network.partition(groups);
+  scenario.world.network.partition(groups);
   return [];
 }
 
 /** `path` is `a->b` for one direction, `a<->b` for both, a node for all its links, or undefined for all links. */
 function setLinks<State>(
-  story: Story<State>,
+  scenario: Scenario<State>,
   { named }: Arguments,
-  where: string | undefined,
+  path: string | undefined,
   change: Partial<Link>,
 ): readonly string[] {
-  const { network, options } = story.world;
-  const both = where?.split("<->") ?? [];
-  const oneWay = where?.split("->") ?? [];
-  for (const node of both.length > 1 ? both : oneWay) story.world.machine(node);
+  const { network, options } = scenario.world;
+  const both = path?.split("<->") ?? [];
+  const oneWay = path?.split("->") ?? [];
+  for (const node of both.length > 1 ? both : oneWay) scenario.world.machine(node);
   const only = named.get("link");
-  for (const [from, to] of directions(options.nodes)) {
+  for (const [from, to] of directedPairs(options.nodes)) {
     if (!matches(from, to)) continue;
     const links = only === undefined ? network.links(from, to) : [network.link(from, to, Number(only))];
     for (const link of links) Object.assign(link, change);
@@ -327,100 +354,105 @@ function setLinks<State>(
   return [];
 
   function matches(from: NodeName, to: NodeName): boolean {
-    if (where === undefined) return true;
+    if (path === undefined) return true;
     if (both.length > 1) return both.includes(from) && both.includes(to);
     if (oneWay.length > 1) return oneWay[0] === from && oneWay[1] === to;
-    return where === from || where === to;
+    return path === from || path === to;
   }
 }
 
-function disk<State>(story: Story<State>, { bare, named }: Arguments): undefined {
-  const node = word(bare, 0);
-  const { disk } = story.world.machine(node);
-  if (bare[1] === "full") disk.full = true;
-  if (bare[1] === "ok") disk.mend();
-  if (bare[1] === "lost") story.world.spoilDisk(node, (spoilt) => spoilt.loseEverything());
+function disk<State>(scenario: Scenario<State>, { positional, named }: Arguments): undefined {
+  const node = requireArgument(positional, 0);
+  const { disk } = scenario.world.machine(node);
+  if (positional[1] === "full") disk.full = true;
+  if (positional[1] === "ok") disk.repair();
+  if (positional[1] === "lost") scenario.world.corruptDisk(node, (target) => target.wipe());
   const age = named.get("restored");
-  if (age !== undefined) story.world.spoilDisk(node, (spoilt) => spoilt.restore(duration(age)));
+  if (age !== undefined) scenario.world.corruptDisk(node, (target) => target.restore(requireDuration(age)));
   for (const file of ["epoch", "history"] as const) {
-    if (named.get("damaged") === file) story.world.spoilDisk(node, (spoilt) => spoilt.damage(file));
+    if (named.get("damaged") === file) scenario.world.corruptDisk(node, (target) => target.damage(file));
   }
   const sync = named.get("sync");
-  if (sync !== undefined) disk.syncMs = duration(sync);
+  if (sync !== undefined) disk.syncMs = requireDuration(sync);
 }
 
-function clock<State>(story: Story<State>, { bare, named }: Arguments): undefined {
-  const machine = story.world.machine(word(bare, 0));
+function clock<State>(scenario: Scenario<State>, { positional, named }: Arguments): undefined {
+  const machine = scenario.world.machine(requireArgument(positional, 0));
   const wall = named.get("wall");
-  if (wall !== undefined) machine.wallOffsetMs = (wall.startsWith("-") ? -1 : 1) * duration(wall.replace(/^-/, ""));
-  if (bare[1] === "reset") machine.resetWallClock();
-  if (named.has("rate")) story.world.changeClockRate(machine.name, Number(need(named, "rate")));
+  if (wall !== undefined)
+    machine.wallOffsetMs = (wall.startsWith("-") ? -1 : 1) * requireDuration(wall.replace(/^-/, ""));
+  if (positional[1] === "reset") machine.resetWallClock();
+  if (named.has("rate")) scenario.world.changeClockRate(machine.name, Number(requireNamed(named, "rate")));
 }
 
-function fenceDevice<State>(story: Story<State>, { bare, named }: Arguments): undefined {
-  const device = story.world.devices.manner(word(bare, 0));
+function fenceDevice<State>(scenario: Scenario<State>, { positional, named }: Arguments): undefined {
+  const device = scenario.world.devices.behaviour(requireArgument(positional, 0));
   const takes = named.get("takes");
-  if (takes !== undefined) device.takesMs = duration(takes);
+  if (takes !== undefined) device.takesMs = requireDuration(takes);
   const late = named.get("late");
-  if (late !== undefined) Object.assign(device, { manner: "late", lateMs: duration(late) });
-  for (const manner of ["works", "fails", "hangs", "lies"] as const) if (bare[1] === manner) device.manner = manner;
+  if (late !== undefined) Object.assign(device, { mode: "late", lateMs: requireDuration(late) });
+  for (const mode of ["works", "fails", "hangs", "lies"] as const) if (positional[1] === mode) device.mode = mode;
 }
 
-function breakWatchdog<State>(story: Story<State>, node: NodeName, how: string): void {
-  const { watchdog } = story.world.machine(node);
+function breakWatchdog<State>(scenario: Scenario<State>, node: NodeName, how: string): void {
+  const { watchdog } = scenario.world.machine(node);
   if (!watchdog || how !== "broken")
     throw new RangeError("usage: watchdog NODE broken (the node must have a watchdog)");
   watchdog.broken = true;
 }
 
-function misbehave<State>(
-  story: Story<State>,
-  { bare, named }: Arguments,
-  how: Misbehaviour["how"],
+function injectAgentFault<State>(
+  scenario: Scenario<State>,
+  { positional, named }: Arguments,
+  how: AgentFault["how"],
 ): readonly string[] {
-  const [resource = "", operation = "", on, node] = bare;
+  const [resource = "", operation = "", on, node] = positional;
   if (on !== undefined && on !== "on") throw new RangeError(`unexpected "${on}"; expected RSC OP [on NODE] [times=N]`);
-  if (node !== undefined) story.world.machine(node);
+  if (node !== undefined) scenario.world.machine(node);
   const times = Number(named.get("times") ?? 1);
-  story.world.misbehaviours.push({ resource, operation, ...(node === undefined ? {} : { node }), times, how });
+  scenario.world.agentFaults.push({ resource, operation, ...(node === undefined ? {} : { node }), times, how });
   return [];
 }
 
-function witness<State>(story: Story<State>, { bare, named }: Arguments): readonly string[] {
-  const { witness, options } = story.world;
+function witness<State>(scenario: Scenario<State>, { positional, named }: Arguments): readonly string[] {
+  const { witness, options } = scenario.world;
   const rate = named.get("rate");
   if (rate !== undefined) witness.clockRate = Number(rate);
-  const [what, ...words] = bare;
+  const [action, ...words] = positional;
   const nodes = (named: readonly string[]) => (named.length > 0 ? named : options.nodes);
-  switch (what) {
+  switch (action) {
     case undefined:
       return rate === undefined ? witness.describe() : [];
     case "cut":
-      return each(words, (node) => Object.assign(witness.line(node), { cut: true }));
+      return each(words, (node) => Object.assign(witness.link(node), { cut: true }));
     case "mend":
-      return each(nodes(words), (node) => witness.mend(node));
+      return each(nodes(words), (node) => witness.repairLink(node));
     case "delay":
       return each(nodes(words.slice(1)), (node) =>
-        Object.assign(witness.line(node), { delayMs: duration(word(words, 0)) }),
+        Object.assign(witness.link(node), { delayMs: requireDuration(requireArgument(words, 0)) }),
       );
     case "kill":
     case "crash":
-      return silently(() => witness.stop(what === "crash"));
+      return withoutOutput(() => witness.stop(action === "crash"));
     case "start":
-      return silently(() => witness.start());
+      return withoutOutput(() => witness.start());
     default:
-      throw new RangeError(`witness ${what}: cut, mend, delay, kill, crash, start, rate=`);
+      throw new RangeError(`witness ${action}: cut, mend, delay, kill, crash, start, rate=`);
   }
 }
 
 /** Each DC's view of its nodes, with the resources that really run there. */
-function status<State>(story: Story<State>): readonly string[] {
-  const dcs = coordinators(story.world);
+function status<State>(scenario: Scenario<State>): readonly string[] {
+  const dcs = dcStates(scenario.world);
   if (dcs.length === 0) return ["no DC"];
   return dcs.flatMap((state) => [
-    story.formatter.fields({ dc: state.self, members: memberNames(state.view), votes: storedText(state.quorumNote) }),
+    scenario.formatter.fields({
+      dc: state.self,
+      members: memberNames(state.view),
+      votes: storedText(state.quorumNote),
+    }),
     ...sortedKeys(state.status.nodes).map((node) => {
-      const { active, promoted } = story.world.machine(node).resources;
+      const { active, promoted } = scenario.world.machine(node).resources;
       const running = sortedNames(active.keys()).map((resource) => {
         const activity = promoted.has(resource) ? "promoted" : active.get(resource);
         return activity === "started" ? resource : `${resource} (${activity})`;
@@ -431,13 +463,13 @@ function status<State>(story: Story<State>): readonly string[] {
 }
 
 /** Newest first, as `crm configure history` shows it. */
-function history<State>(story: Story<State>, node: NodeName): readonly string[] {
-  const revisions = buildHistory(story.world.machine(node).disk.state.revisions);
+function history<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {
+  const revisions = buildHistory(scenario.world.machine(node).disk.state.revisions);
   const orphans = findOrphans(revisions).map(({ revision }) => revision);
   const lines = revisions.map((revision) => {
     const { version, author, comment, layoutBefore } = revision;
     const flags = { joint: layoutBefore && true, orphaned: orphans.includes(revision) || undefined };
-    return story.formatter.event(formatVersion(version), { author, ...flags, comment: storedText(comment) });
+    return scenario.formatter.event(formatVersion(version), { author, ...flags, comment: storedText(comment) });
   });
   return lines.reverse();
 }
@@ -448,39 +480,45 @@ function each(nodes: readonly NodeName[], act: (node: NodeName) => void): readon
   return [];
 }
 
-function journal<State>(story: Story<State>, node: NodeName): readonly string[] {
-  const { world } = story;
+function journal<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {
+  const { world } = scenario;
   const own = world.journalOf(node);
   const same = world.machines.filter(({ daemon, name }) => daemon && deepEqual(world.journalOf(name), own));
   const text = same.map(({ name }) => name).join(" ") || "none";
-  return [...story.unshown(own).map((entry) => formatEntry(entry, story.formatter)), `identical on: ${text}`];
+  return [
+    ...scenario.takeNewEntries(own).map((entry) => formatEntry(entry, scenario.formatter)),
+    `identical on: ${text}`,
+  ];
 }
 
 /** The node's fencing history, newest first. */
-function fencing<State>(story: Story<State>, node: NodeName): readonly string[] {
-  const records = (story.world.stateOf(node)?.status.fencing ?? []).map(
+function fencing<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {
+  const records = (scenario.world.stateOf(node)?.status.fencing ?? []).map(
     ({ action, target, delegate, device, state, reason }) =>
-      story.formatter.event(action, { target, by: delegate, device, state, cause: storedText(reason) }),
+      scenario.formatter.event(action, { target, by: delegate, device, state, cause: storedText(reason) }),
   );
   return records.reverse();
 }
 
-function gateOf<State>(story: Story<State>, words: readonly string[]): Gate {
-  const { daemon, name } = story.world.machine(word(words, 0));
+function findGate<State>(scenario: Scenario<State>, words: readonly string[]): Gate {
+  const { daemon, name } = scenario.world.machine(requireArgument(words, 0));
   if (!daemon) throw new RangeError(`${name} has no running daemon`);
-  return daemon.gates[oneOf(HANGING_PARTS, word(words, 1))];
+  return daemon.gates[oneOf(HANGING_PARTS, requireArgument(words, 1))];
 }
 
-function shown<State>(story: Story<State>, node: NodeName): readonly string[] {
-  const state = story.world.reportOf(node);
+function reported<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {
+  const state = scenario.world.reportOf(node);
   if (!state) throw new RangeError(`${node} has no running daemon`);
   const { revision, status, layout, quorate, faults = [] } = state;
-  const facts = { configuration: revision.configuration, status, nodeIds: nodeIdsByName(layout), quorate, now: 0 };
-  const instances = currentView(facts).resources.flatMap(instanceViews);
+  const input = { configuration: revision.configuration, status, nodeIds: nodeIdsByName(layout), quorate, now: 0 };
+  const instances = currentView(input).resources.flatMap(instanceViews);
   return [
     // The fault of a node that has gone down since is reported with a prefix.
     ...faults.map(({ message }) =>
-      story.formatter.fields({ fault: storedText(message), past: !story.formatter.isKnown(message) || undefined }),
+      scenario.formatter.fields({
+        fault: storedText(message),
+        past: !scenario.formatter.isKnown(message) || undefined,
+      }),
     ),
     ...instances.map(
       ({ id, on }) => `${id}: ${on.map((place) => `${place.role} ${place.node}`).join(", ") || "Stopped"}`,
@@ -494,31 +532,31 @@ function oneOf<Choice extends string>(choices: readonly Choice[], text: string):
   return choice;
 }
 
-function silently(act: () => void): readonly string[] {
+function withoutOutput(act: () => void): readonly string[] {
   act();
   return [];
 }
 
-function need(named: ReadonlyMap<string, string>, name: string): string {
+function requireNamed(named: ReadonlyMap<string, string>, name: string): string {
   const value = named.get(name);
   if (value === undefined) throw new RangeError(`${name}= is missing`);
   return value;
 }
 
-function word(words: readonly string[], index: number): string {
+function requireArgument(words: readonly string[], index: number): string {
   const found = words[index];
   if (found === undefined) throw new RangeError("an argument is missing");
   return found;
 }
 
-function share(text = ""): number {
+function parsePercentage(text = ""): number {
   const match = /^(\d+(?:\.\d+)?)%$/.exec(text);
   if (!match) throw new RangeError(`invalid percentage "${text}"; use a form such as 30%`);
   return Math.min(1, Number(match[1]) / 100);
 }
 
 function exitCode({ named }: Arguments): number {
-  return Number(need(named, "rc"));
+  return Number(requireNamed(named, "rc"));
 }
 
 function leavesRunning({ named }: Arguments): boolean {

@@ -41,7 +41,7 @@ const EMPTY: DiskState = { epoch: 0, storageHealth: "empty", revisions: [] };
 export class Disk {
   #state: DiskState = EMPTY;
   /** All earlier states, for `restore`. */
-  #past: Snapshot[] = [{ at: 0, state: EMPTY }];
+  #snapshots: Snapshot[] = [{ at: 0, state: EMPTY }];
   #incarnation = 0;
   #writes: Write[] = [];
   #journal: JournalWrite[] = [];
@@ -72,15 +72,15 @@ export class Disk {
     return this.#writes.length > 0 || this.#journalWrites > 0;
   }
 
-  mend(): void {
+  repair(): void {
     this.full = false;
     this.syncMs = SYNC_MS;
   }
 
   /** Sets the initial state, with no earlier one to restore. */
   preload(state: DiskState): void {
-    this.#past = [];
-    this.#become(state);
+    this.#snapshots = [];
+    this.#setState(state);
   }
 
   /** The incarnation of a daemon that starts now: above every earlier one on this disk, and at least the wall time. */
@@ -109,10 +109,10 @@ export class Disk {
 
   // --- faults, injected while no daemon runs
 
-  loseEverything(): void {
+  wipe(): void {
     this.#incarnation = 0;
     this.#journal = [];
-    this.#become(EMPTY);
+    this.#setState(EMPTY);
   }
 
   /** Restores a backup of the given age. */
@@ -120,20 +120,20 @@ export class Disk {
     const then = this.queue.now - ageMs;
     this.#incarnation = 0;
     this.#journal = this.#journal.filter(({ at }) => at <= then);
-    this.#become((this.#past.findLast(({ at }) => at <= then) ?? this.#past[0])?.state ?? EMPTY);
+    this.#setState((this.#snapshots.findLast(({ at }) => at <= then) ?? this.#snapshots[0])?.state ?? EMPTY);
   }
 
   /** A damaged epoch falls back to the newest epoch in the history. Revisions after a damaged one are lost. */
   damage(file: DamagedFile): void {
     const { epoch, revisions } = this.#state;
-    const memory = this.#state.storageHealth === "empty" ? ("empty" as const) : ("damaged" as const);
-    const damaged = { storageHealth: memory, damage: [`${file} is damaged`] };
+    const health = this.#state.storageHealth === "empty" ? ("empty" as const) : ("damaged" as const);
+    const damaged = { storageHealth: health, damage: [`${file} is damaged`] };
     switch (file) {
       case "epoch":
-        this.#become({ ...damaged, epoch: Math.max(0, ...revisions.map(({ version }) => version.epoch)), revisions });
+        this.#setState({ ...damaged, epoch: Math.max(0, ...revisions.map(({ version }) => version.epoch)), revisions });
         return;
       case "history":
-        this.#become({ ...damaged, epoch, revisions: revisions.slice(0, this.random.integer(revisions.length)) });
+        this.#setState({ ...damaged, epoch, revisions: revisions.slice(0, this.random.integer(revisions.length)) });
         return;
       default:
         assertNever(file);
@@ -168,27 +168,27 @@ export class Disk {
 
   #apply(record: QueuedRecord): void {
     const { epoch, revisions } = this.#state;
-    const { damage: _, ...sound } = this.#state;
+    const { damage: _, ...undamaged } = this.#state;
     switch (record.kind) {
       case "epoch":
-        this.#become({ ...this.#state, epoch: Math.max(epoch, record.epoch) });
+        this.#setState({ ...this.#state, epoch: Math.max(epoch, record.epoch) });
         return;
       case "incarnation":
         this.#incarnation = Math.max(this.#incarnation, record.incarnation);
         return;
       case "revision":
-        this.#become({ ...this.#state, revisions: [...revisions, record.revision] });
+        this.#setState({ ...this.#state, revisions: [...revisions, record.revision] });
         return;
       case "recovered":
-        this.#become({ ...sound, storageHealth: "intact" });
+        this.#setState({ ...undamaged, storageHealth: "intact" });
         return;
       default:
         assertNever(record);
     }
   }
 
-  #become(state: DiskState): void {
+  #setState(state: DiskState): void {
     this.#state = state;
-    this.#past.push({ at: this.queue.now, state });
+    this.#snapshots.push({ at: this.queue.now, state });
   }
 }

@@ -11,7 +11,7 @@ import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { EventQueue } from "../event-queue.js";
 
-export interface DeviceManner {
+export interface DeviceBehaviour {
   takesMs: Millis;
   /**
    * - `works`: fences the target and reports success
@@ -20,95 +20,95 @@ export interface DeviceManner {
    * - `lies`: reports success without fencing
    * - `late`: times out, and fences `lateMs` after the request
    */
-  manner: "works" | "fails" | "hangs" | "lies" | "late";
+  mode: "works" | "fails" | "hangs" | "lies" | "late";
   lateMs: Millis;
 }
 
-export interface PowerGrid {
+export interface PowerControl {
   readonly nodes: readonly NodeName[];
   powered(node: NodeName): boolean;
-  shoot(node: NodeName, action: "reboot" | "off", device: string): void;
+  cutPower(node: NodeName, action: "reboot" | "off", device: string): void;
   /** The device reported success, but the node is still running. */
-  lie(node: NodeName, device: string): void;
+  reportFalsely(node: NodeName, device: string): void;
   switchOn(node: NodeName): void;
 }
 
-type Answer = Pick<FenceAgentResult, "kind" | "rc" | "output" | "exitReason">;
+type AgentOutcome = Pick<FenceAgentResult, "kind" | "rc" | "output" | "exitReason">;
 
 const DEFAULT_TAKES_MS = 1000;
 /** The duration of a query (`list`, `status`, `monitor`), independent of `takesMs`. */
-const ANSWERS_MS = 100;
+const QUERY_MS = 100;
 
 export class FenceDevices {
-  readonly #manners = new Map<string, DeviceManner>();
-  #ordered = 0;
+  readonly #behaviours = new Map<string, DeviceBehaviour>();
+  #pendingLate = 0;
 
   constructor(
     private readonly queue: EventQueue,
-    private readonly grid: PowerGrid,
+    private readonly grid: PowerControl,
   ) {}
 
   /** Whether a late fencing action is still pending. */
   get busy(): boolean {
-    return this.#ordered > 0;
+    return this.#pendingLate > 0;
   }
 
-  manner(device: string): DeviceManner {
-    let manner = this.#manners.get(device);
-    if (!manner) {
-      manner = { takesMs: DEFAULT_TAKES_MS, manner: "works", lateMs: 0 };
-      this.#manners.set(device, manner);
+  behaviour(device: string): DeviceBehaviour {
+    let behaviour = this.#behaviours.get(device);
+    if (!behaviour) {
+      behaviour = { takesMs: DEFAULT_TAKES_MS, mode: "works", lateMs: 0 };
+      this.#behaviours.set(device, behaviour);
     }
-    return manner;
+    return behaviour;
   }
 
   heal(): void {
-    this.#manners.clear();
+    this.#behaviours.clear();
   }
 
   /** Calls `done` with the agent's result, or with undefined if the agent's machine is no longer `alive`. */
   run(spec: FenceAgentSpec, alive: () => boolean, done: (result: FenceAgentResult | undefined) => void): void {
-    const { takesMs, manner, lateMs } = this.manner(spec.device);
-    const target = targetOf(spec);
-    const shoots = spec.action === "reboot" || spec.action === "off";
-    const late = manner === "late" && shoots;
-    if (late) this.#shootLater(lateMs, spec, target);
-    const silent = manner === "hangs" || late;
-    const workMs = shoots || spec.action === "on" ? takesMs : ANSWERS_MS;
+    const { takesMs, mode, lateMs } = this.behaviour(spec.device);
+    const target = fenceTarget(spec);
+    const cutsPower = spec.action === "reboot" || spec.action === "off";
+    const late = mode === "late" && cutsPower;
+    if (late) this.#fenceLater(lateMs, spec, target);
+    const silent = mode === "hangs" || late;
+    const workMs = cutsPower || spec.action === "on" ? takesMs : QUERY_MS;
     const timesOut = silent || workMs > spec.timeoutMs;
     const execMs = timesOut ? spec.timeoutMs : workMs;
     this.queue.after(execMs, () => {
       if (!alive()) return done(undefined);
-      const answer = timesOut ? TIMED_OUT : manner === "fails" ? FAILED : this.#act(spec, target);
+      const answer = timesOut ? TIMED_OUT : mode === "fails" ? FAILED : this.#act(spec, target);
       done({ ...answer, execMs });
     });
   }
 
-  #shootLater(delay: Millis, spec: FenceAgentSpec, target: NodeName | undefined): void {
-    this.#ordered++;
+  #fenceLater(delay: Millis, spec: FenceAgentSpec, target: NodeName | undefined): void {
+    this.#pendingLate++;
     this.queue.after(delay, () => {
-      this.#ordered--;
+      this.#pendingLate--;
       this.#act(spec, target);
     });
   }
 
-  #act({ action, device }: FenceAgentSpec, target: NodeName | undefined): Answer {
-    if (action === "list") return { ...WORKED, output: this.grid.nodes.map((node) => `${node},`).join("\n") };
-    if (action === "monitor") return WORKED;
+  #act({ action, device }: FenceAgentSpec, target: NodeName | undefined): AgentOutcome {
+    if (action === "list") return { ...SUCCEEDED, output: this.grid.nodes.map((node) => `${node},`).join("\n") };
+    if (action === "monitor") return SUCCEEDED;
     if (target === undefined || !this.grid.nodes.includes(target)) {
       return { ...FAILED, exitReason: `no such plug: ${target ?? "(none given)"}` };
     }
     switch (action) {
       case "reboot":
       case "off":
-        if (this.manner(device).manner === "lies") this.grid.lie(target, device);
-        else this.grid.shoot(target, action, device);
-        return WORKED;
+        if (this.behaviour(device).mode === "lies") this.grid.reportFalsely(target, device);
+        else this.grid.cutPower(target, action, device);
+        return SUCCEEDED;
       case "on":
         this.grid.switchOn(target);
-        return WORKED;
+        return SUCCEEDED;
       case "status":
-        return { ...WORKED, rc: this.grid.powered(target) ? 0 : 2 };
+        return { ...SUCCEEDED, rc: this.grid.powered(target) ? 0 : 2 };
       default:
         return { ...FAILED, exitReason: `unknown action ${action}` };
     }
@@ -116,10 +116,10 @@ export class FenceDevices {
 }
 
 /** Fence agents receive their target as `plug`, or as `port` in older agents. */
-export function targetOf({ params }: FenceAgentSpec): NodeName | undefined {
+export function fenceTarget({ params }: FenceAgentSpec): NodeName | undefined {
   return params.plug ?? params.port;
 }
 
-const WORKED: Answer = { kind: "exited", rc: 0, output: "", exitReason: "" };
-const FAILED: Answer = { kind: "exited", rc: 1, output: "", exitReason: "simulated: the device refuses" };
-const TIMED_OUT: Answer = { kind: "timed-out", rc: 1, output: "", exitReason: "simulated: no answer in time" };
+const SUCCEEDED: AgentOutcome = { kind: "exited", rc: 0, output: "", exitReason: "" };
+const FAILED: AgentOutcome = { kind: "exited", rc: 1, output: "", exitReason: "simulated: the device refuses" };
+const TIMED_OUT: AgentOutcome = { kind: "timed-out", rc: 1, output: "", exitReason: "simulated: no answer in time" };

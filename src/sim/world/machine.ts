@@ -11,7 +11,7 @@ import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { Now } from "../../core/model/step.js";
 import type { NodeInput } from "../../core/protocol/host-io.js";
-import { type EventQueue, onGrid } from "../event-queue.js";
+import { type EventQueue, roundToTick } from "../event-queue.js";
 import type { Disk } from "./disk.js";
 import { Gate, type HangingPart } from "./gate.js";
 import type { Endpoint } from "./network.js";
@@ -21,15 +21,15 @@ import type { Watchdog } from "./watchdog.js";
 /** Some 270 small datagrams fill the 208 KiB that Linux gives a UDP socket; the later ones are dropped. */
 const BUFFERED_HEARTBEATS = 270;
 /** 2025-01-01T00:00:00Z, the wall time at which every simulation starts. */
-export const WORLD_BEGAN = 1_735_689_600_000;
+export const START_WALL_MS = 1_735_689_600_000;
 
 export class Daemon<State> implements Endpoint {
-  fate: Endpoint["fate"] = "running";
+  lifecycle: Endpoint["lifecycle"] = "running";
   frozen = false;
   /** The time that a slow event loop takes per input. */
   lagMs: Millis = 0;
   /** Whether the slow event loop is processing an input. */
-  atWork = false;
+  isProcessing = false;
   /** The timer has fired, but the slow event loop has not handled it yet. */
   timerDue = false;
   /** A shutdown was requested, so the service manager does not restart the daemon. */
@@ -113,11 +113,11 @@ export class Machine<State> {
   wallOffsetMs: Millis = 0;
   watchdog: Watchdog | undefined;
   /** True if no daemon has run since boot, or the last one exited with no resource running. */
-  emptied = true;
+  isKnownEmpty = true;
   #clockRate = 1;
-  /** The monotonic clock showed `#monoThen` at world time `#monoSince`. */
+  /** The monotonic clock showed `#monoBase` at world time `#monoSince`. */
   #monoSince: Millis = 0;
-  #monoThen: Millis = 0;
+  #monoBase: Millis = 0;
 
   constructor(
     readonly name: NodeName,
@@ -131,11 +131,11 @@ export class Machine<State> {
   switchOn(): void {
     this.powered = true;
     this.poweredSince = this.queue.now;
-    this.emptied = true;
+    this.isKnownEmpty = true;
     this.watchdog?.disarm();
     this.powerCycle++;
     this.#monoSince = this.queue.now;
-    this.#monoThen = this.monoAtBoot;
+    this.#monoBase = this.monoAtBoot;
   }
 
   switchOff(): void {
@@ -147,7 +147,7 @@ export class Machine<State> {
 
   /** The speed of the monotonic clock from now on; 1 is exact. */
   set clockRate(rate: number) {
-    this.#monoThen = this.#monoNow();
+    this.#monoBase = this.#monoNow();
     this.#monoSince = this.queue.now;
     this.#clockRate = rate;
   }
@@ -157,20 +157,20 @@ export class Machine<State> {
   }
 
   get wall(): Millis {
-    return Math.floor(WORLD_BEGAN + this.queue.now + this.wallOffsetMs);
+    return Math.floor(START_WALL_MS + this.queue.now + this.wallOffsetMs);
   }
 
   /** Resets the wall clock to 1970, as with a dead RTC battery. */
   resetWallClock(): void {
-    this.wallOffsetMs = -(WORLD_BEGAN + this.queue.now);
+    this.wallOffsetMs = -(START_WALL_MS + this.queue.now);
   }
 
   /** Converts a reading of this machine's monotonic clock to world time. */
   worldTime(mono: Millis): Millis {
-    return Math.max(this.queue.now, onGrid(this.#monoSince + (mono - this.#monoThen) / this.#clockRate));
+    return Math.max(this.queue.now, roundToTick(this.#monoSince + (mono - this.#monoBase) / this.#clockRate));
   }
 
   #monoNow(): Millis {
-    return this.#monoThen + onGrid((this.queue.now - this.#monoSince) * this.#clockRate);
+    return this.#monoBase + roundToTick((this.queue.now - this.#monoSince) * this.#clockRate);
   }
 }

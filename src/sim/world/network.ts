@@ -33,12 +33,12 @@ export interface Link {
 /** A daemon, as the network sees it. */
 export interface Endpoint {
   readonly node: NodeName;
-  readonly fate: "running" | "exited" | "killed";
+  readonly lifecycle: "running" | "exited" | "killed";
   /** The links that the session with a peer may use, best first. */
   route(peer: NodeName): readonly number[];
 }
 
-interface Parcel {
+interface InFlightMessage {
   readonly readyAt: Millis;
   readonly deliver: () => void;
 }
@@ -47,7 +47,7 @@ interface Parcel {
 interface Session {
   readonly from: Endpoint;
   readonly to: Endpoint;
-  readonly parcels: Parcel[];
+  readonly inFlight: InFlightMessage[];
   /** Delivers the close of the connection after the last message, if the sender was killed. */
   hangUp?: () => void;
   scheduled: boolean;
@@ -132,21 +132,21 @@ export class Network {
   /** Resumes the waiting sessions. Must be called after a link is repaired or a route changes. */
   resume(): void {
     for (const sessions of this.#sessions.values()) {
-      for (const session of sessions.values()) this.#pump(session);
+      for (const session of sessions.values()) this.#scheduleNext(session);
     }
   }
 
   datagram(from: NodeName, to: NodeName, number: number, deliver: () => void): void {
     const link = this.link(from, to, number);
     if (link.cut || this.random.chance(link.loss)) return;
-    this.#fly(link, deliver);
-    if (this.random.chance(link.duplication)) this.#fly(link, deliver);
+    this.#sendDatagram(link, deliver);
+    if (this.random.chance(link.duplication)) this.#sendDatagram(link, deliver);
   }
 
   /** How many keepalives have arrived, one per token while the connection works. Computed on demand, without events. */
   keepalives(from: Endpoint, to: Endpoint): number {
     const stream = this.#stream(from, to);
-    if (this.#carrier(from, to) === undefined || this.queue.now < stream.keepaliveAt) return stream.keepalives;
+    if (this.#sessionLink(from, to) === undefined || this.queue.now < stream.keepaliveAt) return stream.keepalives;
     stream.keepaliveAt = this.queue.now + this.tokenMs;
     return ++stream.keepalives;
   }
@@ -161,24 +161,24 @@ export class Network {
 
   /** Ordered and at most once; `deliver` is called only while the receiver still runs. */
   message(from: Endpoint, to: Endpoint, deliver: () => void): void {
-    if (to.fate !== "running") return;
-    this.#post(this.#session(from, to), deliver);
+    if (to.lifecycle !== "running") return;
+    this.#enqueue(this.#session(from, to), deliver);
   }
 
   /**
    * The kernel closes the connections of a killed daemon. Each reachable peer is notified after the messages already in
    * flight. Must be called before `end`.
    */
-  hangUp<Peer extends Endpoint>(endpoint: Endpoint, peers: readonly Peer[], tell: (peer: Peer) => void): void {
-    for (const peer of peers) this.#session(endpoint, peer).hangUp = () => tell(peer);
+  hangUp<Peer extends Endpoint>(endpoint: Endpoint, peers: readonly Peer[], notify: (peer: Peer) => void): void {
+    for (const peer of peers) this.#session(endpoint, peer).hangUp = () => notify(peer);
   }
 
   /** Ends the sessions of a daemon that has just exited or was killed. */
   end(endpoint: Endpoint): void {
     for (const [from, sessions] of this.#sessions) {
       for (const [to, session] of sessions) {
-        if (from === endpoint) this.#bequeath(session);
-        if (to === endpoint) session.parcels.length = 0;
+        if (from === endpoint) this.#flushAfterExit(session);
+        if (to === endpoint) session.inFlight.length = 0;
       }
       sessions.delete(endpoint);
     }
@@ -186,55 +186,55 @@ export class Network {
   }
 
   /** Delivers a dead daemon's messages: all of them after a clean exit, a random prefix after a kill. */
-  #bequeath(session: Session): void {
-    if (this.#waits(session)) {
-      session.parcels.length = 0;
+  #flushAfterExit(session: Session): void {
+    if (this.#isBlocked(session)) {
+      session.inFlight.length = 0;
       return;
     }
-    if (session.from.fate === "killed") session.parcels.length = this.random.integer(session.parcels.length + 1);
-    if (session.hangUp) this.#post(session, session.hangUp);
+    if (session.from.lifecycle === "killed") session.inFlight.length = this.random.integer(session.inFlight.length + 1);
+    if (session.hangUp) this.#enqueue(session, session.hangUp);
   }
 
-  #post(session: Session, deliver: () => void): void {
+  #enqueue(session: Session, deliver: () => void): void {
     const { from, to } = session;
-    const link = this.link(from.node, to.node, this.#carrier(from, to) ?? 0);
+    const link = this.link(from.node, to.node, this.#sessionLink(from, to) ?? 0);
     const late = this.random.chance(link.loss) ? RETRANSMISSION_MS : 0;
-    session.parcels.push({ readyAt: this.queue.now + this.#transit(link) + late, deliver });
-    this.#pump(session);
+    session.inFlight.push({ readyAt: this.queue.now + this.#transitTime(link) + late, deliver });
+    this.#scheduleNext(session);
   }
 
   #session(from: Endpoint, to: Endpoint): Session {
     const known = this.#sessions.get(from)?.get(to);
     if (known) return known;
-    const session: Session = { from, to, parcels: [], scheduled: false };
+    const session: Session = { from, to, inFlight: [], scheduled: false };
     const sessions = this.#sessions.get(from) ?? new Map<Endpoint, Session>();
     this.#sessions.set(from, sessions.set(to, session));
     return session;
   }
 
-  #pump(session: Session): void {
-    const head = session.parcels[0];
-    if (!head || session.scheduled || this.#waits(session)) return;
+  #scheduleNext(session: Session): void {
+    const head = session.inFlight[0];
+    if (!head || session.scheduled || this.#isBlocked(session)) return;
     session.scheduled = true;
     this.queue.at(head.readyAt, () => this.#arrive(session));
   }
 
   #arrive(session: Session): void {
     session.scheduled = false;
-    if (session.to.fate !== "running" || this.#waits(session)) return;
-    session.parcels.shift()?.deliver();
-    this.#pump(session);
+    if (session.to.lifecycle !== "running" || this.#isBlocked(session)) return;
+    session.inFlight.shift()?.deliver();
+    this.#scheduleNext(session);
   }
 
-  #waits({ from, to }: Session): boolean {
-    return this.#carrier(from, to) === undefined;
+  #isBlocked({ from, to }: Session): boolean {
+    return this.#sessionLink(from, to) === undefined;
   }
 
   /**
    * The link that a session uses: the preferred link of the dialer (the node whose name sorts first), or none while
    * that link is cut. If only TCP fails on it, the dialer tries the other links.
    */
-  #carrier(from: Endpoint, to: Endpoint): number | undefined {
+  #sessionLink(from: Endpoint, to: Endpoint): number | undefined {
     const [dialer, dialled] = compareNames(from.node, to.node) < 0 ? [from, to] : [to, from];
     const route = dialer.route(dialled.node);
     const [best = 0] = route;
@@ -262,11 +262,11 @@ export class Network {
     return this.queue.now >= stream.brokenSince + timeoutMs;
   }
 
-  #fly(link: Link, deliver: () => void): void {
-    this.queue.after(this.#transit(link), deliver);
+  #sendDatagram(link: Link, deliver: () => void): void {
+    this.queue.after(this.#transitTime(link), deliver);
   }
 
-  #transit(link: Link): Millis {
+  #transitTime(link: Link): Millis {
     return link.delayMs + this.random.between(0, link.jitterMs);
   }
 }

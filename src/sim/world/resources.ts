@@ -23,7 +23,7 @@ import type { EventQueue } from "../event-queue.js";
 export type Activity = "starting" | "started" | "stopping";
 
 /** An injected fault of a resource agent. */
-export interface Misbehaviour {
+export interface AgentFault {
   readonly resource: ResourceId;
   readonly operation: string;
   /** By default, all nodes. */
@@ -40,26 +40,26 @@ export interface Misbehaviour {
 
 interface Job {
   readonly spec: OperationSpec;
-  readonly askedAt: Millis;
+  readonly queuedAt: Millis;
   readonly done: (result: OperationResult) => void;
   begunAt?: Millis;
 }
 
 /** The duration of each operation without faults. */
-const TAKES_MS: Readonly<Record<string, Millis>> = { start: 100, stop: 50, monitor: 10 };
-const OTHERS_TAKE_MS = 30;
+const DURATION_MS: Readonly<Record<string, Millis>> = { start: 100, stop: 50, monitor: 10 };
+const DEFAULT_DURATION_MS = 30;
 
 /** Measured: the kernel removes an address with a lifetime of 1 s after 1.01 to 1.04 s. */
 const KERNEL_LATE_MS = 50;
 
-const ONLY_LOOKING: readonly string[] = ["monitor", "notify"];
+const READ_ONLY_OPERATIONS: readonly string[] = ["monitor", "notify"];
 
 const STATEFUL = "Stateful";
 /** Can reload all its parameters except `file`. */
 const RELOADABLE = "Reloadable";
 
 /** The callbacks through which agents affect the rest of the world. */
-export interface Surroundings {
+export interface AgentHooks {
   /** An instance has just become active. */
   readonly becameActive: (resource: ResourceId) => void;
   /** A promotion has just begun. */
@@ -67,11 +67,11 @@ export interface Surroundings {
   /**
    * The lease of an address has expired. `wasActive` is false if the address was already gone, as after a power cut.
    */
-  readonly ranOut: (resource: ResourceId, wasHere: boolean) => void;
+  readonly leaseExpired: (resource: ResourceId, wasActive: boolean) => void;
   /**
    * Moves a running instance to `target`. Returns false if the target has been without power at any time after `since`.
    */
-  readonly handOver: (resource: ResourceId, target: NodeName, since: Millis) => boolean;
+  readonly migrate: (resource: ResourceId, target: NodeName, since: Millis) => boolean;
   /** Sets or deletes a node attribute. `answered` is called when the daemon has answered or exited. */
   readonly setAttribute: (name: string, value: string | undefined, answered: () => void) => void;
 }
@@ -87,8 +87,8 @@ export class Resources {
   constructor(
     private readonly queue: EventQueue,
     private readonly node: NodeName,
-    private readonly misbehaviours: Misbehaviour[],
-    private readonly surroundings: Surroundings,
+    private readonly faults: AgentFault[],
+    private readonly hooks: AgentHooks,
   ) {}
 
   get active(): ReadonlyMap<ResourceId, Activity> {
@@ -113,7 +113,7 @@ export class Resources {
   run(spec: OperationSpec, done: (result: OperationResult) => void): void {
     const jobs = this.#jobs.get(spec.resource) ?? [];
     this.#jobs.set(spec.resource, jobs);
-    jobs.push({ spec, askedAt: this.queue.now, done });
+    jobs.push({ spec, queuedAt: this.queue.now, done });
     if (jobs.length === 1) this.#begin(jobs);
   }
 
@@ -128,7 +128,7 @@ export class Resources {
   #endLease(resource: ResourceId, until: Millis): void {
     if (this.#leases.get(resource) !== until) return;
     this.#leases.delete(resource);
-    this.surroundings.ranOut(resource, this.kill(resource));
+    this.hooks.leaseExpired(resource, this.kill(resource));
   }
 
   /** Ends an instance without an operation. Returns false if it was not active. */
@@ -138,11 +138,11 @@ export class Resources {
   }
 
   /** Kills the running agents, as when the daemon dies. `hadFinished` decides whether an agent's work took effect. */
-  cutShort(hadDone: () => boolean): void {
+  killAgents(hadFinished: () => boolean): void {
     for (const [job] of [...this.#jobs.values()]) {
-      if (job?.begunAt === undefined || ONLY_LOOKING.includes(job.spec.operation)) continue;
-      if (hadDone()) this.#work(job);
-      else this.#undone(job.spec, false);
+      if (job?.begunAt === undefined || READ_ONLY_OPERATIONS.includes(job.spec.operation)) continue;
+      if (hadFinished()) this.#applySuccess(job);
+      else this.#applyFailure(job.spec, false);
     }
     this.#jobs.clear();
   }
@@ -160,27 +160,27 @@ export class Resources {
     if (!job) return;
     job.begunAt = this.queue.now;
     const { spec } = job;
-    const how = this.#misbehaviour(spec);
+    const how = this.#takeFault(spec);
     if (isArrival(spec) && !this.#active.has(spec.resource)) this.#set(spec.resource, "starting");
     if (spec.operation === "stop" && this.#active.has(spec.resource)) this.#set(spec.resource, "stopping");
     if (spec.operation === "promote" && this.#active.has(spec.resource)) this.#beginPromotion(spec.resource);
-    const workMs = how?.kind === "slow" ? how.takesMs : (TAKES_MS[spec.operation] ?? OTHERS_TAKE_MS);
+    const workMs = how?.kind === "slow" ? how.takesMs : (DURATION_MS[spec.operation] ?? DEFAULT_DURATION_MS);
     const killed = how?.kind === "hangs" || workMs > spec.timeoutMs;
     const beganAt = this.queue.now;
     this.queue.after(killed ? spec.timeoutMs : workMs, () => {
       if (this.#jobs.get(spec.resource)?.[0] !== job) return;
       const answer = killed ? this.#killed(spec, how) : this.#finish(job, how);
       const end = () => {
-        const mine = this.#jobs.get(spec.resource);
-        if (mine?.[0] !== job) return;
-        mine.shift();
-        this.#begin(mine);
-        const times = { execMs: this.queue.now - beganAt, queueMs: beganAt - job.askedAt };
+        const queued = this.#jobs.get(spec.resource);
+        if (queued?.[0] !== job) return;
+        queued.shift();
+        this.#begin(queued);
+        const times = { execMs: this.queue.now - beganAt, queueMs: beganAt - job.queuedAt };
         const reloadable = spec.agent.type === RELOADABLE ? { restartNames: ["file"] } : {};
         job.done({ ...answer, ...times, ...reloadable });
       };
-      const worth = spec.agent.type === STATEFUL && !killed ? this.#worth(spec) : undefined;
-      if (worth) this.surroundings.setAttribute(`master-${spec.resource}`, worth.score, end);
+      const promotion = spec.agent.type === STATEFUL && !killed ? this.#promotionScore(spec) : undefined;
+      if (promotion) this.hooks.setAttribute(`master-${spec.resource}`, promotion.score, end);
       else end();
     });
   }
@@ -189,33 +189,33 @@ export class Resources {
    * The promotion score that the agent sets after an operation. A stop deletes it; a probe of a stopped instance leaves
    * it alone.
    */
-  #worth({ resource, operation }: OperationSpec): { readonly score: string | undefined } | undefined {
+  #promotionScore({ resource, operation }: OperationSpec): { readonly score: string | undefined } | undefined {
     if (operation === "stop") return { score: undefined };
     if (!this.#active.has(resource)) return undefined;
     return { score: this.#promoted.has(resource) ? "10" : "5" };
   }
 
-  #killed(spec: OperationSpec, how: Misbehaviour["how"] | undefined): Answer {
-    this.#undone(spec, how?.kind === "hangs" && how.leavesRunning);
+  #killed(spec: OperationSpec, how: AgentFault["how"] | undefined): AgentOutcome {
+    this.#applyFailure(spec, how?.kind === "hangs" && how.leavesRunning);
     return { kind: "timed-out", rc: OcfRc.error, exitReason: `killed after ${spec.timeoutMs} ms` };
   }
 
-  #finish(job: Job, how: Misbehaviour["how"] | undefined): Answer {
+  #finish(job: Job, how: AgentFault["how"] | undefined): AgentOutcome {
     if (how?.kind === "fails") {
-      this.#undone(job.spec, how.leavesRunning);
+      this.#applyFailure(job.spec, how.leavesRunning);
       return exited(how.rc);
     }
-    const rc = this.#work(job);
+    const rc = this.#applySuccess(job);
     return exited(how?.kind === "lies" ? how.rc : rc);
   }
 
-  #undone(spec: OperationSpec, leavesRunning: boolean): void {
-    if (isArrival(spec)) this.#settleStart(spec, leavesRunning);
-    if (spec.operation === "promote") this.#settlePromotion(spec, leavesRunning);
-    if (spec.operation === "stop") this.#stillRuns(spec.resource);
+  #applyFailure(spec: OperationSpec, leavesRunning: boolean): void {
+    if (isArrival(spec)) this.#failStart(spec, leavesRunning);
+    if (spec.operation === "promote") this.#failPromotion(spec, leavesRunning);
+    if (spec.operation === "stop") this.#failStop(spec.resource);
   }
 
-  #work({ spec, begunAt = this.queue.now }: Job): ExitCode {
+  #applySuccess({ spec, begunAt = this.queue.now }: Job): ExitCode {
     const { operation, resource } = spec;
     if (isArrival(spec)) return this.#arrive(spec);
     switch (operation) {
@@ -223,7 +223,7 @@ export class Resources {
         this.kill(resource);
         return OcfRc.ok;
       case "monitor":
-        return this.#look(resource);
+        return this.#monitor(resource);
       case "promote":
         return this.#active.has(resource) ? OcfRc.ok : OcfRc.notRunning;
       case "demote":
@@ -235,7 +235,7 @@ export class Resources {
       case "migrate_to":
         return this.#migrate(spec, begunAt);
       case "migrate_from":
-        return this.#look(resource);
+        return this.#monitor(resource);
       case "reload":
       case "reload-agent":
         return OcfRc.ok;
@@ -250,7 +250,7 @@ export class Resources {
     return OcfRc.ok;
   }
 
-  #look(resource: ResourceId): ExitCode {
+  #monitor(resource: ResourceId): ExitCode {
     if (!this.#active.has(resource)) return OcfRc.notRunning;
     return this.#promoted.has(resource) ? OcfRc.promoted : OcfRc.ok;
   }
@@ -259,7 +259,7 @@ export class Resources {
     const { resource, params } = spec;
     if (!this.#active.has(resource)) return OcfRc.notRunning;
     if (isLeased(spec)) this.kill(resource);
-    else if (!this.surroundings.handOver(resource, params.CRM_meta_migrate_target ?? "", begunAt)) return OcfRc.error;
+    else if (!this.hooks.migrate(resource, params.CRM_meta_migrate_target ?? "", begunAt)) return OcfRc.error;
     return OcfRc.ok;
   }
 
@@ -271,32 +271,32 @@ export class Resources {
   #beginPromotion(resource: ResourceId): void {
     if (this.#promoted.has(resource)) return;
     this.#promoted.add(resource);
-    this.surroundings.becamePromoted(resource);
+    this.hooks.becamePromoted(resource);
   }
 
   /** A failed promotion leaves the instance unpromoted, unless `leavesRunning` is set. */
-  #settlePromotion({ resource }: OperationSpec, leavesRunning: boolean): void {
+  #failPromotion({ resource }: OperationSpec, leavesRunning: boolean): void {
     if (!leavesRunning) this.#promoted.delete(resource);
   }
 
-  #settleStart({ resource }: OperationSpec, leavesRunning: boolean): void {
+  #failStart({ resource }: OperationSpec, leavesRunning: boolean): void {
     if (this.#active.get(resource) !== "starting") return;
     if (leavesRunning) this.#set(resource, "started");
     else this.#active.delete(resource);
   }
 
-  #stillRuns(resource: ResourceId): void {
+  #failStop(resource: ResourceId): void {
     if (this.#active.has(resource)) this.#set(resource, "started");
   }
 
   #set(resource: ResourceId, activity: Activity): void {
     const fresh = !this.#active.has(resource);
     this.#active.set(resource, activity);
-    if (fresh) this.surroundings.becameActive(resource);
+    if (fresh) this.hooks.becameActive(resource);
   }
 
-  #misbehaviour(spec: OperationSpec): Misbehaviour["how"] | undefined {
-    const found = this.misbehaviours.find(
+  #takeFault(spec: OperationSpec): AgentFault["how"] | undefined {
+    const found = this.faults.find(
       ({ resource, operation, node, times }) =>
         times > 0 &&
         resource === spec.resource &&
@@ -313,20 +313,20 @@ const NOTIFY = "CRM_meta_notify_";
 
 /** Omits empty variables. */
 function notificationText({ resource, params }: OperationSpec): string {
-  const facts = Object.entries(params)
+  const variables = Object.entries(params)
     .filter(([name, value]) => name.startsWith(NOTIFY) && value.trim() !== "")
     .map(([name, value]) => [name.slice(NOTIFY.length), value.trim().replace(/\s+/g, "+")] as const)
     .sort(([one], [other]) => (one < other ? -1 : 1));
-  const told = Object.fromEntries(facts);
-  const rest = facts.filter(([name]) => name !== "type" && name !== "operation");
-  return `${resource} ${told.type}-${told.operation} ${rest.map(([name, value]) => `${name}=${value}`).join(" ")}`;
+  const byName = Object.fromEntries(variables);
+  const rest = variables.filter(([name]) => name !== "type" && name !== "operation");
+  return `${resource} ${byName.type}-${byName.operation} ${rest.map(([name, value]) => `${name}=${value}`).join(" ")}`;
 }
 
-type Answer = Pick<OperationResult, "kind" | "rc" | "exitReason">;
+type AgentOutcome = Pick<OperationResult, "kind" | "rc" | "exitReason">;
 
-function exited(rc: ExitCode): Answer {
-  const fine = rc === OcfRc.ok || rc === OcfRc.notRunning || rc === OcfRc.promoted;
-  return { kind: "exited", rc, exitReason: fine ? "" : `simulated: ${describeExitCode(rc)}` };
+function exited(rc: ExitCode): AgentOutcome {
+  const isNormal = rc === OcfRc.ok || rc === OcfRc.notRunning || rc === OcfRc.promoted;
+  return { kind: "exited", rc, exitReason: isNormal ? "" : `simulated: ${describeExitCode(rc)}` };
 }
 
 function isLeased({ params }: OperationSpec): boolean {

@@ -31,7 +31,7 @@ const DELAY_MS: Millis = 0.5;
 const CLUSTER = "sim";
 
 /** Applies to both directions. */
-export interface WitnessLine {
+export interface WitnessLink {
   cut: boolean;
   delayMs: Millis;
 }
@@ -49,7 +49,7 @@ export class Witness {
   /** The speed of the witness's clock; 1 is exact. */
   #clockRate = 1;
   #clockSince: Millis = 0;
-  #clockThen: Millis = 0;
+  #clockBase: Millis = 0;
   /** Incremented on every start. */
   #process = 1;
   /** The first process started long before the simulation. */
@@ -57,7 +57,7 @@ export class Witness {
   /** One independent arbiter per address and port. */
   readonly #arbiters = new Map<string, ArbiterState>();
   readonly #disk = new Map<string, MinRevisions>();
-  readonly #lines = new Map<NodeName, WitnessLine>();
+  readonly #lines = new Map<NodeName, WitnessLink>();
   /** Each daemon's current connection; `#accepted` has the newest one per node that the witness has seen. */
   readonly #connections = new Map<Endpoint, Connection>();
   readonly #accepted = new Map<NodeName, Connection>();
@@ -72,18 +72,18 @@ export class Witness {
     for (const node of nodes) this.#lines.set(node, { cut: false, delayMs: DELAY_MS });
   }
 
-  line(node: NodeName): WitnessLine {
+  link(node: NodeName): WitnessLink {
     const line = this.#lines.get(node);
     if (!line) throw new RangeError(`no node ${node}: there are ${[...this.#lines.keys()].join(", ")}`);
     return line;
   }
 
   /** Repairs the link to a node, and resumes the waiting deliveries. */
-  mend(node: NodeName): void {
-    this.line(node).cut = false;
+  repairLink(node: NodeName): void {
+    this.link(node).cut = false;
     const waiting = this.#waiting.get(node) ?? [];
     this.#waiting.delete(node);
-    for (const arrive of waiting) this.#carry(node, arrive);
+    for (const arrive of waiting) this.#transmit(node, arrive);
   }
 
   /** With `silently`, the machine loses power and closes no connections. */
@@ -94,7 +94,7 @@ export class Witness {
     this.#accepted.clear();
     if (silently) return;
     for (const connection of this.#connections.values()) {
-      this.#carry(connection.node, () => this.#end(connection, "the other side closed the connection"));
+      this.#transmit(connection.node, () => this.#end(connection, "the other side closed the connection"));
     }
   }
 
@@ -106,7 +106,7 @@ export class Witness {
   }
 
   set clockRate(rate: number) {
-    this.#clockThen = this.#clock();
+    this.#clockBase = this.#clock();
     this.#clockSince = this.queue.now;
     this.#clockRate = rate;
   }
@@ -115,13 +115,13 @@ export class Witness {
   heal(): void {
     this.start();
     this.clockRate = 1;
-    this.mendLines();
+    this.repairLinks();
   }
 
-  mendLines(): void {
+  repairLinks(): void {
     for (const [node, line] of this.#lines) {
       line.delayMs = DELAY_MS;
-      if (line.cut) this.mend(node);
+      if (line.cut) this.repairLink(node);
     }
   }
 
@@ -134,18 +134,18 @@ export class Witness {
     });
   }
 
-  ask(
+  query(
     daemon: Endpoint,
     { address, port }: WitnessOptions,
     question: WitnessQuestion,
-    settle: (outcome: WitnessQueryOutcome) => void,
+    onOutcome: (outcome: WitnessQueryOutcome) => void,
   ): void {
     const connection = this.#connectionOf(daemon);
-    connection.open.set(question.number, settle);
+    connection.open.set(question.number, onOutcome);
     this.queue.after(question.leaseMs / 3, () => {
-      if (connection.open.has(question.number)) this.#giveUp(connection, question);
+      if (connection.open.has(question.number)) this.#timeOut(connection, question);
     });
-    this.#carry(connection.node, () => this.#arrive(connection, `${address}:${port}`, question));
+    this.#transmit(connection.node, () => this.#arrive(connection, `${address}:${port}`, question));
   }
 
   /** Drops the connection of a daemon that has exited. The witness notices only if the machine still has power. */
@@ -154,11 +154,11 @@ export class Witness {
     if (!connection) return;
     this.#connections.delete(daemon);
     connection.ended = true;
-    if (withPower) this.#carry(connection.node, () => this.#closed(connection));
+    if (withPower) this.#transmit(connection.node, () => this.#closed(connection));
   }
 
   #clock(): Millis {
-    return this.#clockThen + (this.queue.now - this.#clockSince) * this.#clockRate;
+    return this.#clockBase + (this.queue.now - this.#clockSince) * this.#clockRate;
   }
 
   #connectionOf(daemon: Endpoint): Connection {
@@ -169,9 +169,9 @@ export class Witness {
     return connection;
   }
 
-  #carry(node: NodeName, arrive: () => void): void {
-    this.queue.after(this.line(node).delayMs, () => {
-      if (!this.line(node).cut) arrive();
+  #transmit(node: NodeName, arrive: () => void): void {
+    this.queue.after(this.link(node).delayMs, () => {
+      if (!this.link(node).cut) arrive();
       else this.#waiting.set(node, [...(this.#waiting.get(node) ?? []), arrive]);
     });
   }
@@ -179,7 +179,7 @@ export class Witness {
   #arrive(connection: Connection, address: string, question: WitnessQuestion): void {
     if (this.state === "no power") return;
     if (this.state === "ended" || connection.process !== this.#process) {
-      this.#carry(connection.node, () => this.#end(connection, "connection refused"));
+      this.#transmit(connection.node, () => this.#end(connection, "connection refused"));
       return;
     }
     const accepted = this.#accepted.get(connection.node);
@@ -193,28 +193,28 @@ export class Witness {
     for (const effect of effects) {
       if (effect.kind === "trace") this.trace(effect.event);
       else if (effect.kind === "persist") this.#disk.set(address, effect.oldest);
-      else this.#carry(connection.node, () => this.#answer(connection, effect.answer));
+      else this.#transmit(connection.node, () => this.#answer(connection, effect.answer));
     }
   }
 
   #answer(connection: Connection, answer: WitnessAnswer): void {
-    const settle = connection.open.get(answer.number);
-    if (connection.ended || !settle) return;
+    const onOutcome = connection.open.get(answer.number);
+    if (connection.ended || !onOutcome) return;
     connection.open.delete(answer.number);
-    settle({ kind: "answered", answer });
+    onOutcome({ kind: "answered", answer });
   }
 
-  #giveUp(connection: Connection, question: WitnessQuestion): void {
+  #timeOut(connection: Connection, question: WitnessQuestion): void {
     this.#end(connection, `no answer within ${Math.round(question.leaseMs / 3)} ms`);
-    this.#carry(connection.node, () => this.#closed(connection));
+    this.#transmit(connection.node, () => this.#closed(connection));
   }
 
-  #end(connection: Connection, why: string): void {
+  #end(connection: Connection, reason: string): void {
     if (connection.ended) return;
     connection.ended = true;
     const open = [...connection.open.values()];
     connection.open.clear();
-    for (const settle of open) settle({ kind: "failed", reason: why });
+    for (const onOutcome of open) onOutcome({ kind: "failed", reason });
   }
 
   /** The witness sees that the connection was closed. */

@@ -15,8 +15,8 @@ import { newToken } from "../../../src/daemon/links/join-server.js";
 import { SchedulerInputArchive } from "../../../src/daemon/scheduler/scheduler-input-archive.js";
 import { type NodeCore, productionCore } from "../../../src/sim/node-core.js";
 import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
-import { Story } from "../../../src/sim/scenario/scenario.js";
-import { WORLD_BEGAN } from "../../../src/sim/world/machine.js";
+import { Scenario } from "../../../src/sim/scenario/scenario.js";
+import { START_WALL_MS } from "../../../src/sim/world/machine.js";
 
 const NODES = ["lb1", "lb2", "lb3"];
 const LOCAL_NODE = "lb1";
@@ -33,7 +33,7 @@ interface Client {
 export class SimulatedCluster {
   private readonly clients = new Map<Request, Client>();
   private readonly schedulerInputs: SchedulerInputArchive;
-  private readonly scenario: Story<NodeState>;
+  private readonly scenario: Scenario<NodeState>;
   private readonly clock: NodeJS.Timeout;
   private ipc: IpcServer | undefined;
 
@@ -42,8 +42,8 @@ export class SimulatedCluster {
     configuration: string,
   ) {
     this.schedulerInputs = SchedulerInputArchive.open(join(directory, "state"), directory, () => undefined);
-    this.scenario = new Story(this.replyingCore(), false);
-    this.scenario.found(
+    this.scenario = new Scenario(this.replyingCore(), false);
+    this.scenario.createWorld(
       {
         seed: 1,
         nodes: NODES,
@@ -124,7 +124,7 @@ export class SimulatedCluster {
   /** Aligns the simulated wall clocks with the real one, which commands read. */
   private setClocks(): void {
     const { world } = this.scenario;
-    for (const machine of world.machines) machine.wallOffsetMs = Date.now() - WORLD_BEGAN - world.now;
+    for (const machine of world.machines) machine.wallOffsetMs = Date.now() - START_WALL_MS - world.now;
   }
 
   /** Wraps the core to deliver its replies to IPC clients. The simulator itself only records them. */

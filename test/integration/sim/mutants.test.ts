@@ -2,20 +2,26 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { MUTANTS } from "../../../src/sim/fuzz/mutants.js";
-import { pursue } from "../../../src/sim/fuzz/mutation-testing.js";
+import { testMutant } from "../../../src/sim/fuzz/mutation-testing.js";
 
 /** `npm run sim -- --mutants` allows up to 200 seeds per mutant. */
 const SEEDS = 20;
 
 describe("the invariants catch a core", () => {
   for (const mutant of MUTANTS) {
-    it(`that ${mutant.fault}`, async () => {
-      const caught = await pursue(mutant, { nodes: 3, minutes: 2 }, SEEDS, 1);
+    it(`that ${mutant.defect}`, async () => {
+      const caught = await testMutant(mutant, { nodes: 3, minutes: 2 }, SEEDS, 1);
       assert.ok(caught, `${mutant.name} is not caught within ${SEEDS} seeds`);
     });
   }
 });
 
 it("each invariant has a mutant", () => {
-  assert.deepEqual([...new Set(MUTANTS.map(({ promise }) => promise))].sort(), ["S1", "S2", "S3", "S4", "S5"]);
+  assert.deepEqual([...new Set(MUTANTS.map(({ invariant: promise }) => promise))].sort(), [
+    "S1",
+    "S2",
+    "S3",
+    "S4",
+    "S5",
+  ]);
 });

@@ -10,7 +10,7 @@ const KIND = { nodes: 3, minutes: 1 };
 
 describe("one seed", () => {
   it("gives the same trace twice, and another seed gives a different one", () => {
-    const options: FuzzOptions = { ...KIND, seed: 42, forgetful: true };
+    const options: FuzzOptions = { ...KIND, seed: 42, diskLoss: true };
     const trace = fuzz(options, productionCore).trace();
     assert.ok(trace.length > 100);
     assert.deepEqual(fuzz(options, productionCore).trace(), trace);
@@ -32,8 +32,8 @@ describe("many seeds", () => {
     const here = await runSeeds(range, KIND, { workers: 1, core: "acknowledge-alone" });
     const spread = await runSeeds(range, KIND, { workers: 3, core: "acknowledge-alone" });
     assert.deepEqual(spread, here);
-    assert.ok(here.slice(0, -1).every(({ broken }) => broken === undefined));
-    assert.match(here.at(-1)?.broken ?? "", /^S2: /);
+    assert.ok(here.slice(0, -1).every(({ violatedRule: broken }) => broken === undefined));
+    assert.match(here.at(-1)?.violatedRule ?? "", /^S2: /);
   });
 
   it("reject an unknown core", async () => {

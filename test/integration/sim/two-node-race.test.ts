@@ -7,14 +7,14 @@ import { test } from "node:test";
 import { productionCore } from "../../../src/sim/node-core.js";
 import { Random } from "../../../src/sim/random.js";
 import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
-import { playScenario } from "../../../src/sim/scenario/run.js";
+import { runScenario } from "../../../src/sim/scenario/run.js";
 
 const RACES = 100;
 const NODES = ["alpha", "beta"] as const;
 
 interface Race {
   readonly services: readonly string[];
-  readonly shot: readonly string[];
+  readonly fenced: readonly string[];
   /** The node that runs each service afterwards. */
   readonly holders: readonly string[];
 }
@@ -35,18 +35,18 @@ function race(seed: number, trouble: string, boot = "10s"): Race {
     "run for=60s",
     ...services.map((id) => `holders ${id}`),
   ].join("\n");
-  const lines = playScenario(text, productionCore, readConfiguration).text.split("\n");
+  const lines = runScenario(text, productionCore, readConfiguration).text.split("\n");
   const words = (pattern: RegExp) => lines.flatMap((line) => pattern.exec(line)?.[1] ?? []);
-  return { services, shot: words(/^\| \S+\s+(\S+)\s+world\.power-cut/), holders: words(/^\| db\d+: (.*)/) };
+  return { services, fenced: words(/^\| \S+\s+(\S+)\s+world\.power-cut/), holders: words(/^\| db\d+: (.*)/) };
 }
 
 const seeds = Array.from({ length: RACES }, (_, index) => index + 1);
 
 test("after a partition, one node wins and runs all services", () => {
   const winners = seeds.map((seed) => {
-    const { shot, holders, services } = race(seed, "partition alpha | beta");
-    assert.equal(shot.length, 1, `seed ${seed}: ${shot}`);
-    const winner = NODES.find((node) => node !== shot[0]);
+    const { fenced, holders, services } = race(seed, "partition alpha | beta");
+    assert.equal(fenced.length, 1, `seed ${seed}: ${fenced}`);
+    const winner = NODES.find((node) => node !== fenced[0]);
     assert.deepEqual(
       holders,
       services.map(() => winner),
@@ -64,8 +64,8 @@ for (const [trouble, step, boot] of [
   test(`${trouble}: the other one wins`, () => {
     for (const seed of seeds) {
       const victim = NODES[seed % 2] ?? "";
-      const { shot, holders, services } = race(seed, step.replace("VICTIM", victim), boot);
-      assert.deepEqual(shot, [victim], `seed ${seed}`);
+      const { fenced, holders, services } = race(seed, step.replace("VICTIM", victim), boot);
+      assert.deepEqual(fenced, [victim], `seed ${seed}`);
       assert.deepEqual(
         holders,
         services.map(() => NODES[(seed + 1) % 2]),

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";
-import { EventQueue, onGrid } from "../../../src/sim/event-queue.js";
+import { EventQueue, roundToTick } from "../../../src/sim/event-queue.js";
 import { Random } from "../../../src/sim/random.js";
 
 describe("the event queue", () => {
@@ -11,7 +11,7 @@ describe("the event queue", () => {
         const queue = new EventQueue();
         const happened: (readonly [number, number])[] = [];
         for (const [index, time] of times.entries()) queue.at(time, () => happened.push([queue.now, index]));
-        while (queue.next !== Number.POSITIVE_INFINITY) queue.turn();
+        while (queue.next !== Number.POSITIVE_INFINITY) queue.runNext();
         const expected = times.map((time, index) => [time, index] as const);
         assert.deepEqual(
           happened,
@@ -28,9 +28,9 @@ describe("the event queue", () => {
       queue.at(5, () => happened.push(queue.now));
       queue.after(1, () => happened.push(queue.now));
     });
-    queue.turn();
-    queue.turn();
-    queue.turn();
+    queue.runNext();
+    queue.runNext();
+    queue.runNext();
     assert.deepEqual(happened, [10, 11]);
     assert.throws(() => {
       queue.after(1, () => undefined);
@@ -41,7 +41,7 @@ describe("the event queue", () => {
   it("rounds times so that sums and differences are exact", () => {
     fc.assert(
       fc.property(fc.double({ min: 0, max: 1e9, noNaN: true }), fc.nat(60_000), (time, span) => {
-        const from = onGrid(time);
+        const from = roundToTick(time);
         assert.equal(from + span - from, span);
         assert.ok(from >= time && from - time < 0.001);
       }),

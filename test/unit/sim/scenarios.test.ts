@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, it } from "node:test";
 import { productionCore } from "../../../src/sim/node-core.js";
 import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
-import { playScenario } from "../../../src/sim/scenario/run.js";
+import { runScenario } from "../../../src/sim/scenario/run.js";
 
 const FOLDER = join(process.env.QUORATE_ROOT ?? process.cwd(), "test", "scenario");
 
@@ -15,7 +15,7 @@ describe("scenarios", () => {
   )) {
     it(file, () => {
       const text = readFileSync(join(FOLDER, file), "utf8");
-      assert.equal(playScenario(text, productionCore, readConfiguration).text, text);
+      assert.equal(runScenario(text, productionCore, readConfiguration).text, text);
     });
   }
 });

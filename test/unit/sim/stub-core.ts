@@ -3,34 +3,35 @@ import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
 import type { Now } from "../../../src/core/model/step.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../../src/core/protocol/host-io.js";
 import type { NodeCore } from "../../../src/sim/node-core.js";
-import { World, type WorldOptions } from "../../../src/sim/world/world.js";
+import type { WorldOptions } from "../../../src/sim/world/options.js";
+import { World } from "../../../src/sim/world/world.js";
 
-export interface Puppet {
+export interface StubState {
   readonly settings: NodeSettings;
   readonly disk: DiskState;
-  readonly heard: { readonly input: NodeInput; readonly mono: number }[];
+  readonly received: { readonly input: NodeInput; readonly mono: number }[];
   deadline: number;
 }
 
 /** Returns the stub's effects for an input. The input is undefined when the daemon starts. */
-export type Manners = (puppet: Puppet, input: NodeInput | undefined, now: Now) => readonly NodeEffect[];
+export type StubBehaviour = (stub: StubState, input: NodeInput | undefined, now: Now) => readonly NodeEffect[];
 
-export function puppets(manners: Manners): NodeCore<Puppet> {
+export function stubCore(behaviour: StubBehaviour): NodeCore<StubState> {
   return {
     create(settings, disk, now) {
-      const state: Puppet = { settings, disk, heard: [], deadline: Number.POSITIVE_INFINITY };
-      return { state, effects: manners(state, undefined, now) };
+      const state: StubState = { settings, disk, received: [], deadline: Number.POSITIVE_INFINITY };
+      return { state, effects: behaviour(state, undefined, now) };
     },
     step(state, input, now) {
-      state.heard.push({ input, mono: now.mono });
-      return { state, effects: manners(state, input, now) };
+      state.received.push({ input, mono: now.mono });
+      return { state, effects: behaviour(state, input, now) };
     },
     nextDeadline: (state) => state.deadline,
     journal: () => [],
-    look: ({ settings }) => ({
+    clusterState: ({ settings }) => ({
       cluster: settings.cluster,
       self: settings.self,
-      version: "puppet",
+      version: "stub",
       layout: settings.layout,
       quorate: false,
       quorumNote: "",
@@ -58,8 +59,8 @@ export function puppets(manners: Manners): NodeCore<Puppet> {
   };
 }
 
-export function puppetWorld(manners: Manners, options: Partial<WorldOptions> = {}): World<Puppet> {
-  const world = new World(puppets(manners), {
+export function stubWorld(behaviour: StubBehaviour, options: Partial<WorldOptions> = {}): World<StubState> {
+  const world = new World(stubCore(behaviour), {
     seed: 1,
     nodes: ["a", "b"],
     tokenMs: 1000,
@@ -72,8 +73,8 @@ export function puppetWorld(manners: Manners, options: Partial<WorldOptions> = {
 }
 
 /** The kinds of the inputs that the node's daemon has received. */
-export function heardBy(world: World<Puppet>, node: string): readonly string[] {
-  return (world.machine(node).daemon?.state.heard ?? []).map(({ input }) =>
+export function receivedKinds(world: World<StubState>, node: string): readonly string[] {
+  return (world.machine(node).daemon?.state.received ?? []).map(({ input }) =>
     input.kind === "message" ? `${input.from}#${input.incarnation}: ${input.message.kind}` : input.kind,
   );
 }

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { NodeState } from "../../../../src/core/node/context/state.js";
 import { type NodeCore, productionCore } from "../../../../src/sim/node-core.js";
 import { readConfiguration } from "../../../../src/sim/scenario/configuration-text.js";
-import { playScenario } from "../../../../src/sim/scenario/run.js";
+import { runScenario } from "../../../../src/sim/scenario/run.js";
 
 test("that the DC has nothing more to do is told, too", () => {
   const told: string[] = [];
@@ -12,7 +12,8 @@ test("that the DC has nothing more to do is told, too", () => {
     ...productionCore,
     step(state, input, now) {
       const result = productionCore.step(state, input, now);
-      if (result.effects.some(({ kind }) => kind === "changed")) told.push(productionCore.look(result.state).activity);
+      if (result.effects.some(({ kind }) => kind === "changed"))
+        told.push(productionCore.clusterState(result.state).activity);
       return result;
     },
   };
@@ -23,7 +24,7 @@ test("that the DC has nothing more to do is told, too", () => {
     "  primitive db ocf:test:Dummy",
     "run until=idle",
   ];
-  playScenario(story.join("\n"), watched, readConfiguration);
+  runScenario(story.join("\n"), watched, readConfiguration);
   assert.ok(told.some((activity) => activity.includes("start db")));
   assert.equal(told.at(-1), "");
 });

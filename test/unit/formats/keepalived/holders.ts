@@ -1,6 +1,6 @@
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
 import { productionCore } from "../../../../src/sim/node-core.js";
-import { playScenario } from "../../../../src/sim/scenario/run.js";
+import { runScenario } from "../../../../src/sim/scenario/run.js";
 
 /** Simulates the steps, given in scenario syntax. Returns the resource's node at the start and after each step. */
 export function holders(configuration: Configuration, resource: string, ...steps: readonly string[]): string {
@@ -9,6 +9,6 @@ export function holders(configuration: Configuration, resource: string, ...steps
     "cluster lb1 lb2 token=1s boot=never two_node",
     ...phases.map((each) => `${each}\nholders ${resource}`),
   ];
-  const { text } = playScenario(`${scenario.join("\n")}\n`, productionCore, () => configuration);
+  const { text } = runScenario(`${scenario.join("\n")}\n`, productionCore, () => configuration);
   return [...text.matchAll(new RegExp(`^\\| ${resource}: (.*)$`, "gm"))].map(([, holder]) => holder).join(" ");
 }

@@ -155,7 +155,7 @@ describe("S3", () => {
   it("a node never goes back to an older view, even after a restart", () => {
     const world = new World();
     world.install("a", 2, "ab", true);
-    world.invariants.daemonEnded("a");
+    world.invariants.daemonExited("a");
     assert.throws(() => world.install("a", 1, "abc", true), rule(/^S3: went back/));
   });
 

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { Fault } from "../../../../src/sim/faults/fault.js";
-import { Faults } from "../../../../src/sim/faults/injector.js";
-import { puppetWorld } from "../stub-core.js";
+import { FaultInjector } from "../../../../src/sim/faults/injector.js";
+import { stubWorld } from "../stub-core.js";
 
 const NODES = ["a", "b", "c"];
 const QUIET = () => [];
 
 function faultyWorld(links = 1) {
-  const world = puppetWorld(QUIET, { nodes: NODES, links });
-  return { world, faults: new Faults(world) };
+  const world = stubWorld(QUIET, { nodes: NODES, links });
+  return { world, faults: new FaultInjector(world) };
 }
 
 function cuts(world: ReturnType<typeof faultyWorld>["world"]): string {
@@ -19,7 +19,7 @@ function cuts(world: ReturnType<typeof faultyWorld>["world"]): string {
 
 describe("network faults", () => {
   const partition: Fault = { kind: "partition", groups: [["a"], ["b", "c"]] };
-  const torn: Fault = { kind: "torn-network", broken: [["b", "c"]] };
+  const torn: Fault = { kind: "partial-partition", broken: [["b", "c"]] };
 
   it("overlap, and ending one does not repair links that another has cut", () => {
     const { world, faults } = faultyWorld();

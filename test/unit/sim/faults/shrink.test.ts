@@ -10,7 +10,7 @@ const OPTIONS = {
   duration: 300_000,
   resources: ["db"],
   links: 2,
-  forgetful: true,
+  diskLoss: true,
   witness: true,
   devices: ["stonith-device"],
 };
@@ -49,12 +49,12 @@ describe("shrinking", () => {
   });
 
   it("stops at the maximum number of runs", () => {
-    let asked = 0;
+    let runs = 0;
     const broken = (left: readonly PlannedFault[]) => {
-      asked++;
+      runs++;
       return needs(3, 17)(left);
     };
     shrink(plan, broken, "S1", 5);
-    assert.equal(asked, 5);
+    assert.equal(runs, 5);
   });
 });

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { playScenario } from "../../../../src/sim/scenario/run.js";
+import { runScenario } from "../../../../src/sim/scenario/run.js";
 import { parseScenario, ScenarioError, withOutput } from "../../../../src/sim/scenario/syntax.js";
-import { puppets } from "../stub-core.js";
+import { stubCore } from "../stub-core.js";
 
 const TEXT = `# a scenario
 cluster a b token=1s
@@ -27,9 +27,9 @@ const EMPTY = {
   opDefaults: {},
 };
 const play = (text: string) =>
-  playScenario(
+  runScenario(
     text,
-    puppets((_, input) =>
+    stubCore((_, input) =>
       input === undefined
         ? [{ kind: "trace", event: { name: "node.started", fields: {}, level: "info", text: "is here" } }]
         : [],
@@ -99,7 +99,7 @@ describe("running a scenario", () => {
     );
     assert.throws(() => play("cluster a b\nloss many"), /line 2: loss: invalid percentage "many"/);
     assert.throws(() => play("cluster a b\nrun for=soon"), /line 2: run: invalid duration "soon"/);
-    assert.throws(() => play("cluster a b\nboot a\nboot a"), /line 3: boot: a has power already/);
+    assert.throws(() => play("cluster a b\nboot a\nboot a"), /line 3: boot: a is already powered on/);
     assert.throws(
       () => play("cluster a b\nboot a\ncrm node juggle a"),
       /line 3: crm: unsupported command "node juggle a"; use one of: node standby/,

@@ -8,10 +8,10 @@ import type { PeerMessage } from "../../../../src/core/protocol/peer-messages.js
 import { Violation } from "../../../../src/sim/checks/violation.js";
 import type { Disk } from "../../../../src/sim/world/disk.js";
 import type { World } from "../../../../src/sim/world/world.js";
-import { heardBy, type Puppet, puppetWorld } from "../stub-core.js";
+import { receivedKinds, type StubState, stubWorld } from "../stub-core.js";
 
 const VIEW = { epoch: 1, node: "a", incarnation: 1 };
-const COUNTED: readonly PeerMessage[] = Array.from({ length: 50 }, (_, number) => ({
+const NUMBERED_MESSAGES: readonly PeerMessage[] = Array.from({ length: 50 }, (_, number) => ({
   kind: "acknowledge",
   view: VIEW,
   number,
@@ -19,71 +19,71 @@ const COUNTED: readonly PeerMessage[] = Array.from({ length: 50 }, (_, number) =
 }));
 
 /** Tests use the shutdown input to make a stub core emit its effects. */
-function told(world: World<Puppet>, node: string): void {
+function trigger(world: World<StubState>, node: string): void {
   world.shutdown(node);
   world.runFor(0);
 }
 
-function numbersHeard(world: World<Puppet>, node: string): readonly number[] {
-  return (world.machine(node).daemon?.state.heard ?? []).flatMap(({ input }) =>
+function receivedNumbers(world: World<StubState>, node: string): readonly number[] {
+  return (world.machine(node).daemon?.state.received ?? []).flatMap(({ input }) =>
     input.kind === "message" && input.message.kind === "acknowledge" ? [input.message.number] : [],
   );
 }
 
-const sendsAll = (puppet: Puppet, input: NodeInput | undefined): readonly NodeEffect[] =>
-  input?.kind === "shutdown" && puppet.settings.self === "a"
-    ? COUNTED.map((message) => ({ kind: "send", to: ["b"], message }))
+const sendsAll = (stub: StubState, input: NodeInput | undefined): readonly NodeEffect[] =>
+  input?.kind === "shutdown" && stub.settings.self === "a"
+    ? NUMBERED_MESSAGES.map((message) => ({ kind: "send", to: ["b"], message }))
     : [];
 
 describe("sessions", () => {
   it("deliver in order despite loss, jitter and duplication", () => {
-    const world = puppetWorld(sendsAll);
+    const world = stubWorld(sendsAll);
     Object.assign(world.network.link("a", "b"), { loss: 0.4, jitterMs: 500, duplication: 0.5 });
-    told(world, "a");
+    trigger(world, "a");
     world.runFor(60_000);
     assert.deepEqual(
-      numbersHeard(world, "b"),
-      COUNTED.map((_, index) => index),
+      receivedNumbers(world, "b"),
+      NUMBERED_MESSAGES.map((_, index) => index),
     );
   });
 
   it("wait while one direction is cut, and resume when it is repaired", () => {
-    const world = puppetWorld(sendsAll);
+    const world = stubWorld(sendsAll);
     world.network.link("b", "a").cut = true;
-    told(world, "a");
+    trigger(world, "a");
     world.runFor(10_000);
-    assert.deepEqual(numbersHeard(world, "b"), []);
+    assert.deepEqual(receivedNumbers(world, "b"), []);
     world.network.heal();
     world.runFor(10_000);
-    assert.equal(numbersHeard(world, "b").length, COUNTED.length);
+    assert.equal(receivedNumbers(world, "b").length, NUMBERED_MESSAGES.length);
   });
 
   it("are lost when the receiving daemon dies", () => {
-    const world = puppetWorld(sendsAll);
+    const world = stubWorld(sendsAll);
     world.network.link("a", "b").cut = true;
-    told(world, "a");
+    trigger(world, "a");
     world.killDaemon("b");
     world.startDaemon("b");
     world.network.heal();
     world.runFor(10_000);
-    assert.deepEqual(heardBy(world, "b"), []);
+    assert.deepEqual(receivedKinds(world, "b"), []);
   });
 
   it("deliver all messages after a clean exit, and a prefix after a kill", () => {
-    const world = puppetWorld((puppet, input) => {
-      const effects = sendsAll(puppet, input);
+    const world = stubWorld((stub, input) => {
+      const effects = sendsAll(stub, input);
       return effects.length > 0 ? [...effects, { kind: "exit", code: "shutdown", reason: "told to" }] : [];
     });
-    told(world, "a");
+    trigger(world, "a");
     world.runFor(1000);
-    assert.equal(numbersHeard(world, "b").length, COUNTED.length);
+    assert.equal(receivedNumbers(world, "b").length, NUMBERED_MESSAGES.length);
 
-    const killed = puppetWorld(sendsAll, { seed: 3 });
-    told(killed, "a");
+    const killed = stubWorld(sendsAll, { seed: 3 });
+    trigger(killed, "a");
     killed.killDaemon("a");
     killed.runFor(1000);
-    const numbers = numbersHeard(killed, "b");
-    assert.ok(numbers.length < COUNTED.length);
+    const numbers = receivedNumbers(killed, "b");
+    assert.ok(numbers.length < NUMBERED_MESSAGES.length);
     assert.deepEqual(
       numbers,
       numbers.map((_, index) => index),
@@ -92,9 +92,9 @@ describe("sessions", () => {
 });
 
 describe("datagrams", () => {
-  const beats = (puppet: Puppet, input: NodeInput | undefined): readonly NodeEffect[] => {
+  const beats = (stub: StubState, input: NodeInput | undefined): readonly NodeEffect[] => {
     if (input?.kind !== "shutdown") return [];
-    const { self: from, incarnation } = puppet.settings;
+    const { self: from, incarnation } = stub.settings;
     const heartbeat = {
       incarnation,
       number: 1,
@@ -113,15 +113,15 @@ describe("datagrams", () => {
       heartbeat: { ...heartbeat, epoch },
     }));
   };
-  const epochs = (world: World<Puppet>) =>
-    (world.machine("b").daemon?.state.heard ?? []).flatMap(({ input }) =>
+  const epochs = (world: World<StubState>) =>
+    (world.machine("b").daemon?.state.received ?? []).flatMap(({ input }) =>
       input.kind === "heartbeat" ? [input.heartbeat.epoch] : [],
     );
 
   it("are lost, duplicated and reordered as the link is configured", () => {
-    const world = puppetWorld(beats);
+    const world = stubWorld(beats);
     Object.assign(world.network.link("a", "b"), { loss: 0.3, duplication: 0.1, jitterMs: 100 });
-    told(world, "a");
+    trigger(world, "a");
     world.runFor(1000);
     const heard = epochs(world);
     const different = new Set(heard).size;
@@ -134,21 +134,21 @@ describe("datagrams", () => {
   });
 
   it("one direction can be cut alone", () => {
-    const world = puppetWorld(beats);
+    const world = stubWorld(beats);
     world.network.link("b", "a").cut = true;
-    told(world, "a");
-    told(world, "b");
+    trigger(world, "a");
+    trigger(world, "b");
     world.runFor(1000);
     assert.equal(epochs(world).length, 1000);
-    assert.deepEqual(heardBy(world, "a"), ["shutdown"]);
+    assert.deepEqual(receivedKinds(world, "a"), ["shutdown"]);
   });
 
   it("a frozen daemon receives them late, up to the size of its socket buffer", () => {
-    const world = puppetWorld(beats);
+    const world = stubWorld(beats);
     world.freeze("b");
-    told(world, "a");
+    trigger(world, "a");
     world.runFor(5000);
-    assert.deepEqual(heardBy(world, "b"), []);
+    assert.deepEqual(receivedKinds(world, "b"), []);
     world.thaw("b");
     assert.equal(epochs(world).length, 270);
   });
@@ -156,43 +156,43 @@ describe("datagrams", () => {
 
 describe("time", () => {
   it("fires each node's timer at its deadline, by its own clock", () => {
-    const world = puppetWorld((puppet, input, now) => {
-      if (input === undefined || input.kind === "time") puppet.deadline = now.mono + 250;
+    const world = stubWorld((stub, input, now) => {
+      if (input === undefined || input.kind === "time") stub.deadline = now.mono + 250;
       return [];
     });
     world.runFor(1000);
     for (const { daemon } of world.machines) {
-      const rings = daemon?.state.heard.map(({ mono }) => mono) ?? [];
-      assert.equal(rings.length, 4);
+      const firings = daemon?.state.received.map(({ mono }) => mono) ?? [];
+      assert.equal(firings.length, 4);
       assert.deepEqual(
-        rings.slice(1).map((mono, index) => Math.round(mono - (rings[index] ?? 0))),
+        firings.slice(1).map((mono, index) => Math.round(mono - (firings[index] ?? 0))),
         [250, 250, 250],
       );
     }
   });
 
   it("a fast clock fires the timer more often", () => {
-    const world = puppetWorld((puppet, input, now) => {
-      if (input === undefined || input.kind === "time") puppet.deadline = now.mono + 100;
+    const world = stubWorld((stub, input, now) => {
+      if (input === undefined || input.kind === "time") stub.deadline = now.mono + 100;
       return [];
     });
     world.machine("b").clockRate = 1.5;
     world.runFor(10_000);
-    assert.ok(Math.abs(heardBy(world, "b").length - 150) <= 1);
+    assert.ok(Math.abs(receivedKinds(world, "b").length - 150) <= 1);
   });
 
   it("a core whose deadline never advances fails the run", () => {
-    const world = puppetWorld((puppet) => {
-      puppet.deadline = 0;
+    const world = stubWorld((stub) => {
+      stub.deadline = 0;
       return [];
     });
-    assert.throws(() => world.runFor(1), { name: "Violation", rule: "time passes" });
+    assert.throws(() => world.runFor(1), { name: "Violation", rule: "virtual time advances" });
   });
 
   it("a core that throws fails the run", () => {
-    const world = puppetWorld((puppet, input, now) => {
+    const world = stubWorld((stub, input, now) => {
       if (input) throw new Error("nonsense");
-      puppet.deadline = now.mono + 10;
+      stub.deadline = now.mono + 10;
       return [];
     });
     assert.throws(
@@ -219,7 +219,7 @@ const REVISION: Revision = {
 };
 
 describe("disks", () => {
-  const writes = (_: Puppet, input: NodeInput | undefined): readonly NodeEffect[] =>
+  const writes = (_: StubState, input: NodeInput | undefined): readonly NodeEffect[] =>
     input?.kind === "shutdown"
       ? [
           { kind: "persist", correlationId: 1, record: { kind: "epoch", epoch: 7 } },
@@ -228,10 +228,10 @@ describe("disks", () => {
       : [];
 
   it("keep synced writes across a power cut", () => {
-    const world = puppetWorld(writes);
-    told(world, "a");
+    const world = stubWorld(writes);
+    trigger(world, "a");
     world.runFor(100);
-    assert.deepEqual(heardBy(world, "a"), ["shutdown", "persisted", "persisted"]);
+    assert.deepEqual(receivedKinds(world, "a"), ["shutdown", "persisted", "persisted"]);
     world.crash("a");
     world.boot("a");
     const { epoch, revisions } = world.machine("a").daemon?.state.disk ?? {};
@@ -241,8 +241,8 @@ describe("disks", () => {
   it("keep a random prefix of the unsynced writes across a power cut", () => {
     const found = new Set<string>();
     for (let seed = 1; seed <= 30; seed++) {
-      const world = puppetWorld(writes, { seed });
-      told(world, "a");
+      const world = stubWorld(writes, { seed });
+      trigger(world, "a");
       world.crash("a");
       const { epoch, revisions } = world.machine("a").disk.state;
       found.add(`${epoch} ${revisions.length}`);
@@ -251,24 +251,26 @@ describe("disks", () => {
   });
 
   it("reject writes when full, and keep their content", () => {
-    const world = puppetWorld(writes);
+    const world = stubWorld(writes);
     world.machine("a").disk.full = true;
-    told(world, "a");
+    trigger(world, "a");
     world.runFor(100);
-    const errors = world.machine("a").daemon?.state.heard.map(({ input }) => input.kind === "persisted" && input.error);
+    const errors = world
+      .machine("a")
+      .daemon?.state.received.map(({ input }) => input.kind === "persisted" && input.error);
     assert.deepEqual(errors, [false, "no space left on device", "no space left on device"]);
     const { epoch, revisions } = world.machine("a").disk.state;
     assert.deepEqual([epoch, revisions], [0, []]);
   });
 
   it("can be wiped, restored from a backup, or damaged", () => {
-    const found = (spoil: (disk: Disk) => void) => {
-      const world = puppetWorld(writes);
+    const found = (corrupt: (disk: Disk) => void) => {
+      const world = stubWorld(writes);
       world.runFor(1000);
-      told(world, "a");
+      trigger(world, "a");
       world.runFor(1000);
       world.crash("a");
-      world.spoilDisk("a", spoil);
+      world.corruptDisk("a", corrupt);
       const { epoch, revisions } = world.machine("a").disk.state;
       return `${epoch} ${revisions.length}`;
     };
@@ -277,7 +279,7 @@ describe("disks", () => {
       "7 1",
     );
     assert.equal(
-      found((disk) => disk.loseEverything()),
+      found((disk) => disk.wipe()),
       "0 0",
     );
     assert.equal(
@@ -299,8 +301,8 @@ describe("disks", () => {
   });
 
   it("cannot be corrupted under a running daemon", () => {
-    const world = puppetWorld(writes);
-    assert.throws(() => world.spoilDisk("a", (disk) => disk.loseEverything()), /a daemon runs on a/);
+    const world = stubWorld(writes);
+    assert.throws(() => world.corruptDisk("a", (disk) => disk.wipe()), /a daemon is running on a/);
   });
 });
 
@@ -312,46 +314,46 @@ function operation(name: string, timeoutMs = 20_000): OperationSpec {
 /** A stub that runs the next of these operations on each trigger. */
 function operating(...names: readonly string[]) {
   const next = new Map<string, number>();
-  return (puppet: Puppet, input: NodeInput | undefined): readonly NodeEffect[] => {
+  return (stub: StubState, input: NodeInput | undefined): readonly NodeEffect[] => {
     if (input?.kind !== "shutdown") return [];
-    const at = next.get(puppet.settings.self) ?? 0;
-    next.set(puppet.settings.self, at + 1);
+    const at = next.get(stub.settings.self) ?? 0;
+    next.set(stub.settings.self, at + 1);
     return [{ kind: "run-operation", correlationId: at, operation: operation(names[at] ?? "monitor") }];
   };
 }
 
-function results(world: World<Puppet>, node: string): readonly string[] {
-  return (world.machine(node).daemon?.state.heard ?? []).flatMap(({ input }) =>
+function results(world: World<StubState>, node: string): readonly string[] {
+  return (world.machine(node).daemon?.state.received ?? []).flatMap(({ input }) =>
     input.kind === "operation-finished" ? [`${input.result.kind} ${input.result.rc}`] : [],
   );
 }
 
 describe("agents", () => {
   it("start, monitor and stop resources", () => {
-    const world = puppetWorld(operating("monitor", "start", "monitor", "stop"));
-    for (let step = 0; step < 4; step++) told(world, "a");
+    const world = stubWorld(operating("monitor", "start", "monitor", "stop"));
+    for (let step = 0; step < 4; step++) trigger(world, "a");
     world.runFor(10_000);
     assert.deepEqual(results(world, "a"), ["exited 7", "exited 0", "exited 0", "exited 0"]);
     assert.deepEqual(world.holders("db"), []);
   });
 
   it("fail, hang and misreport when configured to", () => {
-    const world = puppetWorld(operating("start", "stop", "start", "monitor"));
+    const world = stubWorld(operating("start", "stop", "start", "monitor"));
     const common = { resource: "db", times: 1 };
-    world.misbehaviours.push(
+    world.agentFaults.push(
       { ...common, operation: "start", how: { kind: "fails", rc: 1, leavesRunning: true } },
       { ...common, operation: "stop", how: { kind: "hangs", leavesRunning: true } },
       { ...common, operation: "monitor", how: { kind: "lies", rc: 7 } },
     );
-    for (let step = 0; step < 4; step++) told(world, "a");
+    for (let step = 0; step < 4; step++) trigger(world, "a");
     world.runFor(60_000);
     assert.deepEqual(results(world, "a"), ["exited 1", "timed-out 1", "exited 0", "exited 7"]);
     assert.deepEqual(world.holders("db"), ["a"]);
   });
 
   it("may have taken effect when the daemon is killed; a power cut stops the resource", () => {
-    const world = puppetWorld(operating("start"));
-    told(world, "a");
+    const world = stubWorld(operating("start"));
+    trigger(world, "a");
     world.killDaemon("a");
     world.runFor(1000);
     assert.equal(world.machine("a").resources.active.get("db"), "started");
@@ -360,28 +362,28 @@ describe("agents", () => {
   });
 
   it("that start a resource on two nodes violate S1, even before the first start ends", () => {
-    const world = puppetWorld(operating("start"));
-    told(world, "a");
+    const world = stubWorld(operating("start"));
+    trigger(world, "a");
     world.shutdown("b");
     assert.throws(() => world.runFor(0), { rule: "S1: active on two nodes" });
   });
 
   it("may start a dead machine's resource only after it is fenced", () => {
-    const world = puppetWorld(operating("start"));
-    told(world, "a");
+    const world = stubWorld(operating("start"));
+    trigger(world, "a");
     world.crash("a");
     world.shutdown("b");
     assert.throws(() => world.runFor(0), { rule: "S1: started before fencing" });
 
-    const fenced = puppetWorld((puppet, input) => {
+    const fenced = stubWorld((stub, input) => {
       if (input?.kind === "fence-agent-finished") {
         return [{ kind: "run-operation", correlationId: 2, operation: operation("start") }];
       }
-      return puppet.settings.self === "a" ? operating("start")(puppet, input) : shootsA(puppet, input);
+      return stub.settings.self === "a" ? operating("start")(stub, input) : fencesA(stub, input);
     });
-    told(fenced, "a");
+    trigger(fenced, "a");
     fenced.crash("a");
-    told(fenced, "b");
+    trigger(fenced, "b");
     fenced.runFor(3000);
     assert.deepEqual(fenced.holders("db"), ["b"]);
     assert.equal(fenced.machine("a").daemon, undefined);
@@ -390,17 +392,17 @@ describe("agents", () => {
   });
 
   it("a process exit is reported to the daemon, unless it is silent", () => {
-    const world = puppetWorld(operating("start", "start"));
-    told(world, "a");
+    const world = stubWorld(operating("start", "start"));
+    trigger(world, "a");
     world.runFor(1000);
     world.killResource("a", "db", "process");
     world.runFor(1000);
-    assert.equal(heardBy(world, "a").at(-1), "process-exited");
+    assert.equal(receivedKinds(world, "a").at(-1), "process-exited");
     assert.throws(() => world.killResource("a", "db", "silent"), /not active/);
   });
 });
 
-function shootsA(_: Puppet, input: NodeInput | undefined): readonly NodeEffect[] {
+function fencesA(_: StubState, input: NodeInput | undefined): readonly NodeEffect[] {
   if (input?.kind !== "shutdown") return [];
   const run = {
     device: "stonith-device",
@@ -413,21 +415,21 @@ function shootsA(_: Puppet, input: NodeInput | undefined): readonly NodeEffect[]
 }
 
 describe("fence devices", () => {
-  const fenceResult = (world: World<Puppet>) =>
-    (world.machine("b").daemon?.state.heard ?? []).flatMap(({ input }) =>
+  const fenceResult = (world: World<StubState>) =>
+    (world.machine("b").daemon?.state.received ?? []).flatMap(({ input }) =>
       input.kind === "fence-agent-finished" ? [`${input.result.kind} ${input.result.rc}`] : [],
     );
-  const shot = (manner: "works" | "fails" | "hangs" | "late") => {
-    const world = puppetWorld(shootsA, { bootMs: Number.POSITIVE_INFINITY });
-    Object.assign(world.devices.manner("stonith-device"), { manner, lateMs: 30_000 });
-    told(world, "b");
+  const fenceWith = (mode: "works" | "fails" | "hangs" | "late") => {
+    const world = stubWorld(fencesA, { bootMs: Number.POSITIVE_INFINITY });
+    Object.assign(world.devices.behaviour("stonith-device"), { mode, lateMs: 30_000 });
+    trigger(world, "b");
     world.runFor(20_000);
     return world;
   };
 
   it("cut the power or fail, and report the result", () => {
-    const outcome = (manner: "works" | "fails" | "hangs" | "late") => {
-      const world = shot(manner);
+    const outcome = (mode: "works" | "fails" | "hangs" | "late") => {
+      const world = fenceWith(mode);
       return [fenceResult(world).join(), world.machine("a").powered];
     };
     assert.deepEqual(outcome("works"), ["exited 0", false]);
@@ -437,38 +439,38 @@ describe("fence devices", () => {
   });
 
   it("can fence long after their timeout", () => {
-    const world = shot("late");
+    const world = fenceWith("late");
     world.runFor(20_000);
     assert.equal(world.machine("a").powered, false);
   });
 
   it("do not fence when the agent's machine has lost power", () => {
-    const world = puppetWorld(shootsA, { bootMs: Number.POSITIVE_INFINITY });
-    told(world, "b");
+    const world = stubWorld(fencesA, { bootMs: Number.POSITIVE_INFINITY });
+    trigger(world, "b");
     world.crash("b");
     world.runFor(10_000);
     assert.equal(world.machine("a").powered, true);
   });
 
   it("must not be used by a node against itself", () => {
-    const world = puppetWorld(shootsA);
+    const world = stubWorld(fencesA);
     world.shutdown("a");
     assert.throws(() => world.runFor(0), { rule: "a node never fences itself" });
   });
 });
 
 describe("a slow event loop", () => {
-  const ticks = (puppet: Puppet, input: NodeInput | undefined, now: Now): readonly NodeEffect[] => {
-    if (input === undefined || input.kind === "time") puppet.deadline = now.mono + 100;
-    return sendsAll(puppet, input);
+  const ticks = (stub: StubState, input: NodeInput | undefined, now: Now): readonly NodeEffect[] => {
+    if (input === undefined || input.kind === "time") stub.deadline = now.mono + 100;
+    return sendsAll(stub, input);
   };
-  const times = (world: World<Puppet>, kind: NodeInput["kind"]) =>
-    (world.machine("b").daemon?.state.heard ?? []).flatMap(({ input, mono }) => (input.kind === kind ? [mono] : []));
+  const times = (world: World<StubState>, kind: NodeInput["kind"]) =>
+    (world.machine("b").daemon?.state.received ?? []).flatMap(({ input, mono }) => (input.kind === kind ? [mono] : []));
 
   it("processes inputs one by one, with its timer in between, and recovers afterwards", () => {
-    const world = puppetWorld(ticks);
+    const world = stubWorld(ticks);
     world.slowDown("b", 40);
-    told(world, "a");
+    trigger(world, "a");
     world.runFor(1000);
     const gaps = times(world, "message").map((mono, index, all) => mono - (all[index - 1] ?? mono));
     assert.ok(
@@ -478,16 +480,16 @@ describe("a slow event loop", () => {
     assert.ok(times(world, "time").length >= 5, "the timer still fires");
     world.slowDown("b", 0);
     world.runFor(10);
-    assert.equal(numbersHeard(world, "b").length, COUNTED.length);
+    assert.equal(receivedNumbers(world, "b").length, NUMBERED_MESSAGES.length);
   });
 });
 
 describe("daemons", () => {
   it("that exit unexpectedly are restarted with a new incarnation", () => {
     const started: number[] = [];
-    const world = puppetWorld((puppet, input) => {
-      const { self, incarnation } = puppet.settings;
-      if (input === undefined && self === "a" && started.push(incarnation) === 1) puppet.deadline = 0;
+    const world = stubWorld((stub, input) => {
+      const { self, incarnation } = stub.settings;
+      if (input === undefined && self === "a" && started.push(incarnation) === 1) stub.deadline = 0;
       return input?.kind === "time" ? [{ kind: "exit", code: "shutdown", reason: "its disk is gone" }] : [];
     });
     world.runFor(500);
@@ -499,10 +501,10 @@ describe("daemons", () => {
   });
 
   it("that were asked to stop stay down", () => {
-    const world = puppetWorld((_, input) =>
+    const world = stubWorld((_, input) =>
       input?.kind === "shutdown" ? [{ kind: "exit", code: "shutdown", reason: "done" }] : [],
     );
-    told(world, "a");
+    trigger(world, "a");
     world.runFor(10_000);
     assert.equal(world.machine("a").daemon, undefined);
   });

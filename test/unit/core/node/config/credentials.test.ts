@@ -32,7 +32,7 @@ function cluster(onKeyring: (rings: ReadonlyMap<string, Keyring>) => void = () =
   const world = new World(core, {
     seed: 1,
     nodes,
-    founders: FOUNDERS,
+    initialNodes: FOUNDERS,
     tokenMs: 1000,
     quorum: DEFAULT_QUORUM,
     bootMs: 5000,

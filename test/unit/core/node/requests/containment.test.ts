@@ -11,7 +11,7 @@ import type { Request } from "../../../../../src/core/protocol/client-api.js";
 import type { NodeInput } from "../../../../../src/core/protocol/host-io.js";
 import { productionCore } from "../../../../../src/sim/node-core.js";
 import { readConfiguration } from "../../../../../src/sim/scenario/configuration-text.js";
-import { Story } from "../../../../../src/sim/scenario/scenario.js";
+import { Scenario } from "../../../../../src/sim/scenario/scenario.js";
 import { takePicture } from "../../../../../src/status/model.js";
 import { simpleStatus } from "../../../../../src/status/text/simple-status.js";
 
@@ -37,8 +37,8 @@ function cluster(stored = BASE) {
     return scheduler.broken ? { ...input, result: { kind: "failed", error: "boom" } } : input;
   };
   const step: typeof productionCore.step = (state, input, now) => productionCore.step(state, intercept(input), now);
-  const story = new Story({ ...productionCore, step }, true);
-  story.found({ seed: 1, nodes: ["a", "b"], tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: 5000 }, []);
+  const story = new Scenario({ ...productionCore, step }, true);
+  story.createWorld({ seed: 1, nodes: ["a", "b"], tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: 5000 }, []);
   story.preload(stored);
   /** Returns the messages logged during the run. */
   const run = (ms: number) => {

@@ -1,0 +1,131 @@
+/**
+ * The event loop of the simulated daemons. It follows the contract in core/protocol/host-io.ts: one input at a time,
+ * effects in order, and one timer.
+ */
+import type { Millis } from "../../core/model/duration.js";
+import type { NodeName } from "../../core/model/names.js";
+import type { Now, Step } from "../../core/model/step.js";
+import type { NodeEffect, NodeInput, NodeSettings } from "../../core/protocol/host-io.js";
+import { Violation } from "../checks/violation.js";
+import { Daemon, type Machine } from "./machine.js";
+import type { WorldState } from "./state.js";
+
+export class DaemonLoop<State> {
+  constructor(
+    private readonly world: WorldState<State>,
+    private readonly execute: (machine: Machine<State>, daemon: Daemon<State>, effect: NodeEffect) => void,
+  ) {}
+
+  /** Creates a core from the machine's disk, and executes its first effects. */
+  start(machine: Machine<State>, settings: NodeSettings): Daemon<State> {
+    const { state, effects } = this.#create(machine, settings);
+    const daemon = new Daemon<State>(machine.name, settings.incarnation, state, this.world.network.linkCount);
+    machine.daemon = daemon;
+    this.world.markActivity();
+    this.#executeAll(machine, daemon, effects);
+    this.armTimer(machine, daemon);
+    return daemon;
+  }
+
+  /** Processes the input now, or queues it if the daemon is frozen or slow. A dead daemon drops it. */
+  deliver(daemon: Daemon<State>, input: NodeInput): void {
+    if (daemon.lifecycle !== "running") return;
+    if (daemon.frozen) daemon.buffer(input);
+    else if (daemon.lagMs > 0 || daemon.isBehind) {
+      daemon.buffer(input);
+      this.#processBacklog(daemon);
+    } else this.#process(daemon, input);
+  }
+
+  deliverAfter(delay: Millis, daemon: Daemon<State>, input: NodeInput): void {
+    this.world.queue.after(delay, () => this.deliver(daemon, input));
+  }
+
+  /** Resumes a frozen daemon. Its timer fires before or after the queued inputs, at random. */
+  thaw(daemon: Daemon<State>): void {
+    if (!daemon.frozen) return;
+    daemon.frozen = false;
+    this.world.markActivity();
+    const timerFirst = this.world.random.chance(0.5);
+    if (timerFirst) this.#process(daemon, { kind: "time" });
+    for (const input of daemon.drain()) this.#process(daemon, input);
+    if (!timerFirst) this.#process(daemon, { kind: "time" });
+  }
+
+  armTimer(machine: Machine<State>, daemon: Daemon<State>): void {
+    if (daemon.lifecycle !== "running") return;
+    const deadline = this.world.core.nextDeadline(daemon.state);
+    if (deadline === Number.POSITIVE_INFINITY) return;
+    const at = machine.worldTime(deadline);
+    if (at >= daemon.timerAt) return;
+    daemon.timerAt = at;
+    this.world.queue.at(at, () => this.#fireTimer(machine, daemon, at));
+  }
+
+  /** A timer that fires before the deadline is re-armed. That is cheaper than rescheduling it at every step. */
+  #fireTimer(machine: Machine<State>, daemon: Daemon<State>, at: Millis): void {
+    if (daemon.lifecycle !== "running" || daemon.timerAt !== at) return;
+    daemon.timerAt = Number.POSITIVE_INFINITY;
+    if (daemon.frozen) return;
+    if (machine.worldTime(this.world.core.nextDeadline(daemon.state)) > at) this.armTimer(machine, daemon);
+    else this.deliver(daemon, { kind: "time" });
+  }
+
+  #processBacklog(daemon: Daemon<State>): void {
+    if (daemon.isProcessing) return;
+    daemon.isProcessing = true;
+    this.world.queue.after(daemon.lagMs, () => {
+      daemon.isProcessing = false;
+      if (daemon.lifecycle !== "running" || daemon.frozen) return;
+      const input = daemon.takeNext();
+      if (input) this.#process(daemon, input);
+      if (daemon.isBehind) this.#processBacklog(daemon);
+    });
+  }
+
+  #process(daemon: Daemon<State>, input: NodeInput): void {
+    if (daemon.lifecycle !== "running") return;
+    const { world } = this;
+    const machine = world.machine(daemon.node);
+    const now = machine.clocks();
+    const lateMs = now.mono - world.core.nextDeadline(daemon.state);
+    if (lateMs > world.options.tokenMs) world.invariants.stalled(daemon.node);
+    const { state, effects } = this.#step(daemon, input, now);
+    daemon.state = state;
+    if (effects.length > 0) this.#executeAll(machine, daemon, effects);
+    this.armTimer(machine, daemon);
+  }
+
+  #create(machine: Machine<State>, settings: NodeSettings): Step<State, NodeEffect> {
+    try {
+      return this.world.core.create(settings, machine.disk.state, machine.clocks());
+    } catch (error) {
+      throw toViolation(machine.name, error);
+    }
+  }
+
+  #step(daemon: Daemon<State>, input: NodeInput, now: Now): Step<State, NodeEffect> {
+    try {
+      return this.world.core.step(daemon.state, input, now);
+    } catch (error) {
+      throw toViolation(daemon.node, error);
+    }
+  }
+
+  /** The effects belong to the new state, so the invariants see that state first. */
+  #executeAll(machine: Machine<State>, daemon: Daemon<State>, effects: readonly NodeEffect[]): void {
+    if (effects.some(({ kind }) => kind === "changed")) {
+      this.world.invariants.stateChanged(daemon.node, this.world.core.clusterState(daemon.state));
+    }
+    for (const effect of effects) {
+      if (daemon.lifecycle !== "running") return;
+      this.execute(machine, daemon, effect);
+    }
+  }
+}
+
+function toViolation(node: NodeName, error: unknown): Violation {
+  if (error instanceof Violation) return error;
+  const stack = error instanceof Error ? error.stack : undefined;
+  return new Violation("a core never throws", { node, error: String(error), stack });
+}

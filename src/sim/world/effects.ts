@@ -1,0 +1,198 @@
+/**
+ * Executes a core's effects in the simulated world. Every effect with a correlation id is answered exactly once, unless
+ * its daemon has exited.
+ */
+import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import type { FenceAgentSpec } from "../../core/fencing/agent-call.js";
+import type { Heartbeat } from "../../core/membership/heartbeat.js";
+import { memberNames } from "../../core/membership/view.js";
+import { type NodeName } from "../../core/model/names.js";
+import { sameViewId } from "../../core/model/view-id.js";
+import { runSchedulerJob } from "../../core/planner/scheduler-job.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import type { DiskRecord, NodeEffect, WatchdogAction } from "../../core/protocol/host-io.js";
+import type { PeerMessage } from "../../core/protocol/peer-messages.js";
+import { heartbeatCodec, peerMessageCodec } from "../../wire/message-codecs.js";
+import { Violation } from "../checks/violation.js";
+import type { Clients } from "./clients.js";
+import type { DaemonLoop } from "./daemon-loop.js";
+import { type FenceDevices, fenceTarget } from "./fence-devices.js";
+import type { Lifecycle } from "./lifecycle.js";
+import type { Daemon, Machine } from "./machine.js";
+import type { WorldState } from "./state.js";
+import { transmit } from "./wire.js";
+
+/** One in this many heartbeats passes through the codec. They are most of the traffic, and mostly alike. */
+const HEARTBEAT_SAMPLING = 16;
+
+export class Effects<State> {
+  #keysGenerated = 0;
+
+  constructor(
+    private readonly world: WorldState<State>,
+    private readonly loop: DaemonLoop<State>,
+    private readonly lifecycle: Lifecycle<State>,
+    private readonly clients: Clients<State>,
+    private readonly devices: FenceDevices,
+  ) {}
+
+  execute(machine: Machine<State>, daemon: Daemon<State>, effect: NodeEffect): void {
+    switch (effect.kind) {
+      case "heartbeat": {
+        const isSampled = effect.heartbeat.number % HEARTBEAT_SAMPLING === 0;
+        const heartbeat = isSampled ? transmit(heartbeatCodec, effect.heartbeat) : effect.heartbeat;
+        for (const to of effect.to) this.#sendHeartbeat(daemon, to, heartbeat);
+        return;
+      }
+      case "send": {
+        this.world.invariants.sends(daemon.node, effect.message);
+        const message = transmit(peerMessageCodec, effect.message);
+        for (const to of effect.to) this.#sendMessage(daemon, to, message);
+        return;
+      }
+      case "persist":
+        daemon.gates.disk.pass(() => this.#persist(machine, daemon, effect.correlationId, effect.record));
+        return;
+      case "run-operation":
+        this.#runOperation(machine, daemon, effect.correlationId, effect.operation);
+        return;
+      case "run-fence-agent":
+        this.#runFenceAgent(machine, daemon, effect.correlationId, effect.run);
+        return;
+      case "run-scheduler":
+        this.world.queue.after(this.world.options.schedulerMs ?? 0, () => {
+          const result = runSchedulerJob(effect.job);
+          const error = result.kind === "decided" ? result.decision.error : undefined;
+          if (error) throw new Violation("every transition passes verification", { node: daemon.node, error });
+          this.loop.deliver(daemon, { kind: "scheduler-finished", correlationId: effect.correlationId, result });
+        });
+        return;
+      case "query-witness":
+        this.world.witness.query(daemon, effect.witness, effect.question, (outcome) => {
+          this.loop.deliver(daemon, { kind: "witness-query-finished", number: effect.question.number, outcome });
+        });
+        return;
+      // Simulated links are not encrypted, so the keys only have to differ.
+      case "generate-key": {
+        const key = String(++this.#keysGenerated).padStart(64, "0");
+        this.loop.deliverAfter(0, daemon, { kind: "key-generated", key });
+        return;
+      }
+      case "update-witness-key":
+        this.loop.deliverAfter(1, daemon, {
+          kind: "witness-key-updated",
+          correlationId: effect.correlationId,
+          stored: true,
+        });
+        return;
+      case "reply":
+        this.clients.reply(daemon, effect.id, effect.response);
+        return;
+      case "route":
+        daemon.routes.set(effect.peer, effect.links);
+        this.world.network.resume();
+        return;
+      case "watchdog":
+        this.#controlWatchdog(machine, daemon, effect.action, effect.empty ?? false);
+        return;
+      case "lease":
+        machine.resources.lease(effect.resource, effect.seconds);
+        return;
+      case "reboot":
+        this.lifecycle.fence(machine, "reboot", "self");
+        return;
+      case "alert":
+      case "keyring":
+      case "changed":
+      case "network-healed":
+      case "handover-data":
+        return;
+      case "trace":
+        this.world.record(daemon.node, effect.event);
+        return;
+      case "exit":
+        this.lifecycle.exit(machine, daemon, effect);
+        return;
+    }
+  }
+
+  #sendHeartbeat(daemon: Daemon<State>, to: NodeName, heartbeat: Heartbeat): void {
+    const peer = this.world.machine(to);
+    for (let link = 0; link < this.world.network.linkCount; link++) {
+      this.world.network.datagram(daemon.node, to, link, () => {
+        if (!peer.daemon) return;
+        const connection = {
+          receivedBytes: this.world.network.keepalives(daemon, peer.daemon),
+          diagnosis: "TCP does not answer",
+        };
+        this.loop.deliver(peer.daemon, { kind: "heartbeat", from: daemon.node, link, heartbeat, connection });
+      });
+    }
+  }
+
+  #sendMessage(daemon: Daemon<State>, to: NodeName, message: PeerMessage): void {
+    const peer = this.world.machine(to).daemon;
+    if (!peer) return;
+    const { node: from, incarnation } = daemon;
+    this.world.network.message(daemon, peer, () =>
+      peer.gates.messages.pass(() => this.loop.deliver(peer, { kind: "message", from, incarnation, message })),
+    );
+  }
+
+  #persist(machine: Machine<State>, daemon: Daemon<State>, correlationId: number, record: DiskRecord): void {
+    if (record.kind === "revision") this.world.invariants.persists(daemon.node, record.revision);
+    machine.disk.persist(record, (error) => {
+      this.loop.deliver(daemon, { kind: "persisted", correlationId, ...(error === undefined ? {} : { error }) });
+    });
+  }
+
+  #runOperation(machine: Machine<State>, daemon: Daemon<State>, correlationId: number, operation: OperationSpec): void {
+    if (operation.interval === 0) {
+      this.world.markActivity();
+      this.world.invariants.startsOperation(daemon.node, operation.operation);
+      if (operation.operation !== "monitor" && operation.operation !== "notify") {
+        this.world.invariants.checkIntent(daemon.node, operation, this.#memberStates(daemon));
+      }
+    }
+    machine.resources.run(operation, (result) => {
+      if (operation.interval === 0) this.world.markActivity();
+      daemon.gates.executor.pass(() =>
+        this.loop.deliver(daemon, { kind: "operation-finished", correlationId, result }),
+      );
+    });
+  }
+
+  /** The states of the members of the daemon's view that are still in that view. */
+  #memberStates(daemon: Daemon<State>): readonly ClusterState[] {
+    const view = this.world.core.clusterState(daemon.state).view;
+    const states = memberNames(view).flatMap((node) => this.world.stateOf(node) ?? []);
+    return states.filter((state) => sameViewId(state.view?.id, view?.id));
+  }
+
+  #runFenceAgent(machine: Machine<State>, daemon: Daemon<State>, correlationId: number, run: FenceAgentSpec): void {
+    if (run.action === "reboot" || run.action === "off") {
+      this.world.invariants.fences(daemon.node, fenceTarget(run), this.#memberStates(daemon));
+    }
+    const cycle = machine.powerCycle;
+    this.world.pendingTasks++;
+    this.world.markActivity();
+    const alive = () => machine.powerCycle === cycle;
+    this.devices.run(run, alive, (result) => {
+      this.world.pendingTasks--;
+      if (result)
+        daemon.gates.executor.pass(() =>
+          this.loop.deliver(daemon, { kind: "fence-agent-finished", correlationId, result }),
+        );
+    });
+  }
+
+  #controlWatchdog(machine: Machine<State>, daemon: Daemon<State>, action: WatchdogAction, empty: boolean): void {
+    if (action === "disarm") {
+      machine.watchdog?.disarm();
+      machine.isKnownEmpty = empty;
+      return;
+    }
+    machine.watchdog?.feed();
+    if (action === "open") this.loop.deliverAfter(0, daemon, { kind: "watchdog-opened" });
+  }
+}

@@ -1,0 +1,155 @@
+/** Machines and daemons going up and down: boots, power cuts, fencing, watchdog resets, exits and restarts. */
+import type { Millis } from "../../core/model/duration.js";
+import type { NodeName } from "../../core/model/names.js";
+import type { NodeEffect, NodeSettings } from "../../core/protocol/host-io.js";
+import type { DaemonLoop } from "./daemon-loop.js";
+import type { Daemon, Machine } from "./machine.js";
+import type { WorldState } from "./state.js";
+
+/** The service manager restarts a daemon this long after an unexpected exit. */
+const RESTART_DELAY_MS = 1000;
+
+export class Lifecycle<State> {
+  constructor(
+    private readonly world: WorldState<State>,
+    private readonly loop: DaemonLoop<State>,
+  ) {}
+
+  boot(machine: Machine<State>): void {
+    if (machine.powered) throw new RangeError(`${machine.name} is already powered on`);
+    machine.switchOn();
+    this.world.invariants.knownEmpty(machine.name);
+    this.startDaemon(machine);
+  }
+
+  crash(machine: Machine<State>): void {
+    if (!machine.powered) return;
+    if (machine.daemon) this.world.witness.hangUp(machine.daemon, false);
+    this.#removeDaemon(machine, "killed");
+    this.world.invariants.losesPower(machine.name);
+    machine.switchOff();
+    this.world.markActivity();
+  }
+
+  startDaemon(machine: Machine<State>): void {
+    if (!machine.powered) throw new RangeError(`${machine.name} is powered off; boot it first`);
+    if (machine.daemon) throw new RangeError(`${machine.name} already has a running daemon`);
+    const settings = this.#settings(machine);
+    machine.isKnownEmpty = false;
+    const daemon = this.loop.start(machine, settings);
+    if (machine.noCarrier.length > 0) this.reportCarrier(machine, daemon);
+  }
+
+  killDaemon(machine: Machine<State>): void {
+    const daemon = this.world.daemon(machine.name);
+    this.world.network.hangUp(daemon, this.#peers(daemon), (peer) => this.#reportClosed(peer, daemon));
+    this.#removeDaemon(machine, "killed");
+    this.#killAgents(machine);
+    machine.disk.crash();
+  }
+
+  resetConnections(daemon: Daemon<State>): void {
+    for (const peer of this.#peers(daemon)) {
+      this.world.network.message(daemon, peer, () => this.#reportClosed(peer, daemon));
+    }
+  }
+
+  reportCarrier({ noCarrier }: Machine<State>, daemon: Daemon<State>): void {
+    this.loop.deliverAfter(0, daemon, { kind: "carrier", lostOn: noCarrier });
+  }
+
+  /** The daemon exits by itself. It is restarted unless it was shut down or the exit is final. */
+  exit(
+    machine: Machine<State>,
+    daemon: Daemon<State>,
+    { code, reason, final }: Extract<NodeEffect, { kind: "exit" }>,
+  ): void {
+    this.world.recordInfo(daemon.node, "world.daemon-exited", { cause: code }, `daemon exited: ${reason}`);
+    this.#removeDaemon(machine, "exited");
+    this.#killAgents(machine);
+    if (daemon.leaving || final) return;
+    this.#schedule(machine, RESTART_DELAY_MS, () => {
+      if (!machine.daemon) this.startDaemon(machine);
+    });
+  }
+
+  /** `by` is a fence device, `watchdog` or `self`. */
+  fence(machine: Machine<State>, action: "reboot" | "off", by: string): void {
+    const { bootMs } = this.world.options;
+    this.world.recordInfo(machine.name, "world.power-cut", { by, action }, `power cut by ${by} (${action})`);
+    this.crash(machine);
+    this.world.invariants.knownEmpty(machine.name);
+    if (action === "reboot" && bootMs !== Number.POSITIVE_INFINITY) this.powerOnAfter(machine, bootMs);
+  }
+
+  /** The cluster believes that the node was fenced, but it keeps running. */
+  fenceFalsely(node: NodeName, by: string): void {
+    this.world.recordInfo(node, "world.fencing-ineffective", { by }, `${by} has no effect`);
+    this.world.invariants.falselyFenced(node);
+  }
+
+  /** If the machine is already off, survivors may from now on assume that its resources have stopped. */
+  watchdogExpired(machine: Machine<State>): void {
+    if (!machine.powered) this.world.invariants.knownEmpty(machine.name);
+    else if (machine.watchdog?.broken) this.fenceFalsely(machine.name, "watchdog");
+    else this.fence(machine, "reboot", "watchdog");
+  }
+
+  powerOnAfter(machine: Machine<State>, delay: Millis): void {
+    this.#schedule(machine, delay, () => {
+      if (machine.powered) return;
+      this.world.recordInfo(machine.name, "world.power-on", {}, "powered on");
+      this.boot(machine);
+    });
+  }
+
+  #settings(machine: Machine<State>): NodeSettings {
+    const { name, disk, watchdog } = machine;
+    return {
+      cluster: "sim",
+      version: "sim",
+      self: name,
+      layout: this.world.localMembership(name),
+      incarnation: disk.nextIncarnation(machine.wall),
+      tokenMs: this.world.options.tokenMs,
+      canReboot: true,
+      ...(watchdog ? { watchdog: { timeoutMs: watchdog.timeoutMs, emptyAtStart: machine.isKnownEmpty } } : {}),
+    };
+  }
+
+  #peers({ node }: Daemon<State>): readonly Daemon<State>[] {
+    return this.world.machines.flatMap(({ name, daemon }) => (daemon && name !== node ? [daemon] : []));
+  }
+
+  #reportClosed(peer: Daemon<State>, { node, incarnation }: Daemon<State>): void {
+    this.loop.deliver(peer, { kind: "connection-closed", peer: node, incarnation });
+  }
+
+  #removeDaemon(machine: Machine<State>, lifecycle: "exited" | "killed"): void {
+    const { world } = this;
+    const { daemon } = machine;
+    if (!daemon) return;
+    daemon.lifecycle = lifecycle;
+    machine.daemon = undefined;
+    world.network.end(daemon);
+    world.witness.hangUp(daemon, true);
+    world.invariants.daemonExited(machine.name);
+    for (const answered of daemon.agentRequests.values()) world.queue.after(0, answered);
+    for (const onResult of daemon.requests.values()) onResult({ kind: "no-answer", message: "no answer" });
+    world.markActivity();
+  }
+
+  #killAgents({ resources }: Machine<State>): void {
+    resources.killAgents(() => this.world.random.chance(0.5));
+  }
+
+  /** Runs `task` after the delay, unless the machine's power has changed by then. */
+  #schedule(machine: Machine<State>, delay: Millis, task: () => void): void {
+    const cycle = machine.powerCycle;
+    this.world.pendingTasks++;
+    this.world.queue.after(delay, () => {
+      this.world.pendingTasks--;
+      if (machine.powerCycle === cycle) task();
+    });
+  }
+}

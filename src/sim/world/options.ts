@@ -1,0 +1,37 @@
+/** The parameters of a simulated cluster. */
+import type { MembershipConfig, QuorumOptions } from "../../core/cib/membership-config.js";
+import type { Millis } from "../../core/model/duration.js";
+import type { NodeName } from "../../core/model/names.js";
+
+export interface WorldOptions {
+  readonly seed: number;
+  readonly nodes: readonly NodeName[];
+  readonly tokenMs: Millis;
+  readonly quorum: QuorumOptions;
+  /**
+   * The members at the start; by default all nodes. Their quorate.yaml lists only them. That of the other machines,
+   * which are yet to be added, lists all nodes.
+   */
+  readonly initialNodes?: readonly NodeName[];
+  /** By default each node has one vote. */
+  readonly votes?: Readonly<Record<NodeName, number>>;
+  /** The number of links between any two nodes; by default one. */
+  readonly links?: number;
+  /** The time from a fencing reboot to the start of the daemon. With Infinity, the machine stays off. */
+  readonly bootMs: Millis;
+  /** The timeout of each machine's watchdog; by default machines have none. */
+  readonly watchdogMs?: Millis;
+  readonly withoutWatchdog?: readonly NodeName[];
+  /** The duration of a scheduler run; by default 0. */
+  readonly schedulerMs?: Millis;
+}
+
+/** The membership configuration that lists `members`. Ids and addresses follow the order of `options.nodes`. */
+export function membershipConfig(options: WorldOptions, members: readonly NodeName[]): MembershipConfig {
+  const { nodes, links = 1, quorum, votes = {} } = options;
+  const entries = nodes.map((name, index) => {
+    const addresses = Array.from({ length: links }, (_, link) => `198.18.${link}.${index + 1}`);
+    return [name, { id: index + 1, addresses, votes: votes[name] ?? 1 }] as const;
+  });
+  return { nodes: Object.fromEntries(entries.filter(([name]) => members.includes(name))), quorum };
+}
