@@ -248,7 +248,7 @@ function recordReceipt(state: LinksState, rank: number, link: number, wall: numb
   if (last === undefined || last === state.round || link >= state.count) return { state, effects: NONE };
   const recorded = updateState(state, { lastReceivedRound: state.lastReceivedRound.with(at, state.round) });
   if (peer.receiving[link] || state.round - last < LINK_TIMEOUT_ROUNDS) return { state: recorded, effects: NONE };
-  const recovering = { ...peer, backIn: peer.recoveringSince.with(link, state.round) };
+  const recovering = { ...peer, recoveringSince: peer.recoveringSince.with(link, state.round) };
   return { state: updateState(recorded, { peers: state.peers.with(rank, recovering) }), effects: NONE };
 }
 

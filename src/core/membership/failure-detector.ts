@@ -149,7 +149,7 @@ function applyPeerRestart(state: MembershipState, node: NodeName, incarnation: n
   return Object.fromEntries(
     Object.entries(state.peers).map(([name, peer]) => {
       const reachesNode = peer.reachable.some((member) => member.node === node && member.incarnation === incarnation);
-      return [name, { ...peer, hears: withRank(peer.reachableRanks, rank, reachesNode) }];
+      return [name, { ...peer, reachableRanks: withRank(peer.reachableRanks, rank, reachesNode) }];
     }),
   );
 }
@@ -167,7 +167,10 @@ export function updateRoster(state: MembershipState, nodeIds: Readonly<Record<No
   const members = state.acting && state.view ? memberNames(state.view) : [];
   const allSeen = state.allSeen || roster.nodes.every((node) => members.includes(node));
   const next = updateState(state, { settings, roster, lastHeartbeatAt, allSeen, peers: Object.fromEntries(listed) });
-  const peers = listed.map(([node, peer]) => [node, { ...peer, hears: knownIncarnationRanks(next, peer.reachable) }]);
+  const peers = listed.map(([node, peer]) => [
+    node,
+    { ...peer, reachableRanks: knownIncarnationRanks(next, peer.reachable) },
+  ]);
   return updateState(next, { peers: Object.fromEntries(peers), candidateStale: true });
 }
 

@@ -246,7 +246,7 @@ function install(state: MembershipState, view: View, allSeen: boolean, now: numb
   const peers = Object.fromEntries(
     Object.entries(state.peers).map(([node, peer]) => {
       const inView = peer.acting && sameViewId(peer.view, view.id);
-      return [node, { ...peer, astraySince: inView ? Number.POSITIVE_INFINITY : now }];
+      return [node, { ...peer, outOfViewSince: inView ? Number.POSITIVE_INFINITY : now }];
     }),
   );
   const lost = state.view?.members.filter((member) => !view.members.some((other) => other.node === member.node)) ?? [];
