@@ -79,7 +79,7 @@ type ViewMessage = Exclude<
   }
 >;
 
-/** A message of the view in which this node acts. */
+/** Handles a message of this node's active view. */
 function handleViewMessage(context: StepContext, from: NodeName, message: ViewMessage): void {
   switch (message.kind) {
     case "fetch-revision":
@@ -112,7 +112,6 @@ function handleViewMessage(context: StepContext, from: NodeName, message: ViewMe
   }
 }
 
-/** Messages of the DC to a member. */
 type MessageFromDc = Extract<
   PeerMessage,
   {
@@ -168,13 +167,12 @@ function handleMessageFromDc(context: StepContext, order: MessageFromDc): void {
 
 function handleStatusChanges(context: StepContext, order: Extract<MessageFromDc, { kind: "change-status" }>): void {
   const before = context.state.status;
-  // the DC itself had the change in its table before it sent it
+  // The DC applied the changes to its own replica before it sent them.
   if (!context.state.dc) followChanges(context, order.changes);
   tellAttributes(context, order.changes);
   followVerdict(context, order, before);
 }
 
-/** The DC's table; but of its own operations a node knows more than anyone. */
 function handleSnapshot(context: StepContext, order: Extract<MessageFromDc, { kind: "snapshot" }>): void {
   const before = context.state.status;
   installSnapshot(context, order.status);
@@ -299,7 +297,7 @@ function onAllAcknowledged(context: StepContext, then: Continuation, error: stri
   }
 }
 
-/** The next writer's turn; and whoever lacks what was written is given it. */
+/** Starts the work that was waiting for a revision write: the next write, queued requests and history sync. */
 export function onRevisionWritten(context: StepContext): void {
   // Before the queue, so that a stream of writes cannot starve a key rotation.
   maintainCredentials(context);

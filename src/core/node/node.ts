@@ -1,9 +1,10 @@
 /**
- * One cluster node: membership, quorum, state, DC duties, execution and fencing, composed.
+ * The state machine of one cluster node, composed of the subsystems in this folder.
  *
- * In: what happened (protocol/host-io.ts), and the time.   Out: what to do about it.
- * Pure: a host, daemon or simulator, keeps the world; the same state and input give the same step everywhere.
- * A node that was not run for longer than half a token learns that first of all, before it judges anybody's silence.
+ * `stepNode` takes an input (protocol/host-io.ts) and the time, and returns the new state and the effects. It is pure:
+ * the host, either the daemon or the simulator, does all I/O.
+ *
+ * Every step first checks whether the process was stalled, so that its own pause is not mistaken for a peer's silence.
  */
 
 import { membershipDeadline, onlyTimestampsChanged } from "../membership/membership.js";
@@ -63,6 +64,7 @@ function tellDamage(context: StepContext): void {
     context.trace("error", "node.storage-damaged", { damage: text }, text);
 }
 
+/** Handles one input. `before` is not modified. The host must carry out the effects in order. */
 export function stepNode(before: NodeState, input: NodeInput, now: Now): Step<NodeState, NodeEffect> {
   const context = beginStep(before, now);
   noticeStall(context);
@@ -75,8 +77,8 @@ export function stepNode(before: NodeState, input: NodeInput, now: Now): Step<No
 }
 
 /**
- * Most heartbeats say what the one before said. Then nothing follows that has not followed already: what comes of time alone comes at
- * `wakeAt`, but for what a grace makes of silences.
+ * Fast path for the common heartbeat that changes nothing. Timers need no check before `wakeAt`. The exception is the
+ * DC's restart grace, which depends on how long peers have been silent.
  */
 function isWithoutNews(context: StepContext, before: NodeState): boolean {
   const { state, now } = context;
@@ -90,7 +92,7 @@ function isWithoutNews(context: StepContext, before: NodeState): boolean {
   );
 }
 
-/** What follows from all that is known now. */
+/** Lets every subsystem react to the new state, and computes the next deadline. */
 function conclude(context: StepContext, before: NodeState): void {
   if (isCheckDue(context)) updateExclusions(context);
   reconcile(context);
@@ -106,13 +108,13 @@ function conclude(context: StepContext, before: NodeState): void {
   noticeHealing(context, before);
   flushJournal(context);
   const { state, now } = context;
-  // What became due while it was nobody's duty is due now: that is no stall.
+  // A deadline that is already past is moved to now, so that the next step does not count as a stall.
   untrackedLoopState(context).wakeAt = isDispatchLimitReached(context)
     ? now.mono
     : Math.max(deadline(state, now.mono), now.mono);
 }
 
-/** Monotonic time at which `time` must be handed in; Infinity for never. */
+/** Monotonic time at which the host must deliver a `time` input; Infinity if no timer is pending. */
 export function nextDeadline(state: NodeState): number {
   return state.wakeAt;
 }
@@ -139,7 +141,7 @@ function dcDeadline(dc: DcState, state: NodeState, steppedAt: number): number {
   );
 }
 
-/** Membership first, which may stop this node from acting. */
+/** Tells membership of a stall before the input is handled, because membership may deactivate the view. */
 function noticeStall(context: StepContext): void {
   const lateMs = measureStall(context);
   if (lateMs > 0) {
@@ -154,7 +156,7 @@ function noticeStall(context: StepContext): void {
   journalStall(context);
 }
 
-/** Votes of the witness whose lease has run out are gone before anything rests on them. */
+/** Drops witness votes whose lease has expired, before anything in this step can rely on them. */
 function countVotes(context: StepContext): void {
   followWitness(context);
   if (context.state.dc) updateQuorum(context);

@@ -18,7 +18,7 @@ import { restoreVotes } from "./replication/state-recovery.js";
 import { driveMembership } from "./view-changes.js";
 import { untrackedLoopState } from "./writer.js";
 
-/** What this node sent to itself, what follows from it, and what the DC decides then; until nothing more follows. */
+/** Handles the messages that this node sent to itself and runs the DC's periodic work, until no queued work remains. */
 export function reconcile(context: StepContext): void {
   for (;;) {
     const message = context.inbox.shift();

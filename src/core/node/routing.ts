@@ -138,7 +138,7 @@ function handleSchedulerResult(context: StepContext, ticket: number, thought: Sc
   else takeSchedulerFailure(context, ticket, thought.error);
 }
 
-/** Who is not in the list of nodes, not yet or no longer, is not heard. */
+/** Ignores heartbeats from nodes that are not in the membership configuration. */
 function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): void {
   if (!Object.hasOwn(context.state.nodeIds, input.from) || !hearOnLink(context, input)) return;
   if (exitIfOutdated(context, checkRequiredLevel(context, input.heartbeat))) return;

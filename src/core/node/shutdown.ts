@@ -47,7 +47,7 @@ export function exitIfOutdated(context: StepContext, why: string | undefined): b
   return !isFollower;
 }
 
-/** The node becomes a place where nothing may run; when nothing does, it is told to go. */
+/** Sets the node's `shutdown` attribute, so that the scheduler moves its resources away. DC only. */
 export function prepareShutdown(context: StepContext, node: NodeName): void {
   if (context.dc.phase !== "ready") {
     setShutdownDcState(context, { earlyShutdownRequests: [...context.dc.earlyShutdownRequests, node] });
@@ -58,7 +58,9 @@ export function prepareShutdown(context: StepContext, node: NodeName): void {
   abortTransition(context, cause("shutdown", [node], `${node} wishes to stop`));
 }
 
-/** Its leave is told when nothing runs here any more. */
+/**
+ * Reacts to the news that this node was fenced. The peers are told that it left only after its resources have stopped.
+ */
 export function endFenced(context: StepContext, from: NodeName): void {
   leaveView(context);
   leaveSilently(context);
@@ -107,8 +109,8 @@ function isAwaitingMore(context: StepContext, node: NodeName): boolean {
 }
 
 /**
- * Nothing of what the cluster manages can be active there. Something may be, although nothing is left to do: its stop
- * failed and the node cannot be fenced. What an administrator has taken out of our hands may stay.
+ * Whether no managed resource can be active on the node. One may be active even in an idle cluster, if its stop failed
+ * and the node cannot be fenced. Unmanaged resources may keep running.
  */
 function isDrained(context: StepContext, node: NodeName): boolean {
   const view = tryView(scheduleInput(context));
@@ -129,7 +131,7 @@ function isDrained(context: StepContext, node: NodeName): boolean {
   return left.length === 0;
 }
 
-/** It leaves with nothing running: when every member knows that, it may go. */
+/** Marks the node as `left`. The node is allowed to exit once every member has acknowledged that. */
 function grantShutdown(context: StepContext, node: NodeName): void {
   const known = context.state.status.nodes[node];
   const granted = Object.values(context.dc.pendingBroadcasts).some(
@@ -137,7 +139,7 @@ function grantShutdown(context: StepContext, node: NodeName): void {
   );
   if (granted || !known || known.state === "left") return;
   const status: NodeStatus = { ...known, state: "left", attributes: {}, operations: {} };
-  // With it goes the knowledge of what it has sent away.
+  // Clearing the node's history loses the record of its outgoing migrations, so their targets are probed again.
   const arrivals = unconfirmedFromSource(context.state.status.nodes, known).flatMap(reprobeChanges);
   changeStatus(context, [{ kind: "node", node, status }, ...arrivals], { kind: "grant-shutdown", node });
 }

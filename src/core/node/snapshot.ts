@@ -13,7 +13,7 @@ import { machineReports } from "./peers/peer-info.js";
 import { faultReports } from "./peers/progress.js";
 import { sameWitnessStatus, witnessStatus } from "./quorum/witness-client.js";
 
-/** What `get-state` answers and a watcher sees. */
+/** The reply to `get-state`, which is also sent to clients that watch the cluster. */
 export function clusterState(state: NodeState): ClusterState {
   const { settings, membership, membershipConfig, dc } = state;
   const view = actingView(membership);
@@ -47,6 +47,7 @@ function activityOf({ dc }: NodeState): string {
   return dc.rescheduleReason ?? dc.schedulerRun?.why ?? "";
 }
 
+/** Whether `clusterState` may differ between the two states. Compares references, so it is cheap. */
 export function looksDifferent(a: NodeState, b: NodeState): boolean {
   return (
     a.status !== b.status ||

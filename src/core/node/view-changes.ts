@@ -69,7 +69,7 @@ function enterView(context: StepContext, view: View): void {
   if (context.state.stopping) context.send([view.id.node], { kind: "request-shutdown", view: view.id });
 }
 
-/** Whoever waits for an answer of that view's DC will not get it. */
+/** Ends the active view. Requests that were forwarded to its DC fail, since no reply will come. */
 export function leaveView(context: StepContext): void {
   closeJournal(context);
   resignAsDc(context);

@@ -1,9 +1,12 @@
 /**
- * The DC writes revisions, one after another.
+ * Commits configuration revisions. The DC writes one revision at a time.
  *
- * Never: one is in force here before every member of the view has it on its disk; a number is used twice.
- * One that a member could not write is on the disks of the others, and whoever has it after a crash would bring it back as
- * the newest. So it is not taken off, but followed by one that says the same as before.
+ * A revision that one member failed to write is still on the other members' disks, where it would be the newest
+ * revision after a crash. It is therefore not deleted, but followed by a rollback revision that repeats the previous
+ * content.
+ *
+ * Never: the DC commits a change before every member of the view has it on disk.
+ * Never: a revision number is used twice.
  */
 
 import type { Configuration } from "../../cib/configuration.js";
@@ -34,12 +37,13 @@ import { setCommittedRevision } from "../replication/revision-store.js";
 import type { Continuation } from "../replication/state.js";
 import { setConfigDcState } from "./writer.js";
 
+/** The content of a revision, before the DC assigns its version. */
 export interface Draft {
   readonly requestId?: string | undefined;
   readonly author: string;
   readonly comment: string;
   readonly configuration: Configuration;
-  /** By default those in force. */
+  /** Defaults to the current secrets. */
   readonly secrets?: SecretValues;
   /** Defaults to the current credentials. */
   readonly credentials?: Credentials | undefined;
@@ -48,9 +52,10 @@ export interface Draft {
 }
 
 /**
- * Why no revision can be written now. With two_node both halves of a split are quorate until one has shot the other. A
- * change that one of them acknowledged meanwhile could be lost, so the one that is alone waits until the other is known to
- * be off.
+ * Returns the reason why no revision may be written now, or undefined.
+ *
+ * With two_node, both partitions are quorate until one has fenced the other, and a change acknowledged in that interval
+ * could be lost. A single node therefore waits until its peer is known to be down.
  */
 export function writeObstacle(context: StepContext): string | undefined {
   if (!isQuorate(context.state)) return "this part of the cluster has no quorum";
@@ -60,7 +65,7 @@ export function writeObstacle(context: StepContext): string | undefined {
   return uncertain === undefined ? undefined : `it is not known yet whether ${uncertain} is off`;
 }
 
-/** Refuses a change that introduces a validation error. `nodes`: those of the cluster after the change. */
+/** Refuses a change that introduces a validation error. `nodes` lists the cluster's nodes after the change. */
 export function validationRefusal(
   context: StepContext,
   configuration: Configuration,
@@ -79,7 +84,7 @@ export function validationRefusal(
   return { code: "invalid", message: `${problem.path.join(".")}: ${problem.message}${hint}${others}` };
 }
 
-/** Until it is written, or taken back, no other one is begun: `dc.writing`. */
+/** Broadcasts a new revision. `dc.writing` blocks further proposals until this one is committed or rolled back. */
 export function propose(context: StepContext, draft: Draft, then: (revision: Revision) => Continuation): void {
   const {
     layout,
@@ -109,14 +114,17 @@ export function propose(context: StepContext, draft: Draft, then: (revision: Rev
   replicate(context, memberNames(context.dc.view), { kind: "write-revision", revision }, then(revision));
 }
 
-/** Those that it still needs. */
+/** Returns only the secrets that the draft's configuration still references. */
 function secretsOf(context: StepContext, { configuration, secrets }: Draft): Revision["secrets"] {
   const before = context.dc.revision;
   if (!secrets && configuration === before.configuration) return before.secrets;
   return referencedSecrets(configuration, secrets ?? before.secrets).secrets;
 }
 
-/** Every member has the revision on its disk, or one could not write it. */
+/**
+ * Commits a revision that all members have acknowledged, or rolls it back if one reported an `error`. If quorum depends
+ * on the witness, the commit also waits for the witness to store the revision's version.
+ */
 export function commitRevision(
   context: StepContext,
   to: Client | undefined,
@@ -136,7 +144,7 @@ export function commitRevision(
   answer(context, to, { kind: "done", message });
 }
 
-/** What rests on the witness's votes is confirmed when the witness remembers it. True when something was. */
+/** Commits the revision that was waiting for the witness, if the witness has stored it. Returns true if so. */
 export function adoptRemembered(context: StepContext): boolean {
   const { awaitingWitnessAck } = context.dc;
   if (!awaitingWitnessAck || !isQuorate(context.state) || !isRemembered(context)) return false;
@@ -145,7 +153,7 @@ export function adoptRemembered(context: StepContext): boolean {
   return true;
 }
 
-/** Only when that is written, too, the client learns that nothing has changed. */
+/** Writes a revision that undoes `failed`. The client gets its reply only after that write. */
 export function rollBackRevision(context: StepContext, to: Client | undefined, failed: Revision, error: string): void {
   const number = failed.version.number + 1;
   const { requestId: _, ...current } = context.dc.revision;
@@ -171,7 +179,7 @@ export function rollBackRevision(context: StepContext, to: Client | undefined, f
   replicate(context, members, { kind: "write-revision", revision }, then);
 }
 
-/** Every member has stored the reverting revision, or has failed to. `error` is why the change was reverted. */
+/** Replies once every member has stored the rollback revision, or has failed to. `error` caused the rollback. */
 export function takenBack(context: StepContext, to: Client | undefined, revision: Revision, error: string): void {
   enforce(context, revision);
   const refusal: Refusal = isRevertFinal(context, revision)
@@ -181,8 +189,9 @@ export function takenBack(context: StepContext, to: Client | undefined, revision
 }
 
 /**
- * False if a crash could bring the reverted change back: a member may have it on disk without the revert, or an absent
- * node that was sent the change (`tellOutsider`) could form a quorum with members that lack the revert.
+ * False if a crash could bring the reverted change back: a member may have it on disk without the rollback, or an
+ * absent node that was sent the change (`sendRevisionToNonMember`) could form a quorum with members that lack the
+ * rollback.
  */
 function isRevertFinal(context: StepContext, { version, parent = version }: Revision): boolean {
   const mayKeepChange = (node: NodeName) =>
@@ -237,7 +246,10 @@ function isDurable(context: StepContext): boolean {
   }).quorate;
 }
 
-/** A change of the layout alone is no reason to decide anew: what runs where depends on quorum, not on votes. */
+/**
+ * Puts a written revision into effect. A change of only the membership configuration does not abort the transition:
+ * placement depends on quorum, not on the vote counts.
+ */
 export function enforce(context: StepContext, revision: Revision): void {
   const { configuration, secrets } = context.dc.revision;
   setConfigDcState(context, { writing: false });
@@ -252,6 +264,7 @@ export function enforce(context: StepContext, revision: Revision): void {
   );
 }
 
+/** Records that a member's write timed out or was interrupted, so the revision may or may not be on its disk. */
 export function markWriteInDoubt(context: StepContext, node: NodeName): void {
   if (!context.dc.writesInDoubt.includes(node))
     setConfigDcState(context, { writesInDoubt: [...context.dc.writesInDoubt, node] });

@@ -136,7 +136,10 @@ export function listJoinTokens({ state, now }: StepContext): readonly JoinTokenI
   return tokens.map(({ id, author, expires, maxUses, usedBy }) => ({ id, author, expires, maxUses, usedBy }));
 }
 
-/** Writes the next revision that the DC owes by itself, if any. It shares the layout's backoff after a failed write. */
+/**
+ * Proposes the next automatic credentials revision, if one is due: a completed join or a key rotation phase. Shares its
+ * retry backoff with membership changes.
+ */
 export function maintainCredentials(context: StepContext): void {
   const { phase, writing, proposalRetryAt, revision } = context.dc;
   if (!revision.credentials || revision.layoutBefore || phase !== "ready" || writing) return;

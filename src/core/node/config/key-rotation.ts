@@ -6,10 +6,10 @@
  *     activated   new               old, new       accepts only new
  *     retired     new               new
  *
- * Nodes in adjacent phases can communicate. The DC starts a phase only when every node of the layout, not just a
- * quorum, has the previous one on disk. No crash, partition or failed write can therefore leave two nodes more than one
- * phase apart, and any later DC continues from the newest revision. Only nodes that an administrator has explicitly
- * excluded are left behind.
+ * Nodes in adjacent phases can communicate. The DC starts a phase only when every configured node, not just a quorum,
+ * has the previous one on disk. No crash, partition or failed write can therefore leave two nodes more than one phase
+ * apart, and any later DC continues from the newest revision. Only nodes that an administrator has explicitly excluded
+ * are left behind.
  */
 
 import {
@@ -43,7 +43,7 @@ export interface CredentialUpdate {
   readonly credentials: Credentials;
 }
 
-/** On every node: tells the host which keys the newest revision calls for. */
+/** Sends the host the keyring of the newest revision, if it has changed. Runs on every node. */
 export function followKeys(context: StepContext): void {
   const stored = newestRevision(context.state).credentials?.keys;
   const { keys } = context.state;
@@ -69,7 +69,7 @@ export function rotationStatus(state: NodeState): Pick<ClusterState, "keyRotatio
   return { keyRotation: { waitingFor } };
 }
 
-/** On the DC: the next phase, if it may start now. Otherwise requests whatever is missing. */
+/** Returns the next rotation phase if it may start now; otherwise requests what is missing. DC only. */
 export function advanceRotation(context: StepContext, credentials: Credentials): CredentialUpdate | undefined {
   if (!isRotating(credentials) || !isOnAllDisks(context, credentials)) return undefined;
   followKeys(context);

@@ -1,26 +1,34 @@
 /**
- * The layout changes at run time: nodes are added and removed, votes and quorum options set; by an administrator, or by the
- * DC itself (core/quorum/adaptation.ts).
+ * Changes the membership configuration (nodes, votes, quorum options) at run time, for an administrator or
+ * automatically (core/quorum/adaptation.ts).
  *
- * Never: two disjoint views are quorate because one knows the new layout and the other does not.
- * How, with A the old layout and B the new one: first a revision `B, before A` is written, by which a view needs the quorum
- * of both; when every member has it on disk, one with B alone. Why that is enough (it is the joint consensus of Raft):
- * - The view that writes is quorate by A, and by B, else the change is refused. So after the first step every set that is
- *   quorate by A has a member with `B, before A`; a view follows the newest revision of its members: from then on no view
- *   is quorate by A alone.
- * - Meanwhile views go by A, or by A and B: all of them need A, and two sets that are quorate by A share a member.
- * - B alone is written only then. From there on views go by A and B, or by B: all of them need B.
- * If the DC dies in between, or a member could not write the second step, whoever is DC of a quorate view finds the
- * change half done and completes it, as soon as all its members have the first step on disk. If the first step was not
- * written everywhere it is taken back: views by A and views by A and B cannot harm each other.
- * A witness is a voter, too: if the view is quorate by A only with its votes, B alone is not written before the witness has
- * on its disk that it lends no more by A (core/witness).
- * Who is removed is off when that begins, and belongs to the cluster until B alone is written: where nobody has heard of the change it may be started
- * again meanwhile. Then it stays, by two steps as well, and gets nothing to run before the first of them is on every disk (quorum/uncommitted-members.ts).
- * One change at a time. What changes no quorum (an address, a node that has no vote yet) takes one step.
+ * Never: two disjoint views are quorate because only one of them knows the new configuration.
  *
- * A node that was away may know too few nodes to come in: it does not listen to one that was added meanwhile, so the two do
- * not hear each other. A DC that hears it from outside of its view tells it its newest revision.
+ * The protocol is Raft's joint consensus. To go from configuration A to B, the DC first writes a joint revision A+B,
+ * under which a view needs a quorum of both. Once every member has that on disk, the DC writes the final revision, B
+ * alone. This is safe because:
+ * - The change is refused unless the writing view is quorate under both A and B. After the first write, every quorum of
+ *   A therefore has a member with A+B. A view uses the newest revision among its members, so no later view uses A
+ *   alone.
+ * - Until then, views use A or A+B. Both need a quorum of A, and any two quorums of A intersect.
+ * - B is written only after that point. From then on, views use A+B or B. Both need a quorum of B.
+ *
+ * If the DC fails between the writes, or a member cannot write the final revision, the DC of any quorate view completes
+ * the change as soon as all its members have the joint revision on disk. A joint revision that some member could not
+ * write is rolled back, which is safe because A and A+B both need a quorum of A.
+ *
+ * The witness is a voter too. If the view is quorate under A only with the witness's votes, B is not written until the
+ * witness has stored that it grants no more votes under A (core/witness).
+ *
+ * A node must be down when its removal begins, and belongs to the cluster until B is written. It can be restarted
+ * meanwhile in a partition that does not know of the change. The removal is then cancelled, again in two steps, and the
+ * node runs no resources until the first step is on every disk (quorum/uncommitted-members.ts).
+ *
+ * Only one change is in progress at a time. A change that cannot affect quorum (an address, a new node without a vote)
+ * takes a single revision.
+ *
+ * A node that was offline ignores nodes that were added meanwhile, and so may be unable to join. Members that receive
+ * its heartbeats therefore send it their newest revision.
  */
 
 import type { Configuration } from "../../cib/configuration.js";
@@ -71,13 +79,13 @@ import {
 } from "./commit.js";
 import { setConfigDcState, setConfigState } from "./writer.js";
 
-/** After a member could not write a step. */
+/** Backoff after a member failed to write a revision. */
 const REST_MS = 10_000;
-/** Tokens between two times that an outsider is told. */
+/** Minimum interval between two revisions sent to the same non-member, in token timeouts. */
 const TELL_AGAIN = 2;
 const PREPARES = "prepares: ";
 
-// --- asked for ------------------------------------------------------------------------------------------------------
+// --- Administrator requests ---
 
 /** `credentials` are written in the same revision. A removal requests a key rotation, to revoke the node's access. */
 export function changeLayout(
@@ -147,7 +155,7 @@ function isMember({ dc }: StepContext, node: NodeName): boolean {
   return memberNames(dc.view).includes(node);
 }
 
-/** Whoever removes them by force says that they are. */
+/** A forced removal is the administrator's confirmation that the nodes are down. */
 function countAsOff(context: StepContext, nodes: readonly NodeName[]): void {
   const doubtful = nodes.filter((node) => !isOff(context, node));
   for (const node of doubtful) markFenced(context, node, context.state.status.nodes[node]?.incarnation ?? 0);
@@ -167,8 +175,10 @@ function leftNotes(configuration: Configuration, removed: readonly NodeName[]): 
 }
 
 /**
- * A part without quorum may change the layout only when an administrator has confirmed that every other node is off, and
- * forces it: how a cluster goes on that has lost most of its nodes for good.
+ * Returns why this view may not switch to the given configuration, or undefined.
+ *
+ * A partition without quorum may do so only if the change is forced and every other node is confirmed down. This is how
+ * a cluster recovers after permanently losing most of its nodes.
  */
 function changeObstacle(context: StepContext, layout: MembershipConfig, force: boolean): Refusal | undefined {
   const obstacle = writeObstacle(context);
@@ -193,7 +203,7 @@ function doubtOf(context: StepContext): Refusal | undefined {
   return { code: "unsafe", message };
 }
 
-/** An administrator knows that whoever was not seen yet is off. */
+/** Ends wait_for_all: the administrator confirms that the nodes not seen yet are down. */
 export function cancelWaitForAll(context: StepContext, client: Client): Refusal | undefined {
   const { membershipConfig, membership } = context.state;
   if (!membershipConfig.quorum.waitForAll) return { code: "already-exists", message: "wait_for_all is off" };
@@ -204,7 +214,7 @@ export function cancelWaitForAll(context: StepContext, client: Client): Refusal 
   return undefined;
 }
 
-// --- the two steps --------------------------------------------------------------------------------------------------
+// --- Joint consensus ---
 
 interface Change {
   readonly requestId?: string | undefined;
@@ -213,10 +223,10 @@ interface Change {
   readonly configuration: Configuration;
   readonly layout: MembershipConfig;
   readonly credentials?: Credentials | undefined;
-  /** For the client that waits for it; a DC that adapts the layout has none. */
+  /** The reply for the client `to`. An automatic change has no client. */
   readonly message: string;
   readonly to?: Client;
-  /** In one step, on an administrator's word that nobody else is up. */
+  /** Skips the joint revision, because the administrator has confirmed that all other nodes are down. */
   readonly atOnce: boolean;
 }
 
@@ -250,7 +260,9 @@ function begin(
   propose(context, draft, (revision) => ({ kind: "prepared", ...waiting, revision }));
 }
 
-/** For the last step of a change. Until then a node may come back, and then it must still be possible to fence it. */
+/**
+ * Drops references to removed nodes. Only for the final revision: until then such a node may return and need fencing.
+ */
 function withoutRemovedNodes(
   configuration: Configuration,
   before: MembershipConfig | undefined,
@@ -261,7 +273,7 @@ function withoutRemovedNodes(
     .reduce(withoutNode, configuration);
 }
 
-/** The first step is on every disk, or one member could not write it. */
+/** Continues after the joint revision was written by every member, or rolls it back if one reported an `error`. */
 export function prepared(
   context: StepContext,
   to: Client | undefined,
@@ -279,7 +291,9 @@ export function prepared(
   else setConfigDcState(context, { pendingReconfiguration: { message, ...(to ? { to } : {}) } });
 }
 
-/** In the name of who began it; unless something else was written in between. */
+/**
+ * Proposes the final revision, with the author and comment of the joint one unless another revision came in between.
+ */
 function complete(context: StepContext, to: Client | undefined, message: string): void {
   const { author, comment, configuration, layout, layoutBefore } = context.dc.revision;
   const by = comment.startsWith(PREPARES)
@@ -293,8 +307,8 @@ function complete(context: StepContext, to: Client | undefined, message: string)
 }
 
 /**
- * Whoever was to be removed was started again, out of sight of who removed it. The way back takes two steps, too: the last one of the removal may be on the disk
- * of somebody who is not here.
+ * Cancels the removal of nodes that were restarted meanwhile. The way back also needs joint consensus, because an
+ * absent node may have the final revision of the removal on disk.
  */
 function keep(
   context: StepContext,
@@ -311,7 +325,7 @@ function keep(
   begin(context, { author: "quorated", comment, configuration, layout, message: "", atOnce: false });
 }
 
-/** The second step; or the only one. */
+/** Continues after the final revision of a joint change, or a change that needs only one revision, was written. */
 export function completed(
   context: StepContext,
   to: Client | undefined,
@@ -320,7 +334,7 @@ export function completed(
   error: string,
 ): void {
   if (!error && !context.dc.revision.layoutBefore && isQuorate(context.state)) {
-    // No first step has told the witness of this change, so it is acknowledged like any other revision.
+    // The witness has seen no joint revision for this change, so it must acknowledge this one like any other.
     commitRevision(context, to, revision, message, "");
     return;
   }
@@ -343,9 +357,12 @@ function rest(context: StepContext): void {
   setConfigDcState(context, { proposalRetryAt: context.now.mono + REST_MS });
 }
 
-// --- by itself ------------------------------------------------------------------------------------------------------
+// --- Automatic changes ---
 
-/** At a DC whose view is ready, after each step: completes what is half done, else adapts the layout to who is here. */
+/**
+ * Completes an unfinished joint change, or else adapts the votes to the current members. Runs on the DC after each step
+ * once the view is ready.
+ */
 export function tendLayout(context: StepContext): void {
   const { writing, proposalRetryAt, revision, view } = context.dc;
   if (writing || proposalRetryAt > context.now.mono) return;
@@ -384,7 +401,7 @@ function windowEnd({ installedAt }: DcState, layout: MembershipConfig): number {
   return installedAt + layout.quorum.lastManStandingWindowMs;
 }
 
-/** Monotonic time at which the layout is looked at again; asked after a step. */
+/** Monotonic time at which a backoff or last_man_standing_window ends; Infinity if none is pending. */
 export function layoutDeadline(dc: DcState, layout: MembershipConfig, steppedAt: number): number {
   const window = layout.quorum.lastManStanding ? windowEnd(dc, layout) : 0;
   const times = [dc.proposalRetryAt, window].filter((time) => time > steppedAt);
@@ -392,8 +409,8 @@ export function layoutDeadline(dc: DcState, layout: MembershipConfig, steppedAt:
 }
 
 /**
- * That node is outside of the view, and follows an older layout. Every member tells it, for it hears only those that its
- * own layout knows, and the DC may not be one of them.
+ * Sends the newest revision to a non-member whose heartbeat shows an outdated membership configuration. Every member
+ * does this, because the non-member accepts messages only from nodes that it knows, and may not know the DC.
  */
 export function sendRevisionToNonMember(context: StepContext, node: NodeName, heartbeat: Heartbeat): void {
   const { membershipConfigSince, settings, revisionSentAt, membership } = context.state;
@@ -406,14 +423,17 @@ export function sendRevisionToNonMember(context: StepContext, node: NodeName, he
   context.send([node], { kind: "notify-revision", revision: newestRevision(context.state) });
 }
 
-/** Whether this node is synchronised with its view. Quorum is not required: it may depend on the outsider's vote. */
+/** Whether this node is synchronised with its view. Quorum is not required: it may depend on the non-member's vote. */
 function mayTell(context: StepContext): boolean {
   return context.state.dc ? context.state.dc.phase === "ready" : quorumWord(context.state) !== undefined;
 }
 
 /**
- * A member of a view with quorum hears of revisions from its DC only, and so does a DC that has others to follow it: it
- * has brought them to one revision. They come out of that view one by one, as the others learn of the new nodes.
+ * Stores a newer revision received through `sendRevisionToNonMember`.
+ *
+ * A member of a quorate view accepts revisions only from its DC, and a DC with other members keeps the revision to
+ * which it has synchronised them. Such nodes ignore the message, and leave their view one by one as the other members
+ * learn of the new nodes.
  */
 export function takeTold(context: StepContext, revision: Revision): void {
   if (compareVersions(revision.version, newestRevision(context.state).version) <= 0 || isBound(context)) return;
@@ -435,7 +455,7 @@ export function toldPersisted(context: StepContext, revision: Revision, error: s
   abortTransition(context, cause("newer-configuration", [], "a newer configuration"));
 }
 
-/** This node is not in the layout: then it goes by the last one that it was in, and has no vote. */
+/** Logs an error if this node was removed. It then keeps the last configuration that listed it, and has no vote. */
 function isRemoved(context: StepContext, layout: MembershipConfig): boolean {
   if (Object.hasOwn(layout.nodes, context.self)) return false;
   context.trace(

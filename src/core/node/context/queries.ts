@@ -9,14 +9,14 @@ import type { NodeName } from "../../model/names.js";
 import { sameViewId } from "../../model/view-id.js";
 import type { NodeState } from "./state.js";
 
-/** Of the newest revision; that of quorate.yaml while none has one. */
+/** The membership configuration of the newest revision, or that of quorate.yaml if the revision has none. */
 export function layoutInForce(state: Pick<NodeState, "revisions" | "settings">): MembershipConfig {
   return newestRevision(state).layout ?? state.settings.layout;
 }
 
 /**
- * By this one a node hears and is heard. Who is being removed is in it, without a vote, until that cannot be taken back any more: it may have come
- * back meanwhile, out of sight of whoever removes it.
+ * The configuration that determines which nodes this node communicates with. A node that is being removed stays in it,
+ * without a vote, until the removal is final, because it may have been restarted in another partition.
  */
 export function layoutToFollow(state: Pick<NodeState, "revisions" | "settings">): MembershipConfig {
   const layout = layoutInForce(state);
@@ -24,7 +24,7 @@ export function layoutToFollow(state: Pick<NodeState, "revisions" | "settings">)
   return leaving.length === 0 ? layout : { ...layout, nodes: { ...layout.nodes, ...Object.fromEntries(leaving) } };
 }
 
-/** By a change of the nodes that is half done. */
+/** The nodes that a joint revision removes. Empty for any other revision. */
 export function nodesToRemove({ layout, layoutBefore }: Revision): readonly (readonly [NodeName, MembershipNode])[] {
   return Object.entries(layoutBefore?.nodes ?? {}).filter(([node]) => !layout?.nodes[node]);
 }
@@ -35,7 +35,9 @@ export function newestRevision(state: Pick<NodeState, "revisions">): Revision {
   return newest;
 }
 
-/** What holds for this node now; undefined while nothing does. */
+/**
+ * The DC's quorum result for this node's active view. Undefined without an active view, or until the result arrives.
+ */
 export function quorumWord(state: Pick<NodeState, "membership" | "status">): QuorumStatus | undefined {
   const { quorum } = state.status;
   return quorum && sameViewId(actingView(state.membership)?.id, quorum.view) ? quorum : undefined;

@@ -92,18 +92,20 @@ export interface LoopSlice {
   readonly startedAt: number;
 }
 
+/** Determines what happens when a disk write completes. */
 export type WritePurpose =
   | { readonly kind: "journal" }
-  /** `awaited`: membership waits until the disk covers these. */
+  /** The incarnation number for the daemon's next start. */
   /** For the next start. */
+  /** An epoch reservation. Membership is waiting for the epochs in `awaited`. */
   | { readonly kind: "incarnation" }
   | { readonly kind: "epoch"; readonly epoch: number; readonly awaited: readonly number[] }
   | { readonly kind: "recovered"; readonly view: ViewId; readonly number: number }
-  /** A revision of the DC's, to be acknowledged. */
+  /** A revision broadcast by the DC, which expects an acknowledgement. */
   | { readonly kind: "revision"; readonly view: ViewId; readonly number: number; readonly revision: Revision }
-  /** A revision that was fetched by a DC that did not have it. */
+  /** A revision that this node, as DC, fetched from a member. */
   | { readonly kind: "fetched"; readonly view: ViewId; readonly revision: Revision }
-  /** The newest revision of a view that this node is not in. */
+  /** A revision received from a view that this node is not a member of. */
   | { readonly kind: "told"; readonly revision: Revision };
 
 export function initialNodeState(settings: NodeSettings, disk: DiskState, now: Now): NodeState {

@@ -1,7 +1,8 @@
 /**
- * One step of a node in progress: a read-only view of the state so far, and the effects in their order.
+ * The context of one step: a read-only view of the current state, and the effects emitted so far, in order.
  *
- * Messages that a node sends to itself (the DC is a member of its own view) do not leave the step: they wait in `inbox`.
+ * Messages that a node sends to itself (the DC is a member of its own view) are queued in `inbox` and handled within
+ * the same step.
  */
 
 import type { JournalEntry } from "../../journal/entry.js";
@@ -27,18 +28,18 @@ export interface TransitionControl {
 export class StepContext {
   readonly effects: NodeEffect[] = [];
   readonly inbox: PeerMessage[] = [];
-  /** Daemons that are known to have ended: membership need not wait for their silence. */
+  /** Peers whose daemons are known to have exited. Membership evicts them without waiting for the token timeout. */
   readonly evictions: Member[] = [];
-  /** Epochs that membership asked for and the disk covers. */
+  /** Epochs that membership asked to persist and that are already reserved on disk. */
   readonly covered: number[] = [];
-  /** Of the journal, written in this step by the DC and not sent yet. */
+  /** Journal entries that the DC has created in this step and not yet stored or sent. */
   readonly entries: JournalEntry[] = [];
   /** Reflects every write of this step at once. */
   readonly state: NodeState;
   readonly [DRAFT]: StateDraft;
-  /** Something was changed or asked for since this was last set to false; when peers were heard does not count. */
+  /** Set by every effect and state change, except for heartbeat bookkeeping. `reconcile` resets it on each pass. */
   hasChanged = false;
-  /** How many actions of the transition this step has started. */
+  /** The number of transition actions started in this step. */
   dispatched = 0;
 
   constructor(
@@ -54,7 +55,7 @@ export class StepContext {
     return this.state.settings.self;
   }
 
-  /** The DC's part of the state; only the DC's own code may ask for it. */
+  /** The DC's state. Throws if this node is not the DC. */
   get dc(): DcState {
     invariant(this.state.dc, "a DC's duty is done by a DC", { node: this.self });
     return this.state.dc;
@@ -101,7 +102,7 @@ export class StepContext {
     this.emit({ kind: "persist", correlationId: ticket, record });
   }
 
-  /** Sets or replaces what is done when a disk write in flight completes. */
+  /** Sets or replaces the purpose of a disk write in flight. */
   setWritePurpose(ticket: number, purpose: WritePurpose): void {
     this.hasChanged = true;
     this[DRAFT].state.writes = { ...this.state.writes, [ticket]: purpose };
@@ -129,7 +130,7 @@ export class StepContext {
     this.emit({ kind: "trace", event: { name, level, fields, text } });
   }
 
-  /** Whether this node acts in that view: whatever belongs to another one is dropped. */
+  /** Whether `view` is this node's active view. Messages of any other view are dropped. */
   actsIn(view: ViewId): boolean {
     return sameViewId(actingView(this.state.membership)?.id, view);
   }

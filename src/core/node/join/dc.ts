@@ -1,12 +1,16 @@
 /**
- * The DC's first duty: bring a new view to one configuration and one status.
+ * The DC's side of the join: brings all members of a new view to the same revision and status.
  *
- * In: a report of each member.   Out: the newest revision on every disk, one status table at every member.
- * Never: a decision before every member has both; a node that fell out of the view is anything but `lost`, unless it
- * took leave or was fenced.
- * A disk that lacks the newest revision is waited for only a moment: others have it, and nobody may stop everybody.
- * Of its own operations a member's own word counts; of any other node the word of whoever saw it last. How far a table goes
- * is counted in quorate views: what a part without quorum wishes or remembers of fencing does not count.
+ * The DC collects a report from each member, fetches the newest revision and the status replicas, merges the replicas,
+ * and broadcasts the result. A member is the authority on its own operations. For any other node, the replica that saw
+ * it last wins. Replicas are ranked by the last quorate view that they followed, so one-shot requests and fencing
+ * records of an inquorate partition do not take precedence.
+ *
+ * The DC waits only briefly for a member to write the newest revision: other disks have it, and one slow disk must not
+ * block the cluster.
+ *
+ * Never: the scheduler runs before every member has the revision and the status.
+ * Never: a node that dropped out of the view has a state other than `lost`, unless it left cleanly or was fenced.
  */
 
 import { findRevision, isEmptyVersion } from "../../cib/history.js";
@@ -67,7 +71,7 @@ export function takeReport(context: StepContext, from: NodeName, report: MemberR
   takeLastHeard(context, report.lastSeen);
 }
 
-/** A revision that was asked for, from a member that has it. */
+/** Stores a revision that the DC has fetched from a member. */
 export function takeRevision(context: StepContext, revision: Revision): void {
   if (findRevision(context.state.revisions, revision.version)) return;
   context.persist({ kind: "revision", revision }, { kind: "fetched", view: context.dc.view.id, revision });
@@ -78,8 +82,9 @@ export function takeTable(context: StepContext, from: NodeName, table: ClusterSt
 }
 
 /**
- * Asked after every step. Goes on as soon as all reports, the newest revision and the tables are here, and a witness on
- * which all hangs has answered; asks for what is missing, once.
+ * Advances the gathering phase; runs after every step. Requests missing data once, and starts the synchronisation when
+ * all reports, the newest revision and the status replicas have arrived, and the witness has answered if quorum depends
+ * on it.
  */
 export function gather(context: StepContext): void {
   const { view, reports, phase } = context.dc;
@@ -125,8 +130,10 @@ function newestReport(reports: Readonly<Record<NodeName, MemberReport>>): { node
 }
 
 /**
- * Members that followed the same DC have the same table, but for the last changes: one of them is enough, who followed
- * longest. After a merge there are several such tables, newest first: each knows most of who was on its side.
+ * Chooses the members whose status replicas to fetch, newest view first.
+ *
+ * Members that followed the same DC differ only in the last changes, so the one that is furthest ahead is enough. After
+ * partitions merge there is one replica per partition, each of which knows most about the nodes on its side.
  */
 function tableHolders(reports: Readonly<Record<NodeName, MemberReport>>): readonly NodeName[] {
   const holders = new Map<string, { node: NodeName; view: ViewId; number: number }>();
@@ -141,8 +148,11 @@ function tableHolders(reports: Readonly<Record<NodeName, MemberReport>>): readon
 }
 
 /**
- * `doubts`: what is to be forgotten of its targets, so that they are looked at again. They learn of it before they get the table, in which nobody has sent them
- * anything any more: who is cut off between the two is asked again in the next view.
+ * Broadcasts the newest revision and the merged status.
+ *
+ * `reprobes` clears the operation history of migration targets so that they are probed again. It is sent before the
+ * snapshot, which no longer records those migrations: a node that is cut off between the two messages is asked again in
+ * the next view.
  */
 function synchronise(context: StepContext, table: ClusterStatus, doubts: readonly StatusChange[]): void {
   const members = memberNames(context.dc.view);
@@ -161,8 +171,10 @@ function synchronise(context: StepContext, table: ClusterStatus, doubts: readonl
 }
 
 /**
- * Of a member its own word; of any other node the word of whoever saw it last. `tables`: newest first. The nodes are those of the newest
- * revision, which this node may have got a moment ago: of who was added meanwhile it is to know what runs there.
+ * The status of each node: a member's own report, or else the last known status. `replicas` is ordered newest first.
+ *
+ * The node list comes from the newest revision, which may only just have been fetched, so that resources on recently
+ * added nodes are known too.
  */
 function knownNodes(context: StepContext, tables: readonly ClusterStatus[]): ClusterStatus["nodes"] {
   const names = sortedKeys(layoutToFollow(context.state).nodes);
@@ -188,14 +200,14 @@ function lastWord(tables: readonly ClusterStatus[], node: NodeName): NodeStatus 
   return tables.flatMap((table) => table.nodes[node] ?? []).reduce(laterWord, undefined);
 }
 
-/** Where something may have arrived of which nobody knows any more that it was sent (controller/interrupted-migrations.ts). */
+/** Changes that force a probe wherever an interrupted migration may have arrived (cib/migrations.ts). */
 function inDoubt(
   context: StepContext,
   nodes: ClusterStatus["nodes"],
   tables: readonly ClusterStatus[],
 ): readonly StatusChange[] {
   const names = sortedKeys(nodes);
-  // Daemons that have started anew know nothing of what their last ones did.
+  // A restarted daemon does not know which migrations its previous incarnation started.
   const lost = names.flatMap((node) => {
     const before = lastWord(tables, node);
     return before && before.incarnation !== nodes[node]?.incarnation ? unconfirmedFromSource(nodes, before) : [];
@@ -210,7 +222,7 @@ function ownAttempts(context: StepContext): readonly string[] {
   return Object.values(context.state.fencer.attempts).map(({ id }) => id);
 }
 
-/** It was seen in a later view; or in the same one, and somebody knows how it went on: it was fenced, or took leave. */
+/** Prefers the status from the later view. Within one view, `fenced` and `left` supersede `lost`. */
 function laterWord(known: NodeStatus | undefined, other: NodeStatus): NodeStatus {
   if (!known || other.epoch > known.epoch) return other;
   const settled = other.state === "fenced" || other.state === "left";
@@ -222,7 +234,7 @@ function withoutReport(known: NodeStatus | undefined): NodeStatus {
   return known.state === "member" ? { ...known, state: "lost" } : known;
 }
 
-/** A part of the synchronisation has reached everybody. */
+/** Called for each acknowledged broadcast of the join. The view becomes ready after the last one. */
 export function synchronised(context: StepContext, error: string): void {
   invariant(context.dc.phase !== "gathering", "a view is synchronised after it was gathered", {
     view: context.dc.view.id,

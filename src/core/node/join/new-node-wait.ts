@@ -1,12 +1,12 @@
 /**
- * Nodes of which a DC learns in the moment in which its view comes together: they were added while it was apart.
+ * Delays the join for nodes that were added while the DC was in another partition.
  *
- * Nobody in the new view could have taken them in, for its coordinator did not know whom to listen to. Who was seen at
- * work in the part that this one has met is likely to be well, and here in a moment: judged at once, it would be shot.
+ * The DC learns of such nodes only during the join, so they cannot be in its view yet. A node that the other partition
+ * saw as a member is probably healthy and about to join. Running the scheduler at once would fence it.
  *
- * In: the layout that the view was made with, the newest one, the tables of the parts.   Out: whether to wait.
- * Never: longer than one token after the view was installed; who has not been heard by then is lost like any other.
- * Scenarios: test/scenario/reconfiguration/add-node-during-partition.scn
+ * Never: the wait lasts longer than one token timeout from the installation of the view. After that, the node is lost
+ * like any other.
+ * Scenario: test/scenario/reconfiguration/add-node-during-partition.scn
  */
 import type { ClusterStatus } from "../../cib/status.js";
 import { memberNames } from "../../membership/view.js";
@@ -23,7 +23,7 @@ export function awaitsNewcomers({ state, now }: StepContext, dc: DcState, tables
   return newcomers.some((node) => tables.some((table) => table.nodes[node]?.state === "member"));
 }
 
-/** Monotonic. */
+/** Monotonic time at which the wait ends; Infinity if the DC is not waiting. */
 export function newcomersDeadline(state: NodeState, dc: DcState, steppedAt: number): number {
   const meets = dc.phase === "gathering" && dc.revision !== newestRevision(state);
   const ends = meetingEnds(state, dc);

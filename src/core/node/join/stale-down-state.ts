@@ -1,11 +1,11 @@
 /**
- * What a part without quorum that acts all the same (`no-quorum-policy: ignore`) may believe of the nodes out of its sight.
+ * Distrusts the node states `fenced` and `left` in an inquorate partition with `no-quorum-policy: ignore`.
  *
- * That a node was fenced, or took leave, is known of the moment when it happened. Where there is quorum it stays true: a node
- * that comes back joins those who know it. A part without quorum has lost sight of others, and they may have taken the
- * node in since. So there it counts as lost like them, and is fenced before anything is started that it could run.
+ * These states describe a past moment. In a quorate partition they remain true, because a returning node would join
+ * that partition. An inquorate partition has lost contact with other nodes, which may have readmitted the node since.
+ * The node is therefore treated as lost, and is fenced before any resource that it could be running is started.
  *
- * Never: a part that has lost nobody doubts anything, so a node that was stopped in peace is not shot for it.
+ * Never: a partition that has lost no node distrusts these states, so a clean shutdown alone does not lead to fencing.
  */
 import { clusterProperty } from "../../cib/options/registry.js";
 import type { NodeStatus } from "../../cib/status.js";

@@ -1,12 +1,13 @@
 /**
- * Which node tells of what, as its members see it happen.
+ * Decides which node runs the alert agents for which event.
  *
- * - Nodes and fencing: every member, from the entries that the DC writes into the journal.
- * - Operations: the node that ran them, at first hand. Probes and first monitors that found what was expected are no news.
- * - Attributes that last until a restart: the node that has them.
+ * - Node and fencing events: every member, when it receives the DC's journal entry.
+ * - Resource operations: the node that ran them. Probes and first monitors with the expected result are skipped.
+ * - Transient attributes: the node that they belong to.
  *
- * What others missed while they were away they are not told later: a node that comes back would begin with a flood.
- * Never: anything waits for an alert, or rests on what became of it.
+ * Events that a node missed while offline are not replayed, since it would begin with a flood of alerts.
+ *
+ * Never: the cluster waits for an alert agent or depends on its result.
  */
 
 import { type AlertEvent, alertRuns, describeEvent } from "../../alerts/alert-runs.js";
@@ -18,7 +19,7 @@ import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { setJournalState } from "./writer.js";
 
-/** Entries of the view that have just been written. */
+/** Sends the node and fencing alerts for new journal entries of the current view. */
 export function tellEntries(context: StepContext, entries: readonly JournalEntry[]): void {
   for (const { event, time } of entries) {
     const once = context.state.dc !== undefined;
@@ -31,7 +32,7 @@ export function tellEntries(context: StepContext, entries: readonly JournalEntry
   }
 }
 
-/** `first`: it has not been looked at before, or was ordered anew. */
+/** `first` is true for a probe, and for the first run of a monitor after it was scheduled. */
 export function tellOperation(context: StepContext, record: OperationRecord, first: boolean): void {
   const { operation, outcome, rc, expectedRc } = record;
   const expected = outcome === "complete" && rc === expectedRc;

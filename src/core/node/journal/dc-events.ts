@@ -1,7 +1,8 @@
 /**
- * What the DC writes into the journal of its own doings: decisions, orders, results, fencing, commands.
+ * Journal entries for the DC's activity: scheduler runs, dispatched actions, results, fencing and commands.
  *
- * All of one transition has the entry of its decision as its cause; the decision has what made it wanted.
+ * Entries form a chain of causes. Each entry of a transition points to the entry of its scheduler run, which points to
+ * the event that triggered the run.
  */
 
 import type { Edit } from "../../cib/editing/edits.js";
@@ -20,10 +21,10 @@ import type { StepContext } from "../context/step-context.js";
 import { amend, changeDesk, journal, keepJournal, lastEntry, note } from "./replication.js";
 import { setJournalDcState } from "./writer.js";
 
-/** Actions in one entry. */
+/** Maximum number of actions in one entry. */
 const LISTED = 100;
 
-/** A new decision is wanted, because of what was written last in this step, if that is so. */
+/** Records the last entry of this step, if there is one, as the cause of the next transition. */
 export function journalTrigger(context: StepContext): void {
   const trigger = lastEntry(context);
   if (trigger) changeDesk(context, { trigger });
@@ -48,7 +49,7 @@ export function journalDecision(
   setJournalDcState(context, { journal: { ...desk, transition, uneventfulMonitors: 0 } });
 }
 
-/** Probes, monitors and notifications are not listed: what came of them is, if it is news. */
+/** Omits monitors, cancellations and notifications. Their results are recorded separately. */
 export function journalOrders(context: StepContext, actions: readonly Action[]): void {
   const ordered = actions.flatMap(orderedAction);
   for (let from = 0; from < ordered.length; from += LISTED) {
@@ -73,7 +74,11 @@ function orderedAction(action: Action): readonly DispatchedAction[] {
   }
 }
 
-/** `ordered`: by the transition under way; else a node reports it by itself. `news`: not what was expected. */
+/**
+ * Records an operation result. Expected results of a transition's monitors are only counted.
+ *
+ * `inTransition` is false for a result that a node reports by itself, such as a failed recurring monitor.
+ */
 export function journalResult(
   context: StepContext,
   node: NodeName,
@@ -100,27 +105,28 @@ export function journalEnd(context: StepContext, walk: Transition, stopped: stri
   setJournalDcState(context, { journal: { ...desk, uneventfulMonitors: 0 } });
 }
 
-/** The node acts in the view no longer. What was not told yet is kept here, and goes to the others in the next view. */
+/** Called when the view ends. Unsent entries are kept locally, and the other nodes fetch them in the next view. */
 export function closeJournal(context: StepContext): void {
   if (!context.state.dc) return;
   if (context.dc.transition) journalEnd(context, context.dc.transition, "the view has ended");
   keepJournal(context);
 }
 
-/** How it ended belongs to what was asked. */
+/** Records a fencing request or its outcome. The outcome's cause is the entry of the request. */
 export function journalFencing(context: StepContext, record: FencingRecord): void {
   const isIt = ({ event }: JournalEntry) => event.kind === "fencing" && event.record.id === record.id;
   const asked = context.entries.findLast(isIt) ?? context.state.journal.entries.findLast(isIt);
   journal(context, { kind: "fencing", record }, asked?.id ?? context.dc.journal.transition);
 }
 
-/** Before it is carried out, so that what follows from it follows it in the journal. */
+/** Call before executing the request, so that its consequences follow it in the journal. */
 export function journalCommand(context: StepContext, { author, request }: QueuedRequest): EntryId {
   const id = journal(context, { kind: "command", author, command: askedCommand(request) });
   if (REQUEST_CLASSES[request.kind] === "revision") changeDesk(context, { command: id });
   return id;
 }
 
+/** Adds the refusal to the entry that `journalCommand` created in the same step. */
 export function journalRefusal(
   context: StepContext,
   id: EntryId,
@@ -134,12 +140,12 @@ export function journalRefusal(
   );
 }
 
-/** At any node: what changes something, and is not for the DC. */
+/** Records a command that this node executes locally, without the DC. */
 export function noteCommand(context: StepContext, author: string, command: CommandSummary): void {
   note(context, { kind: "command", author, command });
 }
 
-/** At any node: it did not get as far as the DC. */
+/** Records a request that this node denied before it reached the DC. */
 export function noteRefusal(context: StepContext, input: Extract<NodeInput, { kind: "refused" }>): void {
   const { author, request, message } = input;
   const refused = { code: "not-permitted", message: truncate(message, DENIED_LIMITS.text) } as const;

@@ -1,7 +1,5 @@
 /**
- * What a step changed that the journal tells of, whichever input it was: disks, links, orphaned revisions.
- *
- * In: the state before a step and after it.   Out: notes, and at the DC entries. Nothing when nothing of it has changed.
+ * Journal events found by comparing the state before and after a step: disk failures, link changes, orphaned revisions.
  */
 import { findOrphans } from "../../cib/history.js";
 import { formatVersion } from "../../cib/revision.js";
@@ -30,8 +28,8 @@ function noteRevisionWrites(context: StepContext, before: NodeState): void {
 }
 
 /**
- * A link that is down while its peer is heard on another one, and the same link when it works again. When all links to a
- * peer are down the peer is silent: that is a matter of the views.
+ * Records a link that fails while its peer is reachable on another link, and the recovery of that link. The loss of all
+ * links to a peer is recorded as a view change instead.
  */
 function noteLinks(context: StepContext, before: readonly LinkStatus[]): void {
   const { statuses: shown } = context.state.links;

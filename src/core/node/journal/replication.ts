@@ -1,15 +1,18 @@
 /**
- * The journal at a node: the DC writes entries, all members keep them.
+ * Replicates the event journal. Only the DC creates entries, and every member stores them.
  *
- * In: events of the DC, notes of the members, what the disk held.   Out: the same entries at every member.
- * The entries of a step go out together, after all that the step does (the results of operations a moment later, together),
- * and nobody acknowledges them: the journal never delays what the cluster does. They are written to disk within two seconds. What happens on a node that is not the DC is a note to it; without a view notes wait.
+ * The entries of a step are sent after its other effects and are not acknowledged, so the journal never delays the
+ * cluster. Operation results are batched for a short time. Entries reach the disk within two seconds.
  *
- * When a view begins, its members tell the DC which entries they have. As soon as the view is ready the DC fetches what it
- * lacks, a batch at a time, and then says what it has itself; the members fetch what they lack. So after a merge all have
- * the same, and no message is larger than a batch. A member hands its notes over when it has everything, since the last
- * DC may have made entries of some of them.
- * Never: an entry is changed; an id stands for two entries (only the DC of a view gives ids in it, and only once).
+ * A node records a local event as a note, which it sends to the DC to be turned into an entry. Notes are queued while
+ * the node has no view.
+ *
+ * When a view begins, the members send the DC the spans of entries that they have. Once the view is ready, the DC
+ * fetches what it lacks, one batch at a time, and then sends its own spans so that the members can do the same. A
+ * member sends its notes only after that, because the previous DC may already have made entries of some.
+ *
+ * Never: a stored or sent entry is changed.
+ * Never: two entries have the same ID. An ID includes the view, and only that view's DC assigns it.
  */
 import type { Revision } from "../../cib/revision.js";
 import { KEPT_ENTRIES, mergeEntries, selectNewEntries } from "../../journal/entries.js";
@@ -25,22 +28,22 @@ import type { StepContext } from "../context/step-context.js";
 import { tellEntries } from "./alerts.js";
 import { setJournalDcState, setJournalState } from "./writer.js";
 
-/** Entries in one message: some 50 KiB. */
+/** Maximum number of entries in one message (about 50 KiB). */
 const BATCH = 100;
-/** Of these the members learn a moment later, together. */
+/** Events that are sent in batches. The status already shows them, so they are not urgent. */
 const WAITING: readonly JournalEvent["kind"][] = ["ordered", "operation", "transition-ended"];
 const SEND_PAUSE_MS = 1000;
-/** Between two writes to disk. Were the power of all nodes cut at once, so much would be forgotten. */
+/** Minimum interval between disk writes. A power failure on all nodes can lose this much of the journal. */
 const WRITE_PAUSE_MS = 2000;
-/** What a node remembers for a DC while it has none. */
+/** Maximum number of queued notes. The oldest is dropped first. */
 const NOTES = 100;
 
-/** At the DC: an entry of its view. */
+/** Creates an entry in the current view. DC only. */
 export function journal(context: StepContext, event: JournalEvent, cause?: EntryId): EntryId {
   return write(context, { time: context.now.wall, node: context.self, event }, cause);
 }
 
-/** At any node: what happened here. */
+/** Records a local event on any node. The DC turns the note into an entry. */
 export function note(context: StepContext, event: JournalEvent): void {
   const { notes } = context.state.journal;
   const fresh: JournalNote = { time: freeTime(notes, context.now.wall), node: context.self, event };
@@ -54,19 +57,19 @@ export function changeDesk(context: StepContext, changes: Partial<JournalWriter>
   setJournalDcState(context, { journal: { ...context.dc.journal, ...changes } });
 }
 
-/** What was written last in this step. */
+/** The ID of the last entry created in this step. */
 export function lastEntry(context: StepContext): EntryId | undefined {
   return context.entries.at(-1)?.id;
 }
 
-/** Within the step in which it was written, before anybody has seen it. */
+/** Modifies an entry that was created in this step, and so has not been stored or sent. */
 export function amend(context: StepContext, id: EntryId, change: (event: JournalEvent) => JournalEvent): void {
   const at = context.entries.findIndex((entry) => compareEntryIds(entry.id, id) === 0);
   const entry = context.entries[at];
   if (entry) context.entries[at] = { ...entry, event: change(entry.event) };
 }
 
-/** It is in force; or it was written on the losing side of a split. */
+/** Records a committed revision, or an `orphaned` one that was written in the losing partition of a split. */
 export function journalRevision(context: StepContext, revision: Revision, orphaned = false): void {
   const { version, author, comment, time } = revision;
   const { command, ...desk } = context.dc.journal;
@@ -75,7 +78,7 @@ export function journalRevision(context: StepContext, revision: Revision, orphan
   if (!orphaned) setJournalDcState(context, { journal: desk });
 }
 
-/** What was written in this step. */
+/** Adds this step's entries to the local journal, sends their alerts and returns them. */
 export function keepJournal(context: StepContext): readonly JournalEntry[] {
   const entries = context.entries.splice(0);
   if (entries.length === 0) return entries;
@@ -85,7 +88,7 @@ export function keepJournal(context: StepContext): readonly JournalEntry[] {
   return entries;
 }
 
-/** The last thing that a DC does in a step. How operations and transitions end is in the status, too, and may wait. */
+/** Stores this step's entries and sends them, unless all can be batched. Call at the end of a step. */
 export function flushJournal(context: StepContext): void {
   const entries = keepJournal(context);
   if (entries.length === 0) return;
@@ -93,7 +96,7 @@ export function flushJournal(context: StepContext): void {
   if (entries.some(({ event }) => !WAITING.includes(event.kind))) sendJournal(context);
 }
 
-/** What may wait has waited. */
+/** Sends the batched entries once the send interval has passed. */
 export function sendJournalIfDue(context: StepContext): void {
   const { unsent, sentAt } = context.dc.journal;
   if (unsent.length > 0 && context.now.mono - sentAt >= SEND_PAUSE_MS) sendJournal(context);
@@ -122,7 +125,7 @@ function keep(context: StepContext, fresh: readonly JournalEntry[]): void {
   if (notes.length > 0) forgetNotes(context, added);
 }
 
-/** Every now and then, and at the end: a disk is not made to sync each entry for itself. */
+/** Batches disk writes, to avoid one fsync per entry. */
 export function writeJournalIfDue(context: StepContext): void {
   const { unwritten, writtenAt } = context.state.journal;
   if (unwritten.length > 0 && context.now.mono - writtenAt >= WRITE_PAUSE_MS) writeJournal(context);
@@ -143,7 +146,7 @@ function forgetNotes(context: StepContext, added: readonly JournalEntry[]): void
   exchanged(context, { sentNotes: Math.max(0, exchange.sentNotes - (notes.length - left.length)) });
 }
 
-/** Two notes of a node never have the same time: by that an entry made of one is known again. */
+/** Returns a timestamp that no queued note has. The timestamp identifies the entry that is later made of the note. */
 function freeTime(notes: readonly JournalNote[], wall: number): number {
   let time = wall;
   while (notes.some((waiting) => waiting.time === time)) time += 1;
@@ -154,7 +157,7 @@ function isSame(entry: JournalNote, other: JournalNote): boolean {
   return entry.node === other.node && entry.time === other.time && entry.event.kind === other.event.kind;
 }
 
-/** How the last write to the file ended. One that fails is told of once, until one succeeds. */
+/** Records the first failed write of the journal file, and the first successful one after that. */
 export function journalWritten(context: StepContext, error: string | undefined): void {
   const written = error === undefined;
   if (written === context.state.journal.writable) return;
@@ -162,9 +165,9 @@ export function journalWritten(context: StepContext, error: string | undefined):
   note(context, { kind: "disk", what: "journal", condition: written ? "works" : "refuses", detail: error ?? "" });
 }
 
-// --- a view begins ------------------------------------------------------------------------------------------------
+// --- Start of a view ---
 
-/** After the DC of the view has taken up its office. */
+/** Starts the journal synchronisation of a new view. On the DC, call after `becomeDc`. */
 export function openJournal(context: StepContext, view: View): void {
   const former = context.state.journal.members;
   changeJournal(context, { members: view.members, sync: INITIAL_SYNC });
@@ -176,7 +179,7 @@ export function openJournal(context: StepContext, view: View): void {
   context.send([view.id.node], { kind: "journal-spans", view: view.id, spans });
 }
 
-/** A daemon that was started again joins: it is another member. */
+/** A restarted daemon has a new incarnation, and so is listed as joined. */
 function journalView(context: StepContext, view: View, former: readonly Member[]): EntryId {
   const members = memberNames(view);
   const gone = former.map(({ node }) => node).filter((node) => !members.includes(node));
@@ -188,21 +191,21 @@ function journalView(context: StepContext, view: View, former: readonly Member[]
   return journal(context, { kind: "view", members, joined, lost, left });
 }
 
-/** `quorate`, `note`: as this node shows them now. */
+/** Records a change of the quorum state that this node reports to its clients. */
 export function followQuorum(context: StepContext, quorate: boolean, note: string): void {
   if (quorate === context.state.journal.quorate || !actingView(context.state.membership)) return;
   changeJournal(context, { quorate });
   if (context.state.dc) journal(context, { kind: "quorum", quorate, note });
 }
 
-// --- messages -----------------------------------------------------------------------------------------------------
+// --- Messages ---
 
 export type JournalMessage = Extract<
   PeerMessage,
   { kind: "journal" | "journal-spans" | "fetch-journal" | "fetched-journal" | "journal-notes" }
 >;
 
-/** Of the view in which this node acts. */
+/** The caller must check that the message belongs to the active view. */
 export function takeJournalMessage(context: StepContext, from: NodeName, message: JournalMessage): void {
   switch (message.kind) {
     case "journal":
@@ -228,7 +231,7 @@ export function takeJournalMessage(context: StepContext, from: NodeName, message
   }
 }
 
-/** A note may come again from a node that does not know yet that an entry was made of it. */
+/** Skips duplicates: a node resends a note until it has seen the entry made of it. */
 function takeNotes(context: StepContext, notes: readonly JournalNote[], from: NodeName): void {
   for (const each of notes) {
     const known = [...context.entries, ...context.state.journal.entries].some((entry) => isSame(entry, each));
@@ -236,7 +239,7 @@ function takeNotes(context: StepContext, notes: readonly JournalNote[], from: No
   }
 }
 
-/** When all have said what they have: asks for what is lacking, one batch at a time; says what is here when nothing is. */
+/** Requests the next batch of missing entries, or finishes the synchronisation. Waits until all spans have arrived. */
 export function fetchJournal(context: StepContext): void {
   const view = actingView(context.state.membership);
   const { fetchingFrom: asked, done, offers } = context.state.journal.sync;
@@ -274,7 +277,7 @@ function answered(context: StepContext): void {
   fetchJournal(context);
 }
 
-/** What the DC writes from here on it sends to all. */
+/** The DC announces its spans here. Members receive any later entries through the normal broadcast. */
 function complete(context: StepContext, view: View, others: readonly NodeName[], spans: readonly JournalSpan[]): void {
   exchanged(context, { done: true });
   handOver(context);

@@ -1,24 +1,25 @@
 /**
- * Epochs are on disk before they are used, and mostly long before: RESERVE of them ahead.
+ * Reserves membership epochs on disk ahead of their use.
  *
- * In: epochs that membership is about to promise or use, those that peers have; writes that have ended.   Out: writes; to
- * membership, that the disk covers an epoch: at once when it did already.
- * Never: an epoch is used that the disk does not cover. What must hold is that a node, started again, refuses all that it
- * may have promised. With a higher epoch on its disk it refuses some more, which costs nothing but numbers.
- * Why ahead: a view is agreed upon in the middle of a failover, and a disk may need seconds for a write. So none of the
- * members' disks is in its way. A node that starts goes above all that its disk covers, and may take the others beyond
- * what theirs do: so they reserve more as soon as they hear of it.
+ * A restarted node must reject every epoch that it may have promised before. Storing a higher epoch than necessary is
+ * safe, and only skips some numbers.
+ *
+ * Reserving ahead keeps disk writes, which can take seconds, out of the view change during a failover. A restarted node
+ * begins above its reserved epoch, which may be beyond its peers' reservations, so they extend theirs as soon as they
+ * receive its heartbeat.
+ *
+ * Never: an epoch is used before it is reserved on disk.
  */
 import type { WritePurpose } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { setPeersState } from "./writer.js";
 
-/** Views that one write lasts for; a restart leaves as many numbers out, at most. */
+/** The number of epochs that one write reserves. A restart skips at most this many. */
 const RESERVE = 16;
 
 type EpochWrite = Extract<WritePurpose, { kind: "epoch" }>;
 
-/** Membership waits until the disk covers it. */
+/** Ensures that `epoch` is reserved. Membership is notified when it is on disk: in this step, if it already is. */
 export function coverEpoch(context: StepContext, epoch: number): void {
   const [ticket, write] = writesUnderWay(context).find(([, { epoch: upTo }]) => upTo >= epoch) ?? [];
   if (epoch <= context.state.reservedEpoch) context.covered.push(epoch);
@@ -27,7 +28,7 @@ export function coverEpoch(context: StepContext, epoch: number): void {
   reserveMore(context, epoch);
 }
 
-/** Somebody is at that epoch: the next ones will be needed. */
+/** Extends the reservation when `epoch`, used by this node or a peer, comes close to its end. */
 export function reserveMore(context: StepContext, epoch: number): void {
   if (context.state.reservedEpoch - epoch >= RESERVE / 2 || context.now.mono < context.state.reserveRetryAt) return;
   if (writesUnderWay(context).length === 0) reserve(context, epoch, []);
@@ -44,7 +45,7 @@ function reserve(context: StepContext, epoch: number, awaited: readonly number[]
   context.persist({ kind: "epoch", epoch: upTo }, { kind: "epoch", epoch: upTo, awaited });
 }
 
-/** What membership waits for. */
+/** Handles a completed reservation write. Returns the epochs that membership was waiting for. */
 export function epochsWritten(
   context: StepContext,
   { epoch, awaited }: EpochWrite,

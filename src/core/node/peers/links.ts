@@ -1,11 +1,11 @@
-/** A node's links: what its heartbeats say of them, and what those of its peers tell. */
+/** Tracks the state of each network link from the heartbeats sent and received on it. */
 import { applyMembershipConfig, handleHeartbeatSent, handleLinkHeartbeat, type LinksStep } from "../../links/links.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import type { StepContext } from "../context/step-context.js";
 import { setPeersState, untrackedPeersState } from "./writer.js";
 
-/** False when the heartbeat says nothing that this node has not heard: a copy that came over another link, or old news. */
+/** Returns false for a stale heartbeat, or a duplicate that arrived on another link. */
 export function hearOnLink(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): boolean {
   const before = context.state.links;
   const step = handleLinkHeartbeat(before, input.from, input.link, input.heartbeat, context.now.wall);
@@ -13,7 +13,7 @@ export function hearOnLink(context: StepContext, input: Extract<NodeInput, { kin
   return step.isNew;
 }
 
-/** What the next heartbeat carries. */
+/** Advances the heartbeat sequence number. Returns the link fields of the next heartbeat. */
 export function countHeartbeat(context: StepContext): Pick<Heartbeat, "number" | "downLinks"> {
   const { links, membership, settings } = context.state;
   takeStep(context, handleHeartbeatSent(links, membership.reachable, settings.tokenMs, context.now));
@@ -26,7 +26,7 @@ export function followLinks(context: StepContext): void {
   setPeersState(context, { links: applyMembershipConfig(links, membershipConfig, context.now.mono, context.now.wall) });
 }
 
-/** What the machine says of its own interfaces. */
+/** Records the links whose local interface has no carrier, as reported by the host. */
 export function noteCarrier(context: StepContext, lostOn: readonly number[]): void {
   const before = context.state.linksWithoutCarrier;
   setPeersState(context, { linksWithoutCarrier: lostOn });

@@ -1,11 +1,11 @@
 /**
- * Stalls: times at which this node was not run when it should have been, what came of them, and which token would bear them.
+ * Detects stalls: periods in which the daemon was not scheduled, for example under load or in a paused VM.
  *
- * In: how late each step is against the time at which it asked to be woken.   Out: membership learns of it before anything
- * else of the step is done; peers are told the worst of the last minutes in heartbeats, people by the journal and status.
- * What is late by more than a quarter of a token counts as a stall. By more than half a token, and membership must know: a
- * pause of this node is no silence of its peers.
- * Lateness is measured at every step, whatever its input: a message that waited in a socket is not believed before it.
+ * A stall is measured as the lateness of a step relative to the requested wake-up time. It is measured before every
+ * input, so that a message that waited in a socket during the stall is not taken as current.
+ *
+ * A stall of more than a quarter of the token timeout is reported in heartbeats, the journal and the status. At more
+ * than half of the token timeout, membership is told too, so that it does not mistake the pause for silent peers.
  */
 
 import type { Heartbeat, Stall } from "../../membership/heartbeat.js";
@@ -18,16 +18,16 @@ import { note } from "../journal/replication.js";
 import type { OwnStall } from "./state.js";
 import { setPeersState } from "./writer.js";
 
-/** Parts of a token. */
+/** Thresholds, as fractions of the token timeout. */
 const COUNTS = 0.25;
 const DISTURBS = 0.5;
 
-/** For so long the worst one is kept and told. */
+/** How long a stall is remembered and reported. */
 const WINDOW_MS = 600_000;
-/** Entries of the journal, unless one is twice as long as the last that was told there. */
+/** Minimum interval between journal entries, unless a stall is twice as long as the last one recorded. */
 const PAUSE_MS = 60_000;
 
-/** Milliseconds by which this step is late, when membership must know of it; else 0. */
+/** Records a stall. Returns the lateness of this step in milliseconds if membership must be told, otherwise 0. */
 export function measureStall(context: StepContext): Millis {
   const { wakeAt, settings } = context.state;
   const lateMs = context.now.mono - wakeAt;
@@ -50,7 +50,7 @@ function isRecent(stall: OwnStall, now: number): boolean {
   return now - stall.at < WINDOW_MS;
 }
 
-/** After membership has drawn its conclusions. */
+/** Records this step's stall in the journal. Call after membership has handled it. */
 export function journalStall(context: StepContext): void {
   const { own, told } = context.state.stalls;
   const last = own.at(-1);
@@ -64,7 +64,7 @@ export function journalStall(context: StepContext): void {
   note(context, { kind: "stall", lateMs: last.lateMs, tokenMs, suggestedTokenMs });
 }
 
-/** The worst one of the window, for the heartbeat. */
+/** This node's longest stall within the window. */
 export function worstStall({ stalls }: Pick<NodeState, "stalls">, now: number): Stall | undefined {
   const worst = stalls.own.find((stall) => isRecent(stall, now));
   return worst && { lateMs: worst.lateMs, time: worst.time };
@@ -77,7 +77,7 @@ export function hearStall(context: StepContext, from: NodeName, { stall }: Heart
   setPeersState(context, { stalls: { ...context.state.stalls, peers: stall ? { ...others, [from]: stall } : others } });
 }
 
-/** Of this node and its peers, by name. */
+/** The longest recent stall of this node and of each peer, sorted by node name. */
 export function stallReports(state: Pick<NodeState, "stalls" | "settings" | "nodeIds" | "steppedAt">): StallReport[] {
   const { self, tokenMs } = state.settings;
   const own = worstStall(state, state.steppedAt);
@@ -90,8 +90,9 @@ export function stallReports(state: Pick<NodeState, "stalls" | "settings" | "nod
 }
 
 /**
- * Five times the worst lateness: then a pause like it costs one of the five heartbeats of a token, as a lost datagram does,
- * and counts as a stall no longer. Rounded up to what a person would write; never less than the token in force.
+ * Suggests a token timeout of five times the longest stall. Such a stall then costs one of the five heartbeats per
+ * token timeout, like a lost datagram, and is below the reporting threshold. The result is rounded up, and is never
+ * less than the current timeout.
  */
 export function suggestedToken(worstMs: Millis, tokenMs: Millis): Millis {
   const enough = 5 * worstMs;

@@ -1,9 +1,8 @@
 /**
- * What the nodes' machines are like: the version of the program, and whether their clocks agree.
+ * Tracks each peer's software version, feature level and clock offset, from its heartbeats.
  *
- * In: each heartbeat, with its sender's version and clock.   Out: a report, and feature levels for compatibility.ts.
- * A heartbeat that was long under way looks like a clock that is behind. So clocks are said to be apart only when every heartbeat
- * of some time has said so: one that comes in time ends it.
+ * A delayed heartbeat looks like a clock that is behind. Clock skew is therefore reported only after every heartbeat
+ * has shown it for some time, and a single heartbeat without skew clears it.
  */
 import { BASE_FEATURE_LEVEL, supportedLevel } from "../../cib/feature-level.js";
 import type { Heartbeat, PeerInfo } from "../../membership/heartbeat.js";
@@ -15,7 +14,7 @@ import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { setPeersState } from "./writer.js";
 
-/** Logs of two nodes that are further apart are read in the wrong order. */
+/** With a larger offset, the logs of two nodes appear in the wrong order. */
 const APART_MS: Millis = 1000;
 const LASTS_MS: Millis = 10_000;
 
@@ -42,7 +41,7 @@ export function hearMachine(context: StepContext, from: NodeName, { peerInfo: ma
   setPeersState(context, { peerInfo: { ...peerInfo, [from]: { version, featureLevel, ...apart } } });
 }
 
-/** Of the peers that were heard, by name. */
+/** One report for each peer that has sent a heartbeat, sorted by node name. */
 export function machineReports(state: Pick<NodeState, "peerInfo" | "nodeIds" | "steppedAt">): PeerReport[] {
   const heard = sortedKeys(state.peerInfo).filter((node) => Object.hasOwn(state.nodeIds, node));
   return heard.map((node) => {

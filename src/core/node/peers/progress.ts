@@ -1,15 +1,15 @@
 /**
- * Detects nodes that send heartbeats but make no progress, and takes them out of the view.
+ * Detects nodes that send heartbeats but make no progress, and removes them from the view.
  *
- * A node never evicts a peer on its own judgement. It only stops counting the peer as heard, and membership picks the
- * largest set of nodes that all hear each other. A node that blames everybody, even the DC, thus isolates only itself.
+ * A node never evicts a peer on its own judgement. It only reports the peer as unreachable, and membership picks the
+ * largest fully connected set of nodes. A node that blames all its peers, even the DC, thus isolates only itself.
  *
  * - Connection: no byte arrives over TCP. Bytes count rather than messages, so a large transfer is progress. The peer
  *   stays excluded, across its restarts, until data arrives again.
  * - Unresponsive: a member does not answer its DC, whatever the reason.
- * - Disk and executor: the node notices these itself and withdraws, provided that the others can go on without it.
+ * - Disk and executor: the node detects these itself and withdraws, provided that the others can continue without it.
  *
- * Time in which this process did not run counts towards no timeout.
+ * Time during which this process was stalled does not count towards any timeout.
  */
 
 import { includesVersion } from "../../cib/revision.js";
@@ -38,7 +38,7 @@ import { note } from "../journal/replication.js";
 import type { Connection, ProgressState } from "./state.js";
 import { setPeersState, untrackedPeersState } from "./writer.js";
 
-/** The host replaces a silent connection within four tokens; the fifth is for the new one. */
+/** The host replaces a silent connection within four token timeouts; the fifth is for the new connection. */
 const TIMEOUT_TOKENS = 5;
 /** Lower bounds of the timeouts: TCP retransmissions and disks are no faster with a short token. */
 const CONNECTION_TIMEOUT_MS: Millis = 2000;
@@ -52,7 +52,7 @@ const AGENT_QUEUE_MS: Millis = 200;
 /** Connections that break together time out up to a keepalive interval and two heartbeats apart. */
 const SKEW_TOKENS = 1.4;
 
-/** Something that must complete. A local fault is announced after `warnMs`, and acted on after `timeoutMs`. */
+/** A pending task with a timeout. A local fault is announced after `warnMs`, and acted on after `timeoutMs`. */
 interface Wait {
   readonly key: string;
   readonly fault: NodeFault;
@@ -62,7 +62,7 @@ interface Wait {
 
 const NONE: readonly never[] = [];
 
-/** Takes a heartbeat, before membership does. Returns true if `checkProgress` must run first. */
+/** Handles a heartbeat before membership does. Returns true if `checkProgress` must run first. */
 export function observePeer(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): boolean {
   const { from, heartbeat, connection } = input;
   const peer = context.state.membership.peers[from];
@@ -76,7 +76,10 @@ export function observePeer(context: StepContext, input: Extract<NodeInput, { ki
   return connection !== undefined && sampleConnection(context, from, heartbeat, connection);
 }
 
-/** A restarted peer has forgotten the fault that only it had detected. Without this it would be admitted and fenced again. */
+/**
+ * Takes over a connection fault that only the peer had detected, since the peer loses it on restart. Otherwise the peer
+ * would be admitted and fenced again.
+ */
 function inheritConnectionFault(context: StepContext, peer: NodeName): void {
   const { connections } = context.state.progress;
   const known = connections[peer];
@@ -84,7 +87,7 @@ function inheritConnectionFault(context: StepContext, peer: NodeName): void {
   set(context, { connections: { ...connections, [peer]: { ...known, broken: true } } });
 }
 
-/** The peer may be fenced before its own journal entries reach anybody. */
+/** Logs a peer's faults here, because it may be fenced before its own journal entries are replicated. */
 function logPeerFaults(context: StepContext, from: NodeName, { eligible: fit, faults = NONE }: Heartbeat): void {
   const { membership, progress } = context.state;
   const hasWithdrawn = !fit && membership.peers[from]?.eligible !== false;
@@ -115,7 +118,7 @@ function sampleConnection(
   return broken !== (known?.broken ?? false) || (receivedBytes === 0) !== (known?.receivedBytes === 0);
 }
 
-/** If not, the whole path is down in one direction, and TCP is not the cause. */
+/** Whether the peer receives this node's heartbeats. If not, the whole path is down and TCP is not the cause. */
 function receivesHeartbeatsOf(self: NodeName, { reachable: heard, faults = NONE }: Heartbeat): boolean {
   return heard.some(({ node }) => node === self) || faults.some((each) => isPeerFault(each) && each.subject === self);
 }
@@ -127,7 +130,7 @@ function connectionTimeout({ state, now }: StepContext): Millis {
   return now.mono - state.progress.alertedAt < tokenMs ? timeoutMs - SKEW_TOKENS * tokenMs : timeoutMs;
 }
 
-/** Each further link gets a token in which to take over. */
+/** Each additional link adds one token timeout, to allow for link failover. */
 function connectionBound(state: NodeState): Millis {
   return atLeast(CONNECTION_TIMEOUT_MS, state) + (state.links.count - 1) * state.settings.tokenMs;
 }
@@ -252,7 +255,7 @@ function answerWaits(state: NodeState): readonly Wait[] {
   });
 }
 
-/** Nothing shows that such a peer has recovered, so it is tried again after a while. */
+/** Nothing signals the recovery of an unresponsive peer, so its exclusion expires after a while. */
 function excludeUnresponsive(context: StepContext, expired: readonly NodeFault[]): readonly NodeName[] {
   const { state, now } = context;
   for (const { subject } of expired.filter(isPeerFault)) {
@@ -308,7 +311,7 @@ function updateSilent(context: StepContext): void {
 }
 
 function logChanges(context: StepContext, before: readonly NodeFault[], after: readonly NodeFault[]): void {
-  // executor/address-leases.ts and replication/revision-store.ts log their own.
+  // Lease and storage faults are logged by executor/address-leases.ts and replication/revision-store.ts.
   for (const fault of faultsExcept(after, before)) {
     // Other nodes report the fault without this node's diagnosis.
     traceCause(context, faultCause(context.self, fault, describeFault(context.self, fault)));
@@ -343,7 +346,7 @@ function isMutual({ progress }: NodeState, node: NodeName, fault: NodeFault): bo
   return progress.faults[fault.subject]?.some(({ kind, subject }) => kind === fault.kind && subject === node) ?? false;
 }
 
-/** The faults for status, by node. Those of a node that has since gone down stay: they explain why it was fenced. */
+/** The faults to show in the status. Faults of a node that has since gone down stay: they explain why it was fenced. */
 export function faultReports(state: NodeState): readonly FaultReport[] {
   const { faults, silent } = state.progress;
   const nodes = sortedKeys(faults).filter((node) => Object.hasOwn(state.nodeIds, node));
@@ -360,7 +363,7 @@ export function faultReports(state: NodeState): readonly FaultReport[] {
   });
 }
 
-/** Bookkeeping does not mark the turn as changed: most heartbeats must stay cheap. */
+/** Does not set `hasChanged`, so that most heartbeats stay on the fast path. */
 function set(context: StepContext, changes: Partial<ProgressState>): void {
   untrackedPeersState(context).progress = { ...context.state.progress, ...changes };
 }

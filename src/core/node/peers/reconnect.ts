@@ -1,8 +1,8 @@
 /**
- * Healing: who was cut off is there again, or a link works again. Meanwhile neighbours may have learnt that addresses of this node are
- * elsewhere, or have missed that they came here, so they are told anew.
+ * Emits `network-healed` when a node joins the view or a link comes back up.
  *
- * In: the state before a step and after it.   Out: `network-healed`, when somebody has joined the view, or a link is up again.
+ * During the outage, neighbours may have learned another location for this node's addresses, or missed that they moved
+ * here. The host therefore announces the addresses again.
  */
 import { memberNames } from "../../membership/view.js";
 import type { NodeState } from "../context/state.js";

@@ -12,7 +12,7 @@ export function isPermittedSender(state: NodeState, sender: Member, message: Pee
   if (!Object.hasOwn(state.nodeIds, sender.node)) return false;
   const isMember = includes(actingView(state.membership), sender);
   switch (message.kind) {
-    // These form views, so they have to come from outside. Membership checks them itself.
+    // These messages form views, so they must be accepted from non-members. Membership validates them.
     case "propose":
     case "promise":
     case "refuse":

@@ -41,16 +41,16 @@ export function initialPeersState(settings: NodeSettings, disk: DiskState, now: 
 }
 
 interface StallState {
-  /** Within the window, each longer than all that came after it: the first one is the worst. By this node's own clock. */
+  /** This node's recent stalls, oldest first. Each is longer than all later ones, so the first is the longest. */
   readonly own: readonly OwnStall[];
-  /** What peers say in their heartbeats. */
+  /** The longest recent stall of each peer, from its heartbeats. */
   readonly peers: Readonly<Record<NodeName, Stall>>;
-  /** The last one that went into the journal. */
+  /** The last stall recorded in the journal. */
   readonly told?: OwnStall;
 }
 
 export interface OwnStall extends Stall {
-  /** Monotonic. */
+  /** Monotonic time. */
   readonly at: number;
 }
 
@@ -58,7 +58,7 @@ const NO_STALLS: StallState = { own: [], peers: {} };
 
 export interface ProgressState {
   readonly connections: Readonly<Record<NodeName, Connection>>;
-  /** Agent runs that the host has not answered, by ticket. */
+  /** Agent runs in flight, by correlation ID. */
   readonly runs: Readonly<Record<number, { readonly queue: string; readonly timeoutMs: Millis }>>;
   /** How long each `Wait` has lasted, by its key. */
   readonly waitedMs: Readonly<Record<string, Millis>>;
@@ -98,7 +98,7 @@ interface Machine {
   readonly featureLevel: number;
   readonly apart?: {
     readonly aheadMs: Millis;
-    /** Monotonic. */
+    /** Monotonic time at which the skew was first seen. */
     readonly since: number;
   };
 }

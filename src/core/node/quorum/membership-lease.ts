@@ -1,11 +1,14 @@
 /**
- * Vouching: a node proves to itself that it is wanted, by what the members of its view say in their heartbeats.
+ * The membership lease: a node's proof, from heartbeat acknowledgements, that it is still a member of a quorate view.
  *
- * In: heartbeats.   Out: since when, by this node's own clock, every member of its quorate view confirms it.
- * A heartbeat says of each peer the highest number of a heartbeat that came from it. What counts is when this node *sent* that one, so it
- * does not matter how long the answer was on its way; and only the word of a member that acts in the same view. From its promise of another
- * view on nobody vouches for anybody in this one.
- * What rests on it: watchdogs (fencer/watchdog.ts) and leases of addresses (executor/address-leases.ts). Where there is neither, heartbeats say nothing of it.
+ * Each heartbeat echoes the highest heartbeat number received from each peer. The lease counts from the time at which
+ * this node *sent* the acknowledged heartbeat, on its own clock, so a delayed acknowledgement cannot extend it.
+ *
+ * Only acknowledgements from members that are active in the same view count. Once a node has promised to join another
+ * view, its acknowledgements no longer count for the old one.
+ *
+ * The watchdog (fencer/watchdog.ts) and address leases (executor/address-leases.ts) depend on this lease. Clusters that
+ * use neither send no acknowledgements.
  */
 
 import type { Heartbeat, HeartbeatAcks } from "../../membership/heartbeat.js";
@@ -20,10 +23,10 @@ import type { Voucher, VouchingState } from "./state.js";
 import { votesLeft } from "./witness-client.js";
 import { setQuorumState, untrackedQuorumState } from "./writer.js";
 
-/** Tokens for which a heartbeat is remembered: longer than any proof counts. */
+/** How long the send time of a heartbeat is kept, in token timeouts. Longer than any lease lasts. */
 const REMEMBERED = 3;
 
-/** What the heartbeat of that number says; undefined where nothing rests on it. */
+/** Records the send time of heartbeat `number`, and returns the acknowledgements that it carries. */
 export function watchWord(context: StepContext, number: number, watchdogArmed: boolean): HeartbeatAcks {
   const { heartbeatAcks, membership, settings } = context.state;
   const since = context.now.mono - REMEMBERED * settings.tokenMs;
@@ -61,7 +64,7 @@ export function hearWatch(context: StepContext, from: NodeName, heartbeat: Heart
   else setQuorumState(context, { heartbeatAcks: heard });
 }
 
-/** Only the time of the proof is another: who acts on that does so with this node's own next heartbeat, if not before. */
+/** Whether at most the lease times differ. That needs no reconciliation before this node's next heartbeat. */
 function saysTheSame(before: Voucher, now: Voucher): boolean {
   return (
     before.incarnation === now.incarnation &&
@@ -79,7 +82,10 @@ function provenBy({ settings, heartbeatAcks }: NodeState, { reachable: heard, ac
   return heartbeatAcks.sent.findLast((sent) => sent.number === number)?.at ?? Number.NEGATIVE_INFINITY;
 }
 
-/** Since when every member of the view confirms this node: the sending of the oldest heartbeat that one of them has heard last. */
+/**
+ * The start of the lease: the monotonic send time of the newest heartbeat that every member of the view has
+ * acknowledged. -Infinity if some member has acknowledged none.
+ */
 export function vouchedSince({ state, now }: StepContext, view: View): number {
   let since = now.mono;
   for (const { node, incarnation } of view.members) {
@@ -91,14 +97,14 @@ export function vouchedSince({ state, now }: StepContext, view: View): number {
   return since;
 }
 
-/** The DC's word goes to all as a change of the status, which may be late: what its heartbeats say is not. */
+/** Also checks the DC's latest heartbeat, because the status broadcast that reports a loss of quorum may be delayed. */
 export function isQuorateToDc({ state, self }: StepContext, { id }: View): boolean {
   return isQuorate(state) && (id.node === self || state.heartbeatAcks.peers[id.node]?.quorate === true);
 }
 
 /**
- * Until when the view is quorate for certain, by this node's clock: a witness lends its votes for a while only. Infinity where the
- * members alone have the quorum.
+ * Monotonic time until which the view is certain to be quorate, given that witness votes expire. Infinity if the
+ * members have quorum without the witness; -Infinity without quorum.
  */
 export function quorateUntil(context: StepContext): number {
   const view = actingView(context.state.membership);

@@ -1,8 +1,8 @@
 /**
- * The quorum of the present view: judged by the DC alone, replicated as a part of the status, believed by the others.
+ * Evaluates the quorum of the current view. The DC computes the result and replicates it as part of the status.
  *
- * Only the DC of a view knows all that the verdict rests on: the newest layout among its members, and what the witness
- * lends. The word of a DC holds for its view only; a node that is in no view, or whose DC has not judged yet, has no quorum.
+ * Only the DC knows all inputs: the newest membership configuration among the members, and the witness's votes. Its
+ * result is valid for its own view only. A node without a view, or whose DC has not sent a result yet, has no quorum.
  */
 
 import type { MembershipConfig } from "../../cib/membership-config.js";
@@ -21,7 +21,7 @@ import type { JudgedOn } from "./state.js";
 import { awaitsRenewal, lentVotes, replacesWitness } from "./witness-client.js";
 import { setQuorumDcState } from "./writer.js";
 
-/** The DC's, on all that it knows at this moment. */
+/** Evaluates quorum from the DC's current state. */
 export function judge(context: StepContext): QuorumStatus {
   const { view } = context.dc;
   const { layoutBefore } = newestRevision(context.state);
@@ -34,7 +34,7 @@ export function hasQuorum(context: StepContext): boolean {
   return judgeBy(context, layoutInForce(context.state), newestRevision(context.state).layoutBefore).quorate;
 }
 
-/** How the present view would fare by a layout; or while that follows another one. */
+/** Evaluates the current view under the given configuration, or under the joint configuration if two are given. */
 export function judgeBy(context: StepContext, layout: MembershipConfig, layoutBefore?: MembershipConfig): QuorumResult {
   const { allSeen, witnessVotes: lent } = groundsOf(context);
   const witnessVotes = layoutBefore && replacesWitness(layoutBefore, layout) ? 0 : lent;
@@ -50,7 +50,7 @@ export function judgeBy(context: StepContext, layout: MembershipConfig, layoutBe
   };
 }
 
-/** All that can change within a view. */
+/** The inputs of the evaluation that can change within a view. */
 function groundsOf(context: StepContext): JudgedOn {
   return {
     revision: newestRevision(context.state),
@@ -60,7 +60,7 @@ function groundsOf(context: StepContext): JudgedOn {
   };
 }
 
-/** Something that the verdict rests on may have changed: if it did, every member is told. */
+/** Re-evaluates quorum if an input has changed, and broadcasts a changed result. */
 export function updateQuorum(context: StepContext): void {
   if (context.dc.phase !== "ready") return;
   const grounds = groundsOf(context);
@@ -79,7 +79,7 @@ export function updateQuorum(context: StepContext): void {
     );
 }
 
-/** Nothing was judged while the view was brought together: what held at its beginning may not have held throughout. */
+/** Restarts at the first evaluation of a view: quorum was not tracked during the join, and may have lapsed. */
 function quorateSince({ dc, now }: StepContext, quorate: boolean): number | undefined {
   if (!quorate) return undefined;
   return dc.quorumInputs ? (dc.quorateSince ?? now.mono) : now.mono;
@@ -95,8 +95,10 @@ function sameWord(a: QuorumStatus, b: QuorumStatus): boolean {
 }
 
 /**
- * The DC has sent its table, or a change of it. How far this node followed counts while there is quorum: what a part
- * without quorum thinks of the others is older than what those did meanwhile, whatever the epoch.
+ * Reacts to a snapshot or status change from the DC.
+ *
+ * The replica's position advances only with quorum. An inquorate partition's knowledge of the other nodes is older than
+ * their own, however high its epoch.
  */
 export function followVerdict(
   context: StepContext,
@@ -111,7 +113,7 @@ export function followVerdict(
   rememberAllSeen(context);
 }
 
-/** A view that waits for all nodes is quorate only if one of its members has seen them all: then that is known to each. */
+/** With wait_for_all, a quorate view implies that some member has seen all nodes. Every member inherits that. */
 function rememberAllSeen(context: StepContext): void {
   const { membership, membershipConfig } = context.state;
   if (!membershipConfig.quorum.waitForAll || membership.allSeen) return;

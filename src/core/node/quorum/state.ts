@@ -24,28 +24,28 @@ export interface JudgedOn {
   readonly revision: Revision;
   readonly allSeen: boolean;
   readonly witnessVotes: number;
-  /** Members whose votes do not count. */
+  /** Space-separated names of the members whose votes do not count. */
   readonly uncounted: string;
 }
 
 export interface VouchingState {
-  /** This node's heartbeats of late, oldest first. Monotonic times. */
+  /** This node's recent heartbeats with their monotonic send times, oldest first. */
   readonly sent: readonly { readonly number: number; readonly at: number }[];
   readonly peers: Readonly<Record<NodeName, Voucher>>;
 }
 
+/** The content of a peer's latest heartbeat that matters for the membership lease. */
 export interface Voucher {
   readonly incarnation: number;
-  /** The highest of its heartbeats that came. */
+  /** The highest heartbeat number received from the peer. */
   readonly number: number;
-  /** It is guarded by a watchdog. */
   readonly fed: boolean;
-  /** What it said in its last heartbeat, if it acts in a view. */
+  /** The peer's active view, if it has one. */
   readonly view: ViewId | undefined;
   readonly quorate: boolean;
-  /** From then on it will be quorate for so long at least; undefined: nothing limits it. */
+  /** The minimum time for which the peer remains quorate after sending the heartbeat; undefined if unlimited. */
   readonly quorateMs: Millis | undefined;
-  /** When this node sent the heartbeat that it had heard then. */
+  /** Monotonic time at which this node sent the heartbeat that the peer acknowledged. */
   readonly provesAt: number;
 }
 

@@ -1,11 +1,13 @@
 /**
- * Members that a later quorum might not know of: what took them in, or keeps them, is not on enough disks yet.
+ * Finds members whose admission is not yet on enough disks. The scheduler treats them as in standby
+ * (controller/scheduler-input.ts).
  *
- * In: the newest revision, what each member has on its disk.   Out: who gets nothing to run yet (controller/scheduler-input.ts).
- * Why: a quorum that does not know a node neither asks nor fences it, and starts elsewhere what runs there.
- * - Who is being removed and was started again: somebody who is not here may have the last step of the removal on disk.
- * - Who was added and has no vote that counts yet: its vote counts when every member has written that it is there
- *   (config/reconfiguration.ts). Before, a member with a slow disk may know of it from the others only.
+ * A later quorum that does not know such a node would neither probe nor fence it, and would start its resources a
+ * second time. There are two cases:
+ * - The node was restarted during its removal. An absent node may have the final revision of the removal on disk.
+ * - The node was added and has no effective vote yet. Its vote counts once every member has stored its admission
+ *   (config/reconfiguration.ts). Until then, a member with a slow disk may know of it only in memory.
+ *
  * Scenarios: test/scenario/reconfiguration/remove-node-returns-uncommitted.scn, add-node-uncommitted.scn
  */
 
@@ -21,7 +23,7 @@ import type { StepContext } from "../context/step-context.js";
 import { diskOf } from "../replication/history-sync.js";
 import { setQuorumDcState } from "./writer.js";
 
-/** Before a decision. */
+/** Records the members that the next scheduler run must treat as in standby. */
 export function passOver(context: StepContext): void {
   const passedOver = forgettableNodes(context);
   const news = passedOver.filter((node) => !context.dc.uncommittedMembers.includes(node));
@@ -48,7 +50,9 @@ function isOnEveryDisk(context: StepContext, node: NodeName): boolean {
   return memberNames(context.dc.view).every((member) => layoutOnDisk(context, member)?.nodes[node]);
 }
 
-/** What that member would go by after a power cut; undefined while this node does not know it. */
+/**
+ * The membership configuration that a member would load after a power failure; undefined if the DC does not know it.
+ */
 function layoutOnDisk(context: StepContext, member: NodeName): MembershipConfig | undefined {
   const newest = [...diskOf(context, member)].sort(compareVersions).at(-1);
   if (!newest) return context.state.settings.layout;
@@ -60,7 +64,7 @@ function layoutOf({ state }: StepContext, revision: Revision): MembershipConfig 
   return layoutInForce({ revisions: [revision], settings: state.settings });
 }
 
-/** After each step: who was passed over by the last decision may be safe by now. */
+/** Aborts the transition once a member that the last scheduler run left in standby is committed. */
 export function tendForgettable(context: StepContext): void {
   const { uncommittedMembers } = context.dc;
   if (uncommittedMembers.length === 0) return;

@@ -1,11 +1,12 @@
 /**
- * A node and its witness: every node says that it is there, the DC asks for the votes of its view and counts them.
+ * Connects a node to the witness. Every node reports its presence; the DC also requests the votes for its view.
  *
- * Never: votes count after their lease. It is looked at before anything else in a step, so a node that was not run for a
- * while acts on no votes that it had before; and while the witness of the cluster changes, neither of the two counts, since
- * two witnesses could lend to two parts.
- * A view that is quorate only with the votes waits a moment for the first answer, with its first decision: it would stop
- * everything, to start it again when the answer comes.
+ * A view that needs the witness's votes briefly delays its first scheduler run for the answer. It would otherwise stop
+ * all resources, only to start them again.
+ *
+ * Never: votes count after their lease has expired. The lease is checked first in every step, so this holds after a
+ * stall.
+ * Never: votes count while one witness replaces another, since the two could grant them to different partitions.
  */
 import type { MembershipConfig, WitnessOptions } from "../../cib/membership-config.js";
 import { memberNames } from "../../membership/view.js";
@@ -40,7 +41,7 @@ export function takeOutcome(context: StepContext, number: number, outcome: Witne
   followWitness(context, outcome.kind === "answered" ? outcome : { kind: "failed", number, why: outcome.reason });
 }
 
-/** What the witness lends to the view of which this node is the DC: as many votes as a layout allows it, or none. */
+/** The witness's votes for this DC's view: 0, or Infinity, meaning as many as the membership configuration allows. */
 export function lentVotes(context: StepContext): number {
   if (!context.state.witness.lease) return 0;
   const { view, change, strict } = factsOf(context.state);
@@ -49,20 +50,20 @@ export function lentVotes(context: StepContext): number {
   return Number.POSITIVE_INFINITY;
 }
 
-/** For how long the votes are lent on which the quorum of this DC's view hangs; undefined where it hangs on none. */
+/** The remaining time of the witness's lease, if this DC's quorum depends on it; otherwise undefined. */
 export function votesLeft({ state, now }: StepContext): Millis | undefined {
   const { lease } = state.witness;
   return lease && hangsOnVotes(state) ? Math.max(0, Math.floor(lease.until - now.mono)) : undefined;
 }
 
-/** The first answer is still to come, and the verdict on the view hangs on it. */
+/** Whether quorum depends on the witness and its first answer is still outstanding. */
 export function awaitsWitness(context: StepContext): boolean {
   const facts = factsOf(context.state);
   if (!facts.witness || !awaitsVotes(context.state.witness, facts, context.now.mono)) return false;
   return hangsOnVotes(context.state);
 }
 
-/** The view of this DC has quorum with the votes, and without them it has none. */
+/** Whether this DC's view is quorate with the witness's votes, but not without them. */
 function hangsOnVotes(state: NodeState): boolean {
   const { dc, membership } = state;
   if (!dc) return false;
@@ -74,13 +75,13 @@ function hangsOnVotes(state: NodeState): boolean {
   return !quorateWith(0) && quorateWith(Number.POSITIVE_INFINITY);
 }
 
-/** What was written last would not be forgotten: it does not rest on the votes, or the witness remembers it. */
+/** Whether the newest revision is safe: either quorum does not depend on the witness, or the witness has stored it. */
 export function isRemembered(context: StepContext): boolean {
   const { view, change } = factsOf(context.state);
   return !hangsOnVotes(context.state) || holdsVotes(context.state.witness, view, change, context.now.mono);
 }
 
-/** The layout changes, and the votes do not count for that before the witness has said so; until then all is as it was. */
+/** Whether the witness has yet to renew its votes for a joint configuration. The previous result stands until then. */
 export function awaitsRenewal(context: StepContext): boolean {
   const { view, strict } = factsOf(context.state);
   return strict && holdsVotes(context.state.witness, view, undefined, context.now.mono) && awaitsWitness(context);
@@ -128,7 +129,7 @@ function factsOf(state: NodeState): WitnessClientEnvironment {
   return { witness, incarnation, tokenMs, nodeIds, ...about };
 }
 
-/** Also one that is being removed: until that is done the quorum of the layout before, with its votes, is needed. */
+/** Includes a witness that is being removed, because the joint configuration still needs its votes. */
 function whomToAsk(state: NodeState): WitnessOptions | undefined {
   return state.membershipConfig.quorum.witness ?? newestRevision(state).layoutBefore?.quorum.witness;
 }
@@ -138,7 +139,7 @@ function witnessChanges(state: NodeState): boolean {
   return layoutBefore !== undefined && replacesWitness(layoutBefore, layoutInForce(state));
 }
 
-/** While one layout follows the other, the votes of neither witness count. */
+/** Whether the change swaps one witness for another. Neither witness's votes count during such a change. */
 export function replacesWitness(before: MembershipConfig, now: MembershipConfig): boolean {
   const [old, next] = [before.quorum.witness, now.quorum.witness];
   return old !== undefined && next !== undefined && !sameWitness(old, next);

@@ -1,9 +1,10 @@
 /**
- * The DC's numbered changes: sent to all members of the view, and what follows when all have acknowledged.
+ * Acknowledged broadcast: the DC sends a numbered message to members, and runs a continuation when all have replied.
  *
- * Never: a continuation runs before every member has what it rests on, or the DC knows that one has not: a change of the
- * status is waited for as long as the view lasts; a revision, which somebody's slow or hanging disk could keep from
- * everybody for ever, is not. A member that did not write it in time counts as one that could not.
+ * A status change is awaited for as long as the view lasts. A revision write has a timeout, so that one hanging disk
+ * cannot block the cluster. A timeout counts as a failed write.
+ *
+ * Never: a continuation runs before every recipient has either applied the message or is known to have failed.
  */
 
 import type { StatusChange } from "../../cib/status-changes.js";
@@ -19,10 +20,10 @@ import type { Continuation, PendingBroadcast } from "./state.js";
 import { followChanges } from "./status-replica.js";
 import { setReplicationDcState } from "./writer.js";
 
-/** Far more than a disk takes that will be of use again. A command waits that long at the most. */
+/** Far longer than a healthy disk needs. This is the longest that a command waits for one write. */
 const WRITE_PATIENCE_MS = 10_000;
 
-/** Tokens for which a new view waits for disks that lack the newest revision: its holders' disks have it already. */
+/** The write timeout during a join, in token timeouts. It can be short because other disks have the revision. */
 const SYNC_PATIENCE = 0.5;
 
 type Numbered = "snapshot" | "change-status" | "write-revision" | "recovered";
@@ -48,16 +49,14 @@ function writeTimeout(
   return { revision: body.revision.version, timeout: { forMs, until: context.now.mono + forMs } };
 }
 
-/**
- * A change of the status, on its way to every member. The DC has it at once: its next decision rests on it.
- */
+/** Broadcasts status changes. The DC applies them at once, because its next scheduler run depends on them. */
 export function changeStatus(context: StepContext, changes: readonly StatusChange[], then: Continuation): void {
   if (changes.length === 0 && then.kind === "nothing") return;
   followChanges(context, changes);
   replicate(context, memberNames(context.dc.view), { kind: "change-status", changes }, then);
 }
 
-/** Counts an acknowledgement; answers what may follow now, with the first error if a member had one. */
+/** Records an acknowledgement. After the last one, returns the continuation and the first error ("" if none). */
 export function acknowledged(
   context: StepContext,
   from: NodeName,
@@ -80,14 +79,14 @@ export function acknowledged(
   return { then: waiting.then, error: worst };
 }
 
-/** Monotonic time at which the first of the disks that are waited for has had its time. */
+/** Monotonic time at which the first pending revision write times out; Infinity if there is none. */
 export function replicationDeadline(waiting: DcState["pendingBroadcasts"]): number {
   let deadline = Number.POSITIVE_INFINITY;
   for (const number in waiting) deadline = Math.min(deadline, waiting[number]?.timeout?.until ?? deadline);
   return deadline;
 }
 
-/** The members that have not written a revision in time, each as an acknowledgement that says so. */
+/** Returns a failed acknowledgement for each member whose revision write has timed out. */
 export function overdueWrites(
   context: StepContext,
 ): readonly { readonly from: NodeName; readonly number: number; readonly error: string }[] {
@@ -99,6 +98,7 @@ export function overdueWrites(
   });
 }
 
+/** Acknowledges a broadcast of the DC, unless its view has ended. `error` is "" on success. */
 export function acknowledge(context: StepContext, done: { view: View["id"]; number: number }, error: string): void {
   if (!context.actsIn(done.view)) return;
   context.send([done.view.node], { kind: "acknowledge", view: done.view, number: done.number, error });

@@ -1,11 +1,11 @@
 /**
- * The exchange: every member of a view gets the whole history, not only its newest revision.
+ * Copies the revision history to every member of the view, in the background.
  *
- * In: what each member's disk has (from its report, and from what it acknowledged since).   Out: one revision after
- * another, newest first, to the members that lack it; fetched before from one that has it, if the DC itself does not.
- * Never: anything waits for it. Decisions need only the revision in force, and that is everywhere before a view is ready.
- * One at a time, each acknowledged: a node that comes with an empty disk takes a hundred, and must not be flooded.
- * A member whose disk refuses one, or takes too long, rests for a while, and the others go on without it.
+ * The DC sends missing revisions newest first, after fetching them from a member if necessary. It sends one at a time
+ * and waits for the acknowledgements, so that a node with an empty disk is not flooded. A member whose write fails or
+ * times out is skipped for a while.
+ *
+ * Never: anything waits for history sync. The scheduler needs only the current revision, which the join distributes.
  */
 import { findRevision, isEmptyVersion, truncateHistory } from "../../cib/history.js";
 import { compareVersions, formatVersion, includesVersion, type RevisionVersion } from "../../cib/revision.js";
@@ -19,7 +19,7 @@ import { setReplicationDcState } from "./writer.js";
 
 const REST_MS = 10_000;
 
-/** Something may have become possible: goes on with the next revision that somebody lacks, if none is under way. */
+/** Starts the transfer of the next missing revision, unless one is in flight. */
 export function exchange(context: StepContext): void {
   const { phase, pendingFetch } = context.dc;
   if (phase !== "ready" || pendingFetch || isExchanging(context)) return;
@@ -33,7 +33,7 @@ function isExchanging(context: StepContext): boolean {
   return Object.values(context.dc.pendingBroadcasts).some(({ then }) => then.kind === "exchanged");
 }
 
-/** All that anybody's disk has, as far as it is to be kept; newest first. What is just being written is on its way. */
+/** The versions on any member's disk that are within the history limit and not being written now, newest first. */
 function wantedVersions(context: StepContext): readonly RevisionVersion[] {
   const all = [
     versionsOnDisk(context.state),
@@ -57,7 +57,7 @@ function membersLacking(context: StepContext, version: RevisionVersion): readonl
   );
 }
 
-/** What that member said to have on its disk; of this node what it truly has. */
+/** The versions on a member's disk, according to its report and acknowledgements. Exact for this node. */
 export function diskOf(context: StepContext, node: NodeName): readonly RevisionVersion[] {
   return node === context.self ? versionsOnDisk(context.state) : (context.dc.memberStores[node]?.versions ?? []);
 }
@@ -66,7 +66,7 @@ export function hasOnDisk(context: StepContext, node: NodeName, version: Revisio
   return node === context.self ? isOnDisk(context.state, version) : includesVersion(diskOf(context, node), version);
 }
 
-/** False when nobody has it whom it could be taken from now. */
+/** Sends a revision, or fetches it first. Returns false if no member has it. */
 function provide(context: StepContext, version: RevisionVersion, lacking: readonly NodeName[]): boolean {
   const revision = findRevision(context.state.revisions, version);
   if (revision) {
@@ -82,7 +82,7 @@ function provide(context: StepContext, version: RevisionVersion, lacking: readon
   return true;
 }
 
-/** What was fetched is here. */
+/** Continues after a fetched revision has been stored. */
 export function fetched(context: StepContext, version: RevisionVersion): void {
   const { pendingFetch } = context.dc;
   if (pendingFetch && compareVersions(pendingFetch.version, version) === 0)
@@ -90,7 +90,7 @@ export function fetched(context: StepContext, version: RevisionVersion): void {
   exchange(context);
 }
 
-/** Those to whom it was sent have it now, or rest. */
+/** Continues after a transfer, and backs off from the recipients that failed to store the revision. */
 export function exchanged(context: StepContext, to: readonly NodeName[], version: RevisionVersion): void {
   for (const node of to) if (!hasOnDisk(context, node, version)) rest(context, node);
   exchange(context);
@@ -100,12 +100,12 @@ export function isResting(context: StepContext, node: NodeName): boolean {
   return (context.dc.backoffUntil[node] ?? Number.NEGATIVE_INFINITY) > context.now.mono;
 }
 
-/** Its disk has failed: it is left alone for a while. */
+/** Skips a member for a while after a failed write. */
 export function rest(context: StepContext, node: NodeName): void {
   setReplicationDcState(context, { backoffUntil: { ...context.dc.backoffUntil, [node]: context.now.mono + REST_MS } });
 }
 
-/** Monotonic time at which the exchange goes on by itself. */
+/** Monotonic time at which a fetch times out or a backoff ends; Infinity if neither is pending. */
 export function exchangeDeadline({ pendingFetch, backoffUntil }: StepContext["dc"], steppedAt: number): number {
   let deadline = pendingFetch?.until ?? Number.POSITIVE_INFINITY;
   for (const node in backoffUntil) {

@@ -1,8 +1,8 @@
 /**
- * The revisions that this node has: what it knows, and what of that is on its disk.
+ * Tracks the revisions that this node knows, and which of them are on its disk.
  *
- * A disk that refuses a revision does not make its node forget it: it decides and shows what is in force like all the
- * others, but says to every DC what its disk lacks, and is given it again.
+ * A revision that could not be written stays in memory and is used normally. The node reports it as missing from its
+ * disk to each DC, which sends it again.
  */
 
 import {
@@ -38,7 +38,7 @@ export function isOnDisk(state: Known, version: RevisionVersion): boolean {
   return findRevision(state.revisions, version) !== undefined && !includesVersion(state.unwrittenVersions, version);
 }
 
-/** This node's disk has it now, or has refused it. */
+/** Adds a revision to the history after its write has succeeded or failed. */
 export function takeWritten(context: StepContext, revision: Revision, error: string | undefined): void {
   const { revisions: before, unwrittenVersions } = context.state;
   const refused = includesVersion(unwrittenVersions, revision.version);
@@ -58,7 +58,10 @@ export function takeWritten(context: StepContext, revision: Revision, error: str
   if (!findRevision(before, revision.version)) announce(context, revision);
 }
 
-/** What is still on its way to the disk may be there in a moment: whoever asks what this node has is told of it, or nobody would know why it comes up later. */
+/**
+ * Adds the revisions whose writes are still in flight to the history, marked as unwritten. They may reach the disk at
+ * any moment, so the DC of a new view must learn of them from the join report.
+ */
 export function knowUnwritten(context: StepContext): void {
   for (const write of Object.values(context.state.writes)) {
     if (!("revision" in write) || findRevision(context.state.revisions, write.revision.version)) continue;
@@ -111,7 +114,7 @@ export function writeRevision(context: StepContext, order: Extract<PeerMessage, 
   else context.setWritePurpose(ticket, purpose);
 }
 
-/** A DC that lost patience with this disk asks again, and is told when the write that is under way has ended. */
+/** The writes of `revision` in flight. A DC that retries after a timeout is answered when the first write completes. */
 function writesOf(context: StepContext, revision: Revision): readonly number[] {
   return Object.entries(context.state.writes)
     .filter(([, write]) => write.kind === "revision" && isSameVersion(write.revision.version, revision.version))

@@ -1,31 +1,29 @@
 /**
- * Amnesia: a node whose disk has lost what it promised and acknowledged must not vote as if it had not.
+ * Withholds the vote of a node that has lost its durable state, until it has been resynchronised.
  *
- * Why: of A B C D E the part A B C acknowledges revision 10.1, since any later quorum has one of these three in it. Then C
- * loses its disk, and A and B are cut off. C D E are three of five; but none of them has 10.1. They would write on from an
- * older configuration, all of it acknowledged, and lose it when A and B come back: or never know of 10.1. C is in the
- * quorum by number only: it is there to remember, and it does not.
+ * Example: of the nodes A to E, the partition ABC acknowledges revision 10.1. That is safe because every later quorum
+ * contains A, B or C. Then C loses its disk, and A and B are cut off. CDE is a majority, but none of the three has
+ * 10.1. They would build on an older configuration, and either their changes or 10.1 would be lost.
  *
- * In: what each member says its disk is worth (`Memory`), the members, the nodes of the layout.   Out: whose votes count;
- * who is given its memory back.
- * Never: a part is quorate by the vote of a node that could have acknowledged something and does not have it.
+ * Never: a partition is quorate through the vote of a node that may have acknowledged a revision and lost it.
  *
- * - A node's vote counts while its memory is whole.
- * - If all nodes are in the view, all votes count: whatever was acknowledged is on the disk of one of them, unless the last
- *   disk that had it is gone.
- * - If every member is blank, all votes count: that is a new cluster on its first day. (It could be one in which the only
- *   members with a disk are absent, and the others have lost theirs or never had one. That they are more than half of all
- *   is one accident more than the promise covers: a blank node cannot know that it was not always so.)
- * - In a view that is quorate by these rules, a member that has the newest revision on its disk has all that it ever could
- *   have acknowledged: any such view has a member in common with the one that acknowledged it. Its memory is whole again,
- *   and that is on its disk before its vote counts.
+ * The rules, based on the `StorageHealth` that each member reports:
+ * - A node's vote counts while its storage is intact.
+ * - If all nodes are in the view, all votes count. Every acknowledged revision is on one of their disks, unless its
+ *   last copy is gone.
+ * - If every member's storage is empty, all votes count, because this is a new cluster. (It could also be a majority in
+ *   which every node has lost its disk or never had one. An empty node cannot detect that, so the guarantee does not
+ *   cover it.)
+ * - In a view that is quorate under these rules, a member that has stored the newest revision has everything that it
+ *   could have acknowledged, because the view intersects every earlier quorum. The member marks its storage as intact
+ *   on disk, and only then does its vote count.
  *
- * So a node that is new in a cluster with a past lends no vote before it was in a quorate view once. It is the same thing:
- * nobody can tell a new disk from a lost one.
- * What no node can know of itself is a disk that was put back whole from a backup, its checksums and all. Such a node
- * remembers wrongly and votes; whoever does that to one node should remove its state directory instead. (Kept in mind for
- * the same reason: peers that heard it before see that its epoch has gone back, but they are not who needs to be told:
- * with one of them the view has what the node forgot.)
+ * A new disk cannot be told from a wiped one, so a node added to an existing cluster also has no vote until it has been
+ * in a quorate view.
+ *
+ * Limitation: a node cannot detect that its whole state directory, with valid checksums, was restored from a backup. It
+ * then votes with stale state. Delete the state directory of a single node instead of restoring it. Peers could see
+ * that its epoch has gone back, but that would not help: a view with such a peer already has what the node lost.
  */
 import { isEmptyVersion } from "../../cib/history.js";
 import type { MembershipConfig } from "../../cib/membership-config.js";
@@ -39,7 +37,7 @@ import { hasOnDisk, isResting, rest } from "./history-sync.js";
 import { markStoreIntact } from "./member-stores.js";
 import { setReplicationState } from "./writer.js";
 
-/** The members whose votes do not count by that layout, in a view whose members have all reported. */
+/** The members whose votes do not count under the given configuration. Requires the join reports of all members. */
 export function nonVotingMembers(context: StepContext, layout: MembershipConfig): readonly NodeName[] {
   const { memberStores, view } = context.dc;
   const members = memberNames(view).filter((node) => memberStores[node]?.health !== "intact");
@@ -49,14 +47,14 @@ export function nonVotingMembers(context: StepContext, layout: MembershipConfig)
   return allHere || allBlank ? [] : members;
 }
 
-/** What a member found damaged at its start is said by its DC, too: there it is read. */
+/** Logs a member's storage damage on the DC too, where an administrator is most likely to look. */
 export function noteDamage(context: StepContext, from: NodeName, { damage }: MemberReport): void {
   if (from === context.self) return;
   for (const text of damage)
     context.trace("warn", "node.peer-storage-damaged", { node: from, damage: text }, `${from}: ${text}`);
 }
 
-/** In a quorate view: to those who have all of it again, one after another as their disks get it. */
+/** Tells non-voting members that have stored the current revision to mark their storage intact. Requires quorum. */
 export function restoreVotes(context: StepContext): void {
   const { phase, revision, memberStores, pendingBroadcasts } = context.dc;
   if (phase !== "ready") return;
@@ -68,7 +66,7 @@ export function restoreVotes(context: StepContext): void {
   replicate(context, nodes, { kind: "recovered" }, { kind: "recovered", to: nodes });
 }
 
-/** They have written it; one that could not (`error`) is asked again later. */
+/** Counts the votes of `nodes` again. After an `error`, they are all retried following a backoff. */
 export function gaveBackMemory(context: StepContext, nodes: readonly NodeName[], error: string): void {
   for (const node of nodes) {
     if (error) rest(context, node);
@@ -83,7 +81,6 @@ export function takeRecovered(
   context.persist({ kind: "recovered" }, { kind: "recovered", view, number });
 }
 
-/** It is on disk. */
 function recovered(context: StepContext): void {
   if (context.state.storageHealth === "damaged")
     context.trace("info", "node.storage-recovered", {}, "has got back all that its disk had lost");

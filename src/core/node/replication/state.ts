@@ -80,12 +80,12 @@ export interface PendingBroadcast {
   readonly members: readonly NodeName[];
   readonly error: string;
   readonly then: Continuation;
-  /** What is being written, and how long its writers may take. */
+  /** For a revision write: the version being written, and the timeout. */
   readonly revision?: RevisionVersion;
   readonly timeout?: { readonly forMs: number; readonly until: number };
 }
 
-/** What follows when all members have acknowledged. */
+/** The action that the DC takes when all recipients have acknowledged a broadcast. */
 export type Continuation =
   | { readonly kind: "nothing" }
   | { readonly kind: "synced" }
@@ -99,12 +99,12 @@ export type Continuation =
     }
   | { readonly kind: "execute"; readonly calls: readonly { readonly action: number; readonly callId: number }[] }
   | { readonly kind: "answer"; readonly to: Client; readonly message: string }
-  /** `to` is absent in these four when nobody asked for it but the DC itself. */
+  /** In this and the next three variants, `to` is absent if the DC made the change automatically. */
   | { readonly kind: "adopt"; readonly to?: Client; readonly revision: Revision; readonly message: string }
-  /** The first of the two steps in which a layout changes. */
+  /** The joint and the final revision of a membership change. Single-revision automatic changes use the second too. */
   | { readonly kind: "prepared"; readonly to?: Client; readonly revision: Revision; readonly message: string }
   | { readonly kind: "completed"; readonly to?: Client; readonly revision: Revision; readonly message: string }
-  /** `error`: why the revision before it is taken back. */
+  /** `error` is the reason for the rollback. */
   | { readonly kind: "taken-back"; readonly to?: Client; readonly revision: Revision; readonly error: string }
   | { readonly kind: "released"; readonly node: NodeName }
   | { readonly kind: "grant-shutdown"; readonly node: NodeName };

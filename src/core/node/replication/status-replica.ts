@@ -15,8 +15,8 @@ import type { StepContext } from "../context/step-context.js";
 import { setReplicationState } from "./writer.js";
 
 /**
- * The status follows its DC. An intent takes the place of what came of the last such call; that stays true, and is kept, as long as the new one
- * is only meant.
+ * Applies the DC's status changes. A pending record replaces the previous result of the same operation. On this node,
+ * that result remains true until the new operation has run, so it is kept in `supersededResults`.
  */
 export function followChanges(context: StepContext, changes: readonly StatusChange[]): void {
   const { status, supersededResults } = context.state;
@@ -39,12 +39,12 @@ export function recordOwnResult(context: StepContext, key: string, record: Opera
   else rememberOwn(context, key, record);
 }
 
-/** What this call left behind is true as long as the newer one is only meant. */
+/** Keeps a result that a newer pending record hides. It remains true until the newer operation has run. */
 function overtake(context: StepContext, key: string, record: OperationRecord): void {
   setReplicationState(context, { supersededResults: { ...context.state.supersededResults, [key]: record } });
 }
 
-/** At first hand, also while there is no DC to tell: it will be in the report to the next one. */
+/** Stores a result directly in the replica, so that the next join report has it even if there is no DC now. */
 function rememberOwn(context: StepContext, key: string, record: OperationRecord): void {
   const { status } = context.state;
   const change = { kind: "operation" as const, node: context.self, key, record };
@@ -75,10 +75,7 @@ export function updateNodeList(context: StepContext, before: MembershipConfig, a
   setReplicationState(context, { status: rowsFor(context.state.status, before, after) });
 }
 
-/**
- * The rows of the status follow the list of nodes. A node that was added has never run anything of ours: it is as one that
- * took leave, not one to be shot.
- */
+/** An added node has never run a resource of this cluster, so it starts as `left` and is not fenced. */
 function rowsFor(table: ClusterStatus, before: MembershipConfig, now: MembershipConfig): ClusterStatus {
   const added = sortedKeys(now.nodes).filter((node) => !before.nodes[node] && !table.nodes[node]);
   const rows = added.map((node) => [node, { ...NEW_NODE_STATUS, state: "left" }] as const);

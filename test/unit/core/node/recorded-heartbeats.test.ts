@@ -1,7 +1,7 @@
 /**
- * Somebody who has recorded the heartbeats of a cluster plays them to a daemon that has just started, and that cannot know
- * that the daemons which sent them have ended. It must not matter: a node is taken for a member only if it names the
- * daemon that hears it, and no recording names one that came later.
+ * A replay attack: recorded heartbeats are sent to a newly started daemon, which cannot know that their senders have
+ * exited. This must have no effect. A peer becomes a member only if its heartbeat lists the receiver's incarnation, and
+ * a recording cannot list a later one.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -25,7 +25,7 @@ function settings(incarnation: number): NodeSettings {
   return { cluster: "web", self: "lb2", version: "1", layout: LAYOUT, incarnation, tokenMs: TOKEN };
 }
 
-/** All three were members of view 7, lb2 under its last incarnation. */
+/** A heartbeat from view 7, which had all three nodes, including the previous incarnation of lb2. */
 function recorded(incarnation: number, number: number): Heartbeat {
   const heard = ["lb1", "lb2", "lb3"].map((node, index) => ({ node, incarnation: 101 + index }));
   return {
@@ -43,7 +43,7 @@ function recorded(incarnation: number, number: number): Heartbeat {
   };
 }
 
-/** Ten tokens of lb2's life, with what it installed and when. */
+/** Runs lb2 for ten token timeouts. Returns the views that it installed, with their times. */
 function live(played: (beat: number) => readonly NodeInput[]): readonly string[] {
   const installed: string[] = [];
   let { state, effects } = createNode(settings(200), { epoch: 7, revisions: [] }, at(0));
@@ -73,7 +73,7 @@ function at(mono: number) {
   return { mono, wall: mono };
 }
 
-test("recorded heartbeats neither make members nor keep a daemon from its view for a moment", () => {
+test("replayed heartbeats neither add members nor delay a daemon's first view", () => {
   const alone = live(() => []);
   const haunted = live((beat) => [
     { kind: "heartbeat", from: "lb1", link: 0, heartbeat: recorded(101, beat) },

@@ -1,4 +1,4 @@
-/** What a watcher of the DC was told last is what there is: `crm --wait` returns when nothing is under way any more. */
+/** Watchers must be notified of the DC's final state, because `crm --wait` returns when the activity becomes empty. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { NodeState } from "../../../../src/core/node/context/state.js";
@@ -6,7 +6,7 @@ import { type NodeCore, productionCore } from "../../../../src/sim/node-core.js"
 import { readConfiguration } from "../../../../src/sim/scenario/configuration-text.js";
 import { runScenario } from "../../../../src/sim/scenario/run.js";
 
-test("that the DC has nothing more to do is told, too", () => {
+test("watchers are notified when the DC becomes idle", () => {
   const told: string[] = [];
   const watched: NodeCore<NodeState> = {
     ...productionCore,

@@ -73,7 +73,7 @@ test("a token admits a limited number of nodes, each until it has been a member"
   assert.match(join("d"), /already been used by d/);
 });
 
-test("a token ends by expiry, revocation or rotation, and restoring a configuration does not revive it", () => {
+test("a token is invalidated by expiry, revocation or rotation, and restoring a configuration does not revive it", () => {
   const { ask, change, createToken, join } = cluster();
   createToken(1, 1000);
   assert.match(join("d"), /expired or was revoked/);
@@ -132,7 +132,7 @@ for (const [fault, victims] of [
   });
 }
 
-test("an offline node is left behind only on request", () => {
+test("a rotation skips an offline node only on request", () => {
   const { world, run, ask, change, assertRotated } = cluster();
   run(() => world.shutdown("c"));
   assert.match(ask(ROTATE), /^refused \(unsafe\).* c \(offline\)/);

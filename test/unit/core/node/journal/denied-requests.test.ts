@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { createNode, stepNode } from "../../../../../src/core/node/node.js";
 
-test("what a client was not allowed to ask for is noted, without values, also where there is no DC to tell", () => {
+test("a denied request is recorded without its values, even when there is no DC", () => {
   const layout = { nodes: { lb1: { id: 1, addresses: ["127.0.0.1"], votes: 1 } }, quorum: DEFAULT_QUORUM };
   const settings = { cluster: "web", self: "lb1", version: "1", layout, incarnation: 1, tokenMs: 1000 };
   const now = { mono: 0, wall: 5000 };

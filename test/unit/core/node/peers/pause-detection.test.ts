@@ -1,4 +1,6 @@
-/** Whatever the first input after a stall is: a node that its peers have counted out acts on nothing of before. */
+/**
+ * After a stall long enough for its peers to evict it, a node must not act on its old view, whatever the first input.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
@@ -14,7 +16,7 @@ import { World } from "../../../../../src/sim/world/world.js";
 
 const TOKEN = 1000;
 
-/** Of three nodes, the first is DC and about to shoot the third by itself; the second is a member. */
+/** Three nodes: a is the DC and is about to fence c, after a delay; b is a member. */
 function cluster(): World<NodeState> {
   const layout = { seed: 1, nodes: ["a", "b", "c"], tokenMs: TOKEN, quorum: DEFAULT_QUORUM };
   const world = new World(productionCore, { ...layout, bootMs: Number.POSITIVE_INFINITY });
@@ -55,7 +57,7 @@ function stateOf(world: World<NodeState>, node: string): NodeState {
 
 function viewOf(state: NodeState): View {
   const view = actingView(state.membership);
-  assert.ok(view, "it acts");
+  assert.ok(view, "the node has an active view");
   return view;
 }
 
@@ -107,7 +109,7 @@ const INPUTS: readonly NodeInput[] = [
   { kind: "shutdown" },
 ];
 
-/** Anything that rests on the old view. */
+/** Whether the effect depends on the given view still being active. */
 function actsOn(view: View, effect: NodeEffect): boolean {
   switch (effect.kind) {
     case "send":
@@ -128,8 +130,8 @@ for (const [who, before] of [
 ] as const) {
   for (const input of INPUTS) {
     const what = input.kind === "message" ? `the message ${input.message.kind}` : input.kind;
-    test(`after a stall ${who} stops acting before it takes ${what}`, () => {
-      // what counts is how long it was silent: it may be late by less than a token
+    test(`after a stall, ${who} leaves its view before handling ${what}`, () => {
+      // The time since the last step matters, even if the step is less than one token timeout late.
       for (const pause of [TOKEN + 1, 1.5 * TOKEN, 100 * TOKEN]) {
         const { state, effects } = stepNode(before, input, nowAfter(before, pause));
         assert.equal(actingView(state.membership), undefined, `${pause} ms`);
@@ -143,14 +145,14 @@ for (const [who, before] of [
   }
 }
 
-test("a shot that was overdue is not fired", () => {
+test("a delayed fencing action that became due during a stall is not executed", () => {
   const shotAt = Object.values(DC.fencer.attempts).map(({ phase }) => phase.kind);
-  assert.deepEqual(shotAt, ["delayed"], "the situation is as it should be");
+  assert.deepEqual(shotAt, ["precondition: one fencing action is delayed"], "the situation is as it should be");
   const { effects } = stepNode(DC, { kind: "time" }, nowAfter(DC, 2000));
   assert.equal(effects.filter(({ kind }) => kind === "run-fence-agent" || kind === "send").length, 0);
 });
 
-test("a pause of less than a token is borne, counted, and told", () => {
+test("a stall shorter than the token timeout is reported and keeps the view", () => {
   const { state } = stepNode(DC, { kind: "time" }, nowAfter(DC, nextDeadline(DC) - DC.steppedAt + 700));
   assert.ok(actingView(state.membership));
   assert.deepEqual(clusterState(state).stalls, [
@@ -158,12 +160,12 @@ test("a pause of less than a token is borne, counted, and told", () => {
   ]);
 });
 
-test("what is late by a quarter of a token is no stall", () => {
+test("a delay of a quarter of the token timeout is not a stall", () => {
   const { state } = stepNode(DC, { kind: "time" }, nowAfter(DC, nextDeadline(DC) - DC.steppedAt + 250));
   assert.deepEqual(clusterState(state).stalls, []);
 });
 
-test("the worst of ten minutes is kept, then the next worst", () => {
+test("the longest stall is reported for ten minutes, then the next longest", () => {
   let state = DC;
   const late = (ms: number) => {
     state = stepNode(state, { kind: "time" }, nowAfter(state, nextDeadline(state) - state.steppedAt + ms)).state;
@@ -173,10 +175,10 @@ test("the worst of ten minutes is kept, then the next worst", () => {
   const windowEnds = state.steppedAt + 600_000;
   assert.deepEqual([350, 260].map(late), [600, 600]);
   while (state.steppedAt < windowEnds) late(0);
-  assert.equal(late(0), 350, "those before it were more than ten minutes ago");
+  assert.equal(late(0), 350, "the earlier stalls are more than ten minutes old");
 });
 
-test("the suggested token", () => {
+test("the suggested token timeout is five times the longest stall, rounded up", () => {
   const cases: readonly (readonly [worst: number, token: number, suggested: number])[] = [
     [700, 1000, 3500],
     [710, 1000, 4000],

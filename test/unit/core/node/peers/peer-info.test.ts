@@ -11,7 +11,7 @@ function reported(world: World<NodeState>): readonly number[] {
   return clusterState(state).peers.map(({ clockAheadMs }) => Math.round(clockAheadMs / 1000));
 }
 
-test("clocks that are apart are told of when that lasts, and no longer when they are right", () => {
+test("clock skew is reported once it persists, and cleared when the clock is corrected", () => {
   const nodes = ["a", "b", "c"];
   const world = new World(productionCore, { seed: 1, nodes, tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: 1000 });
   for (const node of nodes) world.boot(node);

@@ -7,7 +7,7 @@ import { productionCore } from "../../../../../src/sim/node-core.js";
 import { commandRequest } from "../../../../../src/sim/scenario/commands.js";
 import { World } from "../../../../../src/sim/world/world.js";
 
-test("the DC acts on messages from members only, not from outsiders or earlier incarnations", () => {
+test("the DC accepts messages only from members, not from other nodes or earlier incarnations", () => {
   const nodes = ["a", "b", "c"];
   const world = new World(productionCore, { seed: 1, nodes, tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: 5000 });
   world.boot("a");
