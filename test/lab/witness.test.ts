@@ -48,7 +48,7 @@ await inLab(import.meta.url, () => {
     await witness.start(cluster.node("lb1"));
     await eventually("both are members, with the vote of the witness", async () => {
       const [one, two] = [await stateOf("lb1"), await stateOf("lb2")];
-      return [one, two].every((state) => state.quorate && state.quorumNote === "3 of 3 votes (1 of the witness)");
+      return [one, two].every((state) => state.quorate && state.quorumNote === "3 of 3 votes (1 from the witness)");
     });
     const { stdout } = await cluster.node("lb2").command("crm", "corosync", "status", "qdevice");
     assert.match(stdout, /State: +Connected\nVotes: +1 of 1/);

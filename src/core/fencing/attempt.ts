@@ -91,7 +91,7 @@ function finishPowerOn(state: FencerState, { request: { target } }: FencingAttem
   const { [target]: _done, ...attempts } = state.attempts;
   return {
     state: { ...state, attempts },
-    effects: [trace("info", "fencing.powered-on", { target }, `${target} is switched on again`)],
+    effects: [trace("info", "fencing.powered-on", { target }, `${target} is powered on again`)],
   };
 }
 
@@ -116,8 +116,8 @@ function failureCause(attempt: FencingAttempt, env: FencerEnvironment): Cause {
 }
 
 function noDeviceCause({ request: { target } }: FencingAttempt, env: FencerEnvironment): Cause {
-  if (fenceDevices(env.configuration).length === 0) return cause("no-devices", [], "there is no fence device");
-  return cause("no-device-for", [target], `no fence device is there for ${target}`);
+  if (fenceDevices(env.configuration).length === 0) return cause("no-devices", [], "no fence device is configured");
+  return cause("no-device-for", [target], `no fence device can fence ${target}`);
 }
 
 // --- delays ---------------------------------------------------------------------------------------------------------
@@ -155,7 +155,7 @@ function startDelay(
         "info",
         "fencing.delayed",
         fields,
-        `${target}: ${device.id} waits ${formatDuration(total)} at the most (${description})`,
+        `Delaying fencing of ${target} with ${device.id} by up to ${formatDuration(total)} (${description})`,
       ),
     ],
   };
@@ -200,7 +200,12 @@ function handlePowerCheck(
   const logged: FencerStep = {
     state,
     effects: [
-      trace("info", "fencing.delay-skipped", { target, device }, `${device} says that ${target} is off: nobody waits`),
+      trace(
+        "info",
+        "fencing.delay-skipped",
+        { target, device },
+        `${device} reports that ${target} is already off; skipping the delay`,
+      ),
     ],
   };
   return then(logged, (updated) => runNextAction(updated, resetCommand(attempt), env, now));
@@ -278,7 +283,7 @@ export function handleAgentResult(
       cause(
         "false-success",
         [command.device],
-        `${command.device} lies: it said that this node, which is the DC, is off`,
+        `${command.device} reported success, but its target (the DC) is still running; check the device's host map`,
       ),
       env,
       now,
@@ -325,7 +330,7 @@ function handleQueryResult(
   const failure = deviceFailure(
     command,
     result,
-    `${device} cannot ${action === "list" ? "list" : `tell the state of ${target}`}: ${describeFailure(result)}`,
+    `${device} cannot ${action === "list" ? "list its targets" : `report the power state of ${target}`}: ${describeFailure(result)}`,
   );
   const logged: FencerStep = {
     state: { ...state, answers },
@@ -335,7 +340,7 @@ function handleQueryResult(
             "info",
             "fencing.device-targets",
             { device, targets: action === "list" ? deviceAnswers.listed : target },
-            `${device} can fence ${targets || "nobody"}`,
+            `${device} can fence ${targets || "no nodes"}`,
           )
         : trace("error", "fencing.query-failed", { target, cause: failure }, failure.text),
     ],

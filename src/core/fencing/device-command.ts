@@ -35,7 +35,7 @@ export function runOrQueueCommand(
   if (!isBusy(state, attempt, device)) return startAgent(state, attempt, command, device, env, now);
   const queued: FencingAttempt = { ...attempt, phase: { kind: "queued", command: command } };
   const fields = { target: attempt.request.target, device: device.id };
-  const text = `${attempt.request.target}: waits for ${device.id}, which is busy (pcmk_action_limit)`;
+  const text = `${attempt.request.target}: waiting for ${device.id}, which is busy (pcmk_action_limit)`;
   return withProgress(
     { state: withAttempt(state, queued), effects: [trace("info", "fencing.queued", fields, text)] },
     queued,
@@ -65,7 +65,13 @@ function startAgent(
   const node =
     nodes.find((name) => !attempt.triedOn.includes(name)) ?? nodes[attempt.tries % Math.max(1, nodes.length)];
   if (node === undefined)
-    return failAttempt(state, attempt, cause("no-executor", [], "no other member could run a fence device"), env, now);
+    return failAttempt(
+      state,
+      attempt,
+      cause("no-executor", [], "no other node is online to run the fence device"),
+      env,
+      now,
+    );
   const correlationId = state.nextId;
   const agentTarget = command.action === "list" ? undefined : { node: target, port: devicePort(device, target) };
   const defaultSpec = buildAgentSpec(device, command.action, env.configuration, agentTarget);

@@ -82,16 +82,17 @@ function handleRequest(state: FencerState, fenceRequest: FenceRequest, env: Fenc
   const current = state.attempts[fenceRequest.target];
   const isFencing = fenceRequest.action !== "on";
   if (current && isFencing && current.request.action === "on") {
-    return then(cancelAttempt(state, current, cause("superseded", [], "fenced instead"), now), (next) =>
-      handleRequest(next, fenceRequest, env, now),
+    return then(
+      cancelAttempt(state, current, cause("superseded", [], "superseded by a fencing request"), now),
+      (next) => handleRequest(next, fenceRequest, env, now),
     );
   }
   if (current && !current.successReported)
-    return isFencing ? { state, effects: [] } : rejectRequest(state, fenceRequest, "it is being fenced");
+    return isFencing ? { state, effects: [] } : rejectRequest(state, fenceRequest, "the node is being fenced");
   const retry = state.retryState[retryKey(fenceRequest)];
   if (retry && now.mono < retry.notBefore) {
     const seconds = Math.ceil((retry.notBefore - now.mono) / 1000);
-    return rejectRequest(state, fenceRequest, `tried ${retry.count} times; again in ${seconds} s`);
+    return rejectRequest(state, fenceRequest, `attempt ${retry.count} failed; retrying in ${seconds} s`);
   }
   if (current?.phase.kind === "running") {
     return { state: withAttempt(state, { ...current, nextRequest: fenceRequest }), effects: [] };
@@ -140,7 +141,7 @@ function startAttempt(state: FencerState, fenceRequest: FenceRequest, env: Fence
         "warn",
         "fencing.started",
         { action: fenceRequest.action, target: fenceRequest.target, cause: storedText(fenceRequest.reason) },
-        `${fenceRequest.action} of ${fenceRequest.target} begins: ${fenceRequest.reason}`,
+        `Fencing ${fenceRequest.target} (${fenceRequest.action}): ${fenceRequest.reason}`,
       ),
     ],
   };

@@ -79,7 +79,7 @@ export function repeatedFencingDelay(
   const recent = recentFencings[target];
   if (!recent || recent.count < 2 || mono - recent.at >= REPEAT_WINDOW_MS) return undefined;
   const ms = Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS * 2 ** (recent.count - 2));
-  return { ms, code: "repeated-fencing", reason: `it was shot ${recent.count} times in a row, and may come back` };
+  return { ms, code: "repeated-fencing", reason: `time to rejoin after ${recent.count} consecutive fencings` };
 }
 
 /** Reports success as soon as the target is off, and keeps the attempt so that its devices can power it on again. */
@@ -91,7 +91,7 @@ export function reportPoweredOff(state: FencerState, attempt: FencingAttempt, no
 /** Ends an attempt whose target was fenced but could not be powered on again. An administrator must do that. */
 export function abandonPowerOn(state: FencerState, attempt: FencingAttempt, why: Cause): FencerStep {
   const { target } = attempt.request;
-  const text = `${target} was off, but not everything of it could be switched on again: ${why.text}`;
+  const text = `${target} was fenced but could not be fully powered on again: ${why.text}`;
   return {
     state: withoutAttempt(state, target),
     effects: [trace("error", "fencing.power-on-failed", { target, cause: why }, text)],
@@ -112,10 +112,10 @@ export function failAttempt(
   const max = clusterProperty(env.configuration, "stonith-max-attempts");
   const backoffMs =
     count >= max ? EXHAUSTED_BACKOFF_MS : Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS * 2 ** (count - 1));
-  const retryHint = `again in ${backoffMs / 1000} s, or after \`crm node fence ${target}\``;
-  const verb = attempt.request.action === "on" ? "switched on" : "fenced";
+  const retryHint = `retrying in ${backoffMs / 1000} s, or run \`crm node fence ${target}\` to retry now`;
+  const verb = attempt.request.action === "on" ? "unfenced" : "fenced";
   const fields = { action: attempt.request.action, target, attempt: count, retry: formatDuration(backoffMs), cause };
-  const progress = `attempt ${count}; the next one ${formatDuration(backoffMs)} later, or with \`crm node fence ${target}\``;
+  const progress = `attempt ${count}; retrying after ${formatDuration(backoffMs)}, or run \`crm node fence ${target}\``;
   return {
     state: {
       ...withoutAttempt(state, target),
@@ -141,7 +141,7 @@ export function cancelAttempt(state: FencerState, attempt: FencingAttempt, cause
     state: clearRetryState(withoutAttempt(state, target), target),
     effects: [
       { kind: "record", record: fencingRecord(attempt, "failed", reason, joinCauses(attempt.failures).text, now) },
-      trace("info", "fencing.cancelled", { target, cause }, `${target} is not fenced: it is ${reason}`),
+      trace("info", "fencing.cancelled", { target, cause }, `Fencing of ${target} cancelled: ${reason}`),
       { kind: "ended", request: attempt.request, succeeded: false, reason },
     ],
   };
@@ -195,7 +195,7 @@ function lastDevice({ phase }: FencingAttempt): string {
 }
 
 function describeConfirmation(attempt: FencingAttempt): string {
-  return attempt.phase.kind === "watchdog" ? "for its watchdog has reset it" : `confirmed by ${lastDevice(attempt)}`;
+  return attempt.phase.kind === "watchdog" ? "reset by its watchdog" : `confirmed by ${lastDevice(attempt)}`;
 }
 
 /** Removes the attempt and drops negative query results, so that the next attempt queries those devices again. */

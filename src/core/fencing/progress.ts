@@ -18,17 +18,17 @@ function describePhase(
   const device = levels[0]?.steps[0]?.device;
   switch (phase.kind) {
     case "deciding":
-      return fenceDevices(configuration).length === 0 ? "there is no fence device" : "";
+      return fenceDevices(configuration).length === 0 ? "no fence device is configured" : "";
     case "delayed":
-      return `waits for its delay, then ${device ?? "a device"}`;
+      return `waiting for the fencing delay of ${device ?? "the device"}`;
     case "queued":
-      return `waits for ${phase.command.device}, which is busy with another node`;
+      return `waiting for ${phase.command.device}, which is busy with another node`;
     case "watchdog":
-      return `waits until the watchdog of ${request.target} has reset it for certain`;
+      return `waiting for the watchdog of ${request.target} to reset it`;
     case "running": {
-      if (phase.command.kind === "power-check") return `waits for its delay, then ${phase.command.device}`;
+      if (phase.command.kind === "power-check") return `waiting for the fencing delay of ${phase.command.device}`;
       const retry = tries > 0 ? `, try ${tries + 1}` : "";
-      return `${phase.node} ${commandText(phase.command)}${retry}, up to ${formatDuration(phase.run.timeoutMs)}`;
+      return `${phase.node} ${commandText(phase.command)}${retry}, timeout ${formatDuration(phase.run.timeoutMs)}`;
     }
     default:
       return assertNever(phase);
@@ -38,7 +38,7 @@ function describePhase(
 function commandText(command: DeviceCommand): string {
   return command.kind === "action"
     ? `runs ${command.device} (${command.action})`
-    : `asks ${command.device} ${command.kind === "power-check" ? "whether it is off" : "whom it can fence"}`;
+    : `asks ${command.device} ${command.kind === "power-check" ? "for the power state" : "for its targets"}`;
 }
 
 function describeRemainingLevels({ levels = [] }: FencingAttempt): string {

@@ -63,13 +63,13 @@ export function raceDelay({
   const steps = DELAY_STEPS[behind ? "behind" : "ahead"][higherId];
   const step = tokenMs + Math.ceil(Math.min(TYPICAL_FENCING_MS, 2 * (lastFencingMs ?? TYPICAL_FENCING_MS)));
   return [
-    ...(noCarrier ? [{ ms: timeoutMs, code: "no-carrier", reason: "no own link has a carrier" }] : []),
+    ...(noCarrier ? [{ ms: timeoutMs, code: "no-carrier", reason: "this node's links have no carrier" }] : []),
     ...(steps > 0 && !delayConfigured
       ? [
           {
             ms: steps * step,
             code: behind ? "peer-preferred" : "tie-break",
-            reason: behind ? "the other may shoot first" : "so that only one shoots",
+            reason: behind ? "the peer has precedence" : "tie-break against mutual fencing",
           },
         ]
       : []),

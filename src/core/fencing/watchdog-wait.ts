@@ -41,8 +41,13 @@ export function startWatchdogWait(
   const seconds = Math.ceil((phase.until - now.mono) / 1000);
   const event =
     selfFence.length > 0
-      ? trace("info", "fencing.self-fence-requested", { target }, `${target} is told to let its watchdog reset it`)
-      : trace("info", "fencing.watchdog-wait", { target, seconds }, `waits ${seconds} s for the watchdog of ${target}`);
+      ? trace("info", "fencing.self-fence-requested", { target }, `Asking ${target} to self-fence with its watchdog`)
+      : trace(
+          "info",
+          "fencing.watchdog-wait",
+          { target, seconds },
+          `Waiting ${seconds} s for the watchdog of ${target}`,
+        );
   return {
     state: withAttempt(state, waiting),
     effects: [{ kind: "progress", record: waitRecord(waiting, env, now) }, ...selfFence, event],
@@ -57,9 +62,9 @@ export function watchdogUnusableCause(
   const { configuration, status, tokenMs, twoNode } = env;
   if (!usesWatchdogFencing(configuration) || action === "on") return undefined;
   const deviceMs = status.nodes[target]?.watchdogMs;
-  if (!deviceMs) return cause("no-watchdog", [target], `${target} was not guarded by a watchdog when it was last seen`);
+  if (!deviceMs) return cause("no-watchdog", [target], `${target} had no armed watchdog when it was last seen`);
   if (env.quorateSince === undefined && !env.members.includes(target))
-    return cause("watchdog-needs-quorum", [], "without quorum no watchdog is counted on");
+    return cause("watchdog-needs-quorum", [], "watchdog fencing requires quorum");
   return checkWatchdogTiming({ deviceMs, tokenMs, timeoutMs: targetTimeout(target, env), twoNode });
 }
 
@@ -120,7 +125,7 @@ function updateWatchdogWait(
     return failAttempt(
       state,
       attempt,
-      cause("still-member", [target], `${target} was told to let its watchdog reset it, and has not left`),
+      cause("still-member", [target], `${target} was asked to self-fence but has not left the cluster`),
       env,
       now,
     );

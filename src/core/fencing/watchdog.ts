@@ -69,14 +69,18 @@ export function minWatchdogTimeout(deviceMs: Millis, tokenMs: Millis): Millis {
  * Returns the reason why watchdog fencing is unsafe or unusable with these settings, or undefined if they are valid.
  */
 export function checkWatchdogTiming({ deviceMs, tokenMs, timeoutMs, twoNode }: WatchdogTiming): Cause | undefined {
-  const device = `a watchdog of ${formatDuration(deviceMs)}`;
+  const device = `a watchdog timeout of ${formatDuration(deviceMs)}`;
   if (twoNode)
-    return cause("two-node", [], "with two_node both halves of a split are quorate: use a fence device, or a witness");
+    return cause(
+      "two-node",
+      [],
+      "watchdog fencing is unsafe with two_node, where both sides of a split are quorate; use a fence device or a witness",
+    );
   if (deviceMs < MIN_DEVICE_TIMEOUT_TOKENS * tokenMs) {
     return cause(
       "device-timeout-too-short",
       [deviceMs, MIN_DEVICE_TIMEOUT_TOKENS * tokenMs],
-      `${device} would reset a healthy node: with a token of ${formatDuration(tokenMs)} it needs ${formatDuration(MIN_DEVICE_TIMEOUT_TOKENS * tokenMs)}`,
+      `${device} would reset a healthy node: with a token of ${formatDuration(tokenMs)} it must be at least ${formatDuration(MIN_DEVICE_TIMEOUT_TOKENS * tokenMs)}`,
     );
   }
   const needed = minWatchdogTimeout(deviceMs, tokenMs);
@@ -84,6 +88,6 @@ export function checkWatchdogTiming({ deviceMs, tokenMs, timeoutMs, twoNode }: W
   return cause(
     "timeout-too-short",
     [timeoutMs, `needs=${needed}`],
-    `stonith-watchdog-timeout is ${formatDuration(timeoutMs)}, and ${device} needs ${formatDuration(needed)} at least`,
+    `stonith-watchdog-timeout is ${formatDuration(timeoutMs)}, but ${device} requires at least ${formatDuration(needed)}`,
   );
 }

@@ -325,9 +325,9 @@ function describeChange(before: PeerLinks, after: PeerLinks): readonly LinksEffe
   return after.up.flatMap((up, link): LinksEffect[] => {
     if (up === before.up[link]) return [];
     const where = `link ${link} to ${after.name} (${after.addresses[link]})`;
-    const reason = after.receiving[link] ? `${after.name} hears nothing over it` : "nothing comes over it";
+    const reason = after.receiving[link] ? `${after.name} receives no heartbeats on it` : "no heartbeats arrive on it";
     const fields = { link, peer: after.name, address: after.addresses[link] };
-    if (up) return [trace("info", "links.up", fields, `${where} works again`)];
+    if (up) return [trace("info", "links.up", fields, `${where} is up again`)];
     const direction = after.receiving[link] ? "outbound" : "inbound";
     return [trace("warn", "links.down", { ...fields, direction }, `${where} is down: ${reason}`)];
   });

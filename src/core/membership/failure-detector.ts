@@ -328,7 +328,7 @@ function traceReachability(state: MembershipState, reachable: readonly Member[])
     return trace("debug", `membership.peer-${condition}`, { node }, `${node} is ${condition}`);
   });
   const found = without(reachable, state.reachable).map((node) =>
-    trace("debug", "membership.peer-up", { node }, `hears ${node}`),
+    trace("debug", "membership.peer-up", { node }, `${node} is reachable`),
   );
   return [...lost, ...found];
 }

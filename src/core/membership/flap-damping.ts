@@ -130,7 +130,7 @@ export function traceFlapping(
   return droppedNodes(before, view).flatMap((node) => {
     const tokens = flaps[node] ? probationTokens(flaps[node]) : 0;
     const seconds = (tokens * before.settings.tokenMs) / 1000;
-    const text = `${node} keeps falling out: taken in again after ${seconds} s of steady heartbeats`;
+    const text = `${node} is flapping; it may rejoin after ${seconds} s of uninterrupted heartbeats`;
     return tokens === 0 ? [] : [trace("warn", "membership.flapping", { node, probation: `${seconds}s` }, text)];
   });
 }

@@ -259,7 +259,7 @@ function applyExclusions(state: MembershipState, exclusions: Exclusions, now: nu
   const reason = {
     name: "membership.withdrawn",
     fields: {},
-    text: "withdraws from the cluster because it makes no progress",
+    text: "this node is making no progress and withdraws from the cluster",
   } as const;
   return then(stopActing(updateState(next, { attempt: { kind: "none" } }), reason, now), (stopped) =>
     review(stopped, now),

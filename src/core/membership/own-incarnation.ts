@@ -29,7 +29,7 @@ export function checkIncarnation(state: MembershipState, now: number): Membershi
   const due = Math.max(state.startedAt + state.settings.tokenMs, state.notBefore);
   if (now < due) return { state: scheduleReview(state, due), effects: [] };
   const { incarnation } = state.settings;
-  const text = `peers know this node by a later start (${higher} > ${incarnation}): its disk or its clock is not what it was`;
+  const text = `peers remember a higher incarnation of this node (${higher} > ${incarnation}): its state directory was reset or its clock is wrong`;
   return {
     state: updateState(state, { persistingIncarnation: true }),
     effects: [
@@ -46,11 +46,11 @@ export function handleIncarnationPersisted(
   now: number,
 ): MembershipStep {
   if (error === undefined) {
-    const reason = "starts anew, with an incarnation that its peers have not seen";
+    const reason = "restarting with a higher incarnation";
     return { state: updateState(state, { acting: false, left: true }), effects: [{ kind: "restart", reason }] };
   }
   const retryAt = now + state.settings.tokenMs;
-  const text = `cannot start anew: the incarnation cannot be written: ${error}`;
+  const text = `cannot restart with a higher incarnation: writing it to the state directory failed: ${error}`;
   return {
     state: scheduleReview(updateState(state, { persistingIncarnation: false, notBefore: retryAt }), retryAt),
     effects: [trace("error", "membership.incarnation-write-failed", { error }, text)],
@@ -62,7 +62,7 @@ function checkDuplicateDaemon(state: MembershipState, now: number): MembershipSt
   const due = state.startedAt + PREDECESSOR_TIMEOUT_TOKENS * state.settings.tokenMs;
   if (duplicate === undefined || duplicate === state.duplicateIncarnation) return { state, effects: [] };
   if (now < due) return { state: scheduleReview(state, due), effects: [] };
-  const text = `another daemon runs under the name of this node (incarnation ${duplicate}): stop one of them`;
+  const text = `another daemon is running with this node's name (incarnation ${duplicate}): stop one of them`;
   return {
     state: updateState(state, { duplicateIncarnation: duplicate }),
     effects: [trace("error", "membership.duplicate-daemon", { incarnation: duplicate }, text)],

@@ -53,7 +53,7 @@ const MAX_WAIT_FLOOR_MS = 2000;
 export function prepareProposal(state: MembershipState, members: readonly Member[], now: number): MembershipStep {
   const epoch = Math.max(state.highestEpoch, state.promised) + 1;
   const view: View = { id: { epoch, node: state.settings.self, incarnation: state.settings.incarnation }, members };
-  const text = `proposes view ${formatViewId(view.id)}: ${formatMembers(members)}`;
+  const text = `proposing view ${formatViewId(view.id)}: ${formatMembers(members)}`;
   const stopped = stopActing(state, { name: "membership.proposed", fields: viewFields(view), text }, now);
   return then(stopped, (next) => ({
     state: updateState(next, { promised: epoch, highestEpoch: epoch, attempt: { kind: "preparing", view } }),
@@ -160,7 +160,7 @@ export function handleProposal(state: MembershipState, from: NodeName, view: Vie
     const message: MembershipMessage = { kind: "refuse", view: view.id, promised: state.promised };
     return { state: next, effects: [{ kind: "send", to: [from], message }] };
   }
-  const text = `promises view ${formatViewId(view.id)}: ${formatMembers(view.members)}`;
+  const text = `accepting proposed view ${formatViewId(view.id)}: ${formatMembers(view.members)}`;
   const stopped = stopActing(next, { name: "membership.promised", fields: viewFields(view), text }, now);
   return then(stopped, (inactive) => ({
     state: updateState(inactive, {
@@ -226,7 +226,7 @@ function handleEpochWriteFailure(state: MembershipState, error: string, now: num
           "error",
           "membership.epoch-write-failed",
           { error },
-          `takes part in no view: the epoch cannot be written: ${error}`,
+          `cannot join the cluster: writing the epoch to the state directory failed: ${error}`,
         ),
       ]
     : [];
@@ -318,7 +318,7 @@ export function dropStaleAttempt(state: MembershipState, now: number): Membershi
       if (!gone && isPersistingEpoch(state, proposer, attempt.view) && now < attempt.maxDeadline)
         return extendDeadline(state, attempt, now);
       const fields = { view: formatViewId(attempt.view.id), cause: gone ? "proposer-gone" : "timeout" };
-      const text = `no view ${formatViewId(attempt.view.id)}: ${gone ? `${proposer} is gone` : "it was not installed in time"}`;
+      const text = `abandoning proposed view ${formatViewId(attempt.view.id)}: ${gone ? `${proposer} is gone` : "it was not installed in time"}`;
       return {
         state: updateState(state, { attempt: { kind: "none" }, idleSince: now }),
         effects: [trace("info", "membership.promise-expired", fields, text)],
@@ -350,7 +350,7 @@ function dropStaleProposal(
   if (allPersisting && now < attempt.maxDeadline) return extendDeadline(state, attempt, now);
   const until = now + SKIP_TOKENS * state.settings.tokenMs;
   const skippedUntil = { ...state.skippedUntil, ...Object.fromEntries(silent.map((member) => [member.node, until])) };
-  const text = `proposal ${formatViewId(attempt.view.id)} dropped: no promise of ${formatMembers(silent)} in time`;
+  const text = `proposal ${formatViewId(attempt.view.id)} dropped: ${formatMembers(silent)} did not answer in time`;
   const fields = { view: formatViewId(attempt.view.id), silent: silent.map(({ node }) => node) };
   const next = countFailedJoins(state, silent, now);
   return {

@@ -53,14 +53,10 @@ function votersReason(config: MembershipConfig, after: readonly NodeName[]): rea
   const rule = config.quorum.lastManStanding ? "last_man_standing: " : "";
   return [
     ...(removed.length > 0
-      ? [cause("voters-removed", [removed], `${rule}${removed.join(" ")} no longer ${count(removed)}`)]
+      ? [cause("voters-removed", [removed], `${rule}removed ${removed.join(" ")} from the voters`)]
       : []),
-    ...(added.length > 0 ? [cause("voters-added", [added], `${rule}${added.join(" ")} ${count(added)} now`)] : []),
+    ...(added.length > 0 ? [cause("voters-added", [added], `${rule}added ${added.join(" ")} to the voters`)] : []),
   ];
-}
-
-function count(nodes: readonly NodeName[]): string {
-  return nodes.length === 1 ? "counts" : "count";
 }
 
 /** The first node of `auto_tie_breaker_node` that is a member. If none is, the tie-breaker does not change. */
@@ -74,7 +70,7 @@ function tieBreakerReason(before: MembershipConfig, after: MembershipConfig): re
   if (after.quorum.autoTieBreaker?.kind !== "nodes") return [];
   const tieBreaker = tieBreakerOf(after);
   return tieBreaker !== undefined && tieBreaker !== tieBreakerOf(before)
-    ? [cause("tie-breaker", [tieBreaker], `auto_tie_breaker: ${tieBreaker} decides now`)]
+    ? [cause("tie-breaker", [tieBreaker], `auto_tie_breaker: ${tieBreaker} is now the tie-breaker`)]
     : [];
 }
 

@@ -59,8 +59,7 @@ function applyEdit(config: MembershipConfig, edit: MembershipEdit): MembershipEd
 
 function addNode(config: MembershipConfig, edit: Extract<MembershipEdit, { kind: "add-node" }>): MembershipEditResult {
   const { node, addresses, votes = 1, id = nextId(config) } = edit;
-  if (Object.hasOwn(config.nodes, node))
-    return editRefused("already-exists", `${node} is a node of this cluster already`);
+  if (Object.hasOwn(config.nodes, node)) return editRefused("already-exists", `${node} is already a cluster node`);
   const nodes = { ...config.nodes, [node]: { id, addresses, votes } };
   const turnsOff = config.quorum.twoNode && Object.keys(nodes).length > 2;
   const keepsWaitForAll = config.quorum.waitForAll ? " (wait_for_all stays on)" : "";
@@ -69,7 +68,10 @@ function addNode(config: MembershipConfig, edit: Extract<MembershipEdit, { kind:
     { ...config, nodes, standing },
     turnsOff ? { ...config.quorum, twoNode: false } : config.quorum,
   );
-  return editSucceeded(next, turnsOff ? [`two_node is off now, which is for two nodes only${keepsWaitForAll}`] : []);
+  return editSucceeded(
+    next,
+    turnsOff ? [`two_node was turned off because it requires exactly two nodes${keepsWaitForAll}`] : [],
+  );
 }
 
 /** One more than the highest id. Gaps are not reused, because old logs refer to nodes by id. */
@@ -89,7 +91,10 @@ function removeNode(config: MembershipConfig, node: NodeName): MembershipEditRes
   const allCount = voters?.length === Object.keys(nodes).length;
   const kept = { ...(voters && !allCount ? { voters } : {}), ...(tieBreaker === undefined ? {} : { tieBreaker }) };
   const next = { ...rest, nodes, ...(Object.keys(kept).length > 0 ? { standing: kept } : {}) };
-  const notes = [...breaker.notes, ...(turnsOff ? ["two_node is off now, which is for two nodes only"] : [])];
+  const notes = [
+    ...breaker.notes,
+    ...(turnsOff ? ["two_node was turned off because it requires exactly two nodes"] : []),
+  ];
   return editSucceeded(withVotes(next, reduceExpectedVotes(quorum, removed?.votes ?? 0)), notes);
 }
 
@@ -113,7 +118,7 @@ function withoutTieBreaker(
       ...(autoTieBreaker ? { autoTieBreaker: ruleWithout(autoTieBreaker, node) } : {}),
       ...(witness ? { witness: { ...witness, tieBreaker: ruleWithout(witness.tieBreaker, node) } } : {}),
     },
-    notes: [`${node} breaks no ties any longer`],
+    notes: [`${node} is no longer a tie-breaker`],
   };
 }
 

@@ -61,10 +61,10 @@ function checkTwoNode(quorum: QuorumOptions, votes: readonly number[], report: R
   if (quorum.expectedVotes !== undefined && quorum.expectedVotes > 2) {
     report("expected_votes", `expected_votes is ${quorum.expectedVotes}, but with two_node it must be 2`);
   }
-  const clash = "cannot be combined with two_node, by which each node is quorate alone";
+  const clash = "cannot be combined with two_node, which makes each node quorate on its own";
   if (quorum.autoTieBreaker) report("auto_tie_breaker", `auto_tie_breaker ${clash}`);
   if (quorum.lastManStanding) report("last_man_standing", `last_man_standing ${clash}`);
-  if (quorum.witness) report("witness", "a witness makes two_node needless: switch two_node off");
+  if (quorum.witness) report("witness", "a witness cannot be combined with two_node; turn two_node off");
 }
 
 function checkWitness(quorum: QuorumOptions, witness: WitnessOptions, weighted: boolean, report: ReportProblem): void {
@@ -91,7 +91,7 @@ function checkTieBreakerNodes({ nodes, quorum }: MembershipConfig): readonly Mem
   ] as const;
   return rules.flatMap(([option, rule]) => {
     const unknown = rule?.kind === "nodes" ? rule.nodes.filter((node) => !Object.hasOwn(nodes, node)) : [];
-    const message = `${option} names ${unknown.join(" ")}, which is no node of this cluster`;
+    const message = `${option} names ${unknown.join(" ")}, which is not a cluster node`;
     return unknown.length > 0 ? [{ about: { kind: "quorum" as const, option }, message }] : [];
   });
 }
@@ -102,7 +102,7 @@ function checkNodes(config: MembershipConfig): readonly MembershipProblem[] {
   const { nodes } = config;
   const names = sortedKeys(nodes);
   const [first] = names;
-  if (first === undefined) return [{ about: { kind: "nodes" }, message: "a cluster has at least one node" }];
+  if (first === undefined) return [{ about: { kind: "nodes" }, message: "a cluster must have at least one node" }];
   const links = nodes[first]?.addresses ?? [];
   const problems = names.flatMap((name) => checkNode(name, nodes[name] as MembershipNode, links));
   const totalVotes = expectedVotes({ nodes, quorum: { ...config.quorum, expectedVotes: 0 } });
@@ -120,7 +120,7 @@ function checkNode(
     problems.push({ about: { kind: "node", node: name, field }, message });
   };
   if (!isNodeName(name)) {
-    report("name", `"${name}" is no name for a node: use letters, digits, ".", "_" and "-", not only digits`);
+    report("name", `"${name}" is not a valid node name: use letters, digits, ".", "_" and "-", but not digits alone`);
   }
   if (!(Number.isInteger(id) && id >= 1 && id <= MAX_NODE_ID)) {
     report("id", `the id of ${name} is ${id}, but must be a whole number from 1 to ${MAX_NODE_ID}`);
@@ -139,7 +139,7 @@ function checkNode(
   for (const [link, address] of addresses.entries()) {
     const parsed = parseIpAddress(address);
     const others = parseIpAddress(links[link] ?? address)?.family;
-    if (!parsed || !isHostAddress(parsed)) report("addresses", `"${address}" is no address that ${name} can have`);
+    if (!parsed || !isHostAddress(parsed)) report("addresses", `"${address}" is not a valid host address for ${name}`);
     else if (parsed.family !== others)
       report("addresses", `link ${link} is IPv${others}, but ${address} of ${name} is not`);
   }
@@ -166,7 +166,7 @@ function checkDuplicates({ nodes }: MembershipConfig): readonly MembershipProble
     else
       problems.push({
         about: { kind: "node", node, field: "id" },
-        message: `${node} and ${duplicate} have one id: ${id}`,
+        message: `${node} and ${duplicate} have the same id: ${id}`,
       });
     for (const address of own) {
       const canonical = parseIpAddress(address)?.canonical ?? address;
@@ -175,7 +175,7 @@ function checkDuplicates({ nodes }: MembershipConfig): readonly MembershipProble
       else
         problems.push({
           about: { kind: "node", node, field: "addresses" },
-          message: `${node} and ${holder} have one address: ${address}`,
+          message: `${node} and ${holder} have the same address: ${address}`,
         });
     }
   }

@@ -46,7 +46,11 @@ export function evaluateQuorum(input: QuorumInput): QuorumResult {
   const before = previousConfig ? evaluateConfig(previousConfig, input) : undefined;
   if (!before || !current.quorate || before.quorate) return current;
   const codes = [...before.codes, causeCode("joint", ...current.codes)];
-  return { ...before, codes, note: `${before.note} before the present change of the layout, ${current.note} with it` };
+  return {
+    ...before,
+    codes,
+    note: `${before.note} under the old membership configuration, ${current.note} under the new one`,
+  };
 }
 
 /** Evaluates quorum under a single configuration. */
@@ -59,7 +63,7 @@ function evaluateConfig(config: MembershipConfig, input: QuorumInput): QuorumRes
   const need = quorum.twoNode ? 1 : majority(expected);
   const codes = [`${votes}/${expected}`, ...(witnessVotes > 0 ? [causeCode("witness", witnessVotes)] : [])];
   const count = (...rules: readonly string[]) => ({ votes, expected, need, codes: [...codes, ...rules] });
-  const text = `${votes} of ${expected} votes${witnessVotes > 0 ? ` (${witnessVotes} of the witness)` : ""}`;
+  const text = `${votes} of ${expected} votes${witnessVotes > 0 ? ` (${witnessVotes} from the witness)` : ""}`;
   if (quorum.waitForAll && !allSeen)
     return { quorate: false, ...count("wait_for_all"), note: `${text}, waiting for all nodes` };
   if (quorum.twoNode) return { quorate: votes >= need, ...count("two_node"), note: `${text} (two_node)` };
@@ -84,7 +88,7 @@ function votersNote({ nodes, quorum, standing }: MembershipConfig): Cause | unde
   if (!standing?.voters) return undefined;
   if (quorum.lastManStanding) return cause("last_man_standing", [], " (last_man_standing)");
   const missing = sortedKeys(nodes).filter((node) => !standing.voters?.includes(node));
-  return cause("not-joined", [missing], ` (not counted before it joins: ${missing.join(" ")})`);
+  return cause("not-joined", [missing], ` (not counted until joined: ${missing.join(" ")})`);
 }
 
 /** The expected votes, excluding the witness. Never less than the sum of the voters' votes. */

@@ -166,16 +166,15 @@ function validateRequest(
   { cluster, node, question }: RequestInput,
 ): Cause | undefined {
   const { nodeIds, view, leaseMs, tokenMs } = question;
-  if (!Object.hasOwn(nodeIds, node)) return cause("not-listed", [node], `${node} is not in its own list of nodes`);
+  if (!Object.hasOwn(nodeIds, node)) return cause("not-listed", [node], `${node} is not in its own node list`);
   if (!record.nodes[node] && Object.keys(record.nodes).length >= MAX_NODES)
     return cause("too-many-nodes", [], "too many nodes");
-  if (!(leaseMs > 0 && tokenMs > 0))
-    return cause("invalid-timeouts", [], "a lease and a token are longer than nothing");
+  if (!(leaseMs > 0 && tokenMs > 0)) return cause("invalid-timeouts", [], "the lease and the token must be positive");
   if (leaseMs > state.longestLeaseMs) {
     return cause(
       "lease-too-long",
       [leaseMs],
-      `a lease of ${leaseMs} ms is longer than longest_lease of the witness, ${state.longestLeaseMs} ms`,
+      `a lease of ${leaseMs} ms is longer than longest_lease on the witness (${state.longestLeaseMs} ms)`,
     );
   }
   const oldest = state.oldest[cluster];
@@ -183,7 +182,7 @@ function validateRequest(
     return cause(
       "stale-revision",
       [node, formatVersion(oldest)],
-      `${node} lacks revision ${formatVersion(oldest)}, which others have confirmed`,
+      `${node} lacks revision ${formatVersion(oldest)}, which other nodes have committed`,
     );
   }
   if (!view) return undefined;
@@ -191,10 +190,12 @@ function validateRequest(
   if (view.id.node !== node || !members.includes(node))
     return cause("not-dc", [node], `${node} is not the DC of view ${formatViewId(view.id)}`);
   if (members.some((member) => !Object.hasOwn(nodeIds, member)))
-    return cause("unknown-member", [], "a member is not in the list of nodes");
+    return cause("unknown-member", [], "a view member is not in the node list");
   const known = [...record.leases, ...candidates(record)].find((other) => sameViewId(other.view.id, view.id));
   const same = !known || memberNames(known.view).join() === members.join();
-  return same ? undefined : cause("conflicting-members", [], `view ${formatViewId(view.id)} has two lists of members`);
+  return same
+    ? undefined
+    : cause("conflicting-members", [], `view ${formatViewId(view.id)} was reported with different members`);
 }
 
 function recordRequest(
@@ -237,14 +238,14 @@ function decideVote(
 
   const criteria = buildCriteria(record, question, now);
   if (!isEligible(memberNames(view), criteria))
-    return refuse(cause("minority", [], "less than half of the nodes are here"));
+    return refuse(cause("minority", [], "the partition has fewer than half of the nodes"));
   const newer = otherViews(record, view, now).find((other) => isSuperseded(view, other));
   if (newer)
     return refuse(
       cause(
         "newer-view",
         [formatViewId(newer.id)],
-        `${commonMember(view, newer)} has gone on to view ${formatViewId(newer.id)}`,
+        `${commonMember(view, newer)} has moved to the newer view ${formatViewId(newer.id)}`,
       ),
     );
   const better = rivals(record, view, now).find((rival) => isPreferred(record, rival, view, criteria));
@@ -264,13 +265,16 @@ function decideVote(
   const unknownUntil = state.startedAt + leaseWithDrift(state.longestLeaseMs);
   if (now < unknownUntil && !question.holdsLease) {
     return defer(
-      cause("just-started", [], "the witness has just started: somebody may have a lease from before"),
+      cause("just-started", [], "the witness has just started, and an earlier lease may still be valid"),
       unknownUntil - now,
     );
   }
   const waitEnd = rivalWaitEnd(record, view, question, now);
   if (waitEnd > now && hasPossibleRival(record, view, criteria, now)) {
-    return defer(cause("awaiting-rival", [], "another part may be preferred: waits for it to ask"), waitEnd - now);
+    return defer(
+      cause("awaiting-rival", [], "waiting for a request from another partition that may be preferred"),
+      waitEnd - now,
+    );
   }
   if (record.leases.length >= MAX_LEASES) return refuse(cause("too-many-views", [], "too many views in a short time"));
   return grant(record, question, view, now);
@@ -288,7 +292,7 @@ function leaseHeldCause({ view }: Lease): Cause {
 }
 
 function traceDenial({ cluster, node }: RequestInput, denial: Cause): ArbiterEffect {
-  const text = `no votes for ${node}: ${denial.text}`;
+  const text = `refused votes to ${node}: ${denial.text}`;
   return {
     kind: "trace",
     cluster,
@@ -370,7 +374,7 @@ function hasPossibleRival(record: ClusterRecord, view: View, criteria: Partition
 function traceNewHolder(before: ClusterRecord, after: ClusterRecord, cluster: string): readonly ArbiterEffect[] {
   const [previous, current] = [before.leases.at(-1), after.leases.at(-1)];
   if (!current || sameViewId(previous?.view.id, current.view.id)) return [];
-  const text = `the votes go to view ${formatViewId(current.view.id)}: ${memberNames(current.view).join(" ")}`;
+  const text = `granted the votes to view ${formatViewId(current.view.id)}: ${memberNames(current.view).join(" ")}`;
   const fields = { view: formatViewId(current.view.id), members: memberNames(current.view) };
   return [{ kind: "trace", cluster, event: { name: "witness.granted", level: "info", fields, text } }];
 }

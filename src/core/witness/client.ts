@@ -220,7 +220,9 @@ function handleAnswer(
   const { inFlight, ...rest } = state;
   const retryAt = answer.retryMs > 0 ? now + Math.max(answer.retryMs, MIN_RETRY_MS) : Number.POSITIVE_INFINITY;
   const nextAt = Math.max(now, Math.min(retryAt, (inFlight?.at ?? now) + tokenMs / REQUESTS_PER_TOKEN));
-  const effects = state.lastError ? [trace("info", "quorum.witness-reachable", {}, "the witness answers again")] : [];
+  const effects = state.lastError
+    ? [trace("info", "quorum.witness-reachable", {}, "the witness is reachable again")]
+    : [];
   const next: WitnessClientState = { ...rest, nextAt, lastError: "" };
   if (!inFlight?.view || !sameTopic(inFlight, state.wanted) || answer.verdict === "noted") {
     return { state: next, effects };
@@ -252,7 +254,7 @@ function traceVerdict(
       verdict === "wait" ? "debug" : "info",
       "quorum.witness-denied",
       { cause: storedText(why) },
-      `no votes of the witness: ${why}`,
+      `the witness did not grant its votes: ${why}`,
     ),
   ];
 }
@@ -269,7 +271,7 @@ function handleFailure(
     inFlight?.view && sameTopic(inFlight, state.wanted) ? ({ lastVerdict: { verdict: "failed", why } } as const) : {};
   const effects = state.lastError
     ? []
-    : [trace("warn", "quorum.witness-unreachable", { error: why }, `the witness cannot be asked: ${why}`)];
+    : [trace("warn", "quorum.witness-unreachable", { error: why }, `the witness is unreachable: ${why}`)];
   return { state: { ...rest, nextAt, lastError: why, ...failure }, effects };
 }
 

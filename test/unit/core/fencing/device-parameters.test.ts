@@ -11,7 +11,7 @@ test("a failed list query is repeated by the next attempt", () => {
   assert.deepEqual(fencer.lines.splice(0), [
     "a runs power list",
     "b runs power list",
-    "c not fenced: power cannot list: it said no",
+    "c not fenced: power cannot list its targets: device error",
   ]);
   fencer.now = 1000;
   fencer.fence("c").agentExits(0, "b\nc\n").agentExits(0);
@@ -25,7 +25,7 @@ test("a device without a host list is queried for its targets", () => {
   const other = new FencerHarness({ resources: [device("rack", {})] });
   assert.deepEqual(other.fence("c").agentExits(0, "d,\n").lines, [
     "a runs rack list",
-    "c not fenced: no fence device is there for c",
+    "c not fenced: no fence device can fence c",
   ]);
 });
 
@@ -55,7 +55,7 @@ test("pcmk_host_check=status accepts a target whose power is reported as on or o
   assert.deepEqual(unknown.fence("c").agentExits(1).agentExits(1).lines, [
     "a runs bmc status 9",
     "b runs bmc status 9",
-    "c not fenced: bmc cannot tell the state of c: it said no",
+    "c not fenced: bmc cannot report the power state of c: device error",
   ]);
 });
 
@@ -105,7 +105,7 @@ test("pcmk_action_limit limits the concurrent actions of a device", () => {
   const one = new FencerHarness({ resources: [device("power", { pcmk_host_check: "none", pcmk_action_limit: "1" })] });
   one.fence("c").fence("d").fence("e");
   assert.deepEqual(one.lines.splice(0), ["a runs power reboot c"]);
-  assert.match(one.progress("d"), /waits for power, which is busy/);
+  assert.match(one.progress("d"), /waiting for power, which is busy/);
   assert.deepEqual(one.agentExits(0).agentExits(0).agentExits(0).lines, [
     "c fenced",
     "a runs power reboot d",

@@ -79,7 +79,7 @@ export class FencerHarness {
   }
 
   agentExits(rc: number, output = ""): this {
-    const result = { kind: "exited" as const, rc, output, exitReason: rc === 0 ? "" : "it said no", execMs: 1 };
+    const result = { kind: "exited" as const, rc, output, exitReason: rc === 0 ? "" : "device error", execMs: 1 };
     return this.step({ kind: "agent-finished", correlationId: this.correlationIds.at(-1) ?? 0, result });
   }
 

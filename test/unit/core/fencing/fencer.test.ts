@@ -11,7 +11,8 @@ test("the DC runs the first device that can fence the target", () => {
 
 test("the DC delegates its own fencing, and rejects a success that it survives", () => {
   const fencer = new FencerHarness({ resources: [device("power")] });
-  const falseSuccess = "a not fenced: power lies: it said that this node, which is the DC, is off";
+  const falseSuccess =
+    "a not fenced: power reported success, but its target (the DC) is still running; check the device's host map";
   assert.deepEqual(fencer.fence("a").agentExits(0).lines, ["b runs power reboot a", falseSuccess]);
 });
 
@@ -29,8 +30,8 @@ test("a failed device is retried on another member before the next device is tri
 test("the attempt fails when all devices fail, and requests are rejected during the backoff", () => {
   const fencer = new FencerHarness({ resources: [device("power", { pcmk_host_list: "c", pcmk_reboot_retries: "1" })] });
   fencer.fence("c").agentExits(1);
-  assert.deepEqual(fencer.lines.splice(0), ["a runs power reboot c", "c not fenced: power: it said no"]);
-  assert.deepEqual(fencer.fence("c").lines.splice(0), ["c not fenced: tried 1 times; again in 1 s"]);
+  assert.deepEqual(fencer.lines.splice(0), ["a runs power reboot c", "c not fenced: power: device error"]);
+  assert.deepEqual(fencer.fence("c").lines.splice(0), ["c not fenced: attempt 1 failed; retrying in 1 s"]);
   fencer.now = 1000;
   assert.deepEqual(fencer.fence("c").agentExits(0).lines, ["a runs power reboot c", "c fenced"]);
 });
@@ -77,7 +78,7 @@ test("a rejoin cancels pending fencing; an action in flight continues but is not
 });
 
 test("fencing fails if no device is configured", () => {
-  assert.deepEqual(new FencerHarness({}).fence("c").lines, ["c not fenced: there is no fence device"]);
+  assert.deepEqual(new FencerHarness({}).fence("c").lines, ["c not fenced: no fence device is configured"]);
 });
 
 test("a second request for a target joins the first", () => {
@@ -143,7 +144,7 @@ test("levels match by pattern or attribute if none matches by name", () => {
   assert.equal(first("c"), "a runs named reboot c");
   assert.equal(first("d"), "a runs matched reboot d");
   assert.equal(first("c4"), "a runs marked reboot c4");
-  assert.equal(first("c5"), "c5 not fenced: no fence device is there for c5");
+  assert.equal(first("c5"), "c5 not fenced: no fence device can fence c5");
 });
 
 test("a device that timed out is not retried on the same member", () => {
@@ -169,15 +170,15 @@ test("the progress text shows earlier failures, the current step and the remaini
   const resources = [device("ipmi", { pcmk_host_list: "c", pcmk_delay_base: "3s" }), device("pdu")];
   const fencingTopology = ["ipmi", "pdu"].map((id, index) => ({ target: "c", index: index + 1, devices: [id] }));
   const fencer = new FencerHarness({ resources, fencingTopology }).fence("c");
-  assert.equal(fencer.progress("c"), "waits for its delay, then ipmi; then pdu");
+  assert.equal(fencer.progress("c"), "waiting for the fencing delay of ipmi; then pdu");
   fencer.at(3000);
-  assert.equal(fencer.progress("c"), "a runs ipmi (reboot), up to 60s; then pdu");
+  assert.equal(fencer.progress("c"), "a runs ipmi (reboot), timeout 60s; then pdu");
   fencer.agentExits(1);
-  assert.equal(fencer.progress("c"), "b runs ipmi (reboot), try 2, up to 60s; then pdu");
+  assert.equal(fencer.progress("c"), "b runs ipmi (reboot), try 2, timeout 60s; then pdu");
   fencer.agentExits(1);
-  assert.equal(fencer.progress("c"), "ipmi: it said no; a runs pdu (reboot), up to 60s");
+  assert.equal(fencer.progress("c"), "ipmi: device error; a runs pdu (reboot), timeout 60s");
   fencer.agentExits(1).agentExits(1);
-  assert.equal(fencer.progress("c"), "attempt 1; the next one 1s later, or with `crm node fence c`");
+  assert.equal(fencer.progress("c"), "attempt 1; retrying after 1s, or run `crm node fence c`");
 });
 
 test("the delay is skipped only if the target is already off", () => {
@@ -234,9 +235,13 @@ test("on runs on another member for a power device, and on the target for an unf
 test("fencing preempts unfencing, and unfencing is rejected while fencing is in progress", () => {
   const fencer = new FencerHarness({ resources: [device("power")] }, ["a", "b", "c"]);
   fencer.fence("c", { action: "on" }).fence("c");
-  assert.deepEqual(fencer.lines, ["a runs power on c", "c not fenced: fenced instead", "a runs power reboot c"]);
+  assert.deepEqual(fencer.lines, [
+    "a runs power on c",
+    "c not fenced: superseded by a fencing request",
+    "a runs power reboot c",
+  ]);
   fencer.fence("c", { action: "on" });
-  assert.equal(fencer.lines.at(-1), "c not fenced: it is being fenced");
+  assert.equal(fencer.lines.at(-1), "c not fenced: the node is being fenced");
 });
 
 test("a request during power-on waits for the running command and drops the remaining steps", () => {

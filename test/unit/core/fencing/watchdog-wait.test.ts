@@ -93,7 +93,7 @@ test("a new view restarts the wait, and loss of quorum fails it", () => {
   fencer.step(CHANGED, 15_000, { members: ["a", "b", "d"], quorateSince: 15_000 });
   assert.deepEqual(fencer.step(TIME, 34_999).lines, ["until 1021000", "until 1035000"]);
   fencer.step(CHANGED, 34_999, { members: ["a"], quorateSince: undefined });
-  assert.equal(fencer.lines.at(-1), "not fenced: without quorum no watchdog is counted on");
+  assert.equal(fencer.lines.at(-1), "not fenced: watchdog fencing requires quorum");
 });
 
 test("a member is asked to self-fence, and the wait starts when it has left the view", () => {
@@ -105,27 +105,24 @@ test("a member is asked to self-fence, and the wait starts when it has left the 
 
 test("fencing fails if a member does not leave after the self-fence request", () => {
   const fencer = new WatchdogHarness({ members: ["a", "b", "c"] }).step(FENCE, 3000).step(TIME, 23_000);
-  assert.deepEqual(fencer.lines, [
-    "tells c 7",
-    "not fenced: c was told to let its watchdog reset it, and has not left",
-  ]);
+  assert.deepEqual(fencer.lines, ["tells c 7", "not fenced: c was asked to self-fence but has not left the cluster"]);
 });
 
 test("a watchdog is not relied on if it was not armed, with two_node, or with unsafe timeouts", () => {
   const unarmed = { nodes: { c: { ...NEW_NODE_STATUS, state: "lost" as const } }, fencing: [], oneShotRequests: [] };
-  assert.match(
-    new WatchdogHarness({ status: unarmed }).step(FENCE, 3000).lines.join(),
-    /c was not guarded by a watchdog/,
-  );
-  assert.match(new WatchdogHarness({ twoNode: true }).step(FENCE, 3000).lines.join(), /with two_node both halves/);
+  assert.match(new WatchdogHarness({ status: unarmed }).step(FENCE, 3000).lines.join(), /c had no armed watchdog/);
+  assert.match(new WatchdogHarness({ twoNode: true }).step(FENCE, 3000).lines.join(), /unsafe with two_node/);
   assert.match(new WatchdogHarness({ tokenMs: 9000 }).step(FENCE, 3000).lines.join(), /would reset a healthy node/);
   const short = { ...EMPTY_CONFIGURATION, properties: { "stonith-watchdog-timeout": "12s" } };
-  assert.match(new WatchdogHarness({ configuration: short }).step(FENCE, 3000).lines.join(), /needs 12075ms at least/);
+  assert.match(
+    new WatchdogHarness({ configuration: short }).step(FENCE, 3000).lines.join(),
+    /requires at least 12075ms/,
+  );
 });
 
 test("the minimum timeout covers two device timeouts, the lease and clock drift", () => {
   assert.equal(minWatchdogTimeout(10_000, 1000), 22_575);
   const timing = { deviceMs: 10_000, tokenMs: 1000, twoNode: false };
   assert.equal(checkWatchdogTiming({ ...timing, timeoutMs: 22_575 }), undefined);
-  assert.match(checkWatchdogTiming({ ...timing, timeoutMs: 22_574 })?.text ?? "", /needs 22575ms at least/);
+  assert.match(checkWatchdogTiming({ ...timing, timeoutMs: 22_574 })?.text ?? "", /requires at least 22575ms/);
 });

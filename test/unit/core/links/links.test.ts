@@ -111,7 +111,7 @@ describe("with several links", () => {
     assert.deepEqual(harness.up("b"), [0, 1]);
     harness.runRounds(1, { b: [1] });
     assert.deepEqual(harness.up("b"), [1]);
-    assert.deepEqual(harness.output, ["link 0 to b (198.18.0.2) is down: nothing comes over it", "b: 1"]);
+    assert.deepEqual(harness.output, ["link 0 to b (198.18.0.2) is down: no heartbeats arrive on it", "b: 1"]);
     assert.deepEqual(harness.state.downLinks, [{ node: "b", links: [0] }]);
   });
 
@@ -133,7 +133,7 @@ describe("with several links", () => {
     assert.deepEqual(harness.up("b"), [1]);
     harness.runRounds(1, { b: [0, 1] });
     assert.deepEqual(harness.up("b"), [0, 1]);
-    assert.deepEqual(harness.output.slice(2), ["b: 0,1", "link 0 to b (198.18.0.2) works again"].reverse());
+    assert.deepEqual(harness.output.slice(2), ["b: 0,1", "link 0 to b (198.18.0.2) is up again"].reverse());
   });
 
   test("a single lost heartbeat does not take a link down", () => {
@@ -148,7 +148,7 @@ describe("with several links", () => {
       { node: "c", links: [1] },
       { node: "a", links: [0] },
     ]);
-    assert.deepEqual(harness.output, ["link 0 to b (198.18.0.2) is down: b hears nothing over it", "b: 1"]);
+    assert.deepEqual(harness.output, ["link 0 to b (198.18.0.2) is down: b receives no heartbeats on it", "b: 1"]);
     // The node must not report the link as down in turn, or neither side could ever see it recover.
     assert.deepEqual(harness.state.downLinks, []);
     harness.runRounds(1, { b: [0, 1] });

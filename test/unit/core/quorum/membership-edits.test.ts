@@ -41,7 +41,7 @@ describe("adding a node", () => {
   it("turns two_node off and reports that wait_for_all stays on", () => {
     const { config, notes } = edit(membershipConfig("a b", { twoNode: true, waitForAll: true }), add("z"));
     assert.deepEqual([config.quorum.twoNode, config.quorum.waitForAll], [false, true]);
-    assert.equal(notes, "two_node is off now, which is for two nodes only (wait_for_all stays on)");
+    assert.equal(notes, "two_node was turned off because it requires exactly two nodes (wait_for_all stays on)");
   });
 
   it("unsets expected_votes unless it exceeds the nodes' votes", () => {
@@ -65,7 +65,7 @@ describe("removing a node", () => {
     );
     assert.deepEqual(config.quorum.autoTieBreaker, { kind: "nodes", nodes: ["a"] });
     assert.equal(config.standing, undefined);
-    assert.equal(notes, "c breaks no ties any longer");
+    assert.equal(notes, "c is no longer a tie-breaker");
     const alone = { autoTieBreaker: { kind: "nodes", nodes: ["c"] } } as const;
     assert.deepEqual(edit(membershipConfig("a b c", alone), remove("c")).config.quorum.autoTieBreaker, {
       kind: "lowest",
@@ -98,20 +98,14 @@ describe("changing options", () => {
 
 describe("validation", () => {
   for (const [title, before, change, code, message] of [
-    [
-      "rejects a duplicate node",
-      membershipConfig("a b"),
-      add("a"),
-      "already-exists",
-      "a is a node of this cluster already",
-    ],
-    ["rejects a duplicate id", membershipConfig("a b"), add("z", { id: 2 }), "invalid", "z and b have one id: 2"],
+    ["rejects a duplicate node", membershipConfig("a b"), add("a"), "already-exists", "a is already a cluster node"],
+    ["rejects a duplicate id", membershipConfig("a b"), add("z", { id: 2 }), "invalid", "z and b have the same id: 2"],
     [
       "rejects a duplicate address",
       membershipConfig("a"),
       add("z", { addresses: ["198.18.0.1"] }),
       "invalid",
-      /have one address: 198.18.0.1/,
+      /have the same address: 198.18.0.1/,
     ],
     [
       "rejects a node without an address",
@@ -125,7 +119,7 @@ describe("validation", () => {
       membershipConfig("a"),
       add("z", { addresses: ["here"] }),
       "invalid",
-      '"here" is no address that z can have',
+      '"here" is not a valid host address for z',
     ],
     [
       "rejects a different number of links",
@@ -141,13 +135,13 @@ describe("validation", () => {
       "invalid",
       "link 0 is IPv4, but fd00::1 of z is not",
     ],
-    ["rejects an all-digit name", membershipConfig("a"), add("7"), "invalid", /"7" is no name for a node/],
+    ["rejects an all-digit name", membershipConfig("a"), add("7"), "invalid", /"7" is not a valid node name/],
     [
       "rejects a reserved name",
       membershipConfig("a"),
       add("constructor"),
       "invalid",
-      /"constructor" is no name for a node/,
+      /"constructor" is not a valid node name/,
     ],
     ["rejects an id of 0", membershipConfig("a"), add("z", { id: 0 }), "invalid", /the id of z is 0/],
     ["rejects fractional votes", membershipConfig("a"), add("z", { votes: 0.5 }), "invalid", /the votes of z are 0.5/],
@@ -163,7 +157,7 @@ describe("validation", () => {
       membershipConfig("a"),
       remove("a"),
       "invalid",
-      "a cluster has at least one node",
+      "a cluster must have at least one node",
     ],
     ["rejects removing the last vote", membershipConfig("a b:0"), remove("a"), "invalid", "no node has a vote"],
     [
@@ -220,7 +214,7 @@ describe("validation", () => {
       membershipConfig("a b", { twoNode: true }),
       set({ witness: "198.18.0.9" }),
       "invalid",
-      /switch two_node off/,
+      /turn two_node off/,
     ],
     [
       "rejects a witness with auto_tie_breaker",

@@ -116,9 +116,9 @@ const witnessed = (names: string, algorithm: "ffsplit" | "lms") =>
   options(names, { witness: { address: "198.18.0.9", port: 5403, algorithm, tieBreaker: { kind: "lowest" } } });
 rule("witness", [
   [{ members: "a b", of: witnessed("a b c d", "ffsplit") }, false, "2 of 5 votes"],
-  [{ members: "a b", of: witnessed("a b c d", "ffsplit"), witnessVotes: 1 }, true, "3 of 5 votes (1 of the witness)"],
+  [{ members: "a b", of: witnessed("a b c d", "ffsplit"), witnessVotes: 1 }, true, "3 of 5 votes (1 from the witness)"],
   [{ members: "a b c", of: witnessed("a b c d", "ffsplit") }, true, "3 of 5 votes"],
-  [{ members: "d", of: witnessed("a b c d", "lms"), witnessVotes: 3 }, true, "4 of 7 votes (3 of the witness)"],
+  [{ members: "d", of: witnessed("a b c d", "lms"), witnessVotes: 3 }, true, "4 of 7 votes (3 from the witness)"],
   [{ members: "a b c", of: witnessed("a b c d", "lms") }, false, "3 of 7 votes"],
   [{ members: "a b c d", of: witnessed("a b c d", "lms") }, true, "4 of 7 votes"],
   // Witness votes are ignored if no witness is configured.
@@ -129,14 +129,14 @@ rule("joint reconfiguration", [
   [
     { members: "a b", of: membershipConfig("a b c"), before: membershipConfig("a b c d") },
     false,
-    "2 of 4 votes before the present change of the layout, 2 of 3 votes with it",
+    "2 of 4 votes under the old membership configuration, 2 of 3 votes under the new one",
   ],
   [{ members: "a b c", of: membershipConfig("a b c"), before: membershipConfig("a b c d") }, true, "3 of 3 votes"],
   [{ members: "a b", of: membershipConfig("a b c d"), before: membershipConfig("a b") }, false, "2 of 4 votes"],
   [
     { members: "b c d", of: membershipConfig("a b c d"), before: membershipConfig("a b") },
     false,
-    "1 of 2 votes before the present change of the layout, 3 of 4 votes with it",
+    "1 of 2 votes under the old membership configuration, 3 of 4 votes under the new one",
   ],
 ]);
 

@@ -166,7 +166,7 @@ test("a superseded lease still blocks a third view that is disjoint from it", ()
   arbiter.now += 1000;
   const third = arbiter.requestVotes(view(7, "c", "d"));
   assert.deepEqual([third.verdict, third.reason], ["refused", "view 5@a (a b) has the votes"]);
-  assert.match(arbiter.requestVotes(view(5, "a", "b")).reason, /b has gone on to view 6@b/);
+  assert.match(arbiter.requestVotes(view(5, "a", "b")).reason, /b has moved to the newer view 6@b/);
 });
 
 test("a superseded view is refused even if it is larger", () => {
@@ -174,12 +174,12 @@ test("a superseded view is refused even if it is larger", () => {
   arbiter.requestVotes(view(1, "a", "b"));
   arbiter.requestVotes(view(2, "b"));
   const old = arbiter.requestVotes(view(1, "a", "b"));
-  assert.deepEqual([old.verdict, old.reason], ["refused", "b has gone on to view 2@b"]);
+  assert.deepEqual([old.verdict, old.reason], ["refused", "b has moved to the newer view 2@b"]);
 });
 
 test("ffsplit: fewer than half of the nodes never get the vote", () => {
   const arbiter = new ArbiterHarness(["a", "b", "c", "d"]);
-  assert.equal(arbiter.requestVotes(view(1, "a")).reason, "less than half of the nodes are here");
+  assert.equal(arbiter.requestVotes(view(1, "a")).reason, "the partition has fewer than half of the nodes");
   assert.equal(arbiter.requestVotes(view(1, "c", "d")).verdict, "granted");
 });
 
@@ -241,10 +241,10 @@ test("after a restart, only a view that reports a valid lease gets the votes unt
 });
 
 const invalidRequests: readonly [string, NodeName, Partial<WitnessQuestion>, RegExp][] = [
-  ["an unlisted node", "x", {}, /x is not in its own list/],
+  ["an unlisted node", "x", {}, /x is not in its own node list/],
   ["a lease that is too long", "a", { leaseMs: LONGEST_LEASE + 1 }, /longer than longest_lease/],
-  ["no lease", "a", { leaseMs: 0 }, /longer than nothing/],
-  ["a token of NaN", "a", { tokenMs: Number.NaN }, /longer than nothing/],
+  ["no lease", "a", { leaseMs: 0 }, /must be positive/],
+  ["a token of NaN", "a", { tokenMs: Number.NaN }, /must be positive/],
   ["a view of another DC", "a", { view: view(2, "b", "a") }, /a is not the DC of view 2@b/],
   [
     "a view without its DC",
@@ -252,7 +252,7 @@ const invalidRequests: readonly [string, NodeName, Partial<WitnessQuestion>, Reg
     { view: { id: { epoch: 2, node: "a", incarnation: 1 }, members: [] } },
     /a is not the DC/,
   ],
-  ["an unlisted member", "a", { view: view(2, "a", "q") }, /a member is not in the list/],
+  ["an unlisted member", "a", { view: view(2, "a", "q") }, /a view member is not in the node list/],
 ];
 for (const [name, node, question, why] of invalidRequests) {
   test(`an invalid request is refused and not recorded: ${name}`, () => {
@@ -269,7 +269,7 @@ for (const [name, node, question, why] of invalidRequests) {
 test("conflicting member lists for one view id are refused", () => {
   const arbiter = new ArbiterHarness(["a", "b", "c"]);
   arbiter.requestVotes(view(1, "a", "b"));
-  assert.match(arbiter.requestVotes(view(1, "a", "c")).reason, /view 1@a has two lists of members/);
+  assert.match(arbiter.requestVotes(view(1, "a", "c")).reason, /view 1@a was reported with different members/);
 });
 
 test("the state that a client with the key can create is bounded", () => {
@@ -298,7 +298,10 @@ test("a node without the persisted revision gets no votes, even after a witness 
 
   arbiter.state = createArbiter(LONGEST_LEASE, arbiter.state.oldest, arbiter.now - 60_000);
   const stale = arbiter.requestVotes(view(9, "b"), { revision: { epoch: 4, number: 6 }, holdsLease: true });
-  assert.deepEqual([stale.verdict, stale.reason], ["refused", "b lacks revision 4.7, which others have confirmed"]);
+  assert.deepEqual(
+    [stale.verdict, stale.reason],
+    ["refused", "b lacks revision 4.7, which other nodes have committed"],
+  );
   assert.equal(arbiter.requestVotes(view(9, "b"), { revision: change }).verdict, "granted");
 });
 
