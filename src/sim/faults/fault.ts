@@ -24,7 +24,7 @@ export type Fault =
   | ResourceFault
   | WitnessFault;
 
-export type PowerFault =
+type PowerFault =
   | { readonly kind: "power-cut"; readonly node: NodeName; readonly disk?: DiskDamage; readonly clockReset?: boolean }
   /** All machines lose power at once, and boot at once. */
   | { readonly kind: "blackout" };
@@ -36,7 +36,7 @@ export type DiskDamage =
   | { readonly kind: "restored"; readonly ageMs: Millis }
   | { readonly kind: "damaged"; readonly file: DamagedFile };
 
-export type DaemonFault =
+type DaemonFault =
   | { readonly kind: "daemon-killed"; readonly node: NodeName }
   | { readonly kind: "hang"; readonly node: NodeName; readonly part: HangingPart }
   | { readonly kind: "frozen"; readonly node: NodeName }
@@ -68,19 +68,19 @@ export type NetworkFault =
   /** All links between two nodes go down and up repeatedly, in both directions. */
   | { readonly kind: "flapping-link"; readonly between: readonly [NodeName, NodeName]; readonly everyMs: Millis };
 
-export type DiskFault = {
+type DiskFault = {
   readonly kind: "bad-disk";
   readonly node: NodeName;
   readonly full: boolean;
   readonly syncMs: Millis;
 };
 
-export type ClockFault =
+type ClockFault =
   | { readonly kind: "clock-drift"; readonly node: NodeName; readonly rate: number }
   | { readonly kind: "wall-jump"; readonly node: NodeName; readonly byMs: Millis };
 
 /** Membership changes by an administrator, which the plan schedules like faults. */
-export type MembershipFault =
+type MembershipFault =
   | { readonly kind: "votes"; readonly node: NodeName; readonly votes: number }
   | { readonly kind: "quorum-options"; readonly set: Values }
   /** The node is stopped and removed, and added again when the fault ends. */
@@ -89,7 +89,7 @@ export type MembershipFault =
 /** How the daemon learns that a resource has died: its process exited, its address was removed, or not at all. */
 export type DeathDetection = "process" | "address" | "silent";
 
-export type ResourceFault =
+type ResourceFault =
   | { readonly kind: "bad-agent"; readonly agentFault: AgentFault }
   | { readonly kind: "bad-device"; readonly device: ResourceId; readonly behaviour: DeviceBehaviour }
   | { readonly kind: "resource-dies"; readonly resource: ResourceId; readonly how: DeathDetection }
@@ -99,7 +99,7 @@ export type ResourceFault =
   | { readonly kind: "cleanup" }
   | { readonly kind: "write"; readonly via: NodeName; readonly mark: string };
 
-export type WitnessFault =
+type WitnessFault =
   | { readonly kind: "witness-cut"; readonly nodes: readonly NodeName[] }
   | { readonly kind: "witness-slow"; readonly node: NodeName; readonly delayMs: Millis }
   | { readonly kind: "witness-down"; readonly silently: boolean }

@@ -75,7 +75,7 @@ function targetRole(resource: string, role: string): Request {
 
 function changeSecret(resource: string, change: string | undefined, name: string, value?: string): Request {
   const found = SECRET_CHANGES.find((each) => each === change);
-  if (!found) throw new RangeError(`secret: ${SECRET_CHANGES.join(", ")}`);
+  if (!found) throw new RangeError(`the secret command must be one of: ${SECRET_CHANGES.join(", ")}`);
   const comment = `${found} secret ${name} of ${resource}`;
   return { kind: "change-secret", resource, name, change: found, comment, ...(value === undefined ? {} : { value }) };
 }
@@ -89,6 +89,6 @@ function optionalScope(
 
 function assignment(word: string): readonly [string, string] {
   const at = word.indexOf("=");
-  if (at < 1) throw new RangeError(`${word}: NAME=VALUE`);
+  if (at < 1) throw new RangeError(`expected NAME=VALUE, not "${word}"`);
   return [word.slice(0, at), word.slice(at + 1)];
 }

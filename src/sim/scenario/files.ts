@@ -23,9 +23,7 @@ function runFile(file: string, rewrite: boolean, trace: boolean): boolean {
     else if (rewrite) writeFileSync(file, actual);
     else
       for (const step of differing)
-        console.log(
-          `${file}:${step.line}: the output of "${step.verb}" differs; to see how, run with --rewrite and read git diff`,
-        );
+        console.log(`${file}:${step.line}: "${step.verb}" has different output; see --rewrite and git diff`);
     return differing.length === 0 || rewrite || trace;
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;

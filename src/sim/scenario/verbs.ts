@@ -437,7 +437,9 @@ function witness<State>(scenario: Scenario<State>, { positional, named }: Argume
     case "start":
       return withoutOutput(() => witness.start());
     default:
-      throw new RangeError(`witness ${action}: cut, mend, delay, kill, crash, start, rate=`);
+      throw new RangeError(
+        `unknown witness action "${action}"; use one of: cut, mend, delay, kill, crash, start, rate=`,
+      );
   }
 }
 

@@ -45,7 +45,7 @@ interface Connection {
 }
 
 export class Witness {
-  state: "runs" | "ended" | "no power" = "runs";
+  state: "running" | "stopped" | "powered-off" = "running";
   /** The speed of the witness's clock; 1 is exact. */
   #clockRate = 1;
   #clockSince: Millis = 0;
@@ -57,7 +57,7 @@ export class Witness {
   /** One independent arbiter per address and port. */
   readonly #arbiters = new Map<string, ArbiterState>();
   readonly #disk = new Map<string, MinRevisions>();
-  readonly #lines = new Map<NodeName, WitnessLink>();
+  readonly #links = new Map<NodeName, WitnessLink>();
   /** Each daemon's current connection; `#accepted` has the newest one per node that the witness has seen. */
   readonly #connections = new Map<Endpoint, Connection>();
   readonly #accepted = new Map<NodeName, Connection>();
@@ -69,13 +69,13 @@ export class Witness {
     nodes: readonly NodeName[],
     private readonly trace: (event: TraceEvent) => void,
   ) {
-    for (const node of nodes) this.#lines.set(node, { cut: false, delayMs: DELAY_MS });
+    for (const node of nodes) this.#links.set(node, { cut: false, delayMs: DELAY_MS });
   }
 
   link(node: NodeName): WitnessLink {
-    const line = this.#lines.get(node);
-    if (!line) throw new RangeError(`no node ${node}: there are ${[...this.#lines.keys()].join(", ")}`);
-    return line;
+    const link = this.#links.get(node);
+    if (!link) throw new RangeError(`no node ${node}; the nodes are ${[...this.#links.keys()].join(", ")}`);
+    return link;
   }
 
   /** Repairs the link to a node, and resumes the waiting deliveries. */
@@ -88,8 +88,8 @@ export class Witness {
 
   /** With `silently`, the machine loses power and closes no connections. */
   stop(silently: boolean): void {
-    if (this.state === "no power") return;
-    this.state = silently ? "no power" : "ended";
+    if (this.state === "powered-off") return;
+    this.state = silently ? "powered-off" : "stopped";
     this.#arbiters.clear();
     this.#accepted.clear();
     if (silently) return;
@@ -99,8 +99,8 @@ export class Witness {
   }
 
   start(): void {
-    if (this.state === "runs") return;
-    this.state = "runs";
+    if (this.state === "running") return;
+    this.state = "running";
     this.#process++;
     this.#startedAt = this.#clock();
   }
@@ -119,15 +119,15 @@ export class Witness {
   }
 
   repairLinks(): void {
-    for (const [node, line] of this.#lines) {
-      line.delayMs = DELAY_MS;
-      if (line.cut) this.repairLink(node);
+    for (const [node, link] of this.#links) {
+      link.delayMs = DELAY_MS;
+      if (link.cut) this.repairLink(node);
     }
   }
 
   /** One line per arbiter that has received a request: the view that holds its votes. */
   describe(): readonly string[] {
-    if (this.state !== "runs") return [this.state === "ended" ? "not running" : "powered off"];
+    if (this.state !== "running") return [this.state === "stopped" ? "not running" : "powered off"];
     return [...this.#arbiters].map(([address, arbiter]) => {
       const view = leaseHolder(arbiter, CLUSTER, this.#clock());
       return `${address} granted=${view ? `${formatViewId(view.id)} members=${memberNames(view)}` : "none"}`;
@@ -177,8 +177,8 @@ export class Witness {
   }
 
   #arrive(connection: Connection, address: string, question: WitnessQuestion): void {
-    if (this.state === "no power") return;
-    if (this.state === "ended" || connection.process !== this.#process) {
+    if (this.state === "powered-off") return;
+    if (this.state === "stopped" || connection.process !== this.#process) {
       this.#transmit(connection.node, () => this.#end(connection, "connection refused"));
       return;
     }

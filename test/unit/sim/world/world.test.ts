@@ -72,7 +72,7 @@ describe("sessions", () => {
   it("deliver all messages after a clean exit, and a prefix after a kill", () => {
     const world = stubWorld((stub, input) => {
       const effects = sendsAll(stub, input);
-      return effects.length > 0 ? [...effects, { kind: "exit", code: "shutdown", reason: "told to" }] : [];
+      return effects.length > 0 ? [...effects, { kind: "exit", code: "shutdown", reason: "requested" }] : [];
     });
     trigger(world, "a");
     world.runFor(1000);
@@ -123,13 +123,13 @@ describe("datagrams", () => {
     Object.assign(world.network.link("a", "b"), { loss: 0.3, duplication: 0.1, jitterMs: 100 });
     trigger(world, "a");
     world.runFor(1000);
-    const heard = epochs(world);
-    const different = new Set(heard).size;
+    const received = epochs(world);
+    const different = new Set(received).size;
     assert.ok(different > 600 && different < 800, `${different} of 1000`);
-    assert.ok(heard.length - different > 30, "some are duplicated");
+    assert.ok(received.length - different > 30, "some are duplicated");
     assert.notDeepEqual(
-      heard,
-      heard.toSorted((a, b) => a - b),
+      received,
+      received.toSorted((a, b) => a - b),
     );
   });
 

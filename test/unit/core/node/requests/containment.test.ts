@@ -37,26 +37,26 @@ function cluster(stored = BASE) {
     return scheduler.broken ? { ...input, result: { kind: "failed", error: "boom" } } : input;
   };
   const step: typeof productionCore.step = (state, input, now) => productionCore.step(state, intercept(input), now);
-  const story = new Scenario({ ...productionCore, step }, true);
-  story.createWorld({ seed: 1, nodes: ["a", "b"], tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: 5000 }, []);
-  story.preload(stored);
+  const scenario = new Scenario({ ...productionCore, step }, true);
+  scenario.createWorld({ seed: 1, nodes: ["a", "b"], tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: 5000 }, []);
+  scenario.preload(stored);
   /** Returns the messages logged during the run. */
   const run = (ms: number) => {
-    const from = story.world.trace.length;
-    story.runFor(ms);
-    return story.world.trace
+    const from = scenario.world.trace.length;
+    scenario.runFor(ms);
+    return scenario.world.trace
       .slice(from)
       .map(({ text }) => text)
       .join("\n");
   };
   run(10_000);
   const ask = (request: Request) => {
-    story.world.request("b", "request", request);
+    scenario.world.request("b", "request", request);
     return run(1000);
   };
   const load = (change: Partial<Configuration>) =>
     ask({ kind: "replace-configuration", configuration: { ...BASE, ...change }, comment: "" });
-  const state = () => story.world.stateOf("b") ?? assert.fail("the daemon has stopped");
+  const state = () => scenario.world.stateOf("b") ?? assert.fail("the daemon has stopped");
   return { scheduler, run, ask, load, state };
 }
 
