@@ -262,13 +262,13 @@ export function startQueuedCommands(state: FencerState, env: FencerEnvironment, 
 /** Handles the result of a fence agent. A result with an unknown `correlationId` is stale and is ignored. */
 export function handleAgentResult(
   state: FencerState,
-  ticket: number,
+  correlationId: number,
   result: FenceAgentResult,
   env: FencerEnvironment,
   now: Now,
 ): FencerStep {
   const attempt = Object.values(state.attempts).find(
-    ({ phase }) => phase.kind === "running" && phase.correlationId === ticket,
+    ({ phase }) => phase.kind === "running" && phase.correlationId === correlationId,
   );
   if (attempt?.phase.kind !== "running") return { state, effects: [] };
   if (attempt.nextRequest) return { state: withAttempt(state, resetCommand(attempt)), effects: [] };
@@ -457,12 +457,12 @@ function failLevel(
 
 function hasUnqueriedDevice(
   state: FencerState,
-  { mayQueryDevices: asks, request }: FencingAttempt,
+  { mayQueryDevices, request }: FencingAttempt,
   { configuration }: FencerEnvironment,
 ): boolean {
   const unknown = ({ id, ...rest }: FenceDevice) =>
     checkTarget({ id, ...rest }, request.target, state.answers[id]).kind === "ask";
-  return asks && fenceDevices(configuration).some(unknown);
+  return mayQueryDevices && fenceDevices(configuration).some(unknown);
 }
 
 /** Resets the per-command fields before the next command. */

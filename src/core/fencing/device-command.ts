@@ -33,7 +33,7 @@ export function runOrQueueCommand(
   now: Now,
 ): FencerStep {
   if (!isBusy(state, attempt, device)) return startAgent(state, attempt, command, device, env, now);
-  const queued: FencingAttempt = { ...attempt, phase: { kind: "queued", command: command } };
+  const queued: FencingAttempt = { ...attempt, phase: { kind: "queued", command } };
   const fields = { target: attempt.request.target, device: device.id };
   const text = `${attempt.request.target}: waiting for ${device.id}, which is busy (pcmk_action_limit)`;
   return withProgress(

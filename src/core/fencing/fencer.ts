@@ -173,7 +173,7 @@ function retryLostCommands(state: FencerState, env: FencerEnvironment, now: Now)
  */
 function cancelUnneededAttempts(state: FencerState, targets: readonly NodeName[], now: Now): FencerStep {
   const attempts = Object.values(state.attempts).map((attempt) => dropUnneededRequest(attempt, targets));
-  const fencings = attempts.filter(({ successReported: settled, request: { action } }) => !settled && action !== "on");
+  const fencings = attempts.filter(({ successReported, request: { action } }) => !successReported && action !== "on");
   const updated: FencerState = {
     ...state,
     attempts: Object.fromEntries(attempts.map((each) => [each.request.target, each])),
@@ -221,11 +221,11 @@ function timeOutCommands(state: FencerState, env: FencerEnvironment, now: Now): 
     phase.kind === "running" && phase.until <= now.mono ? [phase] : [],
   );
   return overdue.reduce<FencerStep>(
-    (result, { correlationId: ticket, node, run: { timeoutMs } }) =>
+    (result, { correlationId, node, run: { timeoutMs } }) =>
       then(result, (next) => {
         const exitReason = `no answer from ${node}`;
         const timeout = { kind: "timed-out", rc: 1, output: "", exitReason, execMs: timeoutMs } as const;
-        return handleAgentResult(next, ticket, timeout, env, now);
+        return handleAgentResult(next, correlationId, timeout, env, now);
       }),
     { state, effects: [] },
   );

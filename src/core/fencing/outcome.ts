@@ -89,12 +89,12 @@ export function reportPoweredOff(state: FencerState, attempt: FencingAttempt, no
 }
 
 /** Ends an attempt whose target was fenced but could not be powered on again. An administrator must do that. */
-export function abandonPowerOn(state: FencerState, attempt: FencingAttempt, why: Cause): FencerStep {
+export function abandonPowerOn(state: FencerState, attempt: FencingAttempt, failure: Cause): FencerStep {
   const { target } = attempt.request;
-  const text = `${target} was fenced but could not be fully powered on again: ${why.text}`;
+  const text = `${target} was fenced but could not be fully powered on again: ${failure.text}`;
   return {
     state: withoutAttempt(state, target),
-    effects: [trace("error", "fencing.power-on-failed", { target, cause: why }, text)],
+    effects: [trace("error", "fencing.power-on-failed", { target, cause: failure }, text)],
   };
 }
 
@@ -105,7 +105,7 @@ export function failAttempt(
   env: FencerEnvironment,
   now: Now,
 ): FencerStep {
-  const why = cause.text;
+  const reason = cause.text;
   const { target } = attempt.request;
   const key = retryKey(attempt.request);
   const count = (state.retryState[key]?.count ?? 0) + 1;
@@ -122,14 +122,14 @@ export function failAttempt(
       retryState: { ...state.retryState, [key]: { count, notBefore: now.mono + backoffMs } },
     },
     effects: [
-      { kind: "record", record: fencingRecord(attempt, "failed", why, progress, now) },
+      { kind: "record", record: fencingRecord(attempt, "failed", reason, progress, now) },
       trace(
         "error",
         "fencing.failed",
         fields,
-        `${target} could not be ${verb} (attempt ${count}): ${why}; ${retryHint}`,
+        `${target} could not be ${verb} (attempt ${count}): ${reason}; ${retryHint}`,
       ),
-      { kind: "ended", request: attempt.request, succeeded: false, reason: why },
+      { kind: "ended", request: attempt.request, succeeded: false, reason },
     ],
   };
 }

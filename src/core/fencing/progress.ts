@@ -42,8 +42,6 @@ function commandText(command: DeviceCommand): string {
 }
 
 function describeRemainingLevels({ levels = [] }: FencingAttempt): string {
-  const later = levels
-    .slice(1)
-    .map(({ steps: shots }) => [...new Set(shots.map(({ device }) => device))].join(" and "));
+  const later = levels.slice(1).map(({ steps }) => [...new Set(steps.map(({ device }) => device))].join(" and "));
   return later.length === 0 ? "" : `then ${later.join(", then ")}`;
 }

@@ -324,7 +324,7 @@ function considerProposing(initial: MembershipState, now: number): MembershipSte
     return { state: initial, effects: [] };
   const state = countOutOfViewMembers(updateProbation(initial, now), outOfViewMembers(initial, now), now);
   if (state.coordinator !== state.settings.self) return waitForCoordinator(state, now);
-  const { wanted: proposed, state: next } = selectMembers(state, now);
+  const { proposed, state: next } = selectMembers(state, now);
   const due = proposalDue(next, proposed, now);
   if (due === undefined) return { state: next, effects: [] };
   if (due > now) return { state: scheduleReview(next, due), effects: [] };
@@ -348,7 +348,7 @@ function outOfViewMembers(state: MembershipState, now: number): readonly NodeNam
 function selectMembers(
   state: MembershipState,
   now: number,
-): { readonly wanted: readonly Member[]; readonly state: MembershipState } {
+): { readonly proposed: readonly Member[]; readonly state: MembershipState } {
   const { self } = state.settings;
   const members = memberNames(state.view);
   const unconnected = state.view ? state.exclusions.unconnected : [];
@@ -360,9 +360,9 @@ function selectMembers(
   // Nodes whose probation ends at about the same time join together.
   const soon = now + JOIN_BATCH_TOKENS * state.settings.tokenMs;
   const stable = responsive.filter(({ node }) => admissionTime(state, node) <= soon);
-  if (2 * stable.length <= state.roster.nodes.length) return { wanted: responsive, state };
+  if (2 * stable.length <= state.roster.nodes.length) return { proposed: responsive, state };
   const next = Math.min(...responsive.map(({ node }) => admissionTime(state, node)).filter((time) => time > soon));
-  return { wanted: stable, state: scheduleReview(state, next) };
+  return { proposed: stable, state: scheduleReview(state, next) };
 }
 
 /** When to propose, or undefined if the view needs no change. Failures are handled at once; joins are batched. */
@@ -440,18 +440,18 @@ function sendHeartbeatIfDue(before: MembershipState, result: MembershipStep, now
   const { state, effects } = result;
   if (effects.some((effect) => effect.kind === "send-heartbeat"))
     return { state: markHeartbeatSent(state, now), effects };
-  const nextBeat = heartbeatChanged(before, state)
+  const nextHeartbeatAt = heartbeatChanged(before, state)
     ? Math.min(state.nextHeartbeatAt, state.heartbeatSentAt + scaledInterval(state, HEARTBEAT_GAP_TOKENS_PER_NODE))
     : state.nextHeartbeatAt;
-  if (now >= nextBeat) {
+  if (now >= nextHeartbeatAt) {
     const heartbeat: MembershipEffect = { kind: "send-heartbeat", to: otherNodes(state) };
     return { state: markHeartbeatSent(state, now), effects: [heartbeat, ...effects] };
   }
   if (state.urgent.length === 0 || now < state.nextUrgentHeartbeatAt)
-    return { state: updateState(state, { nextHeartbeatAt: nextBeat }), effects };
+    return { state: updateState(state, { nextHeartbeatAt }), effects };
   const heartbeat: MembershipEffect = { kind: "send-heartbeat", to: state.urgent };
   return {
-    state: updateState(state, { nextHeartbeatAt: nextBeat, nextUrgentHeartbeatAt: now + urgentInterval(state) }),
+    state: updateState(state, { nextHeartbeatAt, nextUrgentHeartbeatAt: now + urgentInterval(state) }),
     effects: [heartbeat, ...effects],
   };
 }

@@ -121,7 +121,7 @@ function withRecord(state: ArbiterState, cluster: string, record: ClusterRecord)
 /** Removes expired leases and long-silent nodes. */
 function removeExpired(record: ClusterRecord, now: Millis): ClusterRecord {
   const nodes = Object.entries(record.nodes).filter(
-    ([, { lastRequestAt: heardAt, tokenMs }]) => now - heardAt < NODE_EXPIRY_TOKENS * tokenMs,
+    ([, { lastRequestAt, tokenMs }]) => now - lastRequestAt < NODE_EXPIRY_TOKENS * tokenMs,
   );
   return { nodes: Object.fromEntries(nodes), leases: record.leases.filter((lease) => lease.until > now) };
 }

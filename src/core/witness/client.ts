@@ -151,8 +151,8 @@ export function stepWitnessClient(
 
 /** Discards the state if the witness's address has changed. */
 function resetIfWitnessChanged(state: WitnessClientState, { address, port }: WitnessOptions): WitnessClientState {
-  const from = `${address} ${port}`;
-  return state.endpoint === from ? state : { ...INITIAL_WITNESS_CLIENT, number: state.number, endpoint: from };
+  const endpoint = `${address} ${port}`;
+  return state.endpoint === endpoint ? state : { ...INITIAL_WITNESS_CLIENT, number: state.number, endpoint };
 }
 
 /** Drops a lease that has expired or belongs to another view, and the verdict on a request that no longer applies. */
