@@ -1,9 +1,9 @@
 /**
- * A lab: a switch, the machines on it, and the power switch that they hang on. Runs inside the namespaces that
- * `runEnclosed` makes, so whatever is left of it ends with its program.
+ * A lab: a network, its machines and their power switch. It runs inside the namespaces that `runEnclosed` creates, so
+ * nothing outlives the program.
  *
- * Addresses are of 198.18.0.0/24 (the benchmarking range): cluster nodes from .11, web servers from .21, clients from
- * .51, floating addresses from .100.
+ * Addresses are in 198.18.0.0/24 (the benchmarking range): cluster nodes from .11, web servers from .21, clients from
+ * .51, and floating addresses from .100.
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -20,20 +20,20 @@ import { LabNetwork } from "./namespaces/network.js";
 import { WebServer } from "./services/web-server.js";
 
 export const SUBNET = "198.18.0";
-/** Of each link. */
+/** One subnet per link. */
 const SUBNETS = [SUBNET, "198.18.1", "198.18.2", "198.18.3"];
 
 const FIRST_HOST = { node: 11, web: 21, client: 51, floating: 100 } as const;
 export type Kind = keyof typeof FIRST_HOST;
 
 export interface LabSettings {
-  /** Where disks, logs and the power switch live. Kept when the lab closes. */
+  /** The directory for disks, logs and the power switch. Kept when the lab closes. */
   readonly directory: string;
   readonly bootDelayMs?: Millis;
 }
 
 export class Lab {
-  /** What went wrong in the background, oldest first. */
+  /** Errors from background tasks, oldest first. */
   readonly troubles: Error[] = [];
   readonly powerSwitch: PowerSwitch;
   private readonly machines = new Map<string, Machine>();
@@ -58,7 +58,7 @@ export class Lab {
     return new Lab(await LabNetwork.create(), settings);
   }
 
-  /** For `fence_lab`: its parameter `switch`. */
+  /** The `switch` parameter of `fence_lab`. */
   get powerDirectory(): string {
     return join(this.settings.directory, "power");
   }
@@ -67,7 +67,7 @@ export class Lab {
     return `${SUBNET}.${FIRST_HOST[kind] + this.used[kind]++}`;
   }
 
-  /** A machine that has no power yet. `links`: interfaces, each on a switch of its own; 1 to 4. */
+  /** Adds a machine that is powered off. `links` is the number of interfaces (1 to 4), each on its own switch. */
   addMachine(name: string, kind: Kind, links = 1): Machine {
     if (this.machines.has(name)) throw new LabError(`there is a machine ${name} already`);
     const disk = join(this.settings.directory, name);
@@ -88,7 +88,7 @@ export class Lab {
     return watchdog;
   }
 
-  /** Gone when the lab closes. */
+  /** The disk is removed when the lab closes. */
   async addSharedDisk(name: string, bytes: number): Promise<SharedDisk> {
     const disk = await SharedDisk.make(join(this.settings.directory, name), bytes);
     this.closers.push(() => disk.close());
@@ -107,7 +107,7 @@ export class Lab {
     return machine;
   }
 
-  /** The power switch as a resource that fences these nodes. */
+  /** Returns the configuration of a fence device for these nodes. */
   fenceDevice(names: readonly string[]) {
     return {
       agent: "stonith:fence_lab",
@@ -127,7 +127,7 @@ export class Lab {
     return watch;
   }
 
-  /** Everything off. */
+  /** Stops all helpers and powers off all machines. */
   async close(): Promise<void> {
     this.powerSwitch.close();
     for (const close of this.closers.reverse()) await close();

@@ -1,4 +1,4 @@
-/** What a benchmark is: options that are numbers, a run in a lab, and findings. */
+/** The definition of a benchmark: numeric options, a function that runs in a lab, and its results. */
 import { parseArgs } from "node:util";
 import type { Lab } from "../lab.js";
 import type { Series } from "./series.js";
@@ -15,7 +15,7 @@ export type Values<S extends Settings> = { readonly [Name in keyof S]: readonly 
 
 export interface Findings {
   readonly series: readonly Series[];
-  /** What should not have happened. */
+  /** Failed checks, one line each. */
   readonly problems: readonly string[];
 }
 
@@ -25,13 +25,12 @@ export interface Bench {
   run(lab: Lab, values: Readonly<Record<string, readonly number[]>>, say: Say): Promise<Findings>;
 }
 
-/** A line about what is going on. */
+/** Prints one line of progress. */
 export type Say = (line: string) => void;
 
-/** Options that this benchmark does not have, or values out of range. */
 export class UsageError extends Error {}
 
-/** Keeps the names of the settings in the type of what `run` gets. */
+/** Types the `values` argument of `run` by the names of the settings. */
 export function defineBench<S extends Settings>(
   about: string,
   settings: S,

@@ -1,9 +1,9 @@
 /**
- * From the power cut of a node to the new view on every survivor, by token, for the DC and for another node.
+ * Measures the time from the power cut of a node until every survivor has installed the new view, per token timeout,
+ * for the DC and for another node.
  *
- * Counted from the moment at which the power switch is used (its port goes down a few ms later) to that at which the last
- * survivor says, over its own socket, that it has installed a view of all survivors and nobody else: a little too much
- * at both ends. The cuts fall at random between two heartbeats.
+ * The result is a slight overestimate: the port goes down a few ms after the clock starts, and the view is reported
+ * over a local socket. Power cuts fall at random between two heartbeats.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../src/core/model/duration.js";
@@ -64,7 +64,7 @@ async function withToken(lab: Lab, { tokenMs, size, repetitions }: Trial, say: S
   };
 }
 
-/** The DC is the node that a view is named after. */
+/** Reads the DC from the view id, which has the form `epoch@dc`. */
 function pickVictim(cluster: Cluster, watch: ViewWatch, role: Role, turn: number): NodeName {
   const names = cluster.nodes.map((node) => node.name);
   const dc = watch.of(names[0] ?? "")?.view.split("@")[1] ?? "";

@@ -1,6 +1,6 @@
 /**
- * Planned moves of an address between two proxies, under load: a stream of new connections with a request each, and connections that are held
- * all the time. First the same load without any move, for what the machine itself makes of it.
+ * Measures planned moves of an address between two proxies under load: a stream of new connections with one request
+ * each, plus long-lived connections. A baseline without moves runs first.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../src/core/model/duration.js";

@@ -1,7 +1,7 @@
 /**
- * Without any fence device: who has a leased address is lost again and again, and another node serves. No two may ever have it at once.
+ * Measures the failover of a leased address without a fence device, and checks that two nodes never hold it at once.
  *
- * It has no power, or its daemon is frozen while its kernel goes on, or its cable is pulled. Two nodes have a witness beside them.
+ * The holder loses power, has its daemon frozen, or has its cable unplugged. A two-node cluster gets a witness.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../src/core/model/duration.js";
@@ -79,7 +79,7 @@ async function start(lab: Lab, size: number, tokenMs: Millis): Promise<Cluster> 
   return cluster;
 }
 
-/** A node that keeps falling out is held back for longer each time (core/membership/flap-damping.ts), by daemons that have seen it. */
+/** Reboots all nodes to reset flap damping (core/membership/flap-damping.ts), which would delay each rejoin further. */
 async function forgetFalls(machines: readonly Machine[]): Promise<void> {
   await Promise.all(machines.map((machine) => machine.cutPower()));
   await Promise.all(machines.map((machine) => machine.powerOn()));
@@ -87,7 +87,7 @@ async function forgetFalls(machines: readonly Machine[]): Promise<void> {
 
 async function play(lab: Lab, cluster: Cluster, prober: Prober, { begin, end }: Trouble): Promise<Millis> {
   const holder = cluster.node(activeNode(await cluster.waitUntilSettled(COMES_UP_MS), "vip") ?? "");
-  // Leases are renewed, and heartbeats sent, at intervals: it is to hit them anywhere.
+  // Inject the fault at a random phase of the lease renewals and heartbeats.
   await delay(Math.random() * 1000);
   const fromMs = monotonicMs();
   await begin(lab, holder);

@@ -1,8 +1,7 @@
 /**
- * `npm run bench -- NAME`: measures one thing in a lab, prints a table (median, least, most), and writes the figures as JSON.
+ * `npm run bench -- NAME` runs one benchmark in a lab and prints the median, minimum and maximum of each measurement.
  *
- * As the demo does, the outer process makes the namespaces and a directory for logs and starts itself again inside. Exit
- * code: 0 when nothing happened that should not have, 1 otherwise, 64 for words that it does not know.
+ * Exit code: 0 if all checks passed, 1 otherwise, 64 for a usage error.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
@@ -56,7 +55,6 @@ function readOrder([name = "", ...args]: readonly string[]): Order {
   return { name, bench, ...parseOptions(args, bench.settings) };
 }
 
-/** Outside: everything that cannot be done is said here, before anything is started. */
 async function launch({ options }: Order): Promise<number> {
   const obstacle = labToolsMissing() ?? labObstacle();
   if (obstacle) {
@@ -71,7 +69,6 @@ async function launch({ options }: Order): Promise<number> {
   return code;
 }
 
-/** Inside. */
 async function measure(order: Order, directory: string): Promise<number> {
   onDismissal(() => process.exit(DISMISSED));
   const lab = await Lab.open({ directory });
@@ -112,5 +109,5 @@ const code = await main().catch((error: unknown) => {
   else throw error;
   return error instanceof UsageError ? 64 : 1;
 });
-// Whatever is left of the lab ends with this process.
+// Exiting also kills all remaining processes of the lab.
 process.exit(code);

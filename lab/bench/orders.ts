@@ -1,21 +1,21 @@
 /**
- * What the DCs of a cluster in the lab have ordered so far that changes a service: starts and stops, not monitors. Read from
- * the daemons' logs, each order once, since only the DC that gives it says so.
+ * Reads the start and stop actions that the DCs have dispatched from the daemons' logs. Each appears once, because only
+ * the DC logs it. Monitors are ignored.
  *
- * Fence devices do not count: that one is started is a note in its daemon's memory, made again when the daemon was.
+ * Callers leave out fence devices: their started state is kept in memory, so a restarted daemon starts them again.
  */
 import { readFileSync } from "node:fs";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 import type { LabNode } from "../cluster/node.js";
 
 export interface LoggedOrder {
-  /** The DC. */
+  /** The DC that dispatched the action. */
   readonly node: NodeName;
-  /** As in `orders start vip on lb2`. */
+  /** The log message. */
   readonly text: string;
 }
 
-/** Node by node, each oldest first: of the same nodes a later list begins, for each node, as the earlier one. */
+/** Returns the actions grouped by node, oldest first within each node. */
 export function ordersFor(resources: readonly ResourceId[], nodes: readonly LabNode[]): readonly LoggedOrder[] {
   const order = new RegExp(`"msg":"(orders (?:start|stop) (?:${resources.join("|")}) on [^"]*)"`);
   return nodes.flatMap(({ name, logFile }) => {

@@ -1,19 +1,19 @@
-/** What a daemon costs and what its node sends, from the kernel's own counters (proc(5)). */
+/** Reads the resource usage of processes and the traffic of a node from /proc (see proc(5)). */
 import { readdirSync, readFileSync } from "node:fs";
 
 export interface Usage {
   readonly residentBytes: number;
   readonly mostResidentBytes: number;
-  /** Of all its threads since its start, in user and kernel mode. */
+  /** User and system time of all threads since the process started. */
   readonly cpuMs: number;
 }
 
-/** /proc counts processor time in hundredths of a second on every Linux of today (USER_HZ). */
+/** /proc counts CPU time in units of USER_HZ, which is 100 on current Linux. */
 const TICK_MS = 10;
 
 export function usageOf(pid: number): Usage {
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
-  // 14th and 15th field: utime and stime.
+  // Fields 14 and 15: utime and stime.
   const [user, system] = statFields(pid)?.slice(11, 13) ?? [];
   return {
     residentBytes: kibibytes(status, "VmRSS"),
@@ -22,19 +22,19 @@ export function usageOf(pid: number): Usage {
   };
 }
 
-/** In user and kernel mode, of all its threads and of those of its children that have ended. 0: it has ended itself. */
+/** Returns the user and system time of a process and its reaped children, or 0 if it has exited. */
 export function familyCpuMs(pid: number): number {
   const counters = statFields(pid)?.slice(11, 15) ?? [];
   return counters.reduce((all, each) => all + Number(each) * TICK_MS, 0);
 }
 
-/** Its memory; of what it shares with others all (`Rss`), or its part (`Pss`). 0: it has ended. */
+/** Returns the memory of a process, or 0 if it has exited. `Rss` counts shared pages fully, `Pss` proportionally. */
 export function memoryBytes(pid: number, measure: "Rss" | "Pss"): number {
   const text = readIfThere(`/proc/${pid}/smaps_rollup`);
   return text === undefined ? 0 : kibibytes(text, measure);
 }
 
-/** How often its threads have gone to sleep since their start. 0: it has ended. */
+/** Returns the voluntary context switches of all threads of a process, or 0 if it has exited. */
 export function wakeUps(pid: number): number {
   const threads = unlessGone(() => readdirSync(`/proc/${pid}/task`)) ?? [];
   return threads.reduce((all, thread) => {
@@ -43,7 +43,7 @@ export function wakeUps(pid: number): number {
   }, 0);
 }
 
-/** From the third on: the name in brackets before them may hold blanks. */
+/** Returns the fields from the third on. The second, the name in parentheses, may contain spaces. */
 function statFields(pid: number): readonly string[] | undefined {
   return readIfThere(`/proc/${pid}/stat`)
     ?.replace(/^.*\) /s, "")
@@ -72,12 +72,12 @@ export interface Traffic {
   readonly sentBytes: number;
   readonly receivedBytes: number;
   readonly sentPackets: number;
-  /** UDP: heartbeats. */
+  /** UDP datagrams, which carry the heartbeats. */
   readonly sentDatagrams: number;
   readonly receivedDatagrams: number;
 }
 
-/** Of the network namespace in which that process lives; bytes and packets are those on eth0, with all headers. */
+/** Reads the counters of the process's network namespace. Bytes and packets are those of eth0, including headers. */
 export function trafficOf(pid: number): Traffic {
   const eth0 = /^\s*eth0:(.*)$/m.exec(readFileSync(`/proc/${pid}/net/dev`, "utf8"))?.[1] ?? "";
   const [receivedBytes = 0, , , , , , , , sentBytes = 0, sentPackets = 0] = eth0.trim().split(/\s+/).map(Number);

@@ -1,9 +1,9 @@
 /**
- * A proxy as a resource: killed with all its workers, many times, from the kill to the first answer that a client gets; and reloaded
- * by its own monitor, because its configuration file is edited, under load, with connections that are kept open and without.
+ * Measures two things for HAProxy and nginx: the time from killing all their processes to the first response, and the
+ * requests that fail when the monitor reloads an edited configuration, with and without keep-alive.
  *
- * The address and the proxy are a group on one of two nodes. HAProxy has one server, on each node, that it checks; nginx
- * passes everything to it. The load asks for what the proxy answers itself, so that the server is not what is measured.
+ * The address and the proxy form a group on one of two nodes, with a backend on each node. The load requests a page
+ * that the proxy serves itself, so that the backend is not measured.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -54,7 +54,7 @@ export const proxy = defineBench(
         const kind = connections > 0 ? `${connections} kept connections` : "a connection each";
         const what = `${name} reloaded ${reloads} times, ${kind}, ${Math.round(sent / seconds)}/s`;
         series.push({ what: `${what}: failed`, unit: `of ${sent}`, values: [failed] });
-        // nginx cannot keep an idle connection open over a reload: what was just sent over it is lost.
+        // nginx closes idle connections on a reload, so a request that was just sent on one is lost.
         if (failed === 0 || (name === "nginx" && connections > 0)) continue;
         const late =
           lateMs > TOO_LATE_MS ? `; but the load itself was ${Math.round(lateMs)} ms late, which may be why` : "";
@@ -108,7 +108,7 @@ class Trial {
       const { machine } = await this.place();
       await delay(1000 + Math.random() * 1000);
       const fromMs = monotonicMs();
-      // The main process leads a group. By name would be wrong: the agent has the same.
+      // Kill the process group. Killing by name would also hit the agent, which has the same name.
       await machine.runOrFail(["sh", "-c", `kill -s KILL -- -$(cat /run/proxy/${this.stage.name}.pid)`]);
       const failure = await this.prober.firstFailure(fromMs, COMES_UP_MS);
       const good = failure && (await this.prober.firstGood(failure.sentMs, COMES_UP_MS));
@@ -133,7 +133,7 @@ class Trial {
     return end();
   }
 
-  /** The file of each node says another word than before. */
+  /** Writes a configuration with a new response body to every node. */
   private configure(): void {
     const { cluster, name } = this.stage;
     this.word += 1;

@@ -1,8 +1,8 @@
 /**
- * Two nodes lose each other, many times, and each would shoot the other: one must win, never none, never both, and no second shot follows.
+ * Runs fence races between two nodes, and checks that exactly one node wins and that no second fencing action follows.
  *
- * Three ways to lose each other: the active node has no power; the wire between the two is torn, and clients reach both (then the one that
- * serves should win, for nothing has to move); the active node's own cable is pulled (then the healthy one must win).
+ * If the active node loses power or is unplugged, the passive node must win. If only the link between the two is cut
+ * and clients still reach both, the active node should win, because nothing has to move.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../src/core/model/duration.js";
@@ -83,7 +83,7 @@ function namesOf({ nodes }: Cluster): readonly NodeName[] {
   return nodes.map(({ name }) => name);
 }
 
-/** By node, what is another one after each time that its power comes back; undefined without power. */
+/** Returns each node's init pid, which changes at every boot, or undefined if the node is off. */
 function boots({ nodes }: Cluster): ReadonlyMap<NodeName, number | undefined> {
   return new Map(nodes.map(({ name, machine }) => [name, machine.powered ? machine.initPid : undefined]));
 }

@@ -1,10 +1,9 @@
 /**
- * Many resources on three nodes: from the acknowledged configuration to the last of them started, and from the confirmed shot at
- * the node that runs a share of them to the last of those started elsewhere.
+ * Measures two times with many resources on three nodes: from the commit until all have started, and from the confirmed
+ * fencing of a node until its resources have started elsewhere.
  *
- * When it began the journal of the DC says, and the status when each start ended: results that meet a change of the view, as when
- * the node that was shot is back, are in no journal. The agent is our Dummy: a shell script, as agents are, which does nothing, so that what
- * is measured is the cluster and the start of a process.
+ * Start times come from the DC's journal. End times come from the status, because the journal omits results that arrive
+ * during a view change. The agent is the Dummy shell script, so only the cluster and process creation are measured.
  */
 import { stringify } from "yaml";
 import type { JournalEntry } from "../../src/core/journal/entry.js";
@@ -54,7 +53,7 @@ export const resources = defineBench(
 
 class Trial {
   private readonly names: readonly NodeName[];
-  /** Of each start: from the order to its result at the DC, less what the agent took. */
+  /** Per start: the time from dispatch to the result at the DC, minus the agent's execution time. */
   readonly overheads: Millis[] = [];
 
   constructor(
@@ -65,7 +64,7 @@ class Trial {
     this.names = cluster.nodes.map(({ name }) => name);
   }
 
-  /** From nothing but the fence device, with all nodes: a change is refused while one is coming back. */
+  /** Removes and re-adds the resources. Waits for all nodes first, because changes are refused during a join. */
   async startAll(): Promise<Millis> {
     const areBack = (picture: StatusModel) => this.names.every((name) => isMember(picture, name));
     await this.cluster.waitFor("all are members", areBack, COMES_UP_MS);
@@ -86,7 +85,7 @@ class Trial {
     const since = Date.now();
     await this.cluster.node(victim).machine.cutPower();
     await this.cluster.waitFor(`${victim} is fenced`, ({ state }) => {
-      // The node may have been shot in an earlier turn, too.
+      // Ignore fencing actions of earlier repetitions.
       const shots = state.status.fencing.filter(({ target, time }) => target === victim && time >= since);
       return shots.some(({ state: how }) => how === "succeeded");
     });
@@ -96,7 +95,7 @@ class Trial {
     return (await this.lastStart(shot)) - shot;
   }
 
-  /** By the clock of its node, which is that of all. */
+  /** Returns the wall-clock time of the last start. All lab machines share one clock. */
   private async lastStart(since: number): Promise<number> {
     const { state } = await this.cluster.waitUntilSettled(COMES_UP_MS);
     const records = Object.values(state.status.nodes).flatMap(({ operations }) => Object.values(operations));
@@ -112,11 +111,11 @@ class Trial {
     await this.cluster.waitUntilSettled(COMES_UP_MS);
   }
 
-  /** Of the DC; all machines have the same clock. */
+  /** Reads the DC's journal. */
   private async journal(since: number): Promise<readonly JournalEntry[]> {
     const { state } = await this.cluster.waitUntilSettled(COMES_UP_MS);
     for (const end = monotonicMs() + COMES_UP_MS; monotonicMs() < end; ) {
-      // A DC that has so much to do and to tell may be late with its answer.
+      // Retry, because a busy DC may not respond in time.
       const entries = await this.cluster.node(state.dc ?? "").journal(since);
       if (entries) return entries;
     }

@@ -1,9 +1,9 @@
 /**
- * A daemon is killed and started again by its supervisor, many times, while a client loads the service: the cluster must
- * do nothing about it. No shot, no start or stop of anything, no failed request.
+ * Repeatedly kills a daemon under client load and lets its supervisor restart it. No node may be fenced, no resource
+ * started or stopped, and no request may fail.
  *
- * In turn the node that serves, the DC, and the others. The time is that from the kill to the view, at every node, that
- * has the new daemon in it; it must stay well below the token, after which the node would count as lost.
+ * Measures the time from the kill until every node has a view with the new daemon. That time must stay well below the
+ * token timeout, after which the node would be declared lost.
  */
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
@@ -69,7 +69,7 @@ async function serve(lab: Lab, cluster: Cluster, watch: ViewWatch): Promise<Prob
   return prober;
 }
 
-/** In turn the node that serves, the DC, and another one. */
+/** Rotates between the active node, the DC and another node. */
 export function pickVictim(picture: StatusModel, turn: number): NodeName {
   const names = Object.keys(picture.state.layout.nodes);
   const serving = activeNode(picture, "web") ?? "";
@@ -78,7 +78,7 @@ export function pickVictim(picture: StatusModel, turn: number): NodeName {
   return [serving, dc, others[turn % others.length] ?? dc][turn % 3] ?? dc;
 }
 
-/** How long it took until all nodes were in one view with the node's new daemon. */
+/** Kills the daemon and returns the time until all nodes share a view that includes its replacement. */
 export async function killAndWait(cluster: Cluster, watch: ViewWatch, victim: NodeName): Promise<Millis> {
   const names = cluster.nodes.map((node) => node.name);
   const incarnation = () => watch.of(victim)?.members.find((member) => member.node === victim)?.incarnation;

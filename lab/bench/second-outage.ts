@@ -62,7 +62,7 @@ export const secondOutage = defineBench(
   },
 );
 
-/** Makes every failover the first one of its daemons, when none of that code has run yet. Returns the address's holder. */
+/** Reboots all nodes, so that each failover runs on cold code. Returns the holder of the address. */
 async function rebootAll(cluster: Cluster, prober: Prober): Promise<string> {
   await Promise.all(cluster.nodes.map(({ machine }) => machine.cutPower()));
   await Promise.all(cluster.nodes.map(({ machine }) => machine.powerOn()));

@@ -1,8 +1,8 @@
-/** What a benchmark measured, in numbers: many values of one thing, their summary, and a table of several. Pure. */
+/** Series of measurements, their summaries, and a table of them. Pure. */
 
 export interface Series {
   readonly what: string;
-  /** Of the values, as in `ms`. */
+  /** For example `ms`. */
   readonly unit: string;
   readonly values: readonly number[];
 }
@@ -13,7 +13,7 @@ export interface Summary {
   readonly max: number;
 }
 
-/** Of an even number of values the median is the mean of the middle two. Undefined for no value at all. */
+/** Returns undefined for an empty list. With an even count, the median is the mean of the middle two. */
 export function summarize(values: readonly number[]): Summary | undefined {
   const sorted = [...values].sort((a, b) => a - b);
   const [min, max] = [sorted[0], sorted.at(-1)];
@@ -22,7 +22,7 @@ export function summarize(values: readonly number[]): Summary | undefined {
   return { median: (low + high) / 2, min, max };
 }
 
-/** A head, and a line for each series; columns are aligned by blanks. */
+/** Formats a header and one aligned line per series. */
 export function tableLines(all: readonly Series[]): readonly string[] {
   const head = ["", "median", "min", "max", "", "n"];
   const rows = all.map(({ what, unit, values }) => {
@@ -39,13 +39,13 @@ export function tableLines(all: readonly Series[]): readonly string[] {
   );
 }
 
-/** Words to the left, numbers to the right. */
+/** Aligns text left and numbers right. */
 function pad(cell: string, column: number, widths: readonly number[]): string {
   const width = widths[column] ?? 0;
   return column === 0 || column === 4 ? cell.padEnd(width) : cell.padStart(width);
 }
 
-/** Three figures are as much as such measurements say. */
+/** Rounds to about three significant digits. */
 export function short(value: number): string {
   const digits = Math.abs(value) >= 100 ? 0 : Math.abs(value) >= 10 ? 1 : 2;
   return value.toFixed(digits);

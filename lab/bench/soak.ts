@@ -1,8 +1,7 @@
 /**
- * Many daemons on one machine whose processors are kept busy: does anybody fall out of the view, and what does a daemon
- * cost? From the moment at which all nodes are in one view and the load has begun there must be no other view.
+ * Runs many daemons on a host with busy CPUs, checks that the view never changes, and measures resource usage.
  *
- * The figures are per node, over the whole time; memory is that at the end.
+ * Results are per node and averaged over the run; memory is read at the end.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { setTimeout as delay } from "node:timers/promises";
@@ -51,7 +50,7 @@ export const soak = defineBench(
   },
 );
 
-/** They end by themselves, whatever becomes of this program. */
+/** The loops exit on their own, even if this program is killed. */
 function startLoops(count: number, minutes: number): readonly ChildProcess[] {
   const seconds = String(Math.ceil(minutes * 60 + 5));
   return Array.from({ length: count }, () => spawn(process.execPath, [BUSY_LOOP, seconds], { stdio: "ignore" }));

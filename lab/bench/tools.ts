@@ -1,6 +1,6 @@
 /**
- * What operators type all the time, as whole commands: how long they take, and what the live screen costs while nothing happens. Beside
- * them Pacemaker's and crmsh's, where those are installed and root asks: on three more machines of the same lab, with the same service.
+ * Measures the run time of the status commands and the CPU usage of the idle live screen. As root, also measures
+ * Pacemaker's and crmsh's commands, if installed, on three more machines with the same service.
  */
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -20,10 +20,10 @@ import type { StackSettings } from "./peers/stack.js";
 import { familyCpuMs } from "./process-usage.js";
 import type { Series } from "./series.js";
 
-/** Of ours; Pacemaker has the other one. */
+/** The address of the Quorate cluster. The Pacemaker cluster uses SITE_ADDRESS. */
 const OWN_ADDRESS = "198.18.0.101";
 const COMES_UP_MS: Millis = 60_000;
-/** Until a screen has been drawn, and everything that it needs is loaded. */
+/** Time for the live screen to load and draw its first frame. */
 const DRAWN_MS: Millis = 5000;
 const HAPROXY = `defaults
   mode http
@@ -53,7 +53,7 @@ export const tools = defineBench(
     const haproxyFile = join(lab.settings.directory, "haproxy.cfg");
     writeFileSync(haproxyFile, HAPROXY);
     const settings = { lab, manner: "unfenced", haproxyFile } as const;
-    // First, for the machines that come later share its files.
+    // Start Pacemaker first, because only machines created later share its overlay mounts.
     const peer = await startPacemaker(settings, say);
     const own = await startQuorate(lab, settings);
     const commands: readonly Typed[] = [
@@ -100,7 +100,7 @@ async function startQuorate(lab: Lab, settings: StackSettings): Promise<Machine>
   return cluster.node("q1").machine;
 }
 
-/** Whatever else this computer does falls on all of them alike. */
+/** Alternates the commands, so that background load affects them equally. */
 async function inTurns(commands: readonly Typed[], runs: number): Promise<readonly Series[]> {
   const series = commands.map(({ what }) => ({ what, unit: "ms", values: [] as Millis[] }));
   for (let turn = 0; turn < runs; turn++) {
@@ -114,7 +114,7 @@ async function inTurns(commands: readonly Typed[], runs: number): Promise<readon
 }
 
 async function idleCost({ what, machine, argv }: Typed, seconds: number): Promise<Series> {
-  // `script` makes it a terminal.
+  // `script` provides a pseudo-terminal.
   const line = `stty columns 100 rows 40; exec ${argv.join(" ")}`;
   const terminal = machine.spawn(["script", "-qfec", line, "/dev/null"], ["pipe", "ignore", "ignore"], {
     TERM: "xterm",

@@ -1,8 +1,6 @@
 /**
- * Which view each node has installed, and when: every daemon is watched over its own socket. A moment is that at which
- * the news arrived here, so it is late by what a message over a local socket takes, and never early.
- *
- * A daemon that does not answer (off, killed, not started yet) is connected to again as soon as it does.
+ * Records when each node installs each view, by watching every daemon's socket and reconnecting when needed. Times are
+ * taken on arrival, so they are late by the latency of a local socket.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { type ClusterClient, NotConnected } from "../../src/client/cluster-client.js";
@@ -26,7 +24,7 @@ const RETRY_MS: Millis = 20;
 const POLL_MS: Millis = 5;
 
 export class ViewWatch {
-  /** Every view that a node was seen to have installed, oldest first. */
+  /** Every observed view installation, oldest first. */
   readonly installations: Installation[] = [];
   private readonly last = new Map<NodeName, Installation>();
   private readonly clients = new Map<NodeName, ClusterClient>();
@@ -37,18 +35,18 @@ export class ViewWatch {
     this.ended = Promise.all(nodes.map((node) => this.follow(node)));
   }
 
-  /** The last one of the node. */
+  /** Returns the node's latest installation. */
   of(node: NodeName): Installation | undefined {
     return this.last.get(node);
   }
 
-  /** Those nodes are in one view, and it has as many members. */
+  /** True if these nodes share a view that has no other members. */
   agree(nodes: readonly NodeName[]): boolean {
     const views = new Set(nodes.map((node) => this.of(node)?.view));
     return views.size === 1 && nodes.every((node) => this.of(node)?.members.length === nodes.length);
   }
 
-  /** Rejects when it does not come to be in time, with what is there instead. */
+  /** Polls `condition`. On timeout, rejects with the current views. */
   async waitFor(what: string, condition: () => boolean, timeoutMs: Millis): Promise<void> {
     for (const deadline = monotonicMs() + timeoutMs; monotonicMs() < deadline; await delay(POLL_MS)) {
       if (condition()) return;

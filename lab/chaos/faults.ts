@@ -1,4 +1,4 @@
-/** Random faults, one after another. Each is undone after a few seconds, and the next may begin before the cluster recovers. */
+/** Injects random faults. Each is undone after a few seconds; the next may begin before the cluster has recovered. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Random } from "../../src/sim/random.js";
 import type { LabNode } from "../cluster/node.js";

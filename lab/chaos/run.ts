@@ -81,7 +81,7 @@ async function readFinalValues(nodes: readonly LabNode[]): Promise<History["fina
   throw new LabError("the healed nodes do not agree on a revision");
 }
 
-/** Looks at the agents' state files, not at the cluster's status. They are on a tmpfs, so they vanish with the power. */
+/** Samples the agents' state files rather than the cluster status. They are on a tmpfs, so a power cut removes them. */
 async function sampleActivity(nodes: readonly LabNode[], signal: AbortSignal): Promise<readonly Activity[]> {
   const watch = async ({ name, machine }: LabNode, resource: string) => {
     const periods: Activity[] = [];

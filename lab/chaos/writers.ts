@@ -1,4 +1,4 @@
-/** Clients that write node attributes while faults happen, and record what they were told. */
+/** Clients that write node attributes during faults and record the outcome of each write. */
 import { setTimeout as delay } from "node:timers/promises";
 import { type ClusterClient, NotConnected } from "../../src/client/cluster-client.js";
 import { submit } from "../../src/client/submit.js";
@@ -32,7 +32,7 @@ export const libraryClient: Client = async (node, { key, value }) => {
   return { outcome: response.code === "outcome-unknown" ? "unknown" : "not-applied", message: response.message };
 };
 
-/** `crm` as a process on the node, judged by its exit code. A power cut kills it, which leaves the outcome unknown. */
+/** Runs `crm` on the node and reads its exit code. A power cut kills it, which leaves the outcome unknown. */
 export const commandClient: Client = async (node, { key, value }) => {
   const words = value === undefined ? ["delete", key] : ["set", key, value];
   const { code, stderr } = await node.command("crm", "node", "attribute", KEY_OWNER, ...words);

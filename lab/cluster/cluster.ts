@@ -1,8 +1,7 @@
 /**
- * A whole cluster in the lab: nodes lb1, lb2... with real daemons, configured as an operator would do it.
+ * A cluster of real daemons in the lab, on nodes lb1, lb2 and so on.
  *
- * What it says of the cluster is the picture of its DC in a quorate partition: the one node that decides. While there is
- * none (an election, a split without majority) there is no picture.
+ * Status is read from the DC of the quorate partition. There is no status during an election or without quorum.
  */
 import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
@@ -23,23 +22,23 @@ import type { Lab } from "../lab.js";
 import { type DaemonEnd, LabNode } from "./node.js";
 
 export interface ClusterSettings {
-  /** How many, named lb1, lb2...; default 3. */
+  /** The number of nodes; default 3. */
   readonly size?: number;
-  /** Of the names, in place of `lb`: for a second cluster in the same lab. */
+  /** The prefix of the node names; default `lb`. Needed for a second cluster in the same lab. */
   readonly prefix?: string;
   /** Default 1000. */
   readonly tokenMs?: Millis;
-  /** Of each node, 1 to 4; default 1. */
+  /** Links per node, 1 to 4; default 1. */
   readonly links?: number;
   readonly linkMode?: "passive" | "active";
   readonly twoNode?: boolean;
   readonly waitForAll?: boolean;
-  /** The address of a quorate-witness, and what it lends. */
+  /** The address and algorithm of a quorate-witness. */
   readonly witness?: { readonly address: string; readonly algorithm: "ffsplit" | "lms" };
-  /** Every node has a watchdog with this timeout. */
+  /** Gives every node a watchdog with this timeout. */
   readonly watchdogMs?: Millis;
   readonly log?: "debug" | "info" | "warn" | "error";
-  /** Between the end of a daemon that failed and its next start; default 1000. */
+  /** The delay before a failed daemon is restarted; default 1000. */
   readonly restartMs?: Millis;
 }
 
@@ -53,7 +52,7 @@ export class Cluster {
     private readonly watchdogs: ReadonlyMap<NodeName, LabWatchdog>,
   ) {}
 
-  /** All nodes powered on; they may not have found each other yet. */
+  /** Creates the nodes and powers them on. Does not wait for the cluster to form. */
   static async start(lab: Lab, settings: ClusterSettings = {}): Promise<Cluster> {
     const names = Array.from({ length: settings.size ?? 3 }, (_, index) => `${settings.prefix ?? "lb"}${index + 1}`);
     const machines = names.map((name) => lab.addMachine(name, "node", settings.links));
@@ -88,7 +87,7 @@ export class Cluster {
     return found;
   }
 
-  /** Replaces the cluster's configuration by this document (`crm configure load replace`): YAML, or crm lines where the file is named so. */
+  /** Runs `crm configure load replace` on the document. The extension of `name` selects YAML or crm syntax. */
   async load(document: string, name = "cluster.yaml"): Promise<void> {
     const file = join(this.lab.settings.directory, name);
     writeFileSync(file, document);
@@ -96,7 +95,7 @@ export class Cluster {
     await this.crm("configure", "load", "replace", file);
   }
 
-  /** Runs `crm ARGS` on a node that answers. Rejects with what it said when it fails. */
+  /** Runs `crm ARGS` on the first responding node and returns its output. Rejects on a non-zero exit code. */
   async crm(...args: readonly string[]): Promise<string> {
     const { node, result } = await this.onAnyNode("crm", args);
     if (result.code === 0) return result.stdout;
@@ -104,26 +103,26 @@ export class Cluster {
     throw new LabError(`crm ${args.join(" ")} on ${node.name}: exit code ${result.code}: ${words}`);
   }
 
-  /** `crm_mon -1`. */
+  /** Returns the output of `crm_mon -1`. */
   async status(): Promise<string> {
     const { result } = await this.onAnyNode("crm_mon", ["-1"]);
     return result.stdout || result.stderr;
   }
 
-  /** The picture of the DC; undefined while there is none. */
+  /** Returns the DC's status, or undefined if there is no DC with quorum. */
   async picture(): Promise<StatusModel | undefined> {
     const decider = decidingState(await this.states());
     return decider && takePicture(decider, Date.now());
   }
 
-  /** The picture of any node that answers, the DC's if there is one: for displays. */
+  /** Returns the DC's status, or else that of any responding node. For display only. */
   async anyPicture(): Promise<StatusModel | undefined> {
     const states = await this.states();
     const best = decidingState(states) ?? states[0];
     return best && takePicture(best, Date.now());
   }
 
-  /** Polls until the condition holds for the DC's picture; rejects with what was waited for and what was seen last. */
+  /** Polls until the condition holds for the DC's status. On timeout, rejects with the last status seen. */
   async waitFor(
     what: string,
     condition: (picture: StatusModel) => boolean,
@@ -137,7 +136,7 @@ export class Cluster {
     throw new LabError(`not within ${formatDuration(timeoutMs)}: ${what}; last seen: ${summary(last)}`);
   }
 
-  /** Everybody is a member, nothing is failed or under way, and the DC has nothing left to do. */
+  /** Waits until all nodes are members, no resource is failed or pending, and the DC is idle. */
   waitUntilSettled(timeoutMs: Millis = PATIENCE_MS): Promise<StatusModel> {
     return this.waitFor("all nodes are members and the cluster is idle", isSettled, timeoutMs);
   }
@@ -162,13 +161,13 @@ export class Cluster {
   }
 }
 
-/** A DC that was just cut off does not know it yet: of two the one with the newer view decides. */
+/** Picks the DC with the newest view, because a DC that was just cut off does not know that yet. */
 function decidingState(states: readonly ClusterState[]): ClusterState | undefined {
   const deciders = states.filter((state) => state.quorate && state.dc === state.self);
   return deciders.sort((a, b) => (b.view?.id.epoch ?? 0) - (a.view?.id.epoch ?? 0))[0];
 }
 
-/** Where the primitive is active and nothing is under way or failed; undefined when it is nowhere or in doubt. */
+/** Returns the node if the primitive is active on exactly one and is not pending, failed or unclean there. */
 export function activeNode(picture: StatusModel, primitive: string): NodeName | undefined {
   const [on, ...more] = instancesIn(picture).find((each) => each.id === primitive)?.on ?? [];
   if (!on || more.length > 0) return undefined;

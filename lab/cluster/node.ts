@@ -1,9 +1,8 @@
 /**
- * A node of a cluster in the lab: a machine that starts the real daemon when it boots, and restarts it when it failed, a
- * while later (as a service manager would; every end of a daemon that nobody asked for is remembered).
+ * A cluster node in the lab: a machine that starts the real daemon at boot and restarts it after a failure, as a
+ * service manager would.
  *
- * Its configuration, state and log are on the machine's disk and outlive its power; sockets and pid files are on its
- * /run and do not.
+ * Configuration, state and log are on the machine's disk and survive a power cut. Sockets and pid files in /run do not.
  */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
@@ -21,7 +20,7 @@ import { type LabProcess, signalProcess } from "../namespaces/processes.js";
 
 const RUN = "/run/quorate";
 const SOCKET = `${RUN}/quorated.sock`;
-/** An exit code that a service manager is told to leave alone. */
+/** The exit code that tells the service manager not to restart the daemon. */
 const DO_NOT_RESPAWN = 100;
 const ANSWER_MS: Millis = 500;
 
@@ -31,17 +30,17 @@ export interface DaemonEnd {
 }
 
 interface Daemon {
-  /** Enters the machine and waits there for the daemon. */
+  /** The nsenter process that is the daemon's parent. */
   readonly entrance: ChildProcess;
   expected: boolean;
 }
 
 export class LabNode {
-  /** Every end of a daemon that was neither asked for nor a power cut, oldest first. */
+  /** Daemon exits that were neither requested nor caused by a power cut, oldest first. */
   readonly unexpectedEnds: DaemonEnd[] = [];
   private daemon: Daemon | undefined;
 
-  /** `quorateYaml` is given the paths of this node. */
+  /** `quorateYaml` builds the configuration file from this node's paths. */
   constructor(
     readonly machine: Machine,
     quorateYaml: (paths: { key: string; state: string; run: string }) => string,
@@ -77,7 +76,7 @@ export class LabNode {
     entrance.once("exit", (code, signal) => this.ended(daemon, code ?? signal));
   }
 
-  /** A clean stop: resources move away first. Rejects when that takes longer. */
+  /** Stops the daemon cleanly, which moves its resources away first. Rejects on timeout. */
   async stopDaemon(timeoutMs: Millis = 60_000): Promise<void> {
     const { daemon } = this;
     if (!daemon) throw new LabError(`no daemon runs on ${this.name}`);
@@ -90,7 +89,7 @@ export class LabNode {
     }
   }
 
-  /** `SIGSTOP` freezes the daemon, and only it; `SIGCONT` thaws it; `SIGKILL` crashes it. */
+  /** Signals only the daemon: `SIGSTOP` freezes it, `SIGCONT` resumes it, and `SIGKILL` simulates a crash. */
   signalDaemon(signal: NodeJS.Signals): void {
     if (!signalProcess(this.daemonProcess().pid, signal)) throw new LabError(`no daemon runs on ${this.name}`);
   }
@@ -102,18 +101,18 @@ export class LabNode {
     return found;
   }
 
-  /** As an administrator's command on this node connects. Rejects with NotConnected, or LabError when it is off. */
+  /** Connects to the daemon's socket. Rejects with NotConnected, or throws LabError if the machine is off. */
   connect(): Promise<ClusterClient> {
     return ClusterClient.open({ socket: this.machine.pathInside(SOCKET) });
   }
 
-  /** Its picture of the cluster; undefined when it does not answer: off, frozen, not started yet. */
+  /** Returns the node's cluster state, or undefined if its daemon does not respond. */
   async state(): Promise<ClusterState | undefined> {
     const response = await this.ask({ kind: "get-state" });
     return response?.kind === "state" ? response.state : undefined;
   }
 
-  /** What its journal holds since that time, oldest first; undefined while no daemon answers. */
+  /** Returns the journal entries since a wall-clock time, oldest first, or undefined if the daemon does not respond. */
   async journal(since = 0): Promise<readonly JournalEntry[] | undefined> {
     const response = await this.ask({ kind: "get-journal", since });
     return response?.kind === "journal" ? response.entries : undefined;
@@ -131,12 +130,12 @@ export class LabNode {
     }
   }
 
-  /** Runs one of the project's commands on this node, as an operator would. */
+  /** Runs a Quorate command on this node. */
   command(program: Program, ...args: readonly string[]): Promise<CommandResult> {
     return this.machine.run(programLine(program, ...args), { env: { QUORATE_SOCKET: SOCKET } });
   }
 
-  /** Likewise one of the tools that agents call back with, such as `crm_resource`. */
+  /** Runs one of the tools in bin/agent, such as `crm_resource`, on this node. */
   agentTool(name: string, ...args: readonly string[]): Promise<CommandResult> {
     return this.machine.run(agentToolLine(name, ...args), { env: { QUORATE_SOCKET: SOCKET } });
   }

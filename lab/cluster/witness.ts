@@ -1,8 +1,4 @@
-/**
- * A witness in the lab: a machine of its own, on the first switch, that runs the real `quorate-witness` when it boots.
- *
- * It is set up as an administrator would do it: the key is what `quorated --witness-key` prints on a node.
- */
+/** A machine that runs the real `quorate-witness` at boot, with the key from `quorated --witness-key`. */
 import { closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
@@ -20,7 +16,7 @@ export class LabWitness {
     return join(this.machine.disk, "witness.log");
   }
 
-  /** Powers it on, for the cluster `lab` of that node. */
+  /** Configures the witness for the cluster of `node` and powers it on. */
   async start(node: LabNode): Promise<void> {
     const [key, file, state] = ["lab.key", "witness.yaml", "state"].map((name) => join(this.machine.disk, name));
     mkdirSync(this.machine.disk, { recursive: true });

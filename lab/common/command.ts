@@ -1,4 +1,4 @@
-/** Runs a program of the lab to its end. What it said is kept, so that an error can say what went wrong and where. */
+/** Runs external programs and captures their output for error messages. */
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Millis } from "../../src/core/model/duration.js";
 
@@ -7,7 +7,7 @@ export class LabError extends Error {
 }
 
 export interface CommandResult {
-  /** 128 + the signal's number when a signal ended it, as shells count. */
+  /** 137 (128 + SIGKILL) if any signal killed the program. */
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -16,18 +16,18 @@ export interface CommandResult {
 export interface CommandOptions {
   readonly input?: string;
   readonly env?: Readonly<Record<string, string>>;
-  /** Killed then; default 60 s. */
+  /** The program is killed after this time; default 60 s. */
   readonly timeoutMs?: Millis;
 }
 
-/** Runs it and returns what came of it, whatever its exit code. Rejects only when it could not be run at all. */
+/** Runs a program and returns its result, whatever the exit code. Rejects only if it cannot be started. */
 export function run(argv: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
   const child = spawn(argv[0] ?? "", argv.slice(1), { env: { ...process.env, ...options.env } });
   const timer = setTimeout(() => child.kill("SIGKILL"), options.timeoutMs ?? 60_000);
   return collect(child, options.input).finally(() => clearTimeout(timer));
 }
 
-/** As `run`, but an exit code other than 0 rejects with the program's own words. */
+/** Runs a program and returns its standard output. Rejects with its error output on a non-zero exit code. */
 export async function runOrFail(argv: readonly string[], options: CommandOptions = {}): Promise<string> {
   const result = await run(argv, options);
   if (result.code !== 0) {
@@ -47,7 +47,7 @@ function collect(child: ChildProcess, input: string | undefined): Promise<Comman
   child.stderr?.setEncoding("utf8").on("data", (text: string) => {
     output.stderr += text;
   });
-  // A program that ends without reading its input closes the pipe under us; its exit code tells what happened.
+  // Ignore EPIPE from a program that exits without reading its input: the exit code reports the failure.
   child.stdin?.on("error", () => undefined).end(input ?? "");
   return new Promise((resolve, reject) => {
     child.once("error", (error) => reject(new LabError(`${child.spawnfile} cannot be run: ${error.message}`)));

@@ -1,6 +1,6 @@
 /**
- * Milliseconds on the machine's monotonic clock, with fractions. All processes of the lab read the same clock, so what
- * the prober saw and what the driver did can be compared; setting the wall clock changes nothing.
+ * Returns the host's monotonic clock in fractional milliseconds. All lab processes share this clock, so their
+ * timestamps are comparable.
  */
 export function monotonicMs(): number {
   return Number(process.hrtime.bigint() / 1000n) / 1000;

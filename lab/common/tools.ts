@@ -1,4 +1,4 @@
-/** The programs that every lab needs, beside util-linux for the namespaces themselves. */
+/** Checks for the programs that every lab needs besides util-linux. */
 import { spawnSync } from "node:child_process";
 
 const TOOLS = [
@@ -7,7 +7,7 @@ const TOOLS = [
   { program: "arping", debian: "iputils-arping" },
 ] as const;
 
-/** Which are missing and how to get them, in words for a person; undefined when all are there. */
+/** Returns a message that names the missing programs and their packages, or undefined if none is missing. */
 export function labToolsMissing(): string | undefined {
   const missing = TOOLS.filter(({ program }) => spawnSync(program, ["-V"]).error !== undefined);
   if (missing.length === 0) return undefined;

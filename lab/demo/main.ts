@@ -1,9 +1,8 @@
 /**
- * `npm run demo`: a cluster of three on this machine, to be hurt.
+ * `npm run demo` starts a three-node cluster on this host and injects faults, interactively or as a tour.
  *
- * The outer process makes the namespaces and the directory for logs, and starts itself again inside; the inner one
- * builds the stage and plays. Exit code: 0 when the service came back every time and no two nodes ever held its
- * address at once; 1 otherwise, 64 for words that it does not know.
+ * Exit code: 0 if the service always recovered and two nodes never held its address at once, 1 otherwise, 64 for a
+ * usage error.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -56,7 +55,7 @@ function readOptions(): Options | undefined {
   }
 }
 
-/** Outside: everything that cannot be done is said here, before anything is started. */
+/** Checks the prerequisites and runs this script again inside new namespaces. */
 async function launch(options: Options): Promise<number> {
   const obstacle = labToolsMissing() ?? labObstacle();
   if (obstacle) {
@@ -74,7 +73,7 @@ async function launch(options: Options): Promise<number> {
   return code;
 }
 
-/** Inside: what to do when somebody outside wants us to end. */
+/** Handles a shutdown request from the outer process. */
 let leave: () => void = () => process.exit(DISMISSED);
 
 async function play(options: Options, directory: string, launchedMs: number): Promise<number> {
@@ -134,7 +133,7 @@ if (!options) {
     console.error(`FAILED: ${error.message}`);
     return 1;
   });
-  // Whatever is left of the lab ends with this process.
+  // Exiting also kills all remaining processes of the lab.
   process.exit(code);
 } else {
   process.exitCode = await launch(options);

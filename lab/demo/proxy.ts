@@ -1,6 +1,6 @@
 /**
- * The proxy of the demo: HAProxy where it is installed; otherwise a small one of our own (programs/embedded-proxy),
- * run by `ocf:quorate:process`. Both take a dead web server out of service.
+ * The demo's proxy: HAProxy if it is installed, else programs/embedded-proxy.ts run by `ocf:quorate:process`. Both skip
+ * a dead web server.
  */
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
@@ -12,16 +12,16 @@ import type { WebServer } from "../services/web-server.js";
 const EMBEDDED = fileURLToPath(new URL("../programs/embedded-proxy.js", import.meta.url));
 
 export interface WebProxy {
-  /** For a person. */
+  /** The display name. */
   readonly title: string;
-  /** Its primitive in the cluster's configuration. */
+  /** The proxy's primitive in the cluster configuration. */
   readonly primitive: { readonly agent: string; readonly params: Readonly<Record<string, string>> };
   readonly isProcess: (process: LabProcess) => boolean;
 }
 
 export const PROXY_PORT = 80;
 
-/** Why the embedded proxy is used, in words for a person; undefined when HAProxy is there. */
+/** Returns a notice if HAProxy is not installed. */
 export function haproxyObstacle(): string | undefined {
   const probe = spawnSync("haproxy", ["-v"]);
   return probe.status === 0 ? undefined : "HAProxy is not installed: a small embedded proxy stands in for it";

@@ -1,4 +1,4 @@
-/** What the demo says of its measurements: lines for people, and the figures as JSON for those who compare runs. */
+/** Formats the demo's measurements as text and JSON. */
 import { writeFileSync } from "node:fs";
 import type { Millis } from "../../src/core/model/duration.js";
 import { ms, outageText } from "../measure/outage.js";
@@ -6,15 +6,15 @@ import type { StepReport } from "./tour.js";
 
 export interface DemoReport {
   readonly proxy: string;
-  /** From the launch (after the build) to the first request that was served. */
+  /** The time from launch (after the build) to the first successful request. */
   readonly firstServedMs: Millis;
   readonly steps: readonly StepReport[];
-  /** Looks at which two nodes held the floating address at once. */
+  /** The number of samples in which two nodes held the floating address. */
   readonly sharedAddress: number;
   readonly problems: readonly string[];
 }
 
-/** A prober this late can have missed, or made up, an outage as long. */
+/** A prober stall this long can hide an outage or look like one. */
 const LATE_MS: Millis = 50;
 
 export function stepLines({ step, happened, outage, problem }: StepReport): readonly string[] {

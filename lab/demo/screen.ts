@@ -1,8 +1,8 @@
 /**
- * The demo on a terminal: the cluster as `crm_mon` shows it, below it the service as its client sees it, and keys to hurt it.
+ * The interactive demo: the `crm_mon` display, the client's view of the service, and keys that inject faults.
  *
- * Actions run beside the display, so that what hangs for want of a quorum can be healed with another key. The client's
- * figures count from the last action on, and go on while an outage lasts. The terminal is given back as it was, whatever ends the demo.
+ * Actions run in the background, so one that blocks without quorum does not prevent healing the cluster with another
+ * key. The client's statistics restart with each action.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { NodeName } from "../../src/core/model/names.js";
@@ -20,14 +20,14 @@ const REFRESH_MS = 200;
 const HOME = "\u001b[H";
 const CLEAR_LINE = "\u001b[K";
 const CLEAR_BELOW = "\u001b[J";
-/** The other screen, no cursor, and long lines cut at the edge; and back. */
+/** Switch to the alternate screen, hide the cursor and disable line wrap. LEAVE undoes this. */
 const ENTER = "\u001b[?1049h\u001b[?25l\u001b[?7l";
 export const LEAVE = "\u001b[?7h\u001b[?25h\u001b[?1049l";
 const CTRL_C = "\u0003";
 
 interface Action {
   readonly label: string;
-  /** Says what was done. */
+  /** Resolves with a message for the status line. */
   readonly run: (screen: Screen) => Promise<string>;
 }
 
@@ -50,7 +50,7 @@ export class Screen {
 
   constructor(private readonly stage: Stage) {}
 
-  /** Until somebody quits. */
+  /** Runs until the user quits. */
   async run(): Promise<void> {
     process.stdin.setRawMode(true).setEncoding("utf8").on("data", this.press).resume();
     process.stdout.write(ENTER);
@@ -119,7 +119,7 @@ export class Screen {
     return `the daemon of ${node} is frozen (its proxy is not); f thaws it, unless it was fenced`;
   }
 
-  /** As the cluster says, or, while it is in doubt, whose kernel has the address. */
+  /** Returns the active node according to the cluster, or else the holder of the address. */
   private servingNode(): NodeName {
     const node = (this.picture && activeNode(this.picture, "proxy")) ?? this.stage.watch.holder();
     if (node === undefined) throw new LabError("no node serves at the moment");
@@ -171,7 +171,7 @@ export class Screen {
   }
 }
 
-/** As many keys to a line as fit. */
+/** Wraps the key legend to the terminal width. */
 function menuLines(columns: number): string[] {
   const entries = [...Object.entries(ACTIONS).map(([key, { label }]) => `${key} ${label}`), "q quit"];
   const lines: string[] = [];

@@ -1,6 +1,6 @@
 /**
- * What the demo is played on: three nodes with a power switch that fences, one floating address with a proxy behind it,
- * two web servers, and a client that asks 200 times a second.
+ * The demo's environment: three nodes with a power switch for fencing, a floating address with a proxy, two web
+ * servers, and a client that sends 200 requests per second.
  */
 import { stringify } from "yaml";
 import type { Millis } from "../../src/core/model/duration.js";
@@ -26,7 +26,7 @@ export class Stage {
     readonly watch: AddressWatch,
   ) {}
 
-  /** Everything is on; the cluster has no resources yet, so nothing is served. */
+  /** Powers everything on. The cluster has no resources until `configure` is called. */
   static async build(directory: string): Promise<Stage> {
     const lab = await Lab.open({ directory });
     const [cluster, client, ...servers] = await Promise.all([
@@ -42,7 +42,7 @@ export class Stage {
     return new Stage(lab, cluster, proxy, vip, prober, lab.watchAddress(vip, machines));
   }
 
-  /** Gives the cluster its resources, once all nodes have found each other: who is missing would be fenced. */
+  /** Loads the resources. Waits for all nodes first, because a missing node would be fenced. */
   async configure(): Promise<void> {
     await this.cluster.waitFor("all nodes are members", (picture) =>
       Object.values(picture.state.status.nodes).every((node) => node.state === "member"),
@@ -50,7 +50,7 @@ export class Stage {
     await this.cluster.load(this.configuration());
   }
 
-  /** The node that serves. Rejects when there is none within the time. */
+  /** Waits until the proxy is active and returns its node. Rejects on timeout. */
   async activeNode(timeoutMs?: Millis): Promise<NodeName> {
     const serves = (picture: Parameters<typeof activeNode>[0]) => activeNode(picture, "proxy") !== undefined;
     const picture = await this.cluster.waitFor("the proxy is active on one node", serves, timeoutMs);
@@ -59,10 +59,10 @@ export class Stage {
     return node;
   }
 
-  /** Kills every process of the proxy on the node, without warning; returns how many died of it. */
+  /** Sends SIGKILL to every proxy process on the node. Returns how many received it. */
   killProxy(node: NodeName): number {
     const targets = this.cluster.node(node).machine.processes().filter(this.proxy.isProcess);
-    // The first one's death can be the end of the others.
+    // Killing one process may end the others first.
     return targets.filter((each) => signalProcess(each.pid, "SIGKILL")).length;
   }
 

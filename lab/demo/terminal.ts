@@ -1,4 +1,4 @@
-/** Gives the terminal back as it was, also when the program that used it was killed in the middle of a screen. */
+/** Saves the terminal settings, so that they can be restored even if the demo is killed. */
 import { spawnSync } from "node:child_process";
 import { LEAVE } from "./screen.js";
 

@@ -1,10 +1,8 @@
 /**
- * The tour: the things that happen to clusters, one after the other, each measured by a client that never stops asking.
+ * The non-interactive demo: a fixed sequence of faults, each measured by a client that sends requests continuously.
  *
- * A step hurts the cluster, waits until it has dealt with that, and says what happened. It counts as passed when the
- * service was answering at its end; a step that never gets there ends the tour, for the next ones would measure nothing.
- * The whole tour is passed when every step is, no two nodes ever held the floating address at once, and no daemon ended
- * by itself.
+ * A step passes if the service responds at its end, and the first failed step ends the tour. The tour passes if every
+ * step does, two nodes never held the floating address at once, and no daemon exited unexpectedly.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../src/core/model/duration.js";
@@ -20,7 +18,7 @@ export interface StepReport {
   readonly step: string;
   readonly happened: string;
   readonly outage: Outage;
-  /** Why the step is not passed. */
+  /** The reason why the step failed. */
   readonly problem?: string;
 }
 
@@ -30,7 +28,7 @@ interface Step {
 }
 
 const ANSWER_MS: Millis = 5000;
-/** A service that comes back and goes again within this time is measured with its step. */
+/** Each step is measured for this long after recovery, to catch a second outage. */
 const AFTERMATH_MS: Millis = 1000;
 
 const STEPS: readonly Step[] = [
@@ -41,7 +39,7 @@ const STEPS: readonly Step[] = [
   { name: "link cut of the active node", play: linkCut },
 ];
 
-/** The steps on a stage that serves already; `tell` is told of each as it ends. */
+/** Runs the steps and reports each one as it ends. The service must already be up. */
 export async function playTour(stage: Stage, tell: (report: StepReport) => void): Promise<readonly StepReport[]> {
   const reports: StepReport[] = [];
   for (const step of STEPS) {
@@ -53,7 +51,7 @@ export async function playTour(stage: Stage, tell: (report: StepReport) => void)
   return reports;
 }
 
-/** Why the tour is not passed, one line each; empty when it is. */
+/** Returns one line for each reason why the tour failed. */
 export function problemsOf(stage: Stage, reports: readonly StepReport[]): readonly string[] {
   const failed = reports.flatMap(({ step, problem }) => (problem === undefined ? [] : [`${step}: ${problem}`]));
   const shared = stage.watch.sharings.slice(0, 1).map(({ holders }) => {
@@ -123,7 +121,7 @@ async function linkCut(stage: Stage): Promise<string> {
   return `the cable of ${victim} was out, ${loss}, and ${seconds(backMs)} after the cable was in again ${victim} was a member`;
 }
 
-/** Hurts the node and waits until the others have fenced it and serve without it. Says how that went. */
+/** Injects the fault, waits until the node is fenced and the service has moved, and returns a summary. */
 async function lose(stage: Stage, victim: NodeName, hurt: () => Promise<void>): Promise<string> {
   const known = new Set(fencings((await stage.cluster.waitUntilSettled()).state, victim).map(({ id }) => id));
   const hurtMs = monotonicMs();

@@ -1,8 +1,6 @@
 /**
- * The management controller (BMC) of a lab node: a machine of its own that runs the real `ipmi_sim` and is connected to the lab's
- * power switch. What it is told over IPMI happens to the node: its power is really cut.
- *
- * It can be told to lie: then it says what it was told to do, and does nothing; or to take its time.
+ * The management controller (BMC) of a lab node: a separate machine that runs the real `ipmi_sim` and forwards IPMI
+ * power commands to the lab's power switch. It can simulate a faulty or slow BMC.
  */
 import { closeSync, mkdirSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,7 +11,7 @@ export const BMC_USER = "admin";
 export const BMC_PASSWORD = "secret";
 
 export class Bmc {
-  /** `node`: whose power it controls. */
+  /** `node` is the node whose power this BMC controls. */
   constructor(
     readonly machine: Machine,
     private readonly node: string,
@@ -22,13 +20,13 @@ export class Bmc {
     machine.boot = async () => this.startSimulator();
   }
 
-  /** From now on it only says so, or does it again. */
+  /** If true, the BMC reports power commands as successful without executing them. */
   set lies(lies: boolean) {
     if (lies) writeFileSync(this.file("lies"), "1\n");
     else rmSync(this.file("lies"), { force: true });
   }
 
-  /** How long it goes on after it was told, before the power goes or comes. It has answered by then. */
+  /** The delay between acknowledging a power command and executing it. */
   set delaySeconds(seconds: number) {
     writeFileSync(this.file("delay"), `${seconds}\n`);
   }
@@ -62,7 +60,7 @@ user 2 true "${BMC_USER}" "${BMC_PASSWORD}" admin 10 md5
 `;
   }
 
-  /** Called as `chassis get power` and `chassis set power 0|1`; others are of no interest here. */
+  /** Returns the script that ipmi_sim calls as `chassis get power` and `chassis set power 0|1`. */
   private chassisControl(): string {
     const fenceLab = `"${PROJECT}/resource-agents/fence_lab" --switch "${this.powerDirectory}" --plug "${this.node}"`;
     return `#!/bin/sh

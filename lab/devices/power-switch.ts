@@ -1,16 +1,15 @@
 /**
- * The power switch that `fence_lab` talks to: out of band, so it works whatever happens on the network.
+ * The out-of-band power switch behind `fence_lab`. It uses FIFOs, so network faults do not affect it.
  *
- * In its directory is a fifo `requests`. A client makes a fifo `reply.UNIQUE` beside it, writes the line
- * `UNIQUE ACTION PLUG` to `requests` (PLUG is `-` where there is none; a line is shorter than PIPE_BUF, so lines never
- * mix), and reads its fifo to the end: `ok` or `error TEXT`, for `status` `ok on` or `ok off`, for `list` further lines
- * `PLUG,`. Actions: on, off, reboot, status, list, monitor.
+ * A client creates the FIFO `reply.UNIQUE` in the switch's directory, writes `UNIQUE ACTION PLUG` to the FIFO
+ * `requests`, and reads its reply to the end. PLUG is `-` if the action takes none. Lines are shorter than PIPE_BUF, so
+ * they never interleave. The reply is `ok` or `error TEXT`; `status` replies `ok on` or `ok off`, and `list` adds one
+ * line `PLUG,` per plug.
  *
- * - `off` is answered when nothing of the machine runs any more: the answer is the proof that recovery waits for.
- * - `reboot` is answered at that same moment; the machine is powered on `bootDelayMs` later, unless it is told
- *   otherwise before.
- * - `on` is answered when the machine has power; it boots afterwards.
- * - A client that dies or never reads costs nobody else anything: it is waited for apart, and given up.
+ * - `off` replies only when all processes of the machine are dead, because recovery relies on that.
+ * - `reboot` replies at the same point. Power returns after `bootDelayMs`, unless another command comes first.
+ * - `on` replies when the machine has power; it boots afterwards.
+ * - A client that dies or never reads its reply does not block other clients.
  */
 import { execFileSync } from "node:child_process";
 import { closeSync, constants, mkdirSync, openSync, writeSync } from "node:fs";
@@ -29,9 +28,9 @@ export interface Outlet {
 export interface PowerSwitchSettings {
   readonly directory: string;
   readonly plugs: ReadonlyMap<string, Outlet>;
-  /** Between a reboot's off and its on; default 1 s. */
+  /** The time that a reboot leaves the power off; default 1 s. */
   readonly bootDelayMs?: Millis;
-  /** Told of what goes wrong after the answer: a machine that does not come up. */
+  /** Called if a machine fails to boot after the reply was sent. */
   readonly onTrouble: (trouble: Error) => void;
 }
 
@@ -49,7 +48,7 @@ export class PowerSwitch {
     mkdirSync(settings.directory, { recursive: true });
     const fifo = join(settings.directory, "requests");
     execFileSync("mkfifo", ["-m", "600", fifo]);
-    // Opened for writing too, so that it never ends when the last client closes it.
+    // Open read-write, so that the FIFO does not reach EOF when the last client closes it.
     const fd = openSync(fifo, constants.O_RDWR | constants.O_NONBLOCK);
     this.requests = new Socket({ fd, readable: true, writable: false });
     createInterface({ input: this.requests }).on("line", (line) => void this.serve(line));
@@ -100,7 +99,7 @@ export class PowerSwitch {
     this.boots.set(plug, setTimeout(boot, this.settings.bootDelayMs ?? 1000));
   }
 
-  /** A fifo cannot be opened for writing before its reader has opened it: tried again for a while, blocking nobody. */
+  /** Opening a FIFO for writing fails until its reader has opened it, so retry for a while without blocking. */
   private async reply(unique: string, answer: string): Promise<void> {
     const fifo = join(this.settings.directory, `reply.${unique}`);
     for (let waitedMs = 0; waitedMs < READER_PATIENCE_MS; waitedMs += READER_POLL_MS) {

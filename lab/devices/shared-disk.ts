@@ -1,20 +1,20 @@
 /**
- * A disk that all machines of the lab have: a loop device over a file.
+ * A disk shared by all lab machines: a loop device backed by a file.
  *
- * Loop devices are in no namespace, so it is told to go when the last who has it open closes it, and this process has it open from the
- * first: it goes with the lab, whatever ends that.
+ * Loop devices are not namespaced. The device is therefore detached while this process holds it open, so the kernel
+ * removes it when the lab exits, even after a crash.
  */
 import { closeSync, openSync, truncateSync, writeFileSync } from "node:fs";
 import { runOrFail } from "../common/command.js";
 
 export class SharedDisk {
   private constructor(
-    /** Under this name on every machine. */
+    /** The device path, which is the same on every machine. */
     readonly device: string,
     private readonly fd: number,
   ) {}
 
-  /** Rejects where loop devices cannot be made, as without root. */
+  /** Rejects if loop devices cannot be created, for example without root. */
   static async make(file: string, bytes: number): Promise<SharedDisk> {
     writeFileSync(file, "");
     truncateSync(file, bytes);

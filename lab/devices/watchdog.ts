@@ -1,9 +1,8 @@
 /**
- * A stand-in for the watchdog of a machine: a fifo on its disk, which the daemon is told is the device. A mock: it has no driver and
- * no ioctl, and what it resets is the machine of the lab, by its power. Like the real thing it knows nothing but time.
+ * A mock watchdog device: a FIFO on the machine's disk, without ioctls. On expiry it power-cycles the lab machine.
  *
- * The first byte starts it, every further one gives it its whole time again, and `V` as the last byte of a write stops it: the
- * daemon writes that only before it closes, and whether a fifo was closed cannot be told from this side.
+ * Every write arms the timer or restarts it. A write that ends with `V` disarms it. A real driver waits for the close
+ * that follows, but a FIFO's close cannot be seen from this side.
  */
 import { execFileSync } from "node:child_process";
 import { constants, openSync } from "node:fs";
@@ -15,14 +14,14 @@ import type { Machine } from "../namespaces/machine.js";
 
 export interface LabWatchdogSettings {
   readonly timeoutMs: Millis;
-  /** From the reset to the boot. */
+  /** The delay between the reset and the next boot. */
   readonly bootDelayMs: Millis;
-  /** Told of a machine that does not come up. */
+  /** Called if the machine fails to boot. */
   readonly onTrouble: (trouble: Error) => void;
 }
 
 export class LabWatchdog {
-  /** When it reset the machine, oldest first. */
+  /** The monotonic times of all resets, oldest first. */
   readonly resets: number[] = [];
   private readonly writes: Socket;
   private timer: NodeJS.Timeout | undefined;
@@ -32,7 +31,7 @@ export class LabWatchdog {
     private readonly settings: LabWatchdogSettings,
   ) {
     execFileSync("mkfifo", ["-m", "600", this.device]);
-    // Opened for writing too, so that it never ends when a daemon closes it.
+    // Open read-write, so that the FIFO does not reach EOF when a daemon closes it.
     const fd = openSync(this.device, constants.O_RDWR | constants.O_NONBLOCK);
     this.writes = new Socket({ fd, readable: true, writable: false });
     this.writes.on("data", (bytes) => this.written(bytes.toString("latin1")));
@@ -60,7 +59,7 @@ export class LabWatchdog {
     this.timer = setTimeout(() => this.expired(initPid), this.settings.timeoutMs);
   }
 
-  /** A machine that lost its power some other way has started its watchdog anew, or not at all. */
+  /** Ignores a timer that was armed before the machine last lost power. */
   private expired(initPid: number): void {
     this.timer = undefined;
     if (!this.machine.alive || this.machine.initPid !== initPid) return;

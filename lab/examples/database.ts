@@ -1,4 +1,4 @@
-/** MariaDB on machines of the lab that replicate each other, and a client's session with whichever a proxy gives it. */
+/** MariaDB servers that replicate from each other, and a client session through a proxy. */
 import type { ChildProcess } from "node:child_process";
 import { createInterface, type Interface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
@@ -7,7 +7,7 @@ import { monotonicMs } from "../common/monotonic.js";
 import type { Machine } from "../namespaces/machine.js";
 
 const PATIENCE_MS = 30_000;
-/** Where clients on the machine look for it. */
+/** The default socket path of MariaDB clients. */
 const SOCKET = "/run/mysqld/mysqld.sock";
 const OPTIONS = [
   "--no-defaults",
@@ -20,10 +20,10 @@ const USERS = `CREATE USER app@'%' IDENTIFIED BY 'app'; GRANT ALL ON shop.* TO a
 CREATE USER copy@'%' IDENTIFIED BY 'copy'; GRANT REPLICATION SLAVE ON *.* TO copy@'%';
 CREATE USER 'check'@'%'; CREATE DATABASE shop; CREATE TABLE shop.orders (id INT AUTO_INCREMENT PRIMARY KEY, what TEXT); RESET MASTER;`;
 
-/** Resolves when it takes connections. `number`: its own among those that replicate each other, from 1. */
+/** Resolves when the server accepts connections. `number` is its server id, starting at 1. */
 export async function startDatabase(machine: Machine, number: number): Promise<void> {
   const data = `${machine.disk}/mysql`;
-  // All machines have the host's /tmp, and count their processes alike, after which MariaDB names its files there.
+  // MariaDB names temporary files by pid. Lab machines share /tmp and reuse pids, so the names would collide.
   const temporary = `${machine.disk}/tmp`;
   await machine.runOrFail(["mkdir", temporary, "/run/mysqld"]);
   const place = [`--datadir=${data}`, `--tmpdir=${temporary}`, "--user=root"];
@@ -40,7 +40,7 @@ export async function startDatabase(machine: Machine, number: number): Promise<v
   await machine.runOrFail(sql(USERS));
 }
 
-/** Each takes over what the other one is told. */
+/** Sets up replication in both directions. */
 export async function replicate(one: Machine, other: Machine): Promise<void> {
   for (const [machine, source] of [
     [one, other],
@@ -55,7 +55,7 @@ function sql(statement: string): string[] {
   return ["mariadb", "--no-defaults", `--socket=${SOCKET}`, "--user=root", "--batch", `--execute=${statement}`];
 }
 
-/** One connection of an application, which it opens again when it breaks. */
+/** One client connection, which reconnects when it breaks. */
 export class Session {
   private readonly lines: AsyncIterator<string>;
 
@@ -74,7 +74,7 @@ export class Session {
     return new Session(child, createInterface({ input: child.stdout }));
   }
 
-  /** The first line of the answer. */
+  /** Runs a statement and returns the first line of the result. */
   async ask(statement: string): Promise<string> {
     this.child.stdin?.write(`${statement};\n`);
     const line = await Promise.race([this.lines.next(), delay(PATIENCE_MS, undefined, { ref: false })]);

@@ -1,4 +1,4 @@
-/** Two nodes of corosync + pacemaker with an address and HAProxy as resources, typed in crmsh, and a fence device for each node. */
+/** The classic Pacemaker setup in crm syntax: two nodes, an address and HAProxy, and one fence device per node. */
 import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -70,7 +70,7 @@ async function play(site: Site): Promise<void> {
   await lookAtLog(site, site.machine(first));
 }
 
-/** Weights, and clients that stay with their server; nobody else asks yet. */
+/** Checks weights and source stickiness. Must run before the prober starts, whose requests would be counted. */
 async function lookAtServers(site: Site): Promise<void> {
   const answers = async (port: number) => {
     const seen = [];

@@ -1,4 +1,4 @@
-/** HAProxy before two MariaDB servers: sessions of applications outlive a planned move of the address. */
+/** HAProxy in front of two MariaDB servers. Client sessions survive a planned move of the address. */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { PROJECT } from "../common/project.js";
@@ -21,11 +21,11 @@ export const haproxyMysql: Setup = {
   servers: ["db1", "db2"],
   startServer: async (machine, number) => {
     await startDatabase(machine, number);
-    // In place of systemd, which would start it for each connection.
+    // socat replaces systemd's socket activation.
     const listen = `TCP-LISTEN:${CHECK_PORT},reuseaddr,fork`;
     machine.spawn(["socat", listen, `EXEC:${CHECK}`], "ignore");
   },
-  // Alerts are not told by root.
+  // Alert agents do not run as root.
   prepare: async (machine) => void (await machine.runOrFail(["install", "--mode=666", "/dev/null", LOG])),
   play,
 };

@@ -1,4 +1,7 @@
-/** HAProxy with two addresses, each at home on a node that gets it back only when it has been steady; TLS, cookies, paths and a database. */
+/**
+ * HAProxy with two addresses, each with a preferred node and delayed failback. Also covers TLS, cookies, routing by
+ * path and a database.
+ */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { ILL_FILE, WebServer } from "../services/web-server.js";

@@ -1,4 +1,4 @@
-/** HAProxy on both nodes and an address with one of them, as keepalived with `nopreempt` and a check script has it. */
+/** HAProxy on both nodes and one address, equivalent to keepalived with `nopreempt` and a check script. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { NodeName } from "../../src/core/model/names.js";
 import { ILL_FILE } from "../services/web-server.js";
@@ -67,7 +67,7 @@ async function play(site: Site): Promise<void> {
   site.expect(`${first} is back, and the address has stayed`, await site.holder("vip"), second);
 }
 
-/** A configuration that does not parse is copied to no other node, and on this one the last good one goes on. */
+/** An invalid configuration is not copied to other nodes, and the local HAProxy keeps running the last valid one. */
 async function lookAtMistake(site: Site, holder: NodeName): Promise<void> {
   const machine = site.machine(holder);
   await site.step(`a mistake in haproxy.cfg on ${holder}`, "planned", async () => {
@@ -84,7 +84,7 @@ async function lookAtMistake(site: Site, holder: NodeName): Promise<void> {
   await machine.runOrFail(["mv", `${CONFIGURATION}.good`, CONFIGURATION]);
 }
 
-/** Who answers a few requests. */
+/** Returns the names of the servers that respond to a few requests. */
 async function servers(site: Site): Promise<readonly string[]> {
   const names = new Set<string>();
   for (let times = 0; times < 8; times++) names.add((await site.get(`http://${VIP}/`)).split(" ")[0] ?? "");

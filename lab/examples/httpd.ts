@@ -1,13 +1,13 @@
 /**
- * Apache with PHP on a machine of the lab, port 8080: a page with the machine's name on it, the pages of an example, and a folder for uploads.
+ * Apache with PHP on port 8080 of a lab machine. Serves the machine's name, an example's pages and an upload folder.
  *
- * Apache gives root up, so its pages are where everybody may read: on the machine's own /run, made anew at each boot.
+ * Apache drops root privileges, so the pages are copied to the machine's world-readable /run at each boot.
  */
 import type { Machine } from "../namespaces/machine.js";
 
 const PAGES = "/run/www";
 
-/** Its `boot` starts it; `pages`: files that it serves under their own names. */
+/** Makes the machine start Apache at boot. `pages` are files to serve under their base names. */
 export function serveWithApache(machine: Machine, pages: readonly string[]): void {
   machine.boot = async () => {
     await machine.runOrFail(["install", "--directory", "--owner=www-data", `${PAGES}/images`]);

@@ -1,8 +1,7 @@
 /**
- * `npm run example -- NAME`: one of the setups of examples/, with its own files, on machines of a lab; real clients see its failures.
+ * `npm run example -- NAME` runs one of the setups in examples/ in a lab and injects faults under client load.
  *
- * As the demo does, the outer process makes the namespaces and a directory for logs and starts itself again inside. Exit code: 0 when all was as
- * it should be, 1 otherwise, 64 for a name that it does not know.
+ * Exit code: 0 if all checks passed, 1 otherwise, 64 for a usage error.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

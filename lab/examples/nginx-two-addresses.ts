@@ -1,11 +1,11 @@
-/** nginx on both nodes, and an address at home on each: both work, and each takes over for the other. */
+/** Active-active nginx: each node is the preferred holder of one address and the backup for the other. */
 import { setTimeout as delay } from "node:timers/promises";
 import { MailServer } from "../services/mail-server.js";
 import type { Setup } from "./setup.js";
 import type { Site } from "./site.js";
 
 const [VIP1, VIP2] = ["198.18.0.100", "198.18.0.101"];
-/** In seconds: for web servers to boot, and for nginx to ask them again. */
+/** Seconds for the web servers to boot and for nginx to retry them. */
 const PATIENCE = 30;
 
 export const nginxTwoAddresses: Setup = {
@@ -71,7 +71,7 @@ async function play(site: Site): Promise<void> {
   site.expect("lb1 is back, and has its address back", await homes(), ["lb1", "lb2"]);
 }
 
-/** By one of the web servers, sooner or later. */
+/** Waits for a response from one of the web servers. Resolves with false on timeout. */
 async function isServed(site: Site): Promise<boolean> {
   for (let second = 0; second < PATIENCE; second++) {
     if ((await site.get(`http://${VIP2}/`)).startsWith("web")) return true;

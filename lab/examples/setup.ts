@@ -1,24 +1,24 @@
-/** One of the classic setups: what is in its folder of examples/, and what is played on it. */
+/** Describes one setup in examples/: its files and the steps that exercise it. */
 import type { Machine } from "../namespaces/machine.js";
 import type { Site } from "./site.js";
 
 export interface Setup {
-  /** Of its folder in examples/. */
+  /** The name of its folder in examples/. */
   readonly name: string;
   readonly title: string;
-  /** By the file's name in that folder: the folder of /etc in which each node has it. */
+  /** Maps each file in that folder to the subdirectory of /etc where the nodes install it. */
   readonly files: Readonly<Record<string, string>>;
-  /** The cluster's configuration: crm lines or YAML, by the name. */
+  /** The file with the cluster configuration, in crm syntax or YAML. */
   readonly resources: string;
-  /** Machines behind the proxies. */
+  /** The names of the backend machines. */
   readonly servers: readonly string[];
-  /** What each of them runs, counted from 1; by default a web page on 8080. */
+  /** Starts a backend; `number` starts at 1. The default is a web server on port 8080. */
   readonly startServer?: (machine: Machine, number: number) => Promise<void>;
-  /** On each node, when its files are there. */
+  /** Runs once on each node, after its files are installed. */
   readonly prepare?: (machine: Machine) => Promise<void>;
-  /** On each node, at each boot: what it starts beside the cluster. */
+  /** Runs on each node at every boot, to start services outside the cluster. */
   readonly boot?: (machine: Machine) => Promise<void>;
-  /** Its programs give root up, for a user that a lab without root does not have. */
+  /** Set if a program switches to another user, which is impossible in a lab without root. */
   readonly needsRoot?: true;
   readonly play: (site: Site) => Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** The setups of examples/ that the lab can play. */
+/** The setups in examples/ that the lab can run. */
 
 import { labToolsMissing } from "../common/tools.js";
 import type { Lab } from "../lab.js";
@@ -19,13 +19,13 @@ export const SETUPS: readonly Setup[] = [
   nginxTwoAddresses,
 ];
 
-/** Why it cannot be played here, in words for a person; undefined when it can. */
+/** Returns why the setup cannot run on this host, or undefined if it can. */
 export function obstacleTo({ name, needsRoot }: Setup): string | undefined {
   const obstacle = labToolsMissing() ?? labObstacle();
   return obstacle ?? (needsRoot && process.getuid?.() !== 0 ? `${name} is played by root only` : undefined);
 }
 
-/** From the first start to the last failure; resolves with what was not as it should be. */
+/** Runs the setup and resolves with its failed checks. */
 export async function playSetup(lab: Lab, setup: Setup, say: (line: string) => void): Promise<readonly string[]> {
   const site = await Site.build(lab, setup, say);
   await setup.play(site);

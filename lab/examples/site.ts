@@ -1,8 +1,7 @@
 /**
- * What a setup is played on: two nodes with its files where they belong, the servers behind them, a power switch, and a client that never
- * stops asking.
+ * The environment of an example: two nodes with its files installed, backend servers, a power switch and a client.
  *
- * Each step says what the client saw of it. What should be so and is not becomes a problem; a step that cannot be played ends the play.
+ * Each step reports the downtime that the client saw. A failed check is recorded, while an error ends the run.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -22,9 +21,9 @@ import type { Setup } from "./setup.js";
 
 const REQUESTS_PER_SECOND = 200;
 const PATIENCE_MS = 60_000;
-/** What comes back and goes again within this time is measured with its step. */
+/** Each step is measured for this long after recovery, to catch a second outage. */
 const AFTERMATH_MS = 1000;
-/** A busy machine: shorter times away say nothing then. */
+/** Prober stalls above this are reported, because they distort the downtime. */
 const LATE_MS = 100;
 
 export class Site {
@@ -55,12 +54,12 @@ export class Site {
     return site;
   }
 
-  /** From now on the client asks for it. */
+  /** Starts sending requests to the address. */
   ask(host: string, port = 80): void {
     this.prober = this.lab.startProber({ machine: this.client, host, port, rate: REQUESTS_PER_SECOND });
   }
 
-  /** `planned`: nobody may notice. */
+  /** Runs an action and reports its downtime. No request may fail during a `planned` step. */
   async step(what: string, manner: "planned" | "unplanned", act: () => Promise<void>): Promise<void> {
     const { prober } = this;
     if (!prober) throw new LabError("nobody asks yet");
@@ -80,7 +79,7 @@ export class Site {
     else this.problem(`${what}: ${String(seen)}, and not ${String(wanted)}`);
   }
 
-  /** What curl prints, on the client unless another machine is named. */
+  /** Runs curl, by default on the client, and returns its output. */
   async get(url: string, options: readonly string[] = [], machine = this.client): Promise<string> {
     const { stdout } = await machine.run(["curl", "--silent", "--max-time", "5", ...options, url]);
     return stdout.trim();
@@ -90,7 +89,7 @@ export class Site {
     return this.get(url, ["--output", "/dev/null", "--write-out", "%{http_code}", ...options]);
   }
 
-  /** Both nodes are members, and nothing is left to do. */
+  /** Waits until both nodes are members and the cluster is idle. */
   settled(): Promise<StatusModel> {
     return this.cluster.waitUntilSettled(PATIENCE_MS);
   }
@@ -101,7 +100,7 @@ export class Site {
     return node;
   }
 
-  /** The device that confirmed the last shot at it. Resolves when the node is back. */
+  /** Waits until the node has rejoined, and returns the device that last fenced it. */
   async fencedBy(node: NodeName): Promise<string | undefined> {
     const { state } = await this.settled();
     const shots = state.status.fencing.filter((each) => each.target === node && each.state === "succeeded");
@@ -132,7 +131,7 @@ export class Site {
   }
 }
 
-/** Where its files are. */
+/** Returns the directory of the example's files. */
 export function exampleOf({ name }: Pick<Setup, "name">): string {
   return join(PROJECT, "examples", name);
 }
@@ -145,7 +144,7 @@ async function startServer(lab: Lab, { startServer: start }: Setup, name: string
   return machine;
 }
 
-/** At once and at each boot: what is on a disk stays, what is mounted does not. */
+/** Installs the files on the machine's disk, and repeats the mounts at every boot. */
 async function install(lab: Lab, machine: Machine, setup: Setup): Promise<void> {
   const { boot } = machine;
   machine.boot = async () => {

@@ -1,4 +1,4 @@
-/** HAProxy's statistics page, as a client of a setup reads it. */
+/** Reads HAProxy's statistics page from the client. */
 import { setTimeout as delay } from "node:timers/promises";
 import { LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
@@ -6,24 +6,24 @@ import type { Site } from "./site.js";
 
 const PATIENCE_MS = 30_000;
 const AGAIN_MS = 200;
-/** Columns (management guide of HAProxy, "CSV format"). */
+/** Column numbers, from "CSV format" in the HAProxy management guide. */
 const [PROXY, SERVER, SESSIONS, STATUS] = [0, 1, 7, 17];
 
 export class Statistics {
-  /** `options`: of curl. */
+  /** `options` are passed to curl. */
   constructor(
     private readonly site: Site,
     private readonly url: string,
     private readonly options: readonly string[] = [],
   ) {}
 
-  /** How many sessions each server has had, by its name. */
+  /** Returns the total number of sessions by server name. */
   async sessions(proxy: string): Promise<Readonly<Record<string, number>>> {
     const servers = await this.servers(proxy);
     return Object.fromEntries(servers.map((columns) => [columns[SERVER], Number(columns[SESSIONS])]));
   }
 
-  /** Resolves when just these are up. */
+  /** Waits until exactly these servers are up. */
   async waitForUp(proxy: string, wanted: readonly string[]): Promise<void> {
     let up = "";
     for (const deadline = monotonicMs() + PATIENCE_MS; monotonicMs() < deadline; await delay(AGAIN_MS)) {

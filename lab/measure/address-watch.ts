@@ -1,11 +1,9 @@
 /**
- * Who holds an address, looked up every 50 ms in the kernels' own tables of all machines that have power. The promise
- * that it guards: never two holders at once.
+ * Samples which machines hold an address, from their kernels' tables, to check that two never hold it at once.
  *
- * A look is not instantaneous: one machine could release the address after it was looked at, and another take it before
- * its turn. So a second holder counts only if the first one still holds it when it is looked at again afterwards: then
- * both held it when the second was seen. A machine without power holds nothing, and neither does one that has kept the address on its
- * loopback interface for connections that began there (resource-agents/lib/handover.sh): nobody else finds it.
+ * A sample is not atomic: the address could move between reading one machine and the next. A conflict therefore counts
+ * only if both holders still have the address on a second read. An address kept on the loopback interface for
+ * established connections (resource-agents/lib/handover.sh) does not count, because neighbours cannot reach it.
  */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -20,12 +18,12 @@ export interface Sharing {
 
 export interface Holding {
   readonly atMs: Millis;
-  /** Undefined: nobody. */
+  /** Undefined if no machine holds the address. */
   readonly holder: string | undefined;
 }
 
 export class AddressWatch {
-  /** Every look that found two holders, oldest first. */
+  /** Every sample that found two holders, oldest first. */
   readonly sharings: Sharing[] = [];
   /** Every change of the holder, oldest first. */
   readonly holdings: Holding[] = [];
@@ -39,7 +37,7 @@ export class AddressWatch {
     this.timer = setInterval(() => this.look(), periodMs);
   }
 
-  /** Who holds it now. */
+  /** Returns the current holder. */
   holder(): string | undefined {
     return this.holders()[0]?.name;
   }
@@ -56,21 +54,21 @@ export class AddressWatch {
     if (this.holdings.at(-1)?.holder !== names[0]) this.holdings.push({ atMs: monotonicMs(), holder: names[0] });
   }
 
-  /** The tables say it at once, but not on which interface: that is asked only when there are several. */
+  /** The routing table is cheap to read but lacks the interface, so `ip` runs only if there are several holders. */
   private holders(): readonly Machine[] {
     const having = this.machines.filter((machine) => holdsAddress(machine, this.address));
     return having.length < 2 ? having : having.filter((machine) => isFound(machine, this.address));
   }
 }
 
-/** Whether the machine's kernel takes packets to this IPv4 address for its own. */
+/** True if this IPv4 address is local to the machine's kernel. */
 export function holdsAddress(machine: Machine, address: string): boolean {
   if (!machine.powered) return false;
   const leaf = new RegExp(`\\|-- ${address.replaceAll(".", "\\.")}\\n(?:\\s+/.*\\n)*?\\s+/32 host LOCAL`);
   return leaf.test(localTable(machine.initPid));
 }
 
-/** On an interface where neighbours find it. */
+/** True if the address is on an interface other than loopback. */
 function isFound(machine: Machine, address: string): boolean {
   if (!machine.powered) return false;
   const ask = ["-t", String(machine.initPid), "-n", "ip", "-o", "-4", "address", "show", "to", address];
@@ -79,12 +77,12 @@ function isFound(machine: Machine, address: string): boolean {
       .split("\n")
       .some((line) => /^\d+: (?!lo )/.test(line));
   } catch {
-    // It dies at this moment.
+    // The machine is powering off.
     return false;
   }
 }
 
-/** Empty while the machine dies: its network namespace goes before `powered` does. */
+/** Returns "" while the machine powers off: its network namespace disappears before `powered` becomes false. */
 function localTable(initPid: number): string {
   try {
     return readFileSync(`/proc/${initPid}/net/fib_trie`, "utf8");

@@ -1,6 +1,6 @@
 /**
- * Connections from a machine of the lab that are held for as long as the other side lets them (programs/held-connections.ts). Every second
- * one asks for something ten times a second; the others ask once, and then only listen.
+ * Long-lived connections from a lab machine, held by programs/held-connections.ts. Half of them send ten requests per
+ * second; the others send one and then stay idle.
  */
 import type { ChildProcess } from "node:child_process";
 import { EventEmitter, once } from "node:events";
@@ -13,9 +13,9 @@ const PROGRAM = fileURLToPath(new URL("../programs/held-connections.js", import.
 
 export interface HeldEnd {
   readonly atMs: Millis;
-  /** It had something to say, again and again. */
+  /** True if the connection sent requests continuously. */
   readonly talks: boolean;
-  /** An error's code, or `closed`. */
+  /** An error code, or `closed`. */
   readonly how: string;
 }
 
@@ -24,11 +24,11 @@ export type HeldNews =
   | { readonly kind: "open" }
   | ({ readonly kind: "end" } & HeldEnd)
   | { readonly kind: "answering"; readonly count: number }
-  /** The last one: how long an answer took at the worst. */
+  /** The last message, with the slowest response time. */
   | { readonly kind: "worst"; readonly worstMs: Millis };
 
 export class HeldConnections {
-  /** Of those that the other side has ended, or that broke; in their order. */
+  /** The connections that broke or were closed by the server, oldest first. */
   readonly ends: HeldEnd[] = [];
   private worstMs = 0;
 
@@ -36,7 +36,7 @@ export class HeldConnections {
 
   private constructor(private readonly child: ChildProcess) {}
 
-  /** To the hosts in turn. Resolves when all are open. */
+  /** Spreads the connections over the hosts. Resolves when all are open. */
   static async open(machine: Machine, count: number, port: number, hosts: readonly string[]): Promise<HeldConnections> {
     const argv = [process.execPath, PROGRAM, String(count), String(port), ...hosts];
     const child = machine.spawn(argv, ["pipe", "pipe", "inherit"]);
@@ -50,8 +50,8 @@ export class HeldConnections {
   }
 
   /**
-   * How many still work: all are asked once more, and waited for until each has answered or ended, at most so long. A connection whose other
-   * side is gone without a word looks open for a quarter of an hour.
+   * Sends a request on every connection and counts the responses within the timeout. Without a request, a connection
+   * whose peer has vanished still appears open.
    */
   async answering(timeoutMs: Millis): Promise<number> {
     const counted = once(this.answers, "count") as Promise<[number]>;
@@ -59,7 +59,7 @@ export class HeldConnections {
     return (await counted)[0];
   }
 
-  /** Closes them, and says how long an answer took at the worst. */
+  /** Closes the connections and returns the slowest response time. */
   async close(): Promise<Millis> {
     this.child.stdin?.end();
     await once(this.child, "close");

@@ -1,4 +1,4 @@
-/** Requests at a steady rate, from a machine of the lab (programs/load.ts). */
+/** Generates requests at a constant rate from a lab machine, using programs/load.ts. */
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import type { Millis } from "../../src/core/model/duration.js";
@@ -6,17 +6,16 @@ import type { Machine } from "../namespaces/machine.js";
 
 const PROGRAM = fileURLToPath(new URL("../programs/load.js", import.meta.url));
 
-/** What became of all requests of the load program. */
 export interface LoadResult {
   readonly sent: number;
   readonly good: number;
   readonly failed: number;
-  /** Empty when none failed. */
+  /** Empty if no request failed. */
   readonly firstError: string;
   readonly seconds: number;
-  /** How long after it was due a request was sent, at the worst: a load that was not run itself says nothing of the server. */
+  /** The longest delay in sending a request. A large value means that the load generator itself stalled. */
   readonly lateMs: Millis;
-  /** Of the good ones: how long after it was sent the slowest was answered. */
+  /** The slowest successful response time. */
   readonly worstMs: Millis;
 }
 
@@ -24,13 +23,13 @@ export interface LoadSettings {
   readonly machine: Machine;
   readonly host: string;
   readonly port: number;
-  /** Requests a second. */
+  /** Requests per second. */
   readonly rate: number;
-  /** Connections that are kept open between requests; 0: one for each. */
+  /** The number of keep-alive connections; 0 opens one per request. */
   readonly kept: number;
 }
 
-/** Begins at once; the function ends it. */
+/** Starts the load and returns a function that stops it. */
 export function startLoad({ machine, host, port, rate, kept }: LoadSettings): () => Promise<LoadResult> {
   const args = [host, port, rate, kept].map(String);
   const load = machine.spawn([process.execPath, PROGRAM, ...args], ["pipe", "pipe", "inherit"]);

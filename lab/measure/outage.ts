@@ -1,13 +1,10 @@
 /**
- * What a client saw of a service in a window of time, from the results of the prober. Pure.
+ * Computes the outage that a client saw in a time window, from the prober's results. Pure.
  *
- * - A request belongs to the window in which it was sent; it failed when it has no whole answer with status 200.
- * - The service was *away* for the longest time between two good answers that follow each other (by the moment at which
- *   they arrived). The window's ends stand for an answer where there is none: an outage that has not ended by the end of
- *   the window counts up to there, and `returned` is false. Without an outage this is the time between two requests
- *   plus the jitter of their answers. Requests that a takeover delays but does not fail count as away too.
- * - A prober that was not run sends nothing, which looks like an outage: `proberLateMs` is by how much it was late at
- *   the worst. Figures smaller than it say nothing about the service.
+ * - A request belongs to the window in which it was sent. It failed unless it got a complete 200 response.
+ * - Downtime is the longest gap between two successful responses, or between one and an edge of the window. Without an
+ *   outage it is the request interval plus jitter. It includes requests that were delayed but did not fail.
+ * - A stalled prober sends nothing, which looks like an outage. Downtime below `proberLateMs` is not meaningful.
  */
 import type { Millis } from "../../src/core/model/duration.js";
 import type { ProbeResult } from "./probe-result.js";
@@ -22,12 +19,12 @@ export interface Outage {
   readonly requests: number;
   readonly failed: number;
   readonly awayMs: Millis;
-  /** Whether there was a good answer to a request sent within the last second of the window. */
+  /** True if a request sent in the last second of the window succeeded. */
   readonly returned: boolean;
-  /** Of the good ones. */
+  /** The slowest successful response time. */
   readonly slowestMs: Millis;
   readonly proberLateMs: Millis;
-  /** Why the first failed request failed. */
+  /** The error of the first failed request. */
   readonly firstError?: string;
 }
 
@@ -60,7 +57,7 @@ function longestGap(results: readonly ProbeResult[], window: Window): Millis {
   return greatest(gapsIn(results, window).map(({ fromMs, toMs }) => toMs - fromMs));
 }
 
-/** All times between two good answers that follow each other, oldest first; the window's ends stand for an answer. */
+/** Returns the gaps between successful responses, oldest first. The edges of the window count as responses. */
 export function gapsIn(results: readonly ProbeResult[], { fromMs, toMs }: Window): readonly Window[] {
   const answers = results
     .filter((each) => each.error === undefined && each.endedMs >= fromMs && each.endedMs <= toMs)

@@ -1,13 +1,13 @@
-/** What became of one request of the prober: one line of JSON on its standard output, when the request has ended. */
+/** The result of one request, which the prober prints as a line of JSON. */
 import type { Millis } from "../../src/core/model/duration.js";
 
 export interface ProbeResult {
-  /** On the monotonic clock: when the request was due, when it was really sent, and when it ended. */
+  /** Monotonic times at which the request was scheduled, sent and completed. */
   readonly dueMs: Millis;
   readonly sentMs: Millis;
   readonly endedMs: Millis;
-  /** The first word of the page: which web server answered. Absent when the request failed. */
+  /** The name of the web server that responded. Absent if the request failed. */
   readonly servedBy?: string;
-  /** Why it failed, in one line. Absent when it did not. */
+  /** A one-line error. Absent if the request succeeded. */
   readonly error?: string;
 }

@@ -1,4 +1,4 @@
-/** The client's side of the lab: a prober that asks for the service all the time, and what it has seen so far. */
+/** Runs programs/prober.ts, which sends requests continuously, and queries its results. */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
@@ -12,22 +12,22 @@ import type { ProbeResult } from "./probe-result.js";
 
 const PROGRAM = fileURLToPath(new URL("../programs/prober.js", import.meta.url));
 
-/** Results: ten minutes' worth at 200 requests a second; at most twice as many are kept. */
+/** Ten minutes of results at 200 requests per second. At most twice as many are kept. */
 const REMEMBERED = 120_000;
 
 export interface ProberSettings {
-  /** Where it runs. */
+  /** The machine that sends the requests. */
   readonly machine: Machine;
   readonly host: string;
   readonly port: number;
-  /** Requests a second; default 200. */
+  /** Requests per second; default 200. */
   readonly rate?: number;
   /** Default 1000. */
   readonly timeoutMs?: Millis;
 }
 
 export class Prober {
-  /** Since it was started. */
+  /** Counts of completed and failed requests since the start. */
   ended = 0;
   failed = 0;
   private readonly results: ProbeResult[] = [];
@@ -46,28 +46,28 @@ export class Prober {
     return this.results.findLast((each) => each.error === undefined);
   }
 
-  /** What is still remembered of it: the results come in the order in which the requests ended. */
+  /** Returns the retained results that completed at or after `sinceMs`, in order of completion. */
   endedSince(sinceMs: Millis): readonly ProbeResult[] {
     return this.results.slice(this.results.findLastIndex((each) => each.endedMs < sinceMs) + 1);
   }
 
-  /** The first good answer to a request sent from `sinceMs` on, or undefined when none comes in time. */
+  /** Waits for the first successful request sent at or after `sinceMs`. Undefined on timeout. */
   firstGood(sinceMs: Millis, timeoutMs: Millis): Promise<ProbeResult | undefined> {
     return this.first(sinceMs, (each) => each.error === undefined, timeoutMs);
   }
 
-  /** The first request sent from `sinceMs` on that failed, or undefined when none does in time. */
+  /** Waits for the first failed request sent at or after `sinceMs`. Undefined on timeout. */
   firstFailure(sinceMs: Millis, timeoutMs: Millis): Promise<ProbeResult | undefined> {
     return this.first(sinceMs, (each) => each.error !== undefined, timeoutMs);
   }
 
-  /** Waits until every request of the window must have ended, then says what it saw. */
+  /** Waits until all requests of the window have completed or timed out, then measures the outage. */
   async measure(window: Window): Promise<Outage> {
     await delay(Math.max(0, window.toMs + this.timeoutMs + 100 - monotonicMs()));
     return this.measureSoFar(window);
   }
 
-  /** As `measure`, without waiting: requests still under way are not counted. */
+  /** Like `measure`, but does not wait and ignores requests in flight. */
   measureSoFar(window: Window): Outage {
     return measureOutage(this.endedSince(window.fromMs), window);
   }

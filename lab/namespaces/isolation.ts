@@ -1,12 +1,11 @@
 /**
- * Runs a program, and everything that it starts, in namespaces of its own: processes, mounts, network, host name, IPC.
+ * Runs a program and all its descendants in new PID, mount, network, UTS and IPC namespaces. Without root, a user
+ * namespace maps the caller to root.
  *
- * Nothing of it is seen from outside, and nothing outlives it: its first process is the init of its PID namespace, so
- * the kernel ends everything in it when that one dies; it dies with `unshare` (--kill-child), which dies with this
- * process (setpriv --pdeathsig), even by SIGKILL. Without root the same is done in a user namespace, whose only user is
- * root inside and the caller outside.
+ * Nothing outlives the caller, even after SIGKILL: `unshare` dies with the caller (setpriv --pdeathsig), the
+ * namespace's init dies with `unshare` (--kill-child), and the kernel then kills the rest.
  *
- * The program is asked to end (`onDismissal`) when this process is: it has `graceMs`, then it is killed.
+ * A termination signal to the caller is passed on as a shutdown request. The program is killed after `graceMs`.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { Socket } from "node:net";
@@ -16,14 +15,14 @@ import type { Millis } from "../../src/core/model/duration.js";
 const INSIDE = "QUORATE_LAB_INSIDE";
 const LIFELINE_FD = 3;
 
-/** `sh` as init: reaps what is orphaned, and ends with its program. */
+/** `sh` acts as init: it reaps orphans and exits with the program. */
 const INIT = 'mount -t tmpfs -o mode=755 tmpfs /run && ip link set lo up || exit 125; "$@"; exit $?';
 
 export function insideLab(): boolean {
   return process.env[INSIDE] === "1";
 }
 
-/** Why no lab can be made on this machine, in words for a person; undefined when it can. */
+/** Returns why this host cannot create the namespaces, or undefined if it can. */
 export function labObstacle(): string | undefined {
   const probe = spawnSync("setpriv", [...enclosure("KILL"), "true"], { encoding: "utf8" });
   if (probe.error) return `setpriv and unshare (util-linux) are needed: ${probe.error.message}`;
@@ -34,11 +33,11 @@ export function labObstacle(): string | undefined {
 
 export interface EnclosedOptions {
   readonly env?: Readonly<Record<string, string>>;
-  /** Between being asked to end and being killed. */
+  /** The time between the shutdown request and SIGKILL. */
   readonly graceMs: Millis;
 }
 
-/** Runs a Node program inside, on this process's own standard input and output; resolves with its exit code. */
+/** Runs a Node.js script in new namespaces with inherited standard streams. Resolves with its exit code. */
 export function runEnclosed(script: string, args: readonly string[], options: EnclosedOptions): Promise<number> {
   const child = spawn("setpriv", [...enclosure("KILL"), process.execPath, "--enable-source-maps", script, ...args], {
     stdio: ["inherit", "inherit", "inherit", "pipe"],
@@ -61,7 +60,7 @@ export function runEnclosed(script: string, args: readonly string[], options: En
   });
 }
 
-/** Inside: calls back once when the program outside was asked to end, or is gone. */
+/** Inside the namespaces: calls back once when the outer process gets a termination signal or exits. */
 export function onDismissal(callback: () => void): void {
   const lifeline = new Socket({ fd: LIFELINE_FD, readable: true, writable: false });
   lifeline.on("error", () => undefined).once("close", callback);

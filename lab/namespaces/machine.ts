@@ -1,15 +1,12 @@
 /**
- * One machine of the lab: a network namespace with eth0 on the switch (and eth1 on the second one, if it has two links),
- * processes, mounts and a host name of its own,
- * and a disk (a directory) that outlives its power.
+ * A lab machine: its own network, PID, mount, UTS and IPC namespaces, one interface per link, and a disk (a directory)
+ * that survives power cuts.
  *
- * A machine whose kernel is told to reset it (reboot(2)) is reset: the kernel ends all that is in its PID namespace, and it boots again
- * `bootDelayMs` later, unless it was told to power off. Magic SysRq, which would be the lab's own machine's, is out of its reach.
+ * reboot(2) inside the machine kills its PID namespace. The machine boots again after `bootDelayMs`, unless it asked to
+ * power off. Magic SysRq is masked, because it would affect the host.
  *
- * Cutting its power takes its port down first, so that no FIN or RST of its dying sockets gets out, and then kills its
- * init, with which the kernel kills everything in it. Done means: init is reaped, nothing of it runs, no address of it
- * answers. Power on makes everything anew but the disk and the port's state (an unplugged cable stays unplugged).
- * `boot` runs at the end of every power on: what such a machine starts by itself.
+ * A power cut first takes the ports down, so that dying sockets send no FIN or RST, and then kills init. It completes
+ * when init is reaped. Powering on recreates everything except the disk and the cable state, and then runs `boot`.
  */
 import { type ChildProcess, type StdioOptions, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -21,7 +18,7 @@ import { type CommandOptions, type CommandResult, LabError, run, runOrFail } fro
 import type { LabNetwork } from "./network.js";
 import { isOfProgram, type LabProcess, processesOf, signalProcess } from "./processes.js";
 
-/** /proc is still the lab's when init reads its number: the number under which the lab knows it. */
+/** Init reads its pid before mounting its own /proc, so it reports the pid in the lab's namespace. */
 const INIT = `
 read -r pid rest </proc/self/stat
 mount -t proc proc /proc || exit 1
@@ -45,19 +42,19 @@ while :; do wait; done
 `;
 
 export interface MachineSettings {
-  /** Host name and port: lower case letters, digits and dashes, at most 15 characters. */
+  /** The host name and switch port: lower-case letters, digits and dashes, at most 15 characters. */
   readonly name: string;
-  /** One a link: of 198.18.0.0/24, 198.18.1.0/24... */
+  /** One address per link, in 198.18.0.0/24, 198.18.1.0/24 and so on. */
   readonly addresses: readonly string[];
   readonly disk: string;
-  /** From a reset by its own kernel to its boot; default 1000. */
+  /** The delay between reboot(2) and the next boot; default 1000. */
   readonly bootDelayMs?: Millis;
-  /** Told of a machine that does not come up again. */
+  /** Called if the machine fails to boot after reboot(2). */
   readonly onTrouble?: (trouble: Error) => void;
 }
 
 interface Power {
-  /** The `unshare` above init: its end is init's end, reaped. */
+  /** The `unshare` parent of init, which exits once it has reaped init. */
   readonly holder: ChildProcess;
   readonly initPid: number;
   dying: boolean;
@@ -82,12 +79,12 @@ export class Machine {
     mkdirSync(this.disk, { recursive: true });
   }
 
-  /** On the first link. */
+  /** The address on the first link. */
   get address(): string {
     return this.addresses[0] ?? "";
   }
 
-  /** Its port on the switch of that link: what `unplug`, `block` and the others take. */
+  /** Returns the switch port for a link, as used by the methods of LabNetwork. */
   port(link: number): string {
     return link === 0 ? this.name : `${this.name}.${link}`;
   }
@@ -96,18 +93,18 @@ export class Machine {
     return this.power !== undefined;
   }
 
-  /** On, and nobody is about to cut its power. */
+  /** True if the machine is on and no power cut is in progress. */
   get alive(): boolean {
     return this.power !== undefined && !this.power.dying;
   }
 
-  /** The number of its init in the lab. */
+  /** The pid of the machine's init in the lab's namespace. */
   get initPid(): number {
     if (!this.power) throw new LabError(`${this.name} is off`);
     return this.power.initPid;
   }
 
-  /** No-op when it is on. */
+  /** Does nothing if the machine is on. */
   powerOn(): Promise<void> {
     return this.inTurn(async () => {
       if (this.power) return;
@@ -118,13 +115,13 @@ export class Machine {
     });
   }
 
-  /** No-op when it is off. Resolves when nothing of it is left. */
+  /** Resolves when all processes of the machine are dead. Does nothing if it is off. */
   cutPower(): Promise<void> {
     return this.inTurn(async () => {
       if (!this.power) return;
       const { holder, initPid } = this.power;
       this.power.dying = true;
-      // Its own kernel may be resetting it at the same time.
+      // The machine may be rebooting itself concurrently.
       const gone = once(holder, "exit");
       await Promise.all(this.addresses.map((_, link) => this.network.detach(this.port(link))));
       const entrances = this.entrances(holder);
@@ -135,7 +132,7 @@ export class Machine {
     });
   }
 
-  /** Init is gone, and the signal of its end says what its kernel was told to do (reboot(2), pid_namespaces(7)). */
+  /** Handles the exit of init. SIGHUP means that a reboot was requested (see reboot(2) and pid_namespaces(7)). */
   private ended(power: Power, signal: NodeJS.Signals | null): void {
     if (this.power !== power || power.dying) return;
     power.dying = true;
@@ -146,13 +143,13 @@ export class Machine {
     setTimeout(() => void this.powerOn().catch((error: Error) => onTrouble?.(error)), bootDelayMs).unref();
   }
 
-  /** Starts a program inside; it ends with the machine at the latest. */
+  /** Starts a program on the machine. A power cut kills it. */
   spawn(argv: readonly string[], stdio: StdioOptions, env: Readonly<Record<string, string>> = {}): ChildProcess {
     const [program = "", ...args] = this.enter(argv);
     return spawn(program, args, { stdio, env: { ...process.env, HOSTNAME: this.name, ...env } });
   }
 
-  /** Runs a program inside to its end. */
+  /** Runs a program on the machine and waits for it. */
   run(argv: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
     return run(this.enter(argv), { ...options, env: { HOSTNAME: this.name, ...options.env } });
   }
@@ -161,7 +158,7 @@ export class Machine {
     return runOrFail(this.enter(argv), { ...options, env: { HOSTNAME: this.name, ...options.env } });
   }
 
-  /** A path of the machine's own file system, as the lab reaches it: for what lives on its private /run. */
+  /** Translates a path on the machine, such as one in its private /run, to a path that the lab can open. */
   pathInside(path: string): string {
     return `/proc/${this.initPid}/root${path}`;
   }
@@ -170,13 +167,13 @@ export class Machine {
     return this.power ? processesOf(this.power.initPid) : [];
   }
 
-  /** Sends the signal to every process of that program; returns how many got it. */
+  /** Signals every process of a program. Returns how many received the signal. */
   signalByName(name: string, signal: NodeJS.Signals): number {
     const targets = this.processes().filter((each) => isOfProgram(each, name));
     return targets.filter((target) => signalProcess(target.pid, signal)).length;
   }
 
-  /** `pidFile` as the machine names it. Returns whether such a process was there. */
+  /** `pidFile` is a path on the machine. Returns whether the process existed. */
   signalByPidFile(pidFile: string, signal: NodeJS.Signals): boolean {
     const innerPid = Number(readFileSync(this.pathInside(pidFile), "utf8").trim());
     const target = this.processes().find((each) => each.innerPid === innerPid);
@@ -184,8 +181,8 @@ export class Machine {
   }
 
   /**
-   * The parents, in the lab, of what was started inside from there. One that is stopped, as `nsenter` stops itself when
-   * its child is, would not take note of its child's end, and the kernel would wait for that for ever.
+   * Returns the nsenter parents of the machine's processes, which a power cut must kill too. nsenter stops when its
+   * child is stopped; it would then never reap the child, and the namespace could not exit.
    */
   private entrances(holder: ChildProcess): readonly number[] {
     const inside = this.processes();
@@ -237,13 +234,13 @@ export class Machine {
 
   private inTurn(work: () => Promise<void>): Promise<void> {
     const result = this.turn.then(work);
-    // The next in turn does not care how this one ended: its caller was told.
+    // The caller receives the error; later operations run regardless.
     this.turn = result.catch(() => undefined);
     return result;
   }
 }
 
-/** The same card after every power cycle, as in a real machine. */
+/** Derives the MAC address from the IP address, so that it survives power cycles. */
 function macOf(address: string): string {
   const bytes = address.split(".").map((byte) => Number(byte).toString(16).padStart(2, "0"));
   return ["02", "00", ...bytes].join(":");

@@ -1,14 +1,12 @@
 /**
- * The lab's network: a bridge for each link (a switch without delays; most labs have one) with a port for each machine,
- * and everything that can go wrong with a cable or a switch.
+ * The lab's network: one bridge per link, with a port for each machine, and these faults:
  *
- * - `unplug`: the cable is out. The machine sees its carrier go, and its port forgets nothing: a machine that boots
- *   meanwhile comes up without carrier.
- * - `isolate`: the switch drops every frame from and to the machine; nobody is told.
- * - `block`: the switch drops frames of one port to another, in that direction only.
- * - `partition`: machines of different sides do not reach each other; machines that no side names reach everybody.
+ * - `unplug`: the machine loses carrier.
+ * - `isolate`: the switch silently drops all frames from and to the machine.
+ * - `block`: the switch drops frames from one port to another, in that direction only.
+ * - `partition`: machines on different sides cannot reach each other. Unlisted machines reach all others.
  *
- * Cuts belong to ports, by the machine's name, and outlast its power cycles. `heal` takes all of them back.
+ * Faults belong to ports and survive power cycles. `heal` removes all of them.
  */
 import { LabError, run, runOrFail } from "../common/command.js";
 
@@ -25,11 +23,11 @@ const RULES = `table bridge lab {
 `;
 
 export interface Attachment {
-  /** Of the machine: at most 15 characters. */
+  /** The port name, at most 15 characters. */
   readonly port: string;
-  /** Which switch it is on: 0 and up. */
+  /** The number of the switch, starting at 0. */
   readonly link: number;
-  /** Whose network namespace gets the other end, as eth0 on the first switch, eth1 on the second. */
+  /** A process in the network namespace that receives the peer interface, `eth<link>`. */
   readonly initPid: number;
   readonly mac: string;
 }
@@ -37,12 +35,12 @@ export interface Attachment {
 export class LabNetwork {
   private readonly ports = new Set<string>();
   private readonly unplugged = new Set<string>();
-  /** By link; made when the first machine is attached to it. */
+  /** The bridges by link, created on first use. */
   private readonly switches = new Map<number, Promise<void>>();
 
   static async create(): Promise<LabNetwork> {
     const network = new LabNetwork();
-    // The kernel looks at rules for bridges only if there was a bridge when they were made.
+    // The kernel applies bridge rules only if a bridge existed when they were loaded.
     await network.switchOf(0);
     await nft(RULES);
     return network;
@@ -59,15 +57,15 @@ export class LabNetwork {
   }
 
   /**
-   * From now on no frame of the machine gets out, also none that its dying kernel would still send. The cable itself
-   * goes with the machine's network namespace, some time after its processes.
+   * Takes the port down, so that the dying machine sends no more frames. The veth pair is destroyed later, with the
+   * machine's network namespace.
    */
   async detach(port: string): Promise<void> {
     this.ports.delete(port);
     await changeIfThere(port, "set", "dev", port, "down");
   }
 
-  /** Its cable went with the machine. */
+  /** Records that the port was destroyed with its machine. */
   lost(port: string): void {
     this.ports.delete(port);
   }
@@ -121,7 +119,7 @@ function switchName(link: number): string {
   return link === 0 ? "lab-switch" : `lab-switch${link}`;
 }
 
-/** It goes with its machine, whose kernel may be resetting it at this moment. */
+/** Tolerates a missing port, because its machine may be rebooting concurrently. */
 async function changeIfThere(port: string, ...words: readonly string[]): Promise<void> {
   const { code, stderr } = await run(["ip", "link", ...words]);
   if (code !== 0 && !stderr.includes("Cannot find device")) throw new LabError(`port ${port}: ${stderr.trim()}`);

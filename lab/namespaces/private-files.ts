@@ -1,8 +1,7 @@
 /**
- * Whatever is written to the system's folders for configuration and variable data in this lab stays in it: they are overlaid with memory,
- * and what lies below is only read. For programs of others, of which nobody knows what they write where.
+ * Overlays /etc and /var with memory for the whole lab, so that third-party programs cannot modify the host.
  *
- * Machines that are made afterwards share what is written. Only as root: an overlay in a user namespace cannot be relied upon.
+ * Machines created afterwards share the overlay. Requires root, because overlays are unreliable in a user namespace.
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";

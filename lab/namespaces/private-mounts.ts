@@ -1,13 +1,13 @@
 /**
- * An /etc, a /var/lib and a /var/log of a machine's own, for machines on which somebody installs things where they belong. What is written there
- * is on the machine's disk, and stays without power. What the host has in the first two is there as links, and cannot be written.
+ * Gives a machine its own /etc, /var/lib and /var/log, stored on its disk. The host's entries in /etc and /var/lib
+ * appear as read-only symbolic links.
  *
- * Not an overlay: that needs a file system of the right kind below, and rights that a lab without root may not have.
+ * Uses bind mounts, because an overlay needs a suitable file system and privileges that a lab without root may lack.
  */
 import type { Lab } from "../lab.js";
 import type { Machine } from "./machine.js";
 
-/** What examples want to write. */
+/** The directories that the examples write to. */
 const OWN = ["etc/haproxy", "etc/nginx", "etc/quorate", "etc/rsyslog.d", "var/lib/nginx", "var/log/nginx"];
 
 const OWN_TREES = `
@@ -26,7 +26,7 @@ done
 mount --bind "$disk/var/log" /var/log
 `;
 
-/** At each boot, before anything else that it starts. The lab's power switch is at /run/power then, where the examples look for it. */
+/** Call first at every boot. Also links the power switch to /run/power, where the examples expect it. */
 export async function giveOwnFiles(machine: Machine, { powerDirectory }: Lab): Promise<void> {
   await machine.runOrFail(["sh", "-c", OWN_TREES, machine.disk, powerDirectory, ...OWN]);
 }

@@ -1,28 +1,25 @@
-/**
- * The processes of one machine, seen from the lab: a process belongs to the machine in whose PID namespace it lives,
- * and has a number in the lab (for signals) and another inside (as in its pid files).
- */
+/** Lists and signals the processes in a machine's PID namespace. */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 
 export interface LabProcess {
-  /** For `process.kill` in the lab. */
+  /** The pid in the lab's namespace, for `process.kill`. */
   readonly pid: number;
-  /** As the machine itself numbers it. */
+  /** The pid in the machine's namespace, as in its pid files. */
   readonly innerPid: number;
   /** The program's short name (`comm`), at most 15 characters. */
   readonly name: string;
-  /** Its arguments, separated by blanks. */
+  /** The command line, joined with spaces. */
   readonly command: string;
-  /** In the lab's numbers. */
+  /** The parent's pid in the lab's namespace. */
   readonly parentPid: number;
 }
 
-/** Its agent may have the same name, but is a script. */
+/** Matches by name but excludes shell scripts, because a resource agent may have the same name as its program. */
 export function isOfProgram({ name, command }: LabProcess, program: string): boolean {
   return name === program && !/^\S*\/(ba|da)?sh /.test(command);
 }
 
-/** Processes that end while this reads are left out. */
+/** Omits processes that exit during the scan. */
 export function processesOf(initPid: number): readonly LabProcess[] {
   const namespace = read(() => readlinkSync(`/proc/${initPid}/ns/pid`));
   if (namespace === undefined) return [];
@@ -30,7 +27,7 @@ export function processesOf(initPid: number): readonly LabProcess[] {
   return pids.flatMap((pid) => describe(Number(pid), namespace) ?? []);
 }
 
-/** Returns whether the process was still there. */
+/** Returns whether the process still existed. */
 export function signalProcess(pid: number, signal: NodeJS.Signals): boolean {
   try {
     return process.kill(pid, signal);

@@ -1,13 +1,13 @@
 /**
- * A whole file system of a machine's own, for what installs packages or starts programs of others as a system does. It looks like the host's,
- * or like the tree that is named, and what is written anywhere in it is in memory and ends with the machine's power.
+ * Gives a machine a private root file system, for installing packages and running third-party services. The root is an
+ * overlay of the host's or a given tree; writes go to memory and are lost on a power cut.
  *
- * Never: a file of the host is within reach of a write, /tmp and /root included. Packages write wherever they like, and some clean up.
- * Only as root: an overlay in a user namespace cannot be relied upon.
+ * Never: a write reaches a host file, including /tmp and /root. Packages write and delete in arbitrary places.
+ * Requires root, because overlays are unreliable in a user namespace.
  */
 import type { Machine } from "./machine.js";
 
-/** The old root is stacked on the new one for a moment, and taken away: nothing leads back to it. */
+/** `pivot_root . .` stacks the old root on the new one, and unmounting it leaves no path back. */
 const OWN_ROOT = `
 set -e
 own=/run/own-root
@@ -22,7 +22,7 @@ pivot_root . .
 umount -l .
 `;
 
-/** At boot, before anything else is started there. */
+/** Call at boot, before starting anything else on the machine. */
 export async function giveOwnRoot(machine: Machine, likeTree = "/"): Promise<void> {
   await machine.runOrFail(["sh", "-c", OWN_ROOT, likeTree]);
 }

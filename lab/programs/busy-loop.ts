@@ -1,4 +1,4 @@
-/** `busy-loop.js SECONDS`: keeps one processor busy for so long, and ends. */
+/** `busy-loop.js SECONDS` keeps one CPU busy for that time. */
 import { monotonicMs } from "../common/monotonic.js";
 
 const [seconds = "0"] = process.argv.slice(2);

@@ -1,6 +1,6 @@
 /**
- * `embedded-proxy.js PORT HOST:PORT...`: a small HTTP proxy in front of web servers, in turn; a request whose server
- * cannot be reached goes to the next one. For the demo on machines without HAProxy.
+ * `embedded-proxy.js PORT HOST:PORT...` is a small round-robin HTTP proxy that skips unreachable servers. The demo uses
+ * it if HAProxy is not installed.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { createProxyServer } from "http-proxy-3";

@@ -1,6 +1,6 @@
 /**
- * `held-connections.js COUNT PORT HOST...`: see ../held-connections.ts. What happens to the connections is told on standard output, a line of JSON each
- * (HeldNews). A line on standard input is a number of milliseconds: which of them answer within that time? The end of standard input ends it.
+ * `held-connections.js COUNT PORT HOST...` is driven by ../measure/held-connections.ts and prints events as JSON lines.
+ * Each input line is a timeout in ms and requests a count of the responding connections. Exits at the end of input.
  */
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
@@ -11,7 +11,7 @@ const [count = "0", port = "80", ...hosts] = process.argv.slice(2);
 const PERIOD_MS = 100;
 const AGAIN_MS = 20;
 let [open, worstMs] = [0, 0];
-/** Those that are open, each with what asks over it unless that is done all the time anyway. */
+/** Maps each open connection to a function that sends a request, or to a no-op if it sends continuously. */
 const held = new Map<Socket, () => void>();
 const unheard = new Set<Socket>();
 

@@ -1,6 +1,6 @@
 /**
- * `ipc-flood.js SOCKET`: floods a daemon's socket without proving who it is, until standard input ends. Then prints how
- * many bytes it received. Each kind of frame is sent on one connection that reads the responses and on one that does not.
+ * `ipc-flood.js SOCKET` floods a daemon's socket without authenticating until standard input ends, then prints the
+ * number of bytes received. Each request is sent on one connection that reads the responses and one that does not.
  */
 import { connect } from "node:net";
 import { type ClientFrame, PROTOCOL } from "../../src/wire/frames.js";

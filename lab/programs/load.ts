@@ -1,10 +1,9 @@
 /**
- * `load.js HOST PORT RATE CONNECTIONS`: asks for /load RATE times a second; with CONNECTIONS of more than 0 over that many that are
- * kept open between requests, else over a new one for each. At the end of its standard input it prints one line of JSON (LoadResult).
+ * `load.js HOST PORT RATE CONNECTIONS` requests /load RATE times per second over CONNECTIONS keep-alive connections, or
+ * over a new connection each if that is 0. At the end of standard input it prints a LoadResult as JSON.
  *
- * An open loop, like the prober. A request has failed when it has no whole answer with status 200 within two seconds. Nothing is
- * asked twice: a connection that is closed under a request has lost it. One that is closed between requests, or with an
- * answer that says so, is replaced.
+ * The load is open-loop. A request fails unless it gets a complete 200 response within two seconds, and is never
+ * retried. A connection that is closed between requests is replaced.
  */
 import { connect, type Socket } from "node:net";
 import { monotonicMs } from "../common/monotonic.js";
@@ -44,7 +43,7 @@ class Connection {
     this.socket.write(REQUEST);
   }
 
-  /** An answer that waits to be read is there in time: who was not run for a while finds the timer first. */
+  /** After a stall, timers fire before I/O. Defer the timeout so that a buffered response is read first. */
   private timeIsUp(): void {
     const { waiting } = this;
     setImmediate(() => {
@@ -97,7 +96,7 @@ function sendWhatIsDue(): void {
   setTimeout(sendWhatIsDue, firstMs + due * periodMs - monotonicMs());
 }
 
-/** In turn; where all are busy one more. */
+/** Returns the longest-idle connection, or opens a new one. */
 function free(): Connection {
   return (keep && open >= Number(kept) && idle.shift()) || new Connection();
 }

@@ -1,4 +1,4 @@
-/** `mail-server.js PORT`: takes every mail, and prints each as a line of JSON; an empty line says that it listens. */
+/** `mail-server.js PORT` prints an empty line once it is listening, then each received mail as a line of JSON. */
 import { createServer } from "node:net";
 import { receiveMail } from "../services/mail-server.js";
 

@@ -1,9 +1,10 @@
 /**
- * `prober.js HOST PORT RATE TIMEOUT_MS`: asks for a page RATE times a second, each time over a new connection.
+ * `prober.js HOST PORT RATE TIMEOUT_MS` requests a page RATE times per second, each over a new connection, until
+ * standard input ends.
  *
- * An open loop: a request is sent when it is due, whether or not earlier ones were answered, as independent users do. A
- * request is good when a whole answer with status 200 came within the timeout. When the prober itself was not run for a
- * while it sends what is overdue at once, and the results say so (sent long after due). Ends with its standard input.
+ * The load is open-loop: requests are sent on schedule even if earlier ones are pending. A request succeeds if a
+ * complete 200 response arrives in time. After a stall, overdue requests are sent at once and their results show the
+ * delay.
  */
 import { connect } from "node:net";
 import { monotonicMs } from "../common/monotonic.js";

@@ -1,4 +1,7 @@
-/** `web-server.js NAME PORT`: answers `NAME to CLIENT` on every path, after a second on /slow; on /health `ok`, or 503 while ILL_FILE is there. */
+/**
+ * `web-server.js NAME PORT` responds with `NAME to CLIENT`, after one second on /slow. /health returns `ok`, with
+ * status 503 while ILL_FILE exists.
+ */
 import { existsSync } from "node:fs";
 import { createServer } from "node:http";
 import { ILL_FILE } from "../services/web-server.js";

@@ -1,4 +1,4 @@
-/** A mail server on a machine of the lab (programs/mail-server.ts): keeps what it is sent, and passes nothing on. */
+/** An SMTP sink on a lab machine (programs/mail-server.ts) that records mail without relaying it. */
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
@@ -13,12 +13,12 @@ export interface Mail {
 }
 
 export class MailServer {
-  /** The oldest first. */
+  /** Oldest first. */
   readonly mails: Mail[] = [];
 
   private constructor() {}
 
-  /** Resolves when it listens; ends with the machine. */
+  /** Resolves when the server is listening. A power cut stops it. */
   static async start(machine: Machine, port: number): Promise<MailServer> {
     const child = machine.spawn([process.execPath, PROGRAM, String(port)], ["ignore", "pipe", "inherit"]);
     if (!child.stdout) throw new Error("the mail server has no standard output");
@@ -37,7 +37,7 @@ export class MailServer {
   }
 }
 
-/** RFC 5321, as much of it as a client needs that has no wishes. */
+/** Implements the minimal server side of SMTP (RFC 5321), without extensions. */
 export function receiveMail(socket: Socket, take: (mail: Mail) => void): void {
   let rest = "";
   let inMessage = false;

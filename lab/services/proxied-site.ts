@@ -1,4 +1,4 @@
-/** For planned moves: HAProxy on every node, which answers all requests itself, and an address that is with one of them. */
+/** A service for planned moves: a HAProxy clone that serves all requests itself, and a colocated address. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
@@ -15,7 +15,7 @@ frontend site
   http-request return status 200 content-type text/plain string here
 `;
 
-/** `ip`: the addresses. `names`: of the nodes. */
+/** Returns the YAML configuration. `names` are the nodes; `ip` is the `ip` parameter of the vip agent. */
 export function proxiedSite(lab: Lab, names: readonly string[], ip: string): string {
   const conf = join(lab.settings.directory, "haproxy.cfg");
   writeFileSync(conf, HAPROXY);

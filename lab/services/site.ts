@@ -1,4 +1,4 @@
-/** A service for measurements and tests: a group of an address and a web server, on any node, with the lab's power switch. */
+/** A service for benchmarks and tests: a group of an address and a web server, with the lab's fence device. */
 import { fileURLToPath } from "node:url";
 import { stringify } from "yaml";
 import type { StatusModel } from "../../src/status/model.js";
@@ -12,7 +12,7 @@ export function siteConfiguration(lab: Lab, names: readonly string[]): string {
   return configurationWith({ power: lab.fenceDevice(names), site: site({}, {}) }, true);
 }
 
-/** The same without a fence device: the address is leased, and the web server does no harm twice. */
+/** The same service without a fence device: the address is leased, and the web server requires only quorum. */
 export function leasedSite(): string {
   return configurationWith({ site: site({ requires: "lease" }, { requires: "quorum" }) }, false);
 }
@@ -37,7 +37,7 @@ function site(metaOfAddress: object, metaOfServer: object): object {
   };
 }
 
-/** How often a shot at it was confirmed. */
+/** Counts the successful fencing actions against the node. */
 export function fencedTimes(picture: StatusModel, node: string): number {
   return picture.state.status.fencing.filter((each) => each.target === node && each.state === "succeeded").length;
 }

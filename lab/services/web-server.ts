@@ -1,9 +1,9 @@
-/** A machine that serves a tiny web page with its name on it: what the cluster's proxy stands in front of. */
+/** A backend machine that serves a small page containing its name. */
 import { fileURLToPath } from "node:url";
 import type { Machine } from "../namespaces/machine.js";
 
 export const WEB_SERVER_PORT = 8080;
-/** While the machine has this file, the page /health says 503; all others are as ever. */
+/** While this file exists on the machine, /health returns 503. */
 export const ILL_FILE = "/run/ill";
 
 const PROGRAM = fileURLToPath(new URL("../programs/web-server.js", import.meta.url));
@@ -19,7 +19,7 @@ export class WebServer {
     return this.machine.name;
   }
 
-  /** `address:port`, as a proxy's configuration wants it. */
+  /** `address:port`, for a proxy's configuration. */
   get endpoint(): string {
     return `${this.machine.address}:${WEB_SERVER_PORT}`;
   }

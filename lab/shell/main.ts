@@ -1,9 +1,9 @@
 /**
- * `npm run lab`: machines to try things on by hand. Opens a shell with nodes lb1 to lb3 (nothing runs on them yet), web
- * servers, a client and a power switch; when the shell ends, all of it does.
+ * `npm run lab` opens a shell in a lab with idle nodes lb1 to lb3, web servers, a client and a power switch. The lab is
+ * destroyed when the shell exits.
  *
- * In the shell `on MACHINE COMMAND...` runs a command on a machine, `power on|off|reboot|status NODE` uses the switch, as
- * `fence_lab` does, and `quorated`, `crm` and `crm_mon` are this project's.
+ * In the shell, `on MACHINE COMMAND...` runs a command on a machine, and `power on|off|reboot|status NODE` controls the
+ * power switch. `quorated`, `crm` and `crm_mon` run this checkout.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -21,7 +21,7 @@ import { giveOwnFiles } from "../namespaces/private-mounts.js";
 const NODES = ["lb1", "lb2", "lb3"];
 const SERVERS = ["web1", "web2"];
 
-/** In the same working directory, where the machine has it: entering a mount namespace leads to its root. */
+/** Restores the working directory if it exists, because entering a mount namespace resets it to /. */
 const ON = `#!/bin/sh
 # on MACHINE COMMAND...
 [ $# -ge 2 ] && [ -e "$LAB/pids/$1" ] || { echo "usage: on MACHINE COMMAND... (machines: $(ls "$LAB/pids" | xargs))" >&2; exit 64; }
@@ -75,7 +75,7 @@ async function openShell(directory: string): Promise<number> {
   await Promise.all(machines.map((machine) => machine.powerOn()));
   writeCommands(directory);
   console.log(welcome(machines, directory));
-  // Options of its own (`-c COMMAND`) are handed on to the shell.
+  // Pass all arguments, such as `-c COMMAND`, on to bash.
   const shell = spawn("bash", ["--norc", ...process.argv.slice(2)], {
     stdio: "inherit",
     env: { ...process.env, PATH: `${join(directory, "bin")}:${process.env.PATH}`, PS1: "lab# " },

@@ -1,4 +1,4 @@
-/** Who is compared, by the names under which they are asked for. */
+/** The stacks and profiles that are compared, with their command-line names. */
 import { Keepalived } from "./keepalived.js";
 import { Pacemaker } from "./pacemaker.js";
 import { Quorate } from "./quorate.js";
@@ -12,7 +12,7 @@ export interface Contender {
   make(settings: StackSettings): Stack;
 }
 
-/** With fencing, or a lease in its place. Corosync's own timers for its links keep it from being quicker than tuned. */
+/** Profiles that both cluster managers support. Corosync's link timers rule out anything faster than `tuned`. */
 const SAFE: readonly Manner[] = ["default", "tuned", "unfenced"];
 
 export const CONTENDERS: readonly Contender[] = [

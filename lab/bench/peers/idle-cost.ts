@@ -1,7 +1,9 @@
 /**
- * What a stack costs while nothing happens: the mean of all nodes. Memory that processes share counts once in the PSS, also between the lab's machines, and
- * for each of them in the RSS: a real node's is between the two. Processor time is that of agents, too, which their parents have waited for; wake-ups are those
- * of the daemons. What HAProxy sends to its servers is in the packets and bytes of every stack alike.
+ * Measures the resource usage of an idle stack, as the mean over all nodes.
+ *
+ * PSS counts shared pages once across all lab machines, while RSS counts them per process; a real node lies between the
+ * two. CPU time includes reaped agents; wake-ups count only the daemons. HAProxy's health checks add the same traffic
+ * to every stack.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../src/core/model/duration.js";
@@ -15,7 +17,7 @@ import type { Stage } from "./stage.js";
 const REST_MS: Millis = 30_000;
 const MIB = 1024 * 1024;
 
-/** `afterMs`: of rest before it is measured. Node.js goes on compiling what a daemon does all the time for its first six minutes or so. */
+/** Idles for `afterMs` before measuring. Node.js keeps optimising a daemon's hot code for about six minutes. */
 export function idleCost(stage: Stage, afterMs: Millis): Promise<Omit<Outcome, "scenario">> {
   return stage.inSilence(() => delay(afterMs).then(() => costOf(stage.stack.machines)));
 }
@@ -45,7 +47,7 @@ function countersOf(machine: Machine) {
   return {
     bytes: sum(pids.map((pid) => memoryBytes(pid, "Pss"))),
     residentBytes: sum(pids.map((pid) => memoryBytes(pid, "Rss"))),
-    // Whose parent has ended is waited for by init.
+    // Init reaps orphans, so their CPU time is added to its counters.
     cpuMs: sum([...pids, machine.initPid].map(familyCpuMs)),
     wakeUps: sum(pids.map(wakeUps)),
     ...trafficOf(machine.initPid),

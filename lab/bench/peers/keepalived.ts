@@ -1,8 +1,9 @@
 /**
- * keepalived: HAProxy runs on every machine, started with it and restarted by nobody while the address has not moved; a script looks whether it runs.
+ * The keepalived stack, which has no fencing. HAProxy starts at boot on every machine, is checked by a tracking script,
+ * and is not restarted until the address has moved.
  *
- * Default: VRRP version 2, an advertisement a second, a failed check costs two points of priority. Tuned: version 3, ten a second, and
- * who fails the check is out; at its limit a hundred a second. It knows no fencing.
+ * The default profile uses VRRPv2 with one advertisement per second, and a failed check costs two priority points.
+ * `tuned` uses VRRPv3 with ten per second, and a failed check faults the instance. `limit` sends a hundred per second.
  */
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -32,7 +33,7 @@ export class Keepalived implements Stack {
     await Promise.all(this.machines.map((machine) => machine.powerOn()));
   }
 
-  /** It has failback: at rest the address is on the first machine, and only there. */
+  /** Preemption is on, so in the steady state only the first machine holds the address. */
   async settle(): Promise<void> {
     for (const machine of this.machines) await this.startWhatIsMissing(machine);
     const isAtRest = () =>
@@ -43,7 +44,7 @@ export class Keepalived implements Stack {
     throw new LabError("keepalived does not settle: the address is not on the first machine alone");
   }
 
-  /** It cannot be told where to: whoever has the next priority takes it. */
+  /** keepalived cannot move to a given node: the one with the next priority takes over. */
   async move(from: Machine): Promise<void> {
     from.signalByPidFile("/run/keepalived.pid", "SIGTERM");
   }

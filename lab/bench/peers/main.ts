@@ -1,9 +1,10 @@
 /**
- * `npm run bench -- peers`: Quorate, Pacemaker with corosync, and keepalived, hurt in the same ways on the same machines, behind the same client.
+ * `npm run bench -- peers` compares Quorate, Pacemaker with corosync, and keepalived under the same faults.
  *
- * Each turn is one stack in a lab of its own, which plays all scenarios; the stacks take turns, run after run, so whatever else the machine does falls on
- * all alike. Results are written after each turn: who interrupts it keeps them, and goes on with the same `--out` later. Exit code: 0, also where a stack has not recovered (that is a result); 1 when
- * no lab can be made; 64 for words that it does not know.
+ * In each turn, one stack runs all scenarios in its own lab. The stacks alternate, so background load affects them
+ * equally. Results are saved after each turn, and an interrupted run resumes when given the same `--out`.
+ *
+ * Exit code: 0, even if a stack did not recover; 1 if no lab can be created; 64 for a usage error.
  */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, loadavg, tmpdir } from "node:os";
@@ -49,7 +50,7 @@ function playedBefore(out: string): Played[] {
   return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")).played : [];
 }
 
-/** In as many labs as it takes: one ends with the first scenario that goes wrong. */
+/** A lab ends at the first failed scenario, so the remaining scenarios run in a new one. */
 async function playTurn(contender: Contender, wanted: readonly string[]): Promise<readonly Outcome[]> {
   const outcomes: Outcome[] = [];
   while (outcomes.length < wanted.length) {
@@ -64,7 +65,7 @@ async function playInLab(name: string, letters: readonly string[]): Promise<read
   const file = join(directory, "outcomes");
   const lines = existsSync(file) ? readFileSync(file, "utf8").trim().split("\n") : [];
   const told = lines.map((line) => JSON.parse(line) as Outcome);
-  // A lab that ended without a word has failed at what was to come next.
+  // If the lab exited without reporting a failure, count the next scenario as failed.
   const isWhole = told.length === letters.length || told.at(-1)?.trouble !== undefined;
   const outcomes = isWhole
     ? told
@@ -107,7 +108,7 @@ async function main(args: readonly string[]): Promise<number> {
   return 0;
 }
 
-// The lab that is open is asked to end by these signals, too (runEnclosed), and has its time for that.
+// runEnclosed passes these signals on to the open lab. Wait for its grace period before exiting.
 for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"] as const) {
   process.once(signal, () => setTimeout(() => process.exit(DISMISSED), GRACE_MS));
 }

@@ -1,8 +1,8 @@
 /**
- * Many resources: from the acknowledged configuration to the last of them started, and from the power cut of a node that runs its share to the last one
- * running elsewhere, so with all that it takes to notice that and to be sure.
+ * Measures two times with many resources: from the commit until all have started, and from the power cut of a node
+ * until all run again, which includes failure detection and fencing.
  *
- * Each is a file while it runs, so nobody needs to be asked, and no stack's own idea of it counts.
+ * Running resources are counted by their state files, so the result does not depend on a stack's own status.
  */
 import { readdirSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
@@ -39,7 +39,7 @@ async function untilAllRun(machines: readonly Machine[], fromMs: Millis): Promis
   throw new LabError(`not all of ${COUNT} resources run after ${BOUND_MS / 1000} s`);
 }
 
-/** Of one that has no power, or is losing it: none. */
+/** Returns no files if the machine is off or powering off. */
 function dummiesOn(machine: Machine): readonly string[] {
   if (!machine.alive) return [];
   try {

@@ -1,4 +1,4 @@
-/** What is asked of the benchmark on its command line. */
+/** Parses the command line of the peers benchmark and plans its turns. */
 import { parseArgs } from "node:util";
 import { UsageError } from "../bench.js";
 import { CONTENDERS, type Contender, scenariosFor } from "./contenders.js";
@@ -26,11 +26,11 @@ export interface Order {
 export interface Turn {
   readonly contender: Contender;
   readonly run: number;
-  /** The scenarios that were not played yet. */
+  /** The scenarios that still have to run. */
   readonly left: readonly string[];
 }
 
-/** All contenders once, then all of them again. */
+/** Returns the remaining turns. Every contender completes one run before the next run begins. */
 export function turnsLeft(
   { runs, contenders, letters }: Omit<Order, "out">,
   played: readonly Played[],
@@ -73,7 +73,7 @@ function readOptions(args: readonly string[]) {
   }
 }
 
-/** A word is a whole name, or all of it before a dash: `A` stands for A and A-DC. */
+/** A word matches a whole name or its prefix before a dash: `A` selects A and A-DC. */
 function choose<T>(
   option: string,
   text: string | undefined,

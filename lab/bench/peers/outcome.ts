@@ -1,8 +1,8 @@
-/** What came of one scenario with one stack, once: plain data, for it goes from the process of a lab to that of the report. */
+/** The result of one scenario on one stack. Plain data, because the lab process passes it to the report as JSON. */
 import type { Millis } from "../../../src/core/model/duration.js";
 import type { Window } from "../../measure/outage.js";
 
-/** What is measured, in the order of the tables. Not every scenario has every figure. */
+/** The metrics and their labels, in table order. Each scenario reports a subset. */
 export const FIGURES = {
   away: "service away, ms",
   awayAgain: "away again on the way back, ms",
@@ -23,11 +23,11 @@ export const FIGURES = {
 export type Figure = keyof typeof FIGURES;
 export type Figures = Readonly<Partial<Record<Figure, number>>>;
 
-/** For the timeline, from the moment at which it was hurt. */
+/** Data for the timeline. Times are relative to the injection of the fault. */
 export interface Course {
   readonly lastedMs: Millis;
   readonly away: readonly Window[];
-  /** Two nodes had the address. */
+  /** Periods in which two nodes held the address. */
   readonly shared: readonly Window[];
 }
 
@@ -35,6 +35,6 @@ export interface Outcome {
   readonly scenario: string;
   readonly figures: Figures;
   readonly course?: Course;
-  /** Why there are no figures, or not all of them. */
+  /** The error that ended the scenario, in which case metrics are missing. */
   readonly trouble?: string;
 }

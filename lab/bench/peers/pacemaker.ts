@@ -1,8 +1,8 @@
 /**
- * Pacemaker on corosync, as Debian has them: the programs of this machine, with files of each node's own where they write.
+ * The Pacemaker and corosync stack, using the host's Debian packages with separate state directories for each node.
  *
- * The service is typed in crmsh. Our agent for HAProxy and the lab's fence agent are put where Pacemaker looks for agents, so that both
- * cluster managers run the same. Without a fence device `stonith-enabled` is false, as many guides have it.
+ * The service is configured with crmsh. Our HAProxy agent and the lab's fence agent are added to Pacemaker's agent
+ * paths, so both cluster managers run the same agents. The unfenced profile sets `stonith-enabled=false`.
  */
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -17,12 +17,12 @@ import { type ClusterManager, MACHINE_NAMES, type Manner, type StackSettings } f
 
 const COMES_UP_MS = 180_000;
 const POLL_MS = 200;
-/** The name without a path may be that of ours. */
+/** An absolute path, because `crm` on PATH may be Quorate's. */
 const CRMSH = "/usr/sbin/crm";
 
 const OWN_WAYS: OwnWays = { addressAgent: "ocf:heartbeat:IPaddr2", unfencedAddress: "", unfencedRest: "" };
 
-/** Its memory that is shared, its state and its logs; what the packages brought is there at the first start. */
+/** Gives the node its own shared memory, state and logs, initialised from the host's directories at first boot. */
 const BOOT = `
 mount -t tmpfs tmpfs /dev/shm || exit 1
 for folder in lib/pacemaker lib/corosync log/pacemaker; do
@@ -30,7 +30,7 @@ for folder in lib/pacemaker lib/corosync log/pacemaker; do
   mount --bind "$0/$folder" "/var/$folder" || exit 1
 done
 `;
-/** corosync is in the background as soon as it can be asked, which Pacemaker needs. */
+/** corosync daemonises only when it is ready, so Pacemaker can start right after it. */
 const DAEMONS = 'corosync && exec pacemakerd >"$0/pacemakerd.log" 2>&1';
 
 export class Pacemaker implements ClusterManager {
@@ -70,7 +70,7 @@ export class Pacemaker implements ClusterManager {
     throw new LabError(`Pacemaker does not settle: ${last}`);
   }
 
-  /** It leaves a constraint behind, which `settle` clears. */
+  /** Creates a location constraint, which `settle` clears. */
   async move(_from: Machine, to: Machine): Promise<void> {
     this.moved = true;
     await this.any.runOrFail(["crm_resource", "--move", "--resource", "vip", "--node", to.name]);
@@ -94,7 +94,7 @@ export class Pacemaker implements ClusterManager {
     return this.add(dummyLines(count, this.settings.manner, OWN_WAYS));
   }
 
-  /** A machine on which commands can be typed. */
+  /** Any machine that is powered on. */
   private get any(): Machine {
     const machine = this.machines.find(({ alive }) => alive);
     if (!machine) throw new LabError("no node has power");
@@ -105,7 +105,7 @@ export class Pacemaker implements ClusterManager {
     return (await this.any.run(["crm_mon", "-1", "--output-as=xml"])).stdout;
   }
 
-  /** Why it is not at rest; empty when it is. */
+  /** Returns why the cluster is not idle, or "" if it is. */
   private async obstacle(): Promise<string> {
     const status = await this.status();
     const away = MACHINE_NAMES.filter((name) => !isOnline(status, name));

@@ -1,4 +1,4 @@
-/** Quorate itself. Without a fence device the address is leased, and what does no harm twice waits for nothing. */
+/** The Quorate stack. In the unfenced profile the address uses a lease, and other resources require only quorum. */
 import type { Millis } from "../../../src/core/model/duration.js";
 import { Cluster } from "../../cluster/cluster.js";
 import { LabError } from "../../common/command.js";

@@ -1,16 +1,16 @@
 /**
- * The tables: for each scenario and figure a line for each stack, with the median, the least and the most of all runs, and how many times the median of
- * Quorate it is, in the same manner. Pure.
+ * Builds one table per scenario and metric. Each row shows a stack's median, minimum and maximum over all runs, and the
+ * ratio of its median to Quorate's in the same profile. Pure.
  */
 import { short, summarize } from "../series.js";
 import { FIGURES, type Figure, type Outcome } from "./outcome.js";
 
 export interface Played extends Outcome {
-  /** As in `pacemaker-tuned`. */
+  /** For example `pacemaker-tuned`. */
   readonly contender: string;
-  /** From 1 on. */
+  /** Starts at 1. */
   readonly run: number;
-  /** Of the whole machine before the turn (getloadavg(3), of one minute). */
+  /** The host's one-minute load average before the turn. */
   readonly load: number;
 }
 
@@ -20,7 +20,7 @@ export interface Row {
   readonly min: number;
   readonly max: number;
   readonly n: number;
-  /** Undefined where Quorate has none to compare it with, or 0. */
+  /** Undefined if Quorate's median is missing or 0. */
   readonly ratio?: number;
 }
 
@@ -57,7 +57,7 @@ function rowsOf(played: readonly Played[], figure: Figure): readonly Row[] {
   });
 }
 
-/** `titles`: of the scenarios, by their letters. */
+/** `titles` maps scenario letters to titles. */
 export function reportLines(all: readonly Played[], titles: ReadonlyMap<string, string>): readonly string[] {
   const tables = tablesOf(all);
   const scenarios = [...new Set(all.map(({ scenario }) => scenario))].sort();
@@ -70,7 +70,7 @@ export function reportLines(all: readonly Played[], titles: ReadonlyMap<string, 
   return [loadLine(all), ...lines];
 }
 
-/** Pacemaker starts less at a time where the load is high, so its figures for H are then not those of a machine at rest. */
+/** Pacemaker throttles actions under high load, which distorts its results in scenario H. */
 function loadLine(all: readonly Played[]): string {
   const load = summarize(all.map((each) => each.load));
   const words = load ? `${short(load.median)} [${short(load.min)}..${short(load.max)}]` : "unknown";

@@ -1,4 +1,4 @@
-/** What is done to each stack, in the order in which one lab plays it. The letters are the names under which they are asked for. */
+/** The scenarios of the comparison, in the order in which they run. `--only` selects them by letter. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../src/core/model/duration.js";
 import { LabError } from "../../common/command.js";
@@ -14,9 +14,9 @@ import type { Stage } from "./stage.js";
 export interface Scenario {
   readonly letter: string;
   readonly title: string;
-  /** Only for who has a DC and runs resources of any kind. */
+  /** Runs only on stacks that have a DC and manage arbitrary resources. */
   readonly needsClusterManager?: true;
-  /** Played only when it is named: it takes longer than all others together. */
+  /** Runs only if named in `--only`, because it takes longer than all others together. */
   readonly onRequest?: true;
   play(stage: Stage): Promise<Omit<Outcome, "scenario">>;
 }
@@ -94,14 +94,14 @@ function linkCut(how: "unplug" | "isolate"): Scenario["play"] {
   };
 }
 
-/** All but HAProxy: whatever it consists of. What was fenced meanwhile is not there to go on. */
+/** Freezes every process of the stack except HAProxy. A node that was fenced meanwhile has nothing to resume. */
 function frozen(stage: Stage) {
   const machine = stage.active();
   const stopped = new Set<number>();
   const stop = () => {
     const more = stackProcesses(machine).filter(({ pid }) => !stopped.has(pid) && signalProcess(pid, "SIGSTOP"));
     for (const { pid } of more) stopped.add(pid);
-    // One of them may have started another one meanwhile.
+    // A process may have forked before it was stopped.
     if (more.length > 0) stop();
   };
   return stage.observe({
@@ -138,7 +138,7 @@ function another(stage: Stage, than: Machine): Machine {
   return found;
 }
 
-/** Monitors and advertisements come at intervals: it is to hit them anywhere. */
+/** Waits so that the fault falls at a random phase of the periodic monitors and advertisements. */
 async function randomPhase(): Promise<void> {
   await delay(Math.random() * 2000);
 }

@@ -1,6 +1,6 @@
 /**
- * The service as crm lines, which both cluster managers read: HAProxy on every node, and the address with one of them. They differ in the agent of
- * the address, for which each has its own, and in what stands for fencing where there is none.
+ * The service in crm syntax, for both cluster managers: a HAProxy clone and an address colocated with it. Only the
+ * address agent and the settings that replace fencing differ between the two.
  */
 import type { Lab } from "../../lab.js";
 import { SITE_ADDRESS } from "../../services/site.js";
@@ -8,11 +8,11 @@ import { isTuned, MACHINE_NAMES, type Manner, type StackSettings } from "./stack
 
 export interface OwnWays {
   readonly addressAgent: string;
-  /** Without a fence device; empty, or as in `meta requires=lease`. */
+  /** Settings of the address in the unfenced profile, such as `meta requires=lease`. May be empty. */
   readonly unfencedAddress: string;
-  /** With all that costs time turned off. */
+  /** Parameters of the address in the `limit` profile. */
   readonly hurriedAddress?: string;
-  /** Of what does no harm when it runs twice. */
+  /** Settings, in the unfenced profile, of resources that are safe to run on two nodes. */
   readonly unfencedRest: string;
 }
 
@@ -39,7 +39,7 @@ function fenceDevice(lab: Lab): string {
   return `primitive power stonith:fence_lab params switch="${lab.powerDirectory}" pcmk_host_list="${MACHINE_NAMES.join(" ")}"`;
 }
 
-/** In ms: the lowest that corosync's own timers for its links can keep, which are derived from it (at 400 it loses nodes that are there). */
+/** The lowest token at which corosync's derived link timers are stable. At 400 ms it drops healthy nodes. */
 export const TUNED_TOKEN_MS = 500;
 
 export function dummyLines(count: number, manner: Manner, own: Pick<OwnWays, "unfencedRest">): readonly string[] {

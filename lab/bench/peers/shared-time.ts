@@ -1,8 +1,8 @@
 /**
- * When two nodes had the address, from the looks that found it so. Pure.
+ * Converts samples that found two holders of the address into time spans. Pure.
  *
- * A look takes longer while there are several holders, so looks are not counted but the time between them, unless that is so long that others must have been
- * in between which found one holder. The first one of a row stands for the time since the look before it.
+ * Sampling slows down while there are several holders, so consecutive samples are merged by time rather than counted. A
+ * long gap starts a new span. Each span begins one sampling period before its first sample.
  */
 import type { Millis } from "../../../src/core/model/duration.js";
 import type { Sharing } from "../../measure/address-watch.js";

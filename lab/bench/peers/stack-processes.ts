@@ -1,4 +1,4 @@
-/** Of what a stack consists on a machine: of all that runs there but HAProxy and what makes it a machine. */
+/** Lists the processes of a stack on a machine: everything except HAProxy and the machine's init. */
 import type { Machine } from "../../namespaces/machine.js";
 import type { LabProcess } from "../../namespaces/processes.js";
 

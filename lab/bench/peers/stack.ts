@@ -1,28 +1,27 @@
 /**
- * What is compared: something that keeps an address on one of three machines, each of which has HAProxy in front of the same two web servers.
- *
- * Who has the address, and what the client gets, is looked up outside of the stack: in the kernels' tables and by the prober.
+ * A stack is software that keeps an address on one of three machines, each running HAProxy in front of the same two web
+ * servers. It is observed from outside, through the kernels' address tables and the prober.
  */
 import type { Lab } from "../../lab.js";
 import type { Machine } from "../../namespaces/machine.js";
 
 export interface Stack {
   readonly machines: readonly Machine[];
-  /** From machines without power to a service that is configured; it may not be up yet. */
+  /** Powers the machines on and configures the service, which may not be up yet. */
   start(): Promise<void>;
   /**
-   * Waits until all machines belong to it and nothing is failed or under way. Before that it undoes what a planned move leaves behind, and
-   * starts what nobody else would start again. Rejects when that takes too long.
+   * Waits until all machines are members and nothing is failed or in progress. Also clears the constraints of a planned
+   * move and restarts programs that the stack does not restart itself. Rejects on timeout.
    */
   settle(): Promise<void>;
-  /** Takes the address from one machine, for another one if it can be told which. It may still be under way afterwards. */
+  /** Starts moving the address. Stacks that cannot choose a target ignore `to`. */
   move(from: Machine, to: Machine): Promise<void>;
 }
 
-/** One that has a DC and runs resources of any kind. */
+/** A stack that has a DC and manages arbitrary resources. */
 export interface ClusterManager extends Stack {
   coordinator(): Promise<Machine>;
-  /** Adds so many resources that are a file each while they run: `/run/dummy-N` of the machine. Resolves when that is acknowledged. */
+  /** Adds `count` Dummy resources with the state files `/run/dummy-N`. Resolves when the change is committed. */
   addDummies(count: number): Promise<void>;
 }
 
@@ -31,8 +30,12 @@ export function isClusterManager(stack: Stack): stack is ClusterManager {
 }
 
 /**
- * `default`: as it comes, with a fence device where it knows any. `unfenced`: that without a fence device. `tuned`: faster; `quick`: as fast as is steady on
- * a busy machine; `limit`: as fast as it goes, for machines and links that do nothing else.
+ * A configuration profile.
+ * - `default`: default settings, with a fence device if the stack supports one.
+ * - `unfenced`: default settings without a fence device.
+ * - `tuned`: shorter timeouts.
+ * - `quick`: the shortest timeouts that are stable on a busy host.
+ * - `limit`: the shortest possible timeouts, for dedicated hosts and links.
  */
 export type Manner = "default" | "unfenced" | "tuned" | "quick" | "limit";
 
@@ -43,7 +46,7 @@ export function isTuned(manner: Manner): boolean {
 export interface StackSettings {
   readonly lab: Lab;
   readonly manner: Manner;
-  /** HAProxy's configuration, the same for all. */
+  /** The path of the HAProxy configuration, which all stacks share. */
   readonly haproxyFile: string;
 }
 

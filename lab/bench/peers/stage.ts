@@ -1,5 +1,6 @@
 /**
- * The lab around a stack: a client that never stops asking for the service over new connections, ten more that are held, and a watch over who has the address.
+ * The test bed around a stack: a client that sends requests over new connections, ten long-lived connections, and a
+ * watch on the holder of the address.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -20,20 +21,20 @@ import { sharedSpans } from "./shared-time.js";
 import type { Stack } from "./stack.js";
 
 const HELD = 10;
-/** A client asks over a connection again for as long as its outage was: its kernel waits twice as long each time. */
+/** TCP retransmissions back off exponentially, so a connection can stay silent well after the outage. */
 const HELD_PATIENCE_MS: Millis = 10_000;
-/** No request has failed for so long: it is over. Longer than a request may take. */
+/** An outage is over after this long without a failed request. Longer than the request timeout. */
 const CALM_MS: Millis = 3000;
-/** So long before the next thing is done to it: what hung before has failed by then, too. */
+/** The failure-free time required before the next scenario, long enough for hung requests to time out. */
 const RESTED_MS: Millis = 1200;
 const BOUND_MS: Millis = 60_000;
-/** What is shorter is the time between two requests, and the noise of a busy machine. */
+/** Shorter gaps are only the request interval and scheduling noise. */
 const VISIBLE_MS: Millis = 50;
 const POLL_MS: Millis = 50;
 
 export interface Hurt {
   readonly act: () => Promise<void>;
-  /** What ends it, at the earliest so long after it began. */
+  /** Undoes the fault, no earlier than `afterMs` after its injection. */
   readonly undo?: { readonly afterMs: Millis; readonly act: () => Promise<void> };
 }
 
@@ -60,7 +61,7 @@ export class Stage {
     return stage;
   }
 
-  /** The machine that has the address. */
+  /** Returns the machine that holds the address. */
   active(): Machine {
     const name = this.watch.holder();
     const machine = this.stack.machines.find((each) => each.name === name);
@@ -68,7 +69,7 @@ export class Stage {
     return machine;
   }
 
-  /** Everything has power and is well, and the client knows where to ask. */
+  /** Powers everything on, flushes the client's ARP cache, and waits until the service is healthy. */
   async rest(): Promise<void> {
     await Promise.all(this.stack.machines.map((machine) => machine.powerOn()));
     await this.stack.settle();
@@ -76,7 +77,7 @@ export class Stage {
     if (!(await this.isCalm(RESTED_MS))) throw new LabError("the service does not come up");
   }
 
-  /** Nobody asks for anything while the work is done. */
+  /** Runs `work` with the prober stopped. */
   async inSilence<T>(work: () => Promise<T>): Promise<T> {
     await this.prober.stop();
     const result = await work();
@@ -84,7 +85,7 @@ export class Stage {
     return result;
   }
 
-  /** What the client sees of it. Rejects when the service does not come back. */
+  /** Injects the fault and measures it from the client. Rejects if the service does not recover. */
   async observe({ act, undo }: Hurt): Promise<{ figures: Figures; course: Course }> {
     const held = await HeldConnections.open(this.client, HELD, 80, [SITE_ADDRESS]);
     const fromMs = monotonicMs();
@@ -112,7 +113,7 @@ export class Stage {
     return { figures, course: this.course(whole) };
   }
 
-  /** From all machines without power to the first answer. */
+  /** Measures the time from powering on all machines to the first response. */
   async coldStart(): Promise<{ figures: Figures; course: Course }> {
     await Promise.all(this.stack.machines.map((machine) => machine.cutPower()));
     const fromMs = monotonicMs();
@@ -127,7 +128,7 @@ export class Stage {
     if (!(await this.isCalm(CALM_MS))) throw new LabError(notWithinBound());
   }
 
-  /** Resolves with whether it was so for that long, from now on, within the time and what it takes to see that. */
+  /** Waits for `calmMs` without a failed request. Resolves with false on timeout. */
   private async isCalm(calmMs: Millis): Promise<boolean> {
     const fromMs = monotonicMs();
     for (let now = fromMs; now < fromMs + BOUND_MS + calmMs; now = monotonicMs()) {
@@ -164,7 +165,7 @@ function notWithinBound(): string {
   return `not recovered within ${BOUND_MS / 1000} s`;
 }
 
-/** Connections stay open for ten minutes between requests, so that only the stack breaks them. */
+/** Keeps idle connections open for ten minutes, so that only the stack can break them. */
 function haproxyConf(servers: readonly WebServer[]): string {
   return `defaults
   mode http

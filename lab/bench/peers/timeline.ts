@@ -1,6 +1,5 @@
 /**
- * When the service was there, as an SVG picture: for each scenario a bar for each stack, from the moment at which it was hurt, in the run whose outage was the
- * median. Pure.
+ * Draws service availability as SVG: one bar per scenario and stack, showing the run with the median downtime. Pure.
  */
 import { escapeText } from "../../../src/formats/xml/printer.js";
 import type { Window } from "../../measure/outage.js";
@@ -57,7 +56,7 @@ function typicalCourses(played: readonly Played[]): readonly { contender: string
   });
 }
 
-/** What two nodes have is a stripe at the foot of the bar: it may answer all the same. */
+/** Periods with two holders are a stripe at the bottom of the bar, because the service may still be available. */
 function bar({ lastedMs, away, shared }: Course, top: number, scale: number): readonly string[] {
   const piece = ({ fromMs, toMs }: Window, color: string, height?: number) =>
     box(LABEL + fromMs * scale, top, (toMs - fromMs) * scale, color, height);
@@ -68,7 +67,7 @@ function bar({ lastedMs, away, shared }: Course, top: number, scale: number): re
   ];
 }
 
-/** Stands on the line of the text beside it. */
+/** Draws a rectangle aligned with the text baseline `line`. */
 function box(x: number, line: number, width: number, color: string, height = 13): string {
   const size = `width="${Math.max(1, width).toFixed(1)}" height="${height}"`;
   return `<rect x="${x.toFixed(1)}" y="${line + 2 - height}" ${size} fill="${color}"/>`;

@@ -1,9 +1,8 @@
 /**
- * `turn.js DIRECTORY CONTENDER LETTER...`: one stack plays scenarios, one after the other, in a lab of its own. Runs inside of `runEnclosed`: whatever a stack
- * leaves behind ends with it.
+ * `turn.js DIRECTORY CONTENDER LETTER...` runs scenarios on one stack. Must be started with `runEnclosed`.
  *
- * Each outcome is a line of the file `outcomes` in the directory as soon as it is known. After one that went wrong nothing is known of the
- * state of the stack: the turn ends, and whoever started it has the rest played in another lab.
+ * Each outcome is appended to DIRECTORY/outcomes as a line of JSON. After a failure the state of the stack is unknown,
+ * so the program exits and the caller runs the remaining scenarios in a new lab.
  */
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
@@ -43,5 +42,5 @@ async function play(): Promise<void> {
 
 onDismissal(() => process.exit(1));
 await play();
-// Whatever is left of the lab ends with this process.
+// Exiting also kills all remaining processes of the lab.
 process.exit(0);

@@ -1,20 +1,20 @@
-/** What one run of a command costs: wall clock, and the most memory that it held at any time. */
+/** Measures the wall-clock time and peak memory of one run of a command. */
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 
 export interface Cost {
   readonly ms: number;
-  /** Peak resident memory, as /proc had it last before the end. */
+  /** Peak resident memory, as last sampled from /proc. */
   readonly mib: number;
   readonly end: End;
 }
 
-/** `stopped`: it was given no more time. `failed`: a signal or an exit code that nobody asked for. */
+/** `failed` means a signal or a non-zero exit code. */
 export type End = { readonly kind: "well" } | { readonly kind: "stopped" } | { readonly kind: "failed"; how: string };
 
 const LOOK_MS = 10;
 
-/** Its output is thrown away. Rejects when the command cannot be started, or when `signal` ends it. */
+/** Discards the command's output. Rejects if the command cannot be started or `signal` aborts. */
 export function costOf(command: readonly string[], timeoutMs: number, signal: AbortSignal): Promise<Cost> {
   const [program = "", ...args] = command;
   return new Promise((resolve, reject) => {

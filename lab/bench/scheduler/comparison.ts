@@ -1,11 +1,11 @@
 /**
- * What the costs of two programs on one file say: medians of the turns that ended well, and how many times as much the other
- * takes. Of who was stopped or failed a ratio is never made up: stopped, it took more than that; crashed, nothing is known.
+ * Compares the costs of two programs on one input, using medians. A timeout gives only a lower bound, and a crash gives
+ * no ratio.
  */
 import { summarize } from "../series.js";
 import type { Cost, End } from "./command-cost.js";
 
-/** One size and mode: the start of Node alone, our command, Pacemaker's; in turns. */
+/** The measurements for one size and mode: Node.js start-up alone, our command, and Pacemaker's. */
 export interface Row {
   readonly size: string;
   readonly mode: string;
@@ -18,18 +18,18 @@ export interface Row {
 
 type Figure = "ms" | "mib";
 
-/** A number, or (`more`) the number that it is certainly over. */
+/** A measured value, or a lower bound if the program timed out. */
 export interface Measured {
   readonly value: number;
   readonly more: boolean;
 }
 
-/** How one program did in all turns. Undefined when it was not measured. */
+/** Returns the first unsuccessful status, else the successful one. Undefined if there are no runs. */
 export function endOfAll(costs: readonly Cost[]): End | undefined {
   return (costs.find(({ end }) => end.kind !== "well") ?? costs[0])?.end;
 }
 
-/** Undefined when it failed or was not measured. */
+/** Returns the median, or undefined if the program failed or was not run. */
 export function measured(costs: readonly Cost[], figure: Figure): Measured | undefined {
   const end = endOfAll(costs);
   if (!end || end.kind === "failed") return undefined;
@@ -37,14 +37,14 @@ export function measured(costs: readonly Cost[], figure: Figure): Measured | und
   return { value: summarize(counted)?.median ?? Number.NaN, more: end.kind === "stopped" };
 }
 
-/** How many times as much the other program takes. */
+/** Returns Pacemaker's cost divided by ours. */
 export function timesAsMuch({ ours, theirs }: Row, figure: Figure): Measured | undefined {
   const [own, other] = [measured(ours, figure), measured(theirs, figure)];
   if (!own || !other || own.more) return undefined;
   return { value: other.value / own.value, more: other.more };
 }
 
-/** What our command takes beyond the start of Node, in milliseconds. */
+/** Returns the time of our command minus Node.js start-up, in milliseconds. */
 export function beyondNode({ node, ours }: Row): number | undefined {
   const [start, whole] = [measured(node, "ms"), measured(ours, "ms")];
   return start && whole && !whole.more ? whole.value - start.value : undefined;

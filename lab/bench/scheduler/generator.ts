@@ -14,7 +14,7 @@ import { historyXml } from "./history.js";
 export interface ClusterSize {
   readonly nodes: number;
   readonly resources: number;
-  /** For each ten resources. */
+  /** Constraints per ten resources. */
   readonly constraints: number;
 }
 
@@ -92,7 +92,7 @@ function constraintsBetween(ids: readonly string[], nodes: readonly string[], co
   });
 }
 
-/** The linear congruential generator of Numerical Recipes: enough to spread constraints, and the same everywhere. */
+/** The linear congruential generator from Numerical Recipes: deterministic, and good enough to spread constraints. */
 class Chance {
   private state = 1;
 

@@ -1,10 +1,11 @@
 /**
- * `npm run bench -- scheduler`: what a schedule costs, against Pacemaker's own `crm_simulate` where that is installed.
+ * `npm run bench -- scheduler` compares our `crm_simulate` with Pacemaker's, if that is installed.
  *
- * Whole commands, on the same generated files in the same run, in turns: `-R` (decide) and `-S` (decide, carry out, look again).
- * Then our scheduler alone, warm, as a daemon has it, and how the time of both grows with nodes, resources and constraints.
- * All of it takes half an hour: Pacemaker's program is stopped after a time, and said to take more than that. Exit code: 0,
- * 1 when our command was stopped or failed, 64 for words that it does not know.
+ * Both run alternately on the same generated files, with `-R` (schedule) and `-S` (schedule and simulate). The
+ * benchmark also times our scheduler warm, as in a daemon, and shows how time grows with nodes, resources and
+ * constraints. A full run takes half an hour.
+ *
+ * Exit code: 0; 1 if our command timed out or failed; 64 for a usage error.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -20,7 +21,7 @@ import { inTurns } from "./turns.js";
 import { warmSchedule } from "./warm.js";
 
 const OURS = fileURLToPath(new URL("../../../../bin/crm_simulate.js", import.meta.url));
-/** Ours is to come to its end. */
+/** Generous, so that our command always finishes. */
 const OURS_TIMEOUT_MS = 900_000;
 const DISMISSED = 128 + 15;
 const START_OF_NODE = { command: [process.execPath, "-e", "0"], timeoutMs: 10_000 };
@@ -51,7 +52,7 @@ class SchedulerBench {
     }
   }
 
-  /** What was measured once is not measured again. */
+  /** Measures a size and mode once and caches the result. */
   private async row(size: ClusterSize, mode: string): Promise<Row> {
     const known = this.rows.find((row) => row.size === nameOf(size) && row.mode === mode);
     if (known) return known;
@@ -112,7 +113,7 @@ async function main(asked: Order): Promise<number> {
   }
 }
 
-/** A command of Pacemaker's could go on for hours when this ends before it. */
+/** Aborts on a termination signal, because an orphaned Pacemaker command could run for hours. */
 function dismissal(): AbortSignal {
   const ending = new AbortController();
   for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"] as const) process.once(signal, () => ending.abort());

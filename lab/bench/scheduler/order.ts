@@ -1,4 +1,4 @@
-/** What is asked of the benchmark on its command line. */
+/** Parses the command line of the scheduler benchmark. */
 import { parseArgs } from "node:util";
 import type { ClusterSize } from "./generator.js";
 import { COMPARED, readSizes } from "./sizes.js";
@@ -18,9 +18,9 @@ export interface Order {
   readonly sizes: readonly ClusterSize[];
   readonly growth: boolean;
   readonly repetitions: number;
-  /** Of Pacemaker's program. */
+  /** The timeout for Pacemaker's program. */
   readonly timeoutMs: number;
-  /** Pacemaker's program; empty for none. */
+  /** The path of Pacemaker's program; empty to skip it. */
   readonly peer: string;
   readonly json: string | undefined;
 }

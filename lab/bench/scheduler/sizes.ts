@@ -1,4 +1,4 @@
-/** Which clusters are measured: to be compared, and to see how time grows with each of their dimensions. */
+/** The cluster sizes for the comparison and for the growth measurements. */
 import type { ClusterSize } from "./generator.js";
 
 const CONSTRAINTS = 6;
@@ -22,7 +22,7 @@ function along(what: keyof ClusterSize, values: readonly number[]): Growth {
   return { what, sizes: values.map((value) => ({ ...middle, [what]: value })) };
 }
 
-/** `16x1000`, or with constraints for each ten resources `16x1000x20`. Throws RangeError. */
+/** Parses a list such as `16x1000,16x1000x20`. The third number is constraints per ten resources. Throws RangeError. */
 export function readSizes(words: string): readonly ClusterSize[] {
   return words.split(",").map((word) => {
     const [, nodes, resources, constraints] = /^(\d+)x(\d+)(?:x(\d+))?$/.exec(word) ?? [];
@@ -35,7 +35,7 @@ export function nameOf({ nodes, resources, constraints }: ClusterSize): string {
   return `${nodes}x${resources}${constraints === CONSTRAINTS ? "" : `x${constraints}`}`;
 }
 
-/** `p` in "time grows like n to the power of p", from the first to the last that is known. Undefined for fewer than two. */
+/** Estimates `p` in time ~ n^p from the first and last known times. Undefined if fewer than two are known. */
 export function power({ what, sizes }: Growth, times: readonly (number | undefined)[]): number | undefined {
   const known = sizes.flatMap((size, index) => {
     const time = times[index];

@@ -1,4 +1,4 @@
-/** The rows of the benchmark as text: a head, and a line for each as soon as it is measured. Pure. */
+/** Formats the results of the scheduler benchmark, one line at a time. Pure. */
 import type { Cost } from "./command-cost.js";
 import { beyondNode, endOfAll, type Measured, measured, type Row, timesAsMuch } from "./comparison.js";
 import { type Growth, nameOf, power } from "./sizes.js";
@@ -31,7 +31,7 @@ export function rowLine(row: Row): string {
   ]);
 }
 
-/** How the time of each program grows: milliseconds at each size, and the power of n that the series follows. */
+/** Formats each program's time at each size, with the estimated growth exponent. */
 export function growthLines(growth: Growth, rows: readonly Row[]): readonly string[] {
   const programs = [
     ["ours, warm", rows.map(({ warmMs }) => warmMs)],
@@ -62,7 +62,7 @@ function seconds(costs: readonly Cost[]): string {
   return more ? `more than ${(value / 1000).toFixed(0)}` : short(value / 1000);
 }
 
-/** Of a program that did not come to its end too: the most that it had until then. */
+/** For a program that did not finish, shows its peak memory until then. */
 function mib(costs: readonly Cost[]): string {
   if (costs.length === 0) return "-";
   const most = measured(costs, "mib")?.value ?? Math.max(...costs.map((cost) => cost.mib));
@@ -81,7 +81,7 @@ function cells(texts: readonly string[]): string {
     .trimEnd();
 }
 
-/** Three figures are as much as such measurements say. */
+/** Rounds to about three significant digits. */
 export function short(value: number): string {
   return value.toFixed(Math.abs(value) >= 100 ? 0 : Math.abs(value) >= 10 ? 1 : 2);
 }

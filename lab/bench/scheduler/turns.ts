@@ -1,4 +1,4 @@
-/** Several commands in turns, so that whatever else the machine does meanwhile falls on all of them alike. */
+/** Runs several commands alternately, so that background load affects them equally. */
 import { type Cost, costOf } from "./command-cost.js";
 
 export interface Contender {
@@ -6,10 +6,10 @@ export interface Contender {
   readonly timeoutMs: number;
 }
 
-/** No turn begins later than this after the first. */
+/** No round starts later than this after the first. */
 export const TURNS_MS = 30_000;
 
-/** The costs of each, in the order of the contenders. Who was stopped or has failed is not tried again. */
+/** Returns the costs of each contender, in order. A command that timed out or failed is not run again. */
 export async function inTurns(
   contenders: readonly Contender[],
   most: number,

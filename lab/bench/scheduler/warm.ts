@@ -1,4 +1,4 @@
-/** Our scheduler alone, as a daemon has it: no start of a program, no file to be read, and a compiler that knows it already. */
+/** Times the scheduler as a daemon runs it: without process start-up or parsing, and after JIT warm-up. */
 import { readFileSync } from "node:fs";
 import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
 import { readCib, toSchedulerInput } from "../../../src/formats/cib-xml/reader.js";
@@ -8,8 +8,8 @@ import { TURNS_MS } from "./turns.js";
 const FOR_THE_COMPILER = 2;
 
 /**
- * The median of so many schedules of that CIB, in milliseconds; of fewer when they take long. Undefined when they take so long that
- * none was done warm.
+ * Returns the median of up to `most` scheduler runs, in milliseconds. Undefined if the time limit expired during
+ * warm-up.
  */
 export function warmSchedule(file: string, most: number): number | undefined {
   const input = toSchedulerInput(readCib(readFileSync(file, "utf8"), file, { notes: false }), 0);
