@@ -53,7 +53,7 @@ export class Lab {
   }
 
   static async open(settings: LabSettings): Promise<Lab> {
-    if (!insideLab()) throw new LabError("a lab is opened inside namespaces of its own: start it with runEnclosed");
+    if (!insideLab()) throw new LabError("a lab needs its own namespaces: start the program with runEnclosed");
     mkdirSync(settings.directory, { recursive: true });
     return new Lab(await LabNetwork.create(), settings);
   }
@@ -69,7 +69,7 @@ export class Lab {
 
   /** Adds a machine that is powered off. `links` is the number of interfaces (1 to 4), each on its own switch. */
   addMachine(name: string, kind: Kind, links = 1): Machine {
-    if (this.machines.has(name)) throw new LabError(`there is a machine ${name} already`);
+    if (this.machines.has(name)) throw new LabError(`machine ${name} already exists`);
     const disk = join(this.settings.directory, name);
     const host = FIRST_HOST[kind] + this.used[kind]++;
     const addresses = SUBNETS.slice(0, links).map((subnet) => `${subnet}.${host}`);

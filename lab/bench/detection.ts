@@ -22,9 +22,9 @@ type Role = (typeof ROLES)[number];
 export const detection = defineBench(
   "time from a power cut to the new view on all survivors",
   {
-    tokens: { about: "in ms", byDefault: [250, 500, 1000], least: 50, most: 60_000 },
-    repetitions: { about: "for each token and role", byDefault: [10], least: 1, most: 50 },
-    nodes: { about: "of the cluster", byDefault: [3], least: 3, most: 32 },
+    tokens: { about: "token timeout in ms", byDefault: [250, 500, 1000], least: 50, most: 60_000 },
+    repetitions: { about: "power cuts per token and role", byDefault: [10], least: 1, most: 50 },
+    nodes: { about: "cluster size", byDefault: [3], least: 3, most: 32 },
   },
   async (lab, { tokens, repetitions: [repetitions = 10], nodes: [nodes = 3] }, say) => {
     const series: Series[] = [];
@@ -60,7 +60,7 @@ async function withToken(lab: Lab, { tokenMs, size, repetitions }: Trial, say: S
   await Promise.all(cluster.nodes.map((node) => node.machine.cutPower()));
   return {
     found: ROLES.map((role) => ({ what: `token ${tokenMs} ms, ${role}`, unit: "ms", values: times[role] })),
-    wrong: cluster.unexpectedEnds.map(({ node, how }) => `the daemon of ${node} ended by itself: ${how}`),
+    wrong: cluster.unexpectedEnds.map(({ node, how }) => `the daemon of ${node} exited unexpectedly: ${how}`),
   };
 }
 

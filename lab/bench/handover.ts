@@ -19,9 +19,9 @@ const QUIET_MS: Millis = 5000;
 export const handover = defineBench(
   "planned moves of an address under load: failed requests, broken connections, added latency",
   {
-    moves: { about: "from one node to the other", byDefault: [10], least: 1, most: 1000 },
-    rate: { about: "new connections a second, with a request each", byDefault: [1000], least: 1, most: 20_000 },
-    held: { about: "connections that are held meanwhile", byDefault: [100], least: 1, most: 10_000 },
+    moves: { about: "number of moves", byDefault: [10], least: 1, most: 1000 },
+    rate: { about: "new connections per second, one request each", byDefault: [1000], least: 1, most: 20_000 },
+    held: { about: "number of long-lived connections", byDefault: [100], least: 1, most: 10_000 },
   },
   async (lab, { moves: [moves = 0], rate: [rate = 0], held: [count = 0] }, say) => {
     const cluster = await Cluster.start(lab, { size: 2, twoNode: true });
@@ -44,7 +44,7 @@ export const handover = defineBench(
       const target = names.find((name) => name !== holder) ?? "";
       const fromMs = monotonicMs();
       await cluster.crm("resource", "move", "vip", target);
-      await cluster.waitFor(`it is on ${target}`, (picture) => activeNode(picture, "vip") === target, COMES_UP_MS);
+      await cluster.waitFor(`vip is on ${target}`, (picture) => activeNode(picture, "vip") === target, COMES_UP_MS);
       took.push(monotonicMs() - fromMs);
       holder = target;
       say(`move ${move} of ${moves}, to ${target}: ${held.ends.length} of ${count} held connections broken`);
@@ -63,8 +63,8 @@ export const handover = defineBench(
       { what: "held connections: broken", unit: `of ${count}`, values: [held.ends.length] },
       { what: "slowest request without moves", unit: "ms", values: [quiet.worstMs] },
       { what: "slowest request with moves", unit: "ms", values: [result.worstMs] },
-      { what: "slowest answer on a held connection", unit: "ms", values: [slowestHeld] },
-      { what: "a move, from the command to its end", unit: "ms", values: took },
+      { what: "slowest response on a held connection", unit: "ms", values: [slowestHeld] },
+      { what: "duration of a move", unit: "ms", values: took },
     ];
     return { series, problems };
   },

@@ -26,7 +26,7 @@ export const heartbeat = defineBench(
   {
     resources: { about: "running Dummy resources", byDefault: [300], least: 1, most: 2000 },
     revisions: { about: "configuration changes", byDefault: [500], least: 2, most: 5000 },
-    token: { about: "in ms", byDefault: [1000], least: 100, most: 60_000 },
+    token: { about: "token timeout in ms", byDefault: [1000], least: 100, most: 60_000 },
   },
   async (lab, { resources: [resources = 0], revisions: [revisions = 0], token: [tokenMs] }, say) => {
     process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ""} --import=${PROBE}`;

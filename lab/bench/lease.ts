@@ -35,18 +35,18 @@ const TROUBLES: readonly Trouble[] = [
     end: async (_, holder) => void holder.signalDaemon("SIGCONT"),
   },
   {
-    what: "cable pulled",
+    what: "cable unplugged",
     begin: ({ network }, { machine }) => network.unplug(machine.port(0)),
     end: ({ network }, { machine }) => network.plug(machine.port(0)),
   },
 ];
 
 export const lease = defineBench(
-  "a leased address whose holder is lost, without a fence device: time away, and never two holders",
+  "failover of a leased address without a fence device: downtime, and never two holders",
   {
     nodes: { about: "2 with a witness, or 3", byDefault: [3], least: 2, most: 3 },
-    repetitions: { about: "of each way to lose it", byDefault: [10], least: 1, most: 1000 },
-    token: { about: "in ms", byDefault: [1000], least: 200, most: 60_000 },
+    repetitions: { about: "repetitions of each fault", byDefault: [10], least: 1, most: 1000 },
+    token: { about: "token timeout in ms", byDefault: [1000], least: 200, most: 60_000 },
   },
   async (lab, { nodes: [size = 3], repetitions: [repetitions = 0], token: [tokenMs = 1000] }, say) => {
     const cluster = await start(lab, size, tokenMs);
@@ -55,12 +55,12 @@ export const lease = defineBench(
     await prober.firstGood(0, COMES_UP_MS);
     const machines = cluster.nodes.map(({ machine }) => machine);
     const watch = lab.watchAddress(SITE_ADDRESS, machines);
-    const series = TROUBLES.map(({ what }) => ({ what: `${what}, time away`, unit: "ms", values: [] as Millis[] }));
+    const series = TROUBLES.map(({ what }) => ({ what: `${what}, downtime`, unit: "ms", values: [] as Millis[] }));
     for (let turn = 1; turn <= repetitions; turn++) {
       for (const [at, trouble] of TROUBLES.entries()) {
         series[at]?.values.push(await play(lab, cluster, prober, trouble));
       }
-      say(`${turn} of ${repetitions}: ${watch.sharings.length} looks found two holders`);
+      say(`${turn} of ${repetitions}: ${watch.sharings.length} samples found two holders`);
       await forgetFalls(machines);
       await prober.firstGood(monotonicMs(), COMES_UP_MS);
     }
@@ -93,7 +93,7 @@ async function play(lab: Lab, cluster: Cluster, prober: Prober, { begin, end }: 
   await begin(lab, holder);
   const isServedElsewhere = (node: string | undefined) => node !== undefined && node !== holder.name;
   await cluster.waitFor(
-    `another node than ${holder.name} serves`,
+    `a node other than ${holder.name} serves`,
     (picture) => isServedElsewhere(activeNode(picture, "web")),
     COMES_UP_MS,
   );

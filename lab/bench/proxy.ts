@@ -29,13 +29,13 @@ const PROXIES = ["haproxy", "nginx"] as const;
 type Proxy = (typeof PROXIES)[number];
 
 export const proxy = defineBench(
-  "a proxy killed: until it serves again; and reloaded under load: requests that failed",
+  "recovery time of a killed proxy, and requests that fail during a reload",
   {
-    kills: { about: "of each proxy", byDefault: [20], least: 0, most: 1000 },
-    reloads: { about: "under each kind of load", byDefault: [5], least: 0, most: 100 },
-    rate: { about: "of the load, requests a second", byDefault: [2000], least: 1, most: 20_000 },
+    kills: { about: "kills per proxy", byDefault: [20], least: 0, most: 1000 },
+    reloads: { about: "reloads per kind of load", byDefault: [5], least: 0, most: 100 },
+    rate: { about: "requests per second", byDefault: [2000], least: 1, most: 20_000 },
     kept: {
-      about: "connections that are kept open; 0: one for each request",
+      about: "keep-alive connections; 0 opens one per request",
       byDefault: [0, 20],
       least: 0,
       most: 1000,
@@ -48,16 +48,16 @@ export const proxy = defineBench(
     const problems: string[] = [];
     for (const name of PROXIES) {
       const trial = await Trial.begin({ lab, cluster, client, name, say });
-      series.push({ what: `${name} killed to served again`, unit: "ms", values: await trial.killed(kills) });
+      series.push({ what: `${name} kill to first response`, unit: "ms", values: await trial.killed(kills) });
       for (const connections of reloads > 0 ? kept : []) {
         const { sent, failed, firstError, seconds, lateMs } = await trial.reloaded(reloads, rate, connections);
-        const kind = connections > 0 ? `${connections} kept connections` : "a connection each";
+        const kind = connections > 0 ? `${connections} keep-alive connections` : "no keep-alive";
         const what = `${name} reloaded ${reloads} times, ${kind}, ${Math.round(sent / seconds)}/s`;
         series.push({ what: `${what}: failed`, unit: `of ${sent}`, values: [failed] });
         // nginx closes idle connections on a reload, so a request that was just sent on one is lost.
         if (failed === 0 || (name === "nginx" && connections > 0)) continue;
         const late =
-          lateMs > TOO_LATE_MS ? `; but the load itself was ${Math.round(lateMs)} ms late, which may be why` : "";
+          lateMs > TOO_LATE_MS ? ` (possibly because the load generator stalled for ${Math.round(lateMs)} ms)` : "";
         problems.push(`${what}: ${failed} failed: ${firstError}${late}`);
       }
       await trial.end();
@@ -127,7 +127,7 @@ class Trial {
     for (let edit = 1; edit <= times; edit++) {
       this.configure();
       await this.inForce();
-      say(`${name}, ${connections} kept connections: reload ${edit} of ${times}`);
+      say(`${name}, ${connections} keep-alive connections: reload ${edit} of ${times}`);
       await delay(BETWEEN_EDITS_MS);
     }
     return end();
@@ -150,7 +150,7 @@ class Trial {
       const { stdout } = await this.stage.client.run(["curl", "-s", "-m", "1", url]);
       if (stdout.trim() === `word-${this.word}`) return;
     }
-    throw new Error(`${this.stage.name} never took word-${this.word} over`);
+    throw new Error(`${this.stage.name} did not reload configuration ${this.word}`);
   }
 
   private async place() {

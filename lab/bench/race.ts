@@ -27,18 +27,18 @@ interface Trouble {
 const TROUBLES: readonly Trouble[] = [
   { what: "power cut", shouldWin: "passive", begin: (_, active) => active.cutPower() },
   {
-    what: "wire torn",
+    what: "link between nodes cut",
     shouldWin: "active",
     begin: ({ network }, active, passive) => network.block(active.port(0), passive.port(0)),
   },
-  { what: "cable pulled", shouldWin: "passive", begin: ({ network }, active) => network.unplug(active.port(0)) },
+  { what: "cable unplugged", shouldWin: "passive", begin: ({ network }, active) => network.unplug(active.port(0)) },
 ];
 
 export const race = defineBench(
-  "two nodes that lose each other: one of them shoots, and serves",
+  "fence race between two nodes: exactly one wins and serves",
   {
-    repetitions: { about: "of each way to lose each other", byDefault: [10], least: 1, most: 1000 },
-    token: { about: "in ms", byDefault: [1000], least: 200, most: 60_000 },
+    repetitions: { about: "repetitions of each fault", byDefault: [10], least: 1, most: 1000 },
+    token: { about: "token timeout in ms", byDefault: [1000], least: 200, most: 60_000 },
   },
   async (lab, { repetitions: [repetitions = 0], token: [tokenMs = 1000] }, say) => {
     const cluster = await Cluster.start(lab, { size: 2, tokenMs, twoNode: true, waitForAll: true });
@@ -46,7 +46,7 @@ export const race = defineBench(
     await cluster.waitUntilSettled(COMES_UP_MS);
     await cluster.load(siteConfiguration(lab, namesOf(cluster)));
     await prober.firstGood(0, COMES_UP_MS);
-    const away = TROUBLES.map(({ what }) => ({ what: `${what}, time away`, unit: "ms", values: [] as Millis[] }));
+    const away = TROUBLES.map(({ what }) => ({ what: `${what}, downtime`, unit: "ms", values: [] as Millis[] }));
     const problems: string[] = [];
     for (let turn = 1; turn <= repetitions; turn++) {
       for (const [at, trouble] of TROUBLES.entries()) {
@@ -54,7 +54,7 @@ export const race = defineBench(
         away[at]?.values.push(result.awayMs);
         problems.push(...result.problems.map((problem) => `${trouble.what}, ${turn}: ${problem}`));
       }
-      say(`${turn} of ${repetitions}: ${problems.length} went wrong`);
+      say(`${turn} of ${repetitions}: ${problems.length} failures`);
     }
     return { series: away, problems };
   },
@@ -75,7 +75,9 @@ async function play(lab: Lab, cluster: Cluster, prober: Prober, trouble: Trouble
   const losers = namesOf(cluster).filter((name) => after.get(name) !== before.get(name));
   const shouldLose = trouble.shouldWin === "active" ? passive : active;
   const problems =
-    losers.join() === shouldLose ? [] : [`${shouldLose} should have lost, not ${losers.join(" and ") || "nobody"}`];
+    losers.join() === shouldLose
+      ? []
+      : [`expected ${shouldLose} to be fenced, got ${losers.join(" and ") || "no node"}`];
   return { awayMs, problems };
 }
 

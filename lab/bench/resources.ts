@@ -20,11 +20,11 @@ import type { Series } from "./series.js";
 const COMES_UP_MS: Millis = 120_000;
 
 export const resources = defineBench(
-  "many resources: started after a commit, and recovered after a shot",
+  "many resources: time to start after a commit, and to recover after fencing",
   {
     resources: { about: "Dummy resources", byDefault: [50, 200], least: 1, most: 2000 },
-    repetitions: { about: "power cuts for each number", byDefault: [2], least: 1, most: 50 },
-    token: { about: "in ms", byDefault: [1000], least: 50, most: 60_000 },
+    repetitions: { about: "power cuts per resource count", byDefault: [2], least: 1, most: 50 },
+    token: { about: "token timeout in ms", byDefault: [1000], least: 50, most: 60_000 },
   },
   async (lab, { resources: counts, repetitions: [repetitions = 0], token: [tokenMs] }, say) => {
     const series: Series[] = [];
@@ -41,10 +41,12 @@ export const resources = defineBench(
       }
       series.push(
         { what: `${count}: commit to all started`, unit: "ms", values: started },
-        { what: `${count}: shot confirmed to all back`, unit: "ms", values: recovered },
-        { what: `${count}: an operation beyond its agent`, unit: "ms", values: trial.overheads },
+        { what: `${count}: fencing confirmed to all recovered`, unit: "ms", values: recovered },
+        { what: `${count}: overhead per operation`, unit: "ms", values: trial.overheads },
       );
-      problems.push(...cluster.unexpectedEnds.map(({ node, how }) => `the daemon of ${node} ended by itself: ${how}`));
+      problems.push(
+        ...cluster.unexpectedEnds.map(({ node, how }) => `the daemon of ${node} exited unexpectedly: ${how}`),
+      );
       await Promise.all(cluster.nodes.map((node) => node.machine.cutPower()));
     }
     return { series, problems };
@@ -67,7 +69,7 @@ class Trial {
   /** Removes and re-adds the resources. Waits for all nodes first, because changes are refused during a join. */
   async startAll(): Promise<Millis> {
     const areBack = (picture: StatusModel) => this.names.every((name) => isMember(picture, name));
-    await this.cluster.waitFor("all are members", areBack, COMES_UP_MS);
+    await this.cluster.waitFor("all nodes are members", areBack, COMES_UP_MS);
     await this.cluster.waitUntilSettled(COMES_UP_MS);
     await this.cluster.load(dummyResources(this.lab, this.names, 0));
     await this.cluster.waitUntilSettled(COMES_UP_MS);
@@ -101,13 +103,13 @@ class Trial {
     const records = Object.values(state.status.nodes).flatMap(({ operations }) => Object.values(operations));
     const starts = records.filter(({ resource, operation }) => operation === "start" && resource.startsWith("d"));
     const last = Math.max(...starts.map(({ lastRcChange }) => lastRcChange));
-    if (last < since) throw new LabError("nothing was started");
+    if (last < since) throw new LabError("no resource was started");
     return last;
   }
 
   private async allRun(): Promise<void> {
     const runs = (picture: StatusModel) => dummyIds(this.count).every((id) => activeNode(picture, id) !== undefined);
-    await this.cluster.waitFor("all run", runs, COMES_UP_MS);
+    await this.cluster.waitFor("all resources are started", runs, COMES_UP_MS);
     await this.cluster.waitUntilSettled(COMES_UP_MS);
   }
 
@@ -119,7 +121,7 @@ class Trial {
       const entries = await this.cluster.node(state.dc ?? "").journal(since);
       if (entries) return entries;
     }
-    throw new LabError(`${state.dc} does not say what is in its journal`);
+    throw new LabError(`timed out reading the journal of ${state.dc}`);
   }
 }
 
@@ -136,7 +138,7 @@ function overheadsIn(entries: readonly JournalEntry[]): readonly Millis[] {
 
 function timeOf(entries: readonly JournalEntry[], isIt: (event: JournalEntry["event"]) => boolean): Millis {
   const found = entries.findLast(({ event }) => isIt(event));
-  if (!found) throw new LabError("the journal does not say when it began");
+  if (!found) throw new LabError("the event that starts the measurement is missing from the journal");
   return found.time;
 }
 

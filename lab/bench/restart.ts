@@ -21,12 +21,12 @@ const COMES_UP_MS: Millis = 60_000;
 const SERVICE = ["vip", "web"] as const;
 
 export const restart = defineBench(
-  "a daemon killed and started again by its supervisor: nothing else happens",
+  "a daemon is killed and restarted by its supervisor without affecting the service",
   {
     repetitions: { about: "kills", byDefault: [30], least: 1, most: 1000 },
-    token: { about: "in ms", byDefault: [1000], least: 50, most: 60_000 },
-    delay: { about: "of the supervisor, in ms", byDefault: [100], least: 0, most: 60_000 },
-    nodes: { about: "of the cluster", byDefault: [3], least: 2, most: 9 },
+    token: { about: "token timeout in ms", byDefault: [1000], least: 50, most: 60_000 },
+    delay: { about: "the supervisor's restart delay in ms", byDefault: [100], least: 0, most: 60_000 },
+    nodes: { about: "cluster size", byDefault: [3], least: 2, most: 9 },
   },
   async (lab, { repetitions: [repetitions = 0], token: [tokenMs], delay: [restartMs], nodes: [size] }, say) => {
     const cluster = await Cluster.start(lab, { size, tokenMs, restartMs });
@@ -47,8 +47,8 @@ export const restart = defineBench(
     return {
       series: [
         { what: "kill to the new view everywhere", unit: "ms", values: times },
-        { what: "requests that failed", unit: `of ${outage.requests}`, values: [outage.failed] },
-        { what: "longest time without an answer", unit: "ms", values: [outage.awayMs] },
+        { what: "failed requests", unit: `of ${outage.requests}`, values: [outage.failed] },
+        { what: "longest gap between responses", unit: "ms", values: [outage.awayMs] },
       ],
       problems: [
         ...(ordersFor(SERVICE, cluster.nodes).length > orders ? orderLines(cluster) : []),
@@ -86,18 +86,18 @@ export async function killAndWait(cluster: Cluster, watch: ViewWatch, victim: No
   const fromMs = monotonicMs();
   cluster.node(victim).signalDaemon("SIGKILL");
   const isBack = () => incarnation() !== before && watch.agree(names);
-  await watch.waitFor(`${victim} is back`, isBack, COMES_UP_MS);
+  await watch.waitFor(`${victim} has rejoined`, isBack, COMES_UP_MS);
   return Math.max(...names.map((name) => watch.of(name)?.atMs ?? 0)) - fromMs;
 }
 
 function orderLines(cluster: Cluster): readonly string[] {
   const lines = ordersFor(SERVICE, cluster.nodes).map(({ node, text }) => `  ${node} ${text}`);
-  return ["more was started or stopped than once at the beginning:", ...lines];
+  return ["resources were started or stopped after the initial start:", ...lines];
 }
 
 function shots(before: StatusModel, after: StatusModel): readonly string[] {
   return Object.keys(after.state.layout.nodes).flatMap((node) => {
     const times = fencedTimes(after, node) - fencedTimes(before, node);
-    return times > 0 ? [`${node} was shot ${times} times`] : [];
+    return times > 0 ? [`${node} was fenced ${times} times`] : [];
   });
 }

@@ -32,7 +32,7 @@ export const secondOutage = defineBench(
     },
     repetitions: { about: "power cuts per case", byDefault: [10], least: 1, most: 1000 },
     watch: { about: "seconds after each recovery", byDefault: [10], least: 1, most: 300 },
-    token: { about: "in ms", byDefault: [200], least: 100, most: 60_000 },
+    token: { about: "token timeout in ms", byDefault: [200], least: 100, most: 60_000 },
   },
   async (lab, { cases, repetitions: [repetitions = 0], watch: [seconds = 0], token: [tokenMs] }, say) => {
     const cluster = await Cluster.start(lab, { size: 3, tokenMs });

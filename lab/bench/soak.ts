@@ -20,12 +20,12 @@ const CALMS_DOWN_MS: Millis = 3000;
 const MINUTE_MS: Millis = 60_000;
 
 export const soak = defineBench(
-  "many daemons with busy processors: one view all the time, and what they cost",
+  "many daemons on busy CPUs: view stability and resource usage",
   {
-    nodes: { about: "real daemons", byDefault: [32], least: 2, most: 40 },
-    minutes: { about: "after all are in one view", byDefault: [10], least: 0.1, most: 600 },
-    token: { about: "in ms", byDefault: [1000], least: 50, most: 60_000 },
-    load: { about: "busy loops beside the daemons", byDefault: [2], least: 0, most: 256 },
+    nodes: { about: "cluster size", byDefault: [32], least: 2, most: 40 },
+    minutes: { about: "duration after the cluster has formed", byDefault: [10], least: 0.1, most: 600 },
+    token: { about: "token timeout in ms", byDefault: [1000], least: 50, most: 60_000 },
+    load: { about: "number of busy loops", byDefault: [2], least: 0, most: 256 },
   },
   async (lab, { nodes: [size = 32], minutes: [minutes = 10], token: [tokenMs = 1000], load: [load = 2] }, say) => {
     const cluster = await Cluster.start(lab, { size, tokenMs });
@@ -35,7 +35,7 @@ export const soak = defineBench(
     const loops = startLoops(load, minutes);
     const before = watch.installations.length;
     const first = cluster.nodes.map(sample);
-    await wait(minutes * MINUTE_MS, () => say(`${watch.installations.length - before} changes of view so far`));
+    await wait(minutes * MINUTE_MS, () => say(`${watch.installations.length - before} view changes so far`));
     const last = cluster.nodes.map(sample);
     for (const loop of loops) loop.kill();
     const changes = watch.installations.slice(before);
@@ -44,7 +44,7 @@ export const soak = defineBench(
       series: seriesOf(first, last),
       problems: [
         ...changes.map(({ node, view, members }) => `${node} installed view ${view} of ${members.length} members`),
-        ...cluster.unexpectedEnds.map(({ node, how }) => `the daemon of ${node} ended by itself: ${how}`),
+        ...cluster.unexpectedEnds.map(({ node, how }) => `the daemon of ${node} exited unexpectedly: ${how}`),
       ],
     };
   },
@@ -91,8 +91,8 @@ function seriesOf(first: readonly Sample[], last: readonly Sample[]): readonly S
   const mebibytes = (bytes: number) => bytes / 2 ** 20;
   return [
     { what: "memory (RSS)", unit: "MiB", values: atEnd((one) => mebibytes(one.residentBytes)) },
-    { what: "memory, at most", unit: "MiB", values: atEnd((one) => mebibytes(one.mostResidentBytes)) },
-    { what: "processor", unit: "% of one", values: perSecond((one) => one.cpuMs / 10) },
+    { what: "peak memory", unit: "MiB", values: atEnd((one) => mebibytes(one.mostResidentBytes)) },
+    { what: "CPU", unit: "% of a core", values: perSecond((one) => one.cpuMs / 10) },
     { what: "sent", unit: "kB/s", values: perSecond((one) => one.sentBytes / 1000) },
     { what: "received", unit: "kB/s", values: perSecond((one) => one.receivedBytes / 1000) },
     { what: "datagrams sent", unit: "/s", values: perSecond((one) => one.sentDatagrams) },

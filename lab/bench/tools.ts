@@ -44,10 +44,10 @@ interface Typed {
 }
 
 export const tools = defineBench(
-  "what `crm status` takes as a whole command, and the live screen while nothing happens",
+  "run time of `crm status`, and CPU usage of the idle live screen",
   {
-    runs: { about: "of each command, in turns", byDefault: [20], least: 1, most: 1000 },
-    idle: { about: "seconds for which the live screen is watched", byDefault: [60], least: 1, most: 3600 },
+    runs: { about: "runs per command", byDefault: [20], least: 1, most: 1000 },
+    idle: { about: "seconds to measure the live screen", byDefault: [60], least: 1, most: 3600 },
   },
   async (lab, { runs: [runs = 0], idle: [idleS = 0] }, say) => {
     const haproxyFile = join(lab.settings.directory, "haproxy.cfg");
@@ -59,7 +59,7 @@ export const tools = defineBench(
     const commands: readonly Typed[] = [
       { what: "crm status", machine: own, argv: programLine("crm", "status") },
       { what: "crm_mon -1", machine: own, argv: programLine("crm_mon", "-1") },
-      { what: "Node.js, to do nothing", machine: own, argv: [process.execPath, "-e", "0"] },
+      { what: "Node.js start-up", machine: own, argv: [process.execPath, "-e", "0"] },
       ...(peer
         ? [
             { what: "Pacemaker's crm_mon -1", machine: peer, argv: ["/usr/sbin/crm_mon", "-1"] },
@@ -72,14 +72,14 @@ export const tools = defineBench(
       ...(peer ? [{ what: "Pacemaker's live crm_mon, idle", machine: peer, argv: ["/usr/sbin/crm_mon"] }] : []),
     ];
     const times = await inTurns(commands, runs);
-    say(`the live screen is watched for ${idleS} s`);
+    say(`measuring the live screen for ${idleS} s`);
     return { series: [...times, ...(await Promise.all(screens.map((each) => idleCost(each, idleS))))], problems: [] };
   },
 );
 
 async function startPacemaker(settings: StackSettings, say: Say): Promise<Machine | undefined> {
   if (process.getuid?.() !== 0 || !existsSync("/usr/sbin/pacemakerd") || !existsSync("/usr/sbin/crm")) {
-    say("without Pacemaker and crmsh: they are not installed, or this is not root");
+    say("skipping Pacemaker and crmsh: they must be installed, and the benchmark must run as root");
     return undefined;
   }
   const pacemaker = new Pacemaker(settings);
@@ -121,7 +121,7 @@ async function idleCost({ what, machine, argv }: Typed, seconds: number): Promis
   });
   await delay(DRAWN_MS);
   const [screen] = machine.processes().filter(({ command }) => command === argv.join(" "));
-  if (!screen) throw new LabError(`${argv.join(" ")} has ended`);
+  if (!screen) throw new LabError(`${argv.join(" ")} has exited`);
   const [beganMs, before] = [monotonicMs(), familyCpuMs(screen.pid)];
   await delay(seconds * 1000);
   const share = (familyCpuMs(screen.pid) - before) / (monotonicMs() - beganMs);

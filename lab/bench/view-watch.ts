@@ -52,7 +52,9 @@ export class ViewWatch {
       if (condition()) return;
     }
     const views = this.nodes.map(({ name }) => `${name} ${this.of(name)?.view ?? "none"}`);
-    throw new LabError(`not within ${formatDuration(timeoutMs)}: ${what}; last views: ${views.join(", ")}`);
+    throw new LabError(
+      `timed out after ${formatDuration(timeoutMs)} waiting for: ${what}; last views: ${views.join(", ")}`,
+    );
   }
 
   waitForAll(timeoutMs: Millis): Promise<void> {

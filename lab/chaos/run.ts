@@ -49,7 +49,7 @@ export async function runChaos(lab: Lab, minutes: number, seed: number): Promise
   const crashes = cluster.unexpectedEnds.filter(({ how }) => !/SIGKILL| (137|75)$/.test(how));
   return [
     ...checkHistory(history),
-    ...crashes.map(({ node, how }) => `crash: the daemon of ${node} ended with ${how}`),
+    ...crashes.map(({ node, how }) => `crash: the daemon of ${node} exited with ${how}`),
     ...lab.troubles.map(({ message }) => `lab: ${message}`),
   ];
 }

@@ -77,7 +77,7 @@ export class Cluster {
 
   node(name: NodeName): LabNode {
     const found = this.nodes.find((node) => node.name === name);
-    if (!found) throw new LabError(`no node ${name}`);
+    if (!found) throw new LabError(`unknown node: ${name}`);
     return found;
   }
 
@@ -133,7 +133,9 @@ export class Cluster {
       last = (await this.picture()) ?? last;
       if (last && condition(last)) return last;
     }
-    throw new LabError(`not within ${formatDuration(timeoutMs)}: ${what}; last seen: ${summary(last)}`);
+    throw new LabError(
+      `timed out after ${formatDuration(timeoutMs)} waiting for: ${what}; last seen: ${summary(last)}`,
+    );
   }
 
   /** Waits until all nodes are members, no resource is failed or pending, and the DC is idle. */
@@ -157,7 +159,7 @@ export class Cluster {
     for (const node of this.nodes) {
       if (await node.state()) return { node, result: await node.command(program, ...args) };
     }
-    throw new LabError(`${program} ${args.join(" ")}: no daemon answers on any node`);
+    throw new LabError(`${program} ${args.join(" ")}: no daemon is responding`);
   }
 }
 

@@ -85,7 +85,7 @@ export class LabNode {
     this.signalDaemon("SIGTERM");
     const late = delay(timeoutMs, "late" as const, { ref: false });
     if ((await Promise.race([gone, late])) === "late") {
-      throw new LabError(`the daemon of ${this.name} has not stopped within ${timeoutMs} ms: see ${this.logFile}`);
+      throw new LabError(`the daemon of ${this.name} did not stop within ${timeoutMs} ms: see ${this.logFile}`);
     }
   }
 

@@ -50,7 +50,7 @@ function collect(child: ChildProcess, input: string | undefined): Promise<Comman
   // Ignore EPIPE from a program that exits without reading its input: the exit code reports the failure.
   child.stdin?.on("error", () => undefined).end(input ?? "");
   return new Promise((resolve, reject) => {
-    child.once("error", (error) => reject(new LabError(`${child.spawnfile} cannot be run: ${error.message}`)));
+    child.once("error", (error) => reject(new LabError(`cannot run ${child.spawnfile}: ${error.message}`)));
     child.once("close", (code) => resolve({ code: code ?? SIGNALLED, ...output }));
   });
 }

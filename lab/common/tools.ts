@@ -13,5 +13,5 @@ export function labToolsMissing(): string | undefined {
   if (missing.length === 0) return undefined;
   const programs = missing.map(({ program }) => program).join(", ");
   const packages = missing.map(({ debian }) => debian).join(" ");
-  return `${programs} missing (as root, on Debian: apt-get install ${packages})`;
+  return `${programs} not found (on Debian, run as root: apt-get install ${packages})`;
 }

@@ -59,7 +59,7 @@ function readOptions(): Options | undefined {
 async function launch(options: Options): Promise<number> {
   const obstacle = labToolsMissing() ?? labObstacle();
   if (obstacle) {
-    console.error(`the demo cannot run here: ${obstacle}`);
+    console.error(`cannot run the demo: ${obstacle}`);
     return 1;
   }
   const directory = mkdtempSync(join(tmpdir(), "quorate-demo-"));
@@ -80,16 +80,14 @@ async function play(options: Options, directory: string, launchedMs: number): Pr
   onDismissal(() => leave());
   const obstacle = haproxyObstacle();
   if (obstacle) console.log(obstacle);
-  console.log("Three nodes, a power switch, two web servers and a client are starting; logs are in", directory);
+  console.log("Starting three nodes, a power switch, two web servers and a client. Logs:", directory);
   const stage = await Stage.build(directory);
   try {
     await stage.configure();
     const first = await stage.prober.firstGood(0, FIRST_SERVED_WITHIN_MS);
     if (!first) throw new LabError("no request was served");
     const active = await stage.activeNode();
-    console.log(
-      `* start: first request served ${ms(first.endedMs - launchedMs)} after the launch; ${active} is active`,
-    );
+    console.log(`* start: first request served ${ms(first.endedMs - launchedMs)} after launch; ${active} is active`);
     return options.tour ? await tour(stage, options, first.endedMs - launchedMs) : await show(stage);
   } finally {
     await stage.lab.close();
@@ -104,7 +102,7 @@ async function tour(stage: Stage, options: Options, firstServedMs: number): Prom
   const report: DemoReport = { proxy: stage.proxy.title, firstServedMs, steps, sharedAddress, problems };
   if (options.json !== undefined) writeJson(resolve(options.json), report);
   if (problems.length === 0) {
-    console.log(`The service came back every time, and ${stage.vip} never had two holders.`);
+    console.log(`The service recovered every time, and ${stage.vip} was never on two nodes at once.`);
     return 0;
   }
   for (const problem of problems) console.error(`FAILED: ${problem}`);
@@ -117,8 +115,8 @@ async function show(stage: Stage): Promise<number> {
   leave = () => screen.quit();
   await screen.run();
   const { sharings } = stage.watch;
-  console.log(`In all: ${outageText(stage.prober.measureSoFar({ fromMs, toMs: monotonicMs() }))}`);
-  if (sharings.length > 0) console.error(`FAILED: ${stage.vip} had two holders at once`);
+  console.log(`Total: ${outageText(stage.prober.measureSoFar({ fromMs, toMs: monotonicMs() }))}`);
+  if (sharings.length > 0) console.error(`FAILED: ${stage.vip} was on two nodes at once`);
   return sharings.length > 0 ? 1 : 0;
 }
 

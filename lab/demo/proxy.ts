@@ -24,7 +24,7 @@ export const PROXY_PORT = 80;
 /** Returns a notice if HAProxy is not installed. */
 export function haproxyObstacle(): string | undefined {
   const probe = spawnSync("haproxy", ["-v"]);
-  return probe.status === 0 ? undefined : "HAProxy is not installed: a small embedded proxy stands in for it";
+  return probe.status === 0 ? undefined : "HAProxy is not installed; using a small embedded proxy instead.";
 }
 
 export function makeProxy(directory: string, servers: readonly WebServer[]): WebProxy {

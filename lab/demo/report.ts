@@ -20,8 +20,8 @@ const LATE_MS: Millis = 50;
 export function stepLines({ step, happened, outage, problem }: StepReport): readonly string[] {
   const lines = [`* ${step}: ${outageText(outage)}`];
   if (happened) lines.push(`    ${happened}`);
-  if (outage.firstError !== undefined) lines.push(`    the first failed request: ${outage.firstError}`);
-  if (outage.proberLateMs > LATE_MS) lines.push(`    the client itself was not run for ${ms(outage.proberLateMs)}`);
+  if (outage.firstError !== undefined) lines.push(`    first error: ${outage.firstError}`);
+  if (outage.proberLateMs > LATE_MS) lines.push(`    note: the test client stalled for ${ms(outage.proberLateMs)}`);
   if (problem !== undefined) lines.push(`    FAILED: ${problem}`);
   return lines;
 }

@@ -32,12 +32,12 @@ interface Action {
 }
 
 const ACTIONS: Readonly<Record<string, Action>> = {
-  s: { label: "standby of the active node", run: (screen) => screen.standby() },
-  o: { label: "all nodes online", run: (screen) => screen.online() },
+  s: { label: "put the active node in standby", run: (screen) => screen.standby() },
+  o: { label: "bring all nodes online", run: (screen) => screen.online() },
   k: { label: "kill the proxy", run: (screen) => screen.killProxy() },
-  p: { label: "power cut of the active node", run: (screen) => screen.powerCut() },
-  l: { label: "cut the link of the active node, or heal", run: (screen) => screen.link() },
-  f: { label: "freeze the active node's daemon, or thaw", run: (screen) => screen.freeze() },
+  p: { label: "power off the active node", run: (screen) => screen.powerCut() },
+  l: { label: "unplug/reconnect the active node", run: (screen) => screen.link() },
+  f: { label: "freeze/resume its daemon", run: (screen) => screen.freeze() },
 };
 
 export class Screen {
@@ -90,7 +90,7 @@ export class Screen {
   async powerCut(): Promise<string> {
     const node = this.servingNode();
     await this.stage.cluster.node(node).machine.cutPower();
-    return `${node} has no power; whoever fences it switches it on again`;
+    return `${node} lost power; fencing will power it back on`;
   }
 
   async link(): Promise<string> {
@@ -98,12 +98,12 @@ export class Screen {
       const node = this.unplugged;
       this.unplugged = undefined;
       await this.stage.lab.network.plug(node);
-      return `the cable of ${node} is in again`;
+      return `${node} is reconnected`;
     }
     const node = this.servingNode();
     this.unplugged = node;
     await this.stage.lab.network.unplug(node);
-    return `the cable of ${node} is out; l puts it in again`;
+    return `${node} is unplugged; press l to reconnect it`;
   }
 
   async freeze(): Promise<string> {
@@ -111,18 +111,18 @@ export class Screen {
       const node = this.frozen;
       this.frozen = undefined;
       this.stage.cluster.node(node).signalDaemon("SIGCONT");
-      return `the daemon of ${node} runs again`;
+      return `resumed the daemon on ${node}`;
     }
     const node = this.servingNode();
     this.stage.cluster.node(node).signalDaemon("SIGSTOP");
     this.frozen = node;
-    return `the daemon of ${node} is frozen (its proxy is not); f thaws it, unless it was fenced`;
+    return `froze the daemon on ${node} (the proxy keeps running); press f to resume it before it is fenced`;
   }
 
   /** Returns the active node according to the cluster, or else the holder of the address. */
   private servingNode(): NodeName {
     const node = (this.picture && activeNode(this.picture, "proxy")) ?? this.stage.watch.holder();
-    if (node === undefined) throw new LabError("no node serves at the moment");
+    if (node === undefined) throw new LabError("no node is active at the moment");
     return node;
   }
 
@@ -148,7 +148,7 @@ export class Screen {
     const room = Math.max(3, (process.stdout.rows ?? 24) - below.length - 1);
     const status = this.picture
       ? statusScreen(this.picture, DEFAULT_DISPLAY).map(colouredText)
-      : ["no daemon answers on any node"];
+      : ["no daemon is responding"];
     const lines = [...status.slice(0, room), "-".repeat(columns), ...below];
     process.stdout.write(HOME + lines.join(`${CLEAR_LINE}\r\n`) + CLEAR_LINE + CLEAR_BELOW);
   }
@@ -161,11 +161,11 @@ export class Screen {
     const working = served && now - served.endedMs < 300;
     const proxy = this.picture && activeNode(this.picture, "proxy");
     const sharing =
-      watch.sharings.length === 0 ? "never two holders" : `TWO HOLDERS seen ${watch.sharings.length} times`;
+      watch.sharings.length === 0 ? "no address conflict" : `ADDRESS CONFLICT seen ${watch.sharings.length} times`;
     return [
-      `Service http://${vip}/ (${REQUESTS_PER_SECOND} requests/s): ${working ? `served by ${served.servedBy} through ${proxy ?? "..."}` : "AWAY"}`,
+      `Service http://${vip}/ (${REQUESTS_PER_SECOND} requests/s): ${working ? `served by ${served.servedBy} through ${proxy ?? "..."}` : "DOWN"}`,
       `  since ${this.since.what}, ${Math.round((now - this.since.atMs) / 1000)} s ago: ${outageText(outage)}`,
-      `  ${vip} is held by ${watch.holder() ?? "nobody"}, ${sharing}`,
+      `  ${vip} is held by ${watch.holder() ?? "no node"}, ${sharing}`,
       printable(this.said),
     ];
   }

@@ -55,7 +55,7 @@ export class Stage {
     const serves = (picture: Parameters<typeof activeNode>[0]) => activeNode(picture, "proxy") !== undefined;
     const picture = await this.cluster.waitFor("the proxy is active on one node", serves, timeoutMs);
     const node = activeNode(picture, "proxy");
-    if (!node) throw new LabError("the proxy is active on no node");
+    if (!node) throw new LabError("the proxy is not running on any node");
     return node;
   }
 

@@ -32,11 +32,11 @@ const ANSWER_MS: Millis = 5000;
 const AFTERMATH_MS: Millis = 1000;
 
 const STEPS: readonly Step[] = [
-  { name: "standby of the active node", play: standby },
-  { name: "that node online again", play: online },
-  { name: "proxy killed", play: proxyKilled },
-  { name: "power cut of the active node", play: powerCut },
-  { name: "link cut of the active node", play: linkCut },
+  { name: "put the active node in standby", play: standby },
+  { name: "bring it back online", play: online },
+  { name: "kill the proxy", play: proxyKilled },
+  { name: "power off the active node", play: powerCut },
+  { name: "unplug the active node", play: linkCut },
 ];
 
 /** Runs the steps and reports each one as it ends. The service must already be up. */
@@ -55,9 +55,11 @@ export async function playTour(stage: Stage, tell: (report: StepReport) => void)
 export function problemsOf(stage: Stage, reports: readonly StepReport[]): readonly string[] {
   const failed = reports.flatMap(({ step, problem }) => (problem === undefined ? [] : [`${step}: ${problem}`]));
   const shared = stage.watch.sharings.slice(0, 1).map(({ holders }) => {
-    return `${stage.vip} was held by ${holders.join(" and ")} at once (${stage.watch.sharings.length} looks found that)`;
+    return `${stage.vip} was held by ${holders.join(" and ")} at once (in ${stage.watch.sharings.length} samples)`;
   });
-  const ended = stage.cluster.unexpectedEnds.map(({ node, how }) => `the daemon of ${node} ended by itself: ${how}`);
+  const ended = stage.cluster.unexpectedEnds.map(
+    ({ node, how }) => `the daemon of ${node} exited unexpectedly: ${how}`,
+  );
   return [...failed, ...shared, ...ended, ...stage.lab.troubles.map((trouble) => trouble.message)];
 }
 
@@ -70,7 +72,7 @@ async function playStep(stage: Stage, { name, play }: Step): Promise<StepReport>
   await stage.prober.firstGood(monotonicMs(), ANSWER_MS);
   await delay(AFTERMATH_MS);
   const outage = await stage.prober.measure({ fromMs, toMs: monotonicMs() });
-  const verdict = problem ?? (outage.returned ? undefined : "the service did not come back");
+  const verdict = problem ?? (outage.returned ? undefined : "the service did not recover");
   return { step: name, happened, outage, ...(verdict !== undefined && { problem: verdict }) };
 }
 
@@ -90,7 +92,7 @@ async function online(stage: Stage): Promise<string> {
   await stage.cluster.waitFor(`${waiting.name} is online`, (picture) =>
     picture.view.nodes.some((node) => node.name === waiting.name && node.words === "online"),
   );
-  return `${waiting.name} takes part again, and the service stayed on ${await activeWhenSettled(stage)}`;
+  return `${waiting.name} is online again, and the service stayed on ${await activeWhenSettled(stage)}`;
 }
 
 async function proxyKilled(stage: Stage): Promise<string> {
@@ -99,10 +101,10 @@ async function proxyKilled(stage: Stage): Promise<string> {
   const hurtMs = monotonicMs();
   const failure = await stage.prober.firstFailure(hurtMs, ANSWER_MS);
   if (!(await stage.prober.firstGood(failure?.sentMs ?? hurtMs, ANSWER_MS * 4)))
-    throw new LabError("nothing serves any more");
+    throw new LabError("the service did not recover");
   const now = await activeWhenSettled(stage);
-  const where = now === node ? "started again there" : `started on ${now} instead`;
-  return `${stage.proxy.title} was killed on ${node}, and ${where}`;
+  const where = now === node ? "restarted on the same node" : `restarted on ${now}`;
+  return `${stage.proxy.title} was killed on ${node} and ${where}`;
 }
 
 async function powerCut(stage: Stage): Promise<string> {
@@ -110,7 +112,7 @@ async function powerCut(stage: Stage): Promise<string> {
   const cut = () => stage.cluster.node(victim).machine.cutPower();
   const loss = await lose(stage, victim, cut);
   const backMs = await backAgain(stage, victim);
-  return `${victim} lost its power, ${loss}, and ${victim} was a member again ${seconds(backMs)} later`;
+  return `${victim} lost power; ${loss}; ${victim} rejoined ${seconds(backMs)} later`;
 }
 
 async function linkCut(stage: Stage): Promise<string> {
@@ -118,7 +120,7 @@ async function linkCut(stage: Stage): Promise<string> {
   const loss = await lose(stage, victim, () => stage.lab.network.unplug(victim));
   await stage.lab.network.plug(victim);
   const backMs = await backAgain(stage, victim);
-  return `the cable of ${victim} was out, ${loss}, and ${seconds(backMs)} after the cable was in again ${victim} was a member`;
+  return `${victim} was unplugged; ${loss}; ${victim} rejoined ${seconds(backMs)} after being reconnected`;
 }
 
 /** Injects the fault, waits until the node is fenced and the service has moved, and returns a summary. */
@@ -130,7 +132,7 @@ async function lose(stage: Stage, victim: NodeName, hurt: () => Promise<void>): 
   const picture = await stage.cluster.waitFor(`${victim} is fenced`, (seen) => isNew(seen) !== undefined);
   const fencedMs = monotonicMs() - hurtMs;
   const to = await activeElsewhere(stage, victim);
-  return `${isNew(picture)?.delegate} fenced it within ${seconds(fencedMs)}, the service moved to ${to}`;
+  return `${isNew(picture)?.delegate} fenced it within ${seconds(fencedMs)} and the service moved to ${to}`;
 }
 
 function fencings(state: StatusModel["state"], target: NodeName) {
@@ -152,7 +154,7 @@ async function activeWhenSettled(stage: Stage): Promise<NodeName> {
 
 async function activeElsewhere(stage: Stage, from: NodeName): Promise<NodeName> {
   const elsewhere = (picture: StatusModel) => ![undefined, from].includes(activeNode(picture, "proxy"));
-  const picture = await stage.cluster.waitFor(`the proxy is active on another node than ${from}`, elsewhere);
+  const picture = await stage.cluster.waitFor(`the proxy is active on a node other than ${from}`, elsewhere);
   return activeNode(picture, "proxy") ?? from;
 }
 

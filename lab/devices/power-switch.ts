@@ -62,7 +62,7 @@ export class PowerSwitch {
 
   private async serve(line: string): Promise<void> {
     const [unique = "", action = "", plug = "", ...rest] = line.split(" ");
-    if (!/^[A-Za-z0-9._-]+$/.test(unique)) return; // nobody who could be answered
+    if (!/^[A-Za-z0-9._-]+$/.test(unique)) return; // no valid reply FIFO
     const answer = rest.length > 0 ? "error a request is: UNIQUE ACTION PLUG" : await this.perform(action, plug);
     await this.reply(unique, answer);
   }

@@ -78,7 +78,7 @@ export class Session {
   async ask(statement: string): Promise<string> {
     this.child.stdin?.write(`${statement};\n`);
     const line = await Promise.race([this.lines.next(), delay(PATIENCE_MS, undefined, { ref: false })]);
-    if (!line || line.done) throw new LabError(`no answer to ${statement}`);
+    if (!line || line.done) throw new LabError(`no response to ${statement}`);
     return line.value;
   }
 

@@ -15,7 +15,7 @@ const LOG = "/var/log/haproxy.log";
 
 export const haproxyAsCrmLines: Setup = {
   name: NAME,
-  title: "corosync + pacemaker + HAProxy: an address and its proxy as a group, typed as crm lines",
+  title: "corosync + pacemaker + HAProxy: an address and its proxy as a group, in crm syntax",
   files: { "haproxy.cfg": "haproxy", "haproxy-log.conf": "rsyslog.d" },
   resources: "resources.crm",
   servers: ["server2", "server3"],
@@ -47,26 +47,26 @@ async function play(site: Site): Promise<void> {
     await cluster.crm("node", "online", first);
     await site.settled();
   });
-  await site.step(`the cluster stopped on ${second}`, "planned", async () => {
+  await site.step(`cluster services stopped on ${second}`, "planned", async () => {
     await cluster.node(second).stopDaemon();
     await site.moved("haproxy", first);
   });
   cluster.node(second).startDaemon();
   await site.settled();
-  await site.step(`the network card of ${first} down`, "unplanned", async () => {
+  await site.step(`eth0 down on ${first}`, "unplanned", async () => {
     await site.machine(first).runOrFail(["ip", "link", "set", "eth0", "down"]);
     await site.moved("haproxy", second);
   });
-  site.expect(`${first} was fenced, and is back`, await site.fencedBy(first), `fence-${first}`);
+  site.expect(`${first} rejoined after being fenced by`, await site.fencedBy(first), `fence-${first}`);
 
   // A lab machine can reboot and rejoin before the fence agent returns. Both nodes would then tie for the group.
   await cluster.crm("configure", "location", "prefer-survivor", "web", "50:", first);
   await addControllers(site);
-  await site.step(`power cut of ${second}, which has a BMC now`, "unplanned", async () => {
+  await site.step(`power cut of ${second}, which now has a BMC`, "unplanned", async () => {
     await site.machine(second).cutPower();
     await site.moved("haproxy", first);
   });
-  site.expect(`${second} was fenced by it, and is back`, await site.fencedBy(second), `bmc-${second}`);
+  site.expect(`${second} rejoined after being fenced by`, await site.fencedBy(second), `bmc-${second}`);
   await lookAtLog(site, site.machine(first));
 }
 
@@ -79,32 +79,32 @@ async function lookAtServers(site: Site): Promise<void> {
   };
   const inTurn = await answers(80);
   const [two, three] = ["server2", "server3"].map((name) => inTurn.filter((each) => each === name).length);
-  site.expect("of six requests server2, with its weight of 2, and server3 answer", [two, three], [4, 2]);
-  site.expect("a client stays with its server (balance source)", new Set(await answers(81)).size, 1);
+  site.expect("requests served by server2 (weight 2) and server3", [two, three], [4, 2]);
+  site.expect("servers used by one client (balance source)", new Set(await answers(81)).size, 1);
 
   const counted = await new Statistics(site, `http://${VIP}:8088/status`).sessions("static");
-  site.expect("the statistics page has counted them", Object.values(counted), [4, 2]);
+  site.expect("sessions on the statistics page", Object.values(counted), [4, 2]);
 }
 
 async function lookAtUpload(site: Site): Promise<void> {
-  site.expect("PHP answers", /<form/.test(await site.get(`http://${VIP}/upload.php`)), true);
+  site.expect("PHP serves the upload form", /<form/.test(await site.get(`http://${VIP}/upload.php`)), true);
   const picture = join(site.lab.settings.directory, "picture.png");
   writeFileSync(picture, randomBytes(1_000_000));
   const place = await site.get(`http://${VIP}/upload.php`, ["--form", `picture=@${picture}`]);
-  site.expect("a picture is uploaded", place, "/images/picture.png");
+  site.expect("path of the uploaded image", place, "/images/picture.png");
   const copy = `${picture}.copy`;
   await site.get(`http://${VIP}${place}`, ["--output", copy]);
-  site.expect("and is seen by all", readFileSync(copy).equals(readFileSync(picture)), true);
+  site.expect("the downloaded image is identical", readFileSync(copy).equals(readFileSync(picture)), true);
 }
 
 async function lookAtErrors(site: Site): Promise<void> {
   const unwelcome = await site.lab.startClient("unwelcome");
   const denied = await site.get(`http://${VIP}/`, ["--location"], unwelcome);
-  site.expect("a client that is denied is sent to the sorry page", denied, "sorry");
+  site.expect("page for a denied client", denied, "sorry");
   const [, withPhp] = site.servers as [Machine, Machine];
   withPhp.signalByName("apache2", "SIGKILL");
   site.expect(
-    "who wants PHP, too, while it is dead",
+    "page for PHP requests while that server is down",
     await site.get(`http://${VIP}/upload.php`, ["--location"]),
     "sorry",
   );
@@ -126,7 +126,11 @@ async function lookAtLog(site: Site, node: Machine): Promise<void> {
   const lines = (await node.runOrFail(["cat", LOG])).trimEnd().split("\n");
   const last = lines.findLast((line) => line.includes("GET /?last "));
   const client = /haproxy\[\d+\]: ([\d.]+):/.exec(last ?? "")?.[1];
-  site.expect(`the last of ${lines.length} requests in ${LOG} of ${node.name} is from`, client, site.client.address);
+  site.expect(
+    `client address of the last of ${lines.length} requests in ${LOG} on ${node.name}`,
+    client,
+    site.client.address,
+  );
 }
 
 function fileOf(file: string): string {

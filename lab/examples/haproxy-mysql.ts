@@ -15,7 +15,7 @@ const CHECK = join(PROJECT, "examples/haproxy-mysql/mysqlchk");
 
 export const haproxyMysql: Setup = {
   name: "haproxy-mysql",
-  title: "keepalived + HAProxy before a MySQL cluster: sessions that outlive a move",
+  title: "keepalived + HAProxy in front of a MySQL cluster: sessions survive a move",
   files: { "haproxy.cfg": "haproxy", notify: "haproxy" },
   resources: "resources.yaml",
   servers: ["db1", "db2"],
@@ -50,21 +50,21 @@ async function play(site: Site): Promise<void> {
     }
   });
   site.expect(
-    `its connection after ${queries} queries is the same`,
+    `connection id unchanged after ${queries} queries`,
     await session.ask("SELECT CONNECTION_ID()"),
     connection,
   );
-  site.expect("what it wrote", await session.ask("SELECT COUNT(*) FROM orders"), String(queries));
+  site.expect("rows written", await session.ask("SELECT COUNT(*) FROM orders"), String(queries));
 
   await site.step(`power cut of ${second}`, "unplanned", async () => {
     await site.machine(second).cutPower();
     await site.moved("vip", first);
   });
-  site.expect("the application has connected again", await session.ask("SELECT COUNT(*) FROM orders"), String(queries));
+  site.expect("rows after the client reconnected", await session.ask("SELECT COUNT(*) FROM orders"), String(queries));
   await site.settled();
   const notes = (await site.machine(first).runOrFail(["cat", LOG])).trimEnd().split("\n");
   site.expect(
-    `what the notify script wrote on ${first}`,
+    `notify script log on ${first}`,
     notes.map((line) => line.split(" ").at(-1)),
     ["MASTER", "BACKUP", "MASTER"],
   );
@@ -73,7 +73,7 @@ async function play(site: Site): Promise<void> {
   await statistics.waitForUp("mysql", ["db2"]);
   const left = Session.open(site.client, VIP, SQL_PORT);
   site.expect(
-    "db1 is dead: the other one has it all",
+    "rows and server id after db1 was killed",
     await left.ask("SELECT COUNT(*), @@server_id FROM orders"),
     `${queries}\t2`,
   );

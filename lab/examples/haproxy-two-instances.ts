@@ -17,8 +17,7 @@ const NEW_CERTIFICATE = `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve
 
 export const haproxyTwoInstances: Setup = {
   name: "haproxy-two-instances",
-  title:
-    "keepalived + HAProxy, several instances: failback only to a steady node; TLS, cookies, routing by path, drills, history",
+  title: "keepalived + HAProxy, several instances: delayed failback, TLS, cookies, routing by path, drills, rollback",
   files: { "haproxy.cfg": "haproxy" },
   resources: "resources.yaml",
   servers: ["web1", "web2", "db1"],
@@ -42,21 +41,21 @@ async function play(site: Site): Promise<void> {
     await site.machine("lb1").cutPower();
     await site.moved("vip1", "lb2");
   });
-  await site.step("lb1 is back, and gets its address back when it has been steady", "planned", async () => {
-    site.expect("at first it stays", await site.holder("vip1"), "lb2");
+  await site.step("lb1 rejoins and gets its address back after the failback delay", "planned", async () => {
+    site.expect("holder of vip1 during the delay", await site.holder("vip1"), "lb2");
     await site.moved("vip1", "lb1");
   });
 
   await site.step("crm cluster drill lb1", "planned", async () => {
     const said = await cluster.crm("--yes", "cluster", "drill", "lb1");
-    site.expect("the drill says what it cost", /vip1/.test(said), true);
+    site.expect("the drill reports the downtime of vip1", /vip1/.test(said), true);
   });
   const before = await cluster.crm("configure", "show");
   const version = (await cluster.crm("configure", "history")).match(/\d+\.\d+/g)?.at(-1) ?? "";
   await cluster.crm("configure", "rsc_defaults", "resource-stickiness=1000");
   await cluster.crm("configure", "rollback", version);
   site.expect(
-    "a mistake is taken back (crm configure rollback)",
+    "crm configure rollback restores the configuration",
     (await cluster.crm("configure", "show")) === before,
     true,
   );
@@ -68,9 +67,9 @@ async function lookAtProxy(site: Site): Promise<void> {
   const jar = join(site.lab.settings.directory, "cookies");
   const first = await server("/", "--cookie-jar", jar);
   const next = [await server("/", "--cookie", jar), await server("/", "--cookie", jar)];
-  site.expect("a cookie keeps a client with its server", next, [first, first]);
+  site.expect("a cookie pins the client to one server", next, [first, first]);
   site.expect(
-    "/static/ has servers of its own",
+    "/static/ uses its own backend",
     [await server("/static/a.css"), await server("/static/b.css")],
     ["web2", "web2"],
   );
@@ -78,15 +77,19 @@ async function lookAtProxy(site: Site): Promise<void> {
   await delay(200);
   const others = [await server("/"), await server("/")];
   const busy = await slow;
-  site.expect("a busy server is asked before the others (leastconn)", others.includes(busy), false);
+  site.expect("a busy server gets new requests (leastconn)", others.includes(busy), false);
 
   const web1 = site.servers[0];
   await web1?.runOrFail(["touch", ILL_FILE]);
   await new Statistics(site, `http://${VIP1}:8888/stats`).waitForUp("application", ["web2"]);
-  site.expect("not who is ill (http-check expect)", [await server("/"), await server("/")], ["web2", "web2"]);
+  site.expect(
+    "an unhealthy server is skipped (http-check expect)",
+    [await server("/"), await server("/")],
+    ["web2", "web2"],
+  );
   await web1?.runOrFail(["rm", ILL_FILE]);
-  site.expect("TLS ends at the proxy", await site.status(`https://${VIP1}/`, "--insecure"), "200");
+  site.expect("the proxy terminates TLS", await site.status(`https://${VIP1}/`, "--insecure"), "200");
   const session = Session.open(site.client, VIP2, 3306);
-  site.expect("the database has the second address", await session.ask("SELECT 'hello'"), "hello");
+  site.expect("the database responds on the second address", await session.ask("SELECT 'hello'"), "hello");
   session.close();
 }

@@ -13,7 +13,7 @@ const PASSWORD = ["--user", "admin:change-me"];
 
 export const haproxyWithoutFailback: Setup = {
   name: "haproxy-without-failback",
-  title: "keepalived + HAProxy: active and backup, who comes back gets nothing back",
+  title: "keepalived + HAProxy: active and backup, without failback",
   files: { "haproxy.cfg": "haproxy" },
   resources: "resources.yaml",
   servers: ["app1", "app2"],
@@ -23,17 +23,17 @@ export const haproxyWithoutFailback: Setup = {
 async function play(site: Site): Promise<void> {
   const { cluster } = site;
   site.ask(VIP);
-  site.expect("both servers are asked in turn", await servers(site), ["app1", "app2"]);
-  site.expect("the statistics without a password", await site.status(`http://${VIP}:8888/admin`), "401");
-  site.expect("and with it", await site.status(`http://${VIP}:8888/admin`, ...PASSWORD), "200");
+  site.expect("requests alternate between the servers", await servers(site), ["app1", "app2"]);
+  site.expect("statistics page without a password", await site.status(`http://${VIP}:8888/admin`), "401");
+  site.expect("statistics page with the password", await site.status(`http://${VIP}:8888/admin`, ...PASSWORD), "200");
 
   const [app1] = site.servers;
   const statistics = new Statistics(site, `http://${VIP}:8888/admin`, PASSWORD);
-  await site.step("app1 says on /health that it is ill", "planned", async () => {
+  await site.step("app1 fails its health check", "planned", async () => {
     await app1?.runOrFail(["touch", ILL_FILE]);
     await statistics.waitForUp("app", ["app2"]);
   });
-  site.expect("only the other one is asked", await servers(site), ["app2"]);
+  site.expect("servers still in use", await servers(site), ["app2"]);
   await app1?.runOrFail(["rm", ILL_FILE]);
 
   const first = await site.holder("vip");
@@ -44,7 +44,7 @@ async function play(site: Site): Promise<void> {
     await site.settled();
     await cluster.crm("node", "online", first);
   });
-  site.expect("the address has stayed where it went", await site.holder("vip"), second);
+  site.expect("the address stays on", await site.holder("vip"), second);
 
   await lookAtMistake(site, second);
 
@@ -53,8 +53,8 @@ async function play(site: Site): Promise<void> {
     "unplanned",
     async () => void site.machine(second).signalByName("haproxy", "SIGKILL"),
   );
-  site.expect("it was started again there", await site.holder("vip"), second);
-  await site.step("killed again", "unplanned", async () => {
+  site.expect("HAProxy was restarted on", await site.holder("vip"), second);
+  await site.step("HAProxy killed again", "unplanned", async () => {
     site.machine(second).signalByName("haproxy", "SIGKILL");
     await site.moved("vip", first);
   });
@@ -64,22 +64,22 @@ async function play(site: Site): Promise<void> {
     await site.machine(first).cutPower();
     await site.moved("vip", second);
   });
-  site.expect(`${first} is back, and the address has stayed`, await site.holder("vip"), second);
+  site.expect(`${first} rejoined, and the address stays on`, await site.holder("vip"), second);
 }
 
 /** An invalid configuration is not copied to other nodes, and the local HAProxy keeps running the last valid one. */
 async function lookAtMistake(site: Site, holder: NodeName): Promise<void> {
   const machine = site.machine(holder);
-  await site.step(`a mistake in haproxy.cfg on ${holder}`, "planned", async () => {
+  await site.step(`a syntax error in haproxy.cfg on ${holder}`, "planned", async () => {
     await machine.runOrFail(["sed", "-i.good", "s/balance roundrobin/balance roundrobbin/", CONFIGURATION]);
     const { stderr } = await site.cluster.node(holder).command("crm", "cluster", "copy", CONFIGURATION);
-    site.expect("crm cluster copy refuses it", /was not copied/.test(stderr), true);
+    site.expect("crm cluster copy refuses the file", /was not copied/.test(stderr), true);
     let shown = false;
     for (let poll = 0; poll < STATUS_POLLS && !shown; poll++) {
       await delay(1000);
       shown = /in force is the last good one/.test(await site.cluster.status());
     }
-    site.expect("crm_mon says that the last good one goes on", shown, true);
+    site.expect("crm_mon reports that the last valid configuration is in use", shown, true);
   });
   await machine.runOrFail(["mv", `${CONFIGURATION}.good`, CONFIGURATION]);
 }

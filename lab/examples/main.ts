@@ -20,7 +20,7 @@ const DISMISSED = 128 + 15;
 async function launch(setup: Setup): Promise<number> {
   const obstacle = obstacleTo(setup);
   if (obstacle) {
-    console.error(`this cannot be played here: ${obstacle}`);
+    console.error(`cannot run this example: ${obstacle}`);
     return 1;
   }
   const directory = mkdtempSync(join(tmpdir(), "quorate-example-"));

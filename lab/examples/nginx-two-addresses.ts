@@ -10,7 +10,7 @@ const PATIENCE = 30;
 
 export const nginxTwoAddresses: Setup = {
   name: "nginx-two-addresses",
-  title: "keepalived + nginx, double master: two addresses, maintenance by a file, mails at each change of role",
+  title: "keepalived + nginx, active-active: two addresses, a maintenance file, mail on each role change",
   files: { "nginx.conf": "nginx" },
   resources: "resources.yaml",
   servers: ["web1", "web2", "sorry"],
@@ -23,14 +23,14 @@ async function play(site: Site): Promise<void> {
   const mails = await MailServer.start(site.client, 2525);
   site.ask(VIP1);
   const homes = async () => [await site.holder("vip1"), await site.holder("vip2")];
-  site.expect("each address is at home", await homes(), ["lb1", "lb2"]);
+  site.expect("each address is on its preferred node", await homes(), ["lb1", "lb2"]);
 
   const onFile = (action: string, node: string) => site.machine(node).runOrFail([action, "/etc/quorate/down"]);
   await site.step("touch /etc/quorate/down on lb1", "planned", async () => {
     await onFile("touch", "lb1");
     await site.moved("vip1", "lb2");
   });
-  await site.step("and on lb2: now neither is better, and home counts", "planned", async () => {
+  await site.step("touch it on lb2 too: the preferred node wins the tie", "planned", async () => {
     await onFile("touch", "lb2");
     await site.moved("vip1", "lb1");
   });
@@ -51,16 +51,16 @@ async function play(site: Site): Promise<void> {
   ];
   const told = mails.subjects.slice(-2 * changes.length).sort();
   site.expect(
-    "a mail for each change of role, there and back, twice",
+    "one mail per role change, over two round trips",
     told,
     changes.flatMap((each) => [each, each]),
   );
 
   const [web1, web2] = site.servers;
   await Promise.all([web1?.cutPower(), web2?.cutPower()]);
-  site.expect("no web server answers", (await site.get(`http://${VIP2}/`)).split(" ")[0], "sorry");
+  site.expect("page while both web servers are down", (await site.get(`http://${VIP2}/`)).split(" ")[0], "sorry");
   await Promise.all([web1?.powerOn(), web2?.powerOn()]);
-  site.expect("they do again", await isServed(site), true);
+  site.expect("the web servers are used again", await isServed(site), true);
 
   await site.step("power cut of lb1", "unplanned", async () => {
     await site.machine("lb1").cutPower();
@@ -68,7 +68,7 @@ async function play(site: Site): Promise<void> {
   });
   await site.settled();
   await site.moved("vip1", "lb1");
-  site.expect("lb1 is back, and has its address back", await homes(), ["lb1", "lb2"]);
+  site.expect("lb1 rejoined and holds its address again", await homes(), ["lb1", "lb2"]);
 }
 
 /** Waits for a response from one of the web servers. Resolves with false on timeout. */

@@ -22,13 +22,13 @@ export const SETUPS: readonly Setup[] = [
 /** Returns why the setup cannot run on this host, or undefined if it can. */
 export function obstacleTo({ name, needsRoot }: Setup): string | undefined {
   const obstacle = labToolsMissing() ?? labObstacle();
-  return obstacle ?? (needsRoot && process.getuid?.() !== 0 ? `${name} is played by root only` : undefined);
+  return obstacle ?? (needsRoot && process.getuid?.() !== 0 ? `${name} must be run as root` : undefined);
 }
 
 /** Runs the setup and resolves with its failed checks. */
 export async function playSetup(lab: Lab, setup: Setup, say: (line: string) => void): Promise<readonly string[]> {
   const site = await Site.build(lab, setup, say);
   await setup.play(site);
-  const ended = site.cluster.unexpectedEnds.map(({ node, how }) => `the daemon of ${node} ended by itself: ${how}`);
+  const ended = site.cluster.unexpectedEnds.map(({ node, how }) => `the daemon of ${node} exited unexpectedly: ${how}`);
   return [...site.problems, ...ended, ...lab.troubles.map(({ message }) => message)];
 }

@@ -62,21 +62,21 @@ export class Site {
   /** Runs an action and reports its downtime. No request may fail during a `planned` step. */
   async step(what: string, manner: "planned" | "unplanned", act: () => Promise<void>): Promise<void> {
     const { prober } = this;
-    if (!prober) throw new LabError("nobody asks yet");
+    if (!prober) throw new LabError("the prober has not been started");
     const fromMs = monotonicMs();
     await act();
     await prober.firstGood(monotonicMs(), PATIENCE_MS);
     await delay(AFTERMATH_MS);
     const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
-    const late = outage.proberLateMs > LATE_MS ? ` (the client itself was late by ${ms(outage.proberLateMs)})` : "";
+    const late = outage.proberLateMs > LATE_MS ? ` (the test client stalled for ${ms(outage.proberLateMs)})` : "";
     this.say(`* ${what}: ${outageText(outage)}${late}`);
     if (manner === "planned" && outage.failed > 0) this.problem(`${what}: ${outage.firstError}`);
-    if (!outage.returned) this.problem(`${what}: the service did not come back`);
+    if (!outage.returned) this.problem(`${what}: the service did not recover`);
   }
 
   expect(what: string, seen: unknown, wanted: unknown): void {
     if (JSON.stringify(seen) === JSON.stringify(wanted)) this.say(`  ${what}: ${String(wanted)}`);
-    else this.problem(`${what}: ${String(seen)}, and not ${String(wanted)}`);
+    else this.problem(`${what}: expected ${String(wanted)}, got ${String(seen)}`);
   }
 
   /** Runs curl, by default on the client, and returns its output. */
@@ -96,7 +96,7 @@ export class Site {
 
   async holder(resource: string): Promise<NodeName> {
     const node = activeNode(await this.settled(), resource);
-    if (node === undefined) throw new LabError(`${resource} runs nowhere`);
+    if (node === undefined) throw new LabError(`${resource} is not running`);
     return node;
   }
 
@@ -117,7 +117,7 @@ export class Site {
 
   other(node: NodeName): NodeName {
     const found = this.cluster.nodes.find(({ name }) => name !== node);
-    if (!found) throw new LabError(`there is no other node than ${node}`);
+    if (!found) throw new LabError(`there is no node other than ${node}`);
     return found.name;
   }
 

@@ -31,7 +31,9 @@ export class Statistics {
       up = servers.map((columns) => columns[SERVER]).join(" ");
       if (up === wanted.join(" ")) return;
     }
-    throw new LabError(`${proxy}: ${up || "no server"} up after ${PATIENCE_MS} ms, and not ${wanted.join(" ")}`);
+    throw new LabError(
+      `${proxy}: expected ${wanted.join(" ")} to be up after ${PATIENCE_MS} ms, got ${up || "no server"}`,
+    );
   }
 
   private async servers(proxy: string): Promise<readonly (readonly string[])[]> {

@@ -46,7 +46,7 @@ export function measureOutage(results: readonly ProbeResult[], window: Window): 
 }
 
 export function outageText({ awayMs, failed, requests }: Outage): string {
-  return `away ${ms(awayMs)}, ${failed} of ${requests} requests failed`;
+  return `downtime ${ms(awayMs)}, ${failed} of ${requests} requests failed`;
 }
 
 export function ms(duration: Millis): string {

@@ -28,7 +28,7 @@ export function labObstacle(): string | undefined {
   if (probe.error) return `setpriv and unshare (util-linux) are needed: ${probe.error.message}`;
   if (probe.status === 0) return undefined;
   const words = probe.stderr.trim().split("\n").join("; ") || `exit code ${probe.status}`;
-  return `namespaces cannot be made here (${words})`;
+  return `cannot create namespaces (${words})`;
 }
 
 export interface EnclosedOptions {
@@ -44,7 +44,7 @@ export function runEnclosed(script: string, args: readonly string[], options: En
     env: { ...process.env, ...options.env, [INSIDE]: "1" },
   });
   const lifeline = child.stdio[LIFELINE_FD] as Writable;
-  lifeline.on("error", () => undefined); // the program has closed its end: its exit follows
+  lifeline.on("error", () => undefined); // the program is about to exit
   const dismiss = () => {
     lifeline.end();
     setTimeout(() => child.kill("SIGKILL"), options.graceMs).unref();

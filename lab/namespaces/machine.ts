@@ -72,7 +72,7 @@ export class Machine {
     private readonly network: LabNetwork,
     private readonly settings: MachineSettings,
   ) {
-    if (!/^[a-z][a-z0-9-]{0,14}$/.test(settings.name)) throw new LabError(`no name for a machine: ${settings.name}`);
+    if (!/^[a-z][a-z0-9-]{0,14}$/.test(settings.name)) throw new LabError(`invalid machine name: ${settings.name}`);
     this.name = settings.name;
     this.addresses = settings.addresses;
     this.disk = settings.disk;
@@ -211,7 +211,7 @@ export class Machine {
   }
 
   private async bringUp({ stdin, stdout }: ChildProcess): Promise<number> {
-    if (!stdin || !stdout) throw new LabError(`${this.name} does not come up: unshare (util-linux) cannot be run`);
+    if (!stdin || !stdout) throw new LabError(`${this.name} failed to boot: cannot run unshare (util-linux)`);
     const said = createInterface({ input: stdout })[Symbol.asyncIterator]();
     const initPid = Number(await this.nextLine(said));
     for (const [link, address] of this.addresses.entries()) {
@@ -224,7 +224,7 @@ export class Machine {
 
   private async nextLine(said: AsyncIterator<string>): Promise<string> {
     const line = await said.next();
-    if (line.done) throw new LabError(`${this.name} does not come up: see ${this.consoleLog}`);
+    if (line.done) throw new LabError(`${this.name} failed to boot: see ${this.consoleLog}`);
     return line.value;
   }
 

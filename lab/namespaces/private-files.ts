@@ -11,7 +11,8 @@ import { insideLab } from "./isolation.js";
 const FOLDERS = ["/etc", "/var"] as const;
 
 export async function keepFilesPrivate(): Promise<void> {
-  if (!insideLab()) throw new LabError("files are kept private inside a lab only: start it with runEnclosed");
+  if (!insideLab())
+    throw new LabError("/etc and /var can be overlaid only inside a lab: start the program with runEnclosed");
   for (const folder of FOLDERS) {
     const [upper, work] = ["upper", "work"].map((part) => join("/run/private-files", part, folder));
     for (const directory of [upper, work]) mkdirSync(directory ?? "", { recursive: true });

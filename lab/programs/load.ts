@@ -47,7 +47,7 @@ class Connection {
   private timeIsUp(): void {
     const { waiting } = this;
     setImmediate(() => {
-      if (this.waiting === waiting) this.lost(`no answer within ${TIMEOUT_MS} ms`);
+      if (this.waiting === waiting) this.lost(`no response within ${TIMEOUT_MS} ms`);
     });
   }
 
@@ -81,7 +81,7 @@ class Connection {
   }
 
   private closed(): void {
-    this.lost("closed without a whole answer");
+    this.lost("connection closed before the response was complete");
     open--;
     const place = idle.indexOf(this);
     if (place >= 0) idle.splice(place, 1);

@@ -34,7 +34,7 @@ function probe(dueMs: number): void {
     process.stdout.write(`${JSON.stringify(result)}\n`);
   };
   const socket = connect(Number(port), host);
-  const timer = setTimeout(() => end({ error: `no answer within ${timeoutMs} ms` }), Number(timeoutMs));
+  const timer = setTimeout(() => end({ error: `no response within ${timeoutMs} ms` }), Number(timeoutMs));
   socket.setEncoding("latin1");
   socket.on("connect", () => socket.write(`GET / HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`));
   socket.on("data", (text: string) => {
@@ -45,12 +45,12 @@ function probe(dueMs: number): void {
 }
 
 function judge(answer: string): Pick<ProbeResult, "servedBy" | "error"> {
-  if (answer === "") return { error: "connection closed without an answer" };
+  if (answer === "") return { error: "connection closed without a response" };
   const [head = "", body = ""] = answer.split("\r\n\r\n", 2);
   const status = /^HTTP\/1\.[01] (\d{3})/.exec(head)?.[1];
   if (status !== "200") return { error: `status ${status ?? "unreadable"}` };
   const length = Number(/^content-length: *(\d+)/im.exec(head)?.[1] ?? body.length);
-  if (body.length < length) return { error: "answer cut short" };
+  if (body.length < length) return { error: "truncated response" };
   return { servedBy: body.split(" ", 1)[0] ?? "" };
 }
 

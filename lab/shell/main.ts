@@ -39,7 +39,7 @@ exec "${PROJECT}/resource-agents/fence_lab" --switch="$LAB/power" --action="$1" 
 async function launch(): Promise<number> {
   const obstacle = labToolsMissing() ?? labObstacle();
   if (obstacle) {
-    console.error(`no lab can be made here: ${obstacle}`);
+    console.error(`cannot create a lab: ${obstacle}`);
     return 1;
   }
   const directory = mkdtempSync(join(tmpdir(), "quorate-lab-"));
@@ -80,7 +80,7 @@ async function openShell(directory: string): Promise<number> {
     stdio: "inherit",
     env: { ...process.env, PATH: `${join(directory, "bin")}:${process.env.PATH}`, PS1: "lab# " },
   });
-  process.on("SIGINT", () => undefined); // Ctrl-C is for what runs in the shell
+  process.on("SIGINT", () => undefined); // the shell handles Ctrl-C
   const [code] = await once(shell, "exit");
   return code ?? 1;
 }
@@ -99,10 +99,10 @@ function writeCommands(directory: string): void {
 function welcome(machines: readonly Machine[], directory: string): string {
   return [
     ...machines.map(({ name, address }) => `  ${name.padEnd(8)}${address}`),
-    "Run a command on one of them:  on lb1 ip address",
-    "Cut a node's power, and back:  power off lb1; power on lb1    (fence_lab: switch=/run/power)",
-    "Take a cable out, and in:      ip link set lb1 down; ip link set lb1 up",
-    `Files that all of them see:    $LAB (${directory}); it goes with this shell.`,
+    "Run a command on a machine:  on lb1 ip address",
+    "Power-cycle a node:          power off lb1; power on lb1    (fence_lab: switch=/run/power)",
+    "Unplug and reconnect a node: ip link set lb1 down; ip link set lb1 up",
+    `Shared directory:            $LAB (${directory}), deleted when this shell exits`,
   ].join("\n");
 }
 

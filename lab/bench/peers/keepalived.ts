@@ -41,7 +41,7 @@ export class Keepalived implements Stack {
     for (const deadline = monotonicMs() + COMES_UP_MS; monotonicMs() < deadline; await delay(POLL_MS)) {
       if (isAtRest()) return;
     }
-    throw new LabError("keepalived does not settle: the address is not on the first machine alone");
+    throw new LabError("keepalived did not converge: the first machine is not the only holder of the address");
   }
 
   /** keepalived cannot move to a given node: the one with the next priority takes over. */

@@ -69,7 +69,7 @@ async function playInLab(name: string, letters: readonly string[]): Promise<read
   const isWhole = told.length === letters.length || told.at(-1)?.trouble !== undefined;
   const outcomes = isWhole
     ? told
-    : [...told, { scenario: letters[told.length] ?? "", figures: {}, trouble: "its lab ended" }];
+    : [...told, { scenario: letters[told.length] ?? "", figures: {}, trouble: "the lab exited unexpectedly" }];
   for (const outcome of outcomes) console.log(`  ${outcomeText(outcome)}`);
   if (outcomes.every(({ trouble }) => trouble === undefined)) rmSync(directory, { recursive: true, force: true });
   else console.log(`  logs: ${directory}`);
@@ -98,7 +98,7 @@ async function main(args: readonly string[]): Promise<number> {
   const noRoot = process.getuid?.() === 0 ? undefined : "Pacemaker and keepalived need root";
   const obstacle = noRoot ?? labToolsMissing() ?? labObstacle();
   if (obstacle) {
-    console.error(`no lab can be made here: ${obstacle}`);
+    console.error(`cannot create a lab: ${obstacle}`);
     return 1;
   }
   const out = order.out === undefined ? mkdtempSync(join(tmpdir(), "quorate-peers-")) : resolve(order.out);

@@ -20,7 +20,7 @@ const POLL_MS: Millis = 20;
 
 export async function resourcesStartedAndRecovered(stage: Stage): Promise<Omit<Outcome, "scenario">> {
   const { stack } = stage;
-  if (!isClusterManager(stack)) throw new LabError("this stack runs no resources");
+  if (!isClusterManager(stack)) throw new LabError("this stack cannot run arbitrary resources");
   await stack.addDummies(COUNT);
   const started = await untilAllRun(stack.machines, monotonicMs());
   await stage.rest();
@@ -36,7 +36,7 @@ async function untilAllRun(machines: readonly Machine[], fromMs: Millis): Promis
   for (; monotonicMs() < fromMs + BOUND_MS; await delay(POLL_MS)) {
     if (new Set(machines.flatMap(dummiesOn)).size === COUNT) return monotonicMs() - fromMs;
   }
-  throw new LabError(`not all of ${COUNT} resources run after ${BOUND_MS / 1000} s`);
+  throw new LabError(`timed out after ${BOUND_MS / 1000} s waiting for ${COUNT} resources to start`);
 }
 
 /** Returns no files if the machine is off or powering off. */

@@ -4,20 +4,20 @@ import type { Window } from "../../measure/outage.js";
 
 /** The metrics and their labels, in table order. Each scenario reports a subset. */
 export const FIGURES = {
-  away: "service away, ms",
-  awayAgain: "away again on the way back, ms",
+  away: "downtime, ms",
+  awayAgain: "downtime after the fault was undone, ms",
   failed: "failed requests",
   broken: "held connections broken, of 10",
   shared: "address on two nodes, ms",
-  started: "200 resources: acknowledged to started, ms",
-  recovered: "a node with its share lost: to all running again, ms",
-  memory: "memory a node (PSS), MiB",
-  resident: "memory a node (sum of RSS), MiB",
-  processor: "processor a node, ms a second",
-  wakeUps: "wake-ups a node, a second",
-  packets: "sent a node, packets a second",
-  sent: "sent a node, bytes a second",
-  late: "the client itself was late, ms",
+  started: "200 resources: commit to all started, ms",
+  recovered: "200 resources: node lost to all recovered, ms",
+  memory: "memory per node (PSS), MiB",
+  resident: "memory per node (sum of RSS), MiB",
+  processor: "CPU per node, ms/s",
+  wakeUps: "wake-ups per node, 1/s",
+  packets: "sent per node, packets/s",
+  sent: "sent per node, bytes/s",
+  late: "client scheduling delay, ms",
 } as const;
 
 export type Figure = keyof typeof FIGURES;

@@ -59,7 +59,7 @@ export class Pacemaker implements ClusterManager {
   }
 
   async settle(): Promise<void> {
-    let last = "nobody answers";
+    let last = "no node responds";
     for (const deadline = monotonicMs() + COMES_UP_MS; monotonicMs() < deadline; await delay(POLL_MS)) {
       last = await this.obstacle();
       if (last !== "") continue;
@@ -67,7 +67,7 @@ export class Pacemaker implements ClusterManager {
       await this.any.runOrFail(["crm_resource", "--clear", "--resource", "vip"]);
       this.moved = false;
     }
-    throw new LabError(`Pacemaker does not settle: ${last}`);
+    throw new LabError(`Pacemaker did not become idle: ${last}`);
   }
 
   /** Creates a location constraint, which `settle` clears. */
@@ -113,7 +113,7 @@ export class Pacemaker implements ClusterManager {
     const busy = / pending="[^"]+"|<resource [^>]*(failed="true"|active="false")/.exec(
       status.replace(/<node [^>]*>/g, ""),
     );
-    if (busy) return `resources are not as they should be: ${busy[0]}`;
+    if (busy) return `a resource is pending, failed or stopped: ${busy[0]}`;
     const { stdout, stderr } = await this.any.run(["crmadmin", "--status", coordinatorIn(status) ?? ""]);
     return `${stdout}${stderr}`.includes("S_IDLE") ? "" : `the DC is busy: ${stdout}${stderr}`;
   }

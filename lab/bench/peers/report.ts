@@ -74,7 +74,7 @@ export function reportLines(all: readonly Played[], titles: ReadonlyMap<string, 
 function loadLine(all: readonly Played[]): string {
   const load = summarize(all.map((each) => each.load));
   const words = load ? `${short(load.median)} [${short(load.min)}..${short(load.max)}]` : "unknown";
-  return `load of the machine before the turns: ${words}; above its number of processors Pacemaker holds itself back, most of all in H`;
+  return `host load before each turn: ${words}; Pacemaker throttles itself above the CPU count, which mainly affects H`;
 }
 
 function tableLines({ figure, rows }: Table): readonly string[] {

@@ -35,21 +35,21 @@ export const SCENARIOS: readonly Scenario[] = [
       return stage.observe({ act: async () => void machine.signalByName("haproxy", "SIGKILL") });
     },
   },
-  { letter: "G", title: "at rest, a minute after the last event", play: (stage) => idleCost(stage, 60_000) },
+  { letter: "G", title: "idle, one minute after the last event", play: (stage) => idleCost(stage, 60_000) },
   {
     letter: "I",
-    title: "at rest, ten minutes after the last event",
+    title: "idle, ten minutes after the last event",
     onRequest: true,
     play: (stage) => idleCost(stage, 600_000),
   },
   {
     letter: "D",
-    title: "the active node's cable pulled for 10 s or until it has recovered, and plugged in again",
+    title: "active node unplugged for 10 s or until the service recovers, then plugged in",
     play: linkCut("unplug"),
   },
   {
     letter: "D-SILENT",
-    title: "the same, but the switch drops its frames and nobody's link goes down",
+    title: "like D, but the switch drops the frames and every link stays up",
     play: linkCut("isolate"),
   },
   { letter: "E", title: "the stack's processes on the active node frozen for 20 s", play: frozen },
@@ -62,12 +62,12 @@ export const SCENARIOS: readonly Scenario[] = [
   },
   {
     letter: "F",
-    title: "cold start of all nodes, from their power to the first answer",
+    title: "cold start of all nodes, from power-on to the first response",
     play: (stage) => stage.coldStart(),
   },
   {
     letter: "H",
-    title: "200 resources started, and recovered from a node that lost power",
+    title: "200 resources started, then recovered after a power cut",
     needsClusterManager: true,
     play: resourcesStartedAndRecovered,
   },
@@ -82,7 +82,7 @@ export function scenarioOf(letter: string): Scenario {
 async function plannedMove(stage: Stage) {
   const from = stage.active();
   const seen = await stage.observe({ act: () => stage.stack.move(from, another(stage, from)) });
-  if (stage.active() === from) throw new LabError(`the address has stayed on ${from.name}`);
+  if (stage.active() === from) throw new LabError(`the address did not move from ${from.name}`);
   return seen;
 }
 
@@ -129,12 +129,12 @@ async function arrange(stage: Stage, stack: ClusterManager, wanted: boolean): Pr
   await stack.move(active, wanted ? coordinator : another(stage, coordinator));
   await stage.rest();
   if ((stage.active() === (await stack.coordinator())) !== wanted)
-    throw new LabError("the address is not where it was moved to");
+    throw new LabError("the address did not move to the requested node");
 }
 
 function another(stage: Stage, than: Machine): Machine {
   const found = stage.stack.machines.find((machine) => machine !== than);
-  if (!found) throw new LabError(`there is no other machine than ${than.name}`);
+  if (!found) throw new LabError(`there is no machine other than ${than.name}`);
   return found;
 }
 

@@ -74,7 +74,7 @@ export class Stage {
     await Promise.all(this.stack.machines.map((machine) => machine.powerOn()));
     await this.stack.settle();
     await this.client.runOrFail(["ip", "neigh", "flush", "dev", "eth0"]);
-    if (!(await this.isCalm(RESTED_MS))) throw new LabError("the service does not come up");
+    if (!(await this.isCalm(RESTED_MS))) throw new LabError("the service did not come up");
   }
 
   /** Runs `work` with the prober stopped. */

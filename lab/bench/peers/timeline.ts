@@ -14,9 +14,9 @@ const SERVED = "#8c8";
 const AWAY = "#c33";
 const SHARED = "#e90";
 const LEGEND = [
-  [SERVED, "answers"],
-  [AWAY, "does not answer"],
-  [SHARED, "two nodes have the address"],
+  [SERVED, "available"],
+  [AWAY, "unavailable"],
+  [SHARED, "address on two nodes"],
 ] as const;
 
 export function timelineSvg(all: readonly Played[], titles: ReadonlyMap<string, string>): string {
@@ -40,7 +40,7 @@ export function timelineSvg(all: readonly Played[], titles: ReadonlyMap<string, 
   }
   const size = `width="${LABEL + WIDTH + 2 * ROW}" height="${top}"`;
   return `<svg xmlns="http://www.w3.org/2000/svg" ${size} font-family="sans-serif" font-size="12">
-<title>When the service answered after a mishap, and when it did not</title>
+<title>Service availability after each fault</title>
 <rect width="100%" height="100%" fill="white"/>
 ${parts.join("\n")}
 </svg>

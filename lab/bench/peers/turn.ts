@@ -21,7 +21,7 @@ function tell(outcome: Outcome): void {
 
 async function build(): Promise<Stage> {
   const contender = CONTENDERS.find((each) => each.name === name);
-  if (!contender) throw new Error(`nobody is called ${name}`);
+  if (!contender) throw new Error(`unknown stack: ${name}`);
   const lab = await Lab.open({ directory });
   return Stage.build(lab, (haproxyFile) => contender.make({ lab, manner: contender.manner, haproxyFile }));
 }

@@ -56,6 +56,6 @@ function peakMib(pid: number | undefined): number {
     const kib = /^VmHWM:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1];
     return Number(kib ?? 0) / 1024;
   } catch {
-    return 0; // it has ended
+    return 0; // the process has exited
   }
 }

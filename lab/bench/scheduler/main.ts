@@ -83,12 +83,10 @@ class SchedulerBench {
 
 async function main(asked: Order): Promise<number> {
   const peer = existsSync(asked.peer) ? asked.peer : "";
-  if (asked.peer !== peer) console.log(`${asked.peer} is not there: ours alone is measured`);
+  if (asked.peer !== peer) console.log(`${asked.peer} not found: measuring only Quorate`);
   const machine = { node: process.version, processors: availableParallelism(), loadBefore: loadavg()[0] ?? 0 };
   const peerVersion = peer && versionOf(peer);
-  console.log(
-    `Node ${machine.node}; ${peerVersion || "no peer"}; load of the machine before: ${short(machine.loadBefore)}`,
-  );
+  console.log(`Node ${machine.node}; ${peerVersion || "no peer"}; load average: ${short(machine.loadBefore)}`);
   const directory = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   try {
     const bench = new SchedulerBench({ ...asked, peer }, directory, dismissal());

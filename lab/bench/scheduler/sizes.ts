@@ -26,7 +26,8 @@ function along(what: keyof ClusterSize, values: readonly number[]): Growth {
 export function readSizes(words: string): readonly ClusterSize[] {
   return words.split(",").map((word) => {
     const [, nodes, resources, constraints] = /^(\d+)x(\d+)(?:x(\d+))?$/.exec(word) ?? [];
-    if (!nodes || !resources) throw new RangeError(`--sizes ${word}: NODESxRESOURCES or NODESxRESOURCESxCONSTRAINTS`);
+    if (!nodes || !resources)
+      throw new RangeError(`Expected NODESxRESOURCES or NODESxRESOURCESxCONSTRAINTS, got "${word}".`);
     return { nodes: Number(nodes), resources: Number(resources), constraints: Number(constraints ?? CONSTRAINTS) };
   });
 }

@@ -6,12 +6,11 @@ import { type Growth, nameOf, power } from "./sizes.js";
 const WIDTHS = [12, 4, 7, 11, 11, 9, 7, 18, 7, 11, 11];
 
 export const HEAD = [
-  "                       ours: whole command                         Pacemaker's, in C          C takes so many times",
-  cells(["size", "mode", "turns", "s", "s -Node", "ms warm", "MiB", "s", "MiB", "the time", "the memory"]),
+  "                       Quorate (whole command)                     Pacemaker                  Pacemaker / Quorate",
+  cells(["size", "mode", "turns", "s", "s -Node", "ms warm", "MiB", "s", "MiB", "time", "memory"]),
 ] as const;
 
-export const LEGEND =
-  "s -Node: without the start of Node. ms warm: the scheduler alone, in a process that has run it before. Medians of the turns.";
+export const LEGEND = "Medians. s -Node: excluding Node.js start-up. ms warm: the scheduler alone, after JIT warm-up.";
 
 export function rowLine(row: Row): string {
   const turns = String(Math.max(row.ours.length, row.theirs.length));
@@ -45,7 +44,7 @@ export function growthLines(growth: Growth, rows: readonly Row[]): readonly stri
     ...programs.map(([who, all]) => {
       const exponent = power(growth, all);
       const figures = all.map((ms) => column(ms === undefined ? "-" : short(ms))).join("");
-      return `${who.padEnd(20)}${figures}${exponent === undefined ? "" : `   like n^${exponent.toFixed(1)}`}`;
+      return `${who.padEnd(20)}${figures}${exponent === undefined ? "" : `   ~ n^${exponent.toFixed(1)}`}`;
     }),
   ];
 }
