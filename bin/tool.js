@@ -1,3 +1,3 @@
-/** `node tool.js NAME ARGUMENT...`: runs any program in command.js. Used by agent-call and for the parts of the daemon. */
+/** `node tool.js NAME ARGUMENT...`: runs any program in command.js. Used by agent-call and the daemon's workers. */
 const [, , name, ...args] = process.argv;
 require("./command.js").runCommand(name, args);

@@ -13,7 +13,7 @@ import { fenceNode, waitForState } from "../operations/fence.js";
 import { requireNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 import { reportDeclined } from "../operations/session.js";
-import { type Commands, type Invocation } from "./command.js";
+import type { Commands, Invocation } from "./command.js";
 
 const DEFAULT_TIMEOUT_MS = 300_000;
 /** How long to watch a node that was powered off. If it is still alive, its heartbeats arrive well within this time. */

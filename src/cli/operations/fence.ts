@@ -44,7 +44,7 @@ function isInProgress({ state, origin }: FencingRecord, dc: NodeName | undefined
   return state === "pending" || (state === "failed" && isFromFormerDc);
 }
 
-/** Returns the first result of `find` that is not undefined. After `timeoutMs`, throws an error that ends with `description`. */
+/** Returns the first result of `find` that is not undefined. A timeout error ends with `description`. */
 export async function waitForState<T>(
   states: AsyncIterable<ClusterState>,
   timeoutMs: Millis,

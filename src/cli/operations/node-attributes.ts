@@ -1,7 +1,7 @@
 /** Builds the requests that set and remove node attributes. */
 
 import type { Values } from "../../core/cib/configuration.js";
-import { type NodeName } from "../../core/model/names.js";
+import type { NodeName } from "../../core/model/names.js";
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 
 export function standbyRequest(node: NodeName, reboot: boolean, comment: string): Request {

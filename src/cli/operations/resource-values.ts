@@ -84,7 +84,7 @@ function isConfigured({ revision }: ClusterState, { kind, id, name }: ValueChang
   return all.some((each) => Object.hasOwn(each, name));
 }
 
-export function valueRequest({ kind, id, name, value }: ValueChange, comment: string): Request {
+function valueRequest({ kind, id, name, value }: ValueChange, comment: string): Request {
   const change = value === undefined ? { set: {}, remove: [name] } : { set: { [name]: value }, remove: [] };
   return { kind: "edit", edit: { kind: KINDS[kind].edit, resource: id, ...change }, comment };
 }

@@ -150,8 +150,9 @@ export class Session {
   }
 
   /**
-   * Runs one command. The exit codes of refusals promise that nothing was applied, so a failure that follows a committed
-   * write is reported as an unknown outcome. Failures and timeouts of the actions that the write caused keep their codes.
+   * Runs one command. The exit codes of refusals promise that nothing was applied, so a failure that follows a
+   * committed write is reported as an unknown outcome. Failures and timeouts of the actions that the write caused keep
+   * their codes.
    */
   async runCommand<T>(command: () => Promise<T>): Promise<T> {
     try {
@@ -261,7 +262,7 @@ async function openShadow(name: string): Promise<ShadowCib> {
   return new (await import("./shadow-cib.js")).ShadowCib(name);
 }
 
-export function connectionError(error: unknown): CommandError {
+function connectionError(error: unknown): CommandError {
   if (error instanceof CommandError) return error;
   const reason = error instanceof Error ? error.message : String(error);
   return new CommandError(ExitCode.disconnected, `Connection to cluster failed: ${reason}`);

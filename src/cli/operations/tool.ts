@@ -1,6 +1,6 @@
 /**
- * The common frame of the Pacemaker-compatible tools (crm_attribute, crm_resource, crm_node and others): shared options,
- * text or XML output, and error reporting.
+ * The common frame of the Pacemaker-compatible tools (crm_attribute, crm_resource, crm_node and others): shared
+ * options, text or XML output, and error reporting.
  *
  * Agents run these tools many times a minute, so rarely used modules are imported on demand.
  */

@@ -41,7 +41,7 @@ export type AdminTask =
   | { readonly kind: "level"; readonly target: string; readonly index: number; readonly devices: readonly string[] }
   | { readonly kind: "confirm"; readonly node: string };
 
-export interface FencingOptions {
+interface FencingOptions {
   /** Skip fencing if the node was fenced within this time. */
   readonly toleranceMs: Millis;
   readonly delayMs: Millis;

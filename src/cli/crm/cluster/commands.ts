@@ -5,7 +5,7 @@ import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { removeNode } from "../../operations/node-removal.js";
 import { reportDeclined } from "../../operations/session.js";
-import { type Commands, type Invocation } from "../command.js";
+import type { Commands, Invocation } from "../command.js";
 import { CRASH_TEST } from "./crash-test.js";
 import { DAEMON_COMMANDS } from "./daemon-commands.js";
 import { DRILL } from "./drill.js";

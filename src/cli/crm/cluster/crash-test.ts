@@ -14,7 +14,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { waitForState } from "../../operations/fence.js";
 import type { Session } from "../../operations/session.js";
 import { reportDeclined } from "../../operations/session.js";
-import { type Command, type Invocation } from "../command.js";
+import type { Command, Invocation } from "../command.js";
 import { FENCE } from "../fence.js";
 import { crashDaemon } from "./service.js";
 import { isolateFrom } from "./split-brain.js";

@@ -14,7 +14,7 @@ import { requireNode } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";
 import { reportDeclined } from "../../operations/session.js";
 import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
-import { type Command, type Invocation } from "../command.js";
+import type { Command, Invocation } from "../command.js";
 import { availableServices, DowntimeTracker, servicesOn } from "./downtime.js";
 
 export const DRILL: Command = {

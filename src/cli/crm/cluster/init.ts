@@ -14,7 +14,7 @@ import { CommandError, notSupported, usageError } from "../../common/command-err
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import { reportDeclined } from "../../operations/session.js";
-import { type Command, type Invocation } from "../command.js";
+import type { Command, Invocation } from "../command.js";
 import { chooseAddresses, machineName } from "./local-identity.js";
 import {
   configStep,

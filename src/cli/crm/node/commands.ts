@@ -17,7 +17,7 @@ import { removeNode } from "../../operations/node-removal.js";
 import { requireNode } from "../../operations/object-names.js";
 import { reportDeclined } from "../../operations/session.js";
 import { membershipChangeRequest, parseWholeNumber } from "../cluster/membership-requests.js";
-import { type Commands, type Invocation } from "../command.js";
+import type { Commands, Invocation } from "../command.js";
 
 const ALL = [{ flags: "--all", summary: "Apply to all nodes." }];
 

@@ -1,4 +1,6 @@
-/** One run of `crm_simulate`: read the cluster, modify it, run the scheduler, execute the transition, save the results. */
+/**
+ * One run of `crm_simulate`: reads the cluster, modifies it, schedules, simulates the transition and saves the results.
+ */
 import { type AppliedGraph, applyGraph } from "../../../core/planner/apply-graph.js";
 import { inputView, observedView } from "../../../core/scheduler/current.js";
 import { outageLines } from "../../../core/scheduler/explain/outages.js";
