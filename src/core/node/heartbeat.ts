@@ -7,24 +7,24 @@ import type { NodeState } from "./context/state.js";
 import type { StepContext } from "./context/step-context.js";
 import { holdsLeases } from "./executor/address-leases.js";
 import { isWatchdogArmed, isWatching } from "./fencer/watchdog.js";
-import { countHeartbeat } from "./peers/links.js";
+import { advanceHeartbeat } from "./peers/links.js";
 import { worstStall } from "./peers/pause-detection.js";
-import { machineWord } from "./peers/peer-info.js";
-import { watchWord } from "./quorum/membership-lease.js";
+import { localPeerInfo } from "./peers/peer-info.js";
+import { buildHeartbeatAcks } from "./quorum/membership-lease.js";
 
 export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): void {
   if (to.length === 0) return;
   const { state } = context;
-  const { number, downLinks: deafOn } = countHeartbeat(context);
+  const { number, downLinks } = advanceHeartbeat(context);
   const faults = state.progress.faults[context.self];
   const heartbeat = buildHeartbeat(state.membership, {
     number,
-    downLinks: deafOn,
+    downLinks,
     revision: newestRevision(state).version,
     stall: worstStall(state, context.now.mono),
-    acks: needsHeartbeatAcks(state) ? watchWord(context, number, isWatchdogArmed(state)) : undefined,
+    acks: needsHeartbeatAcks(state) ? buildHeartbeatAcks(context, number, isWatchdogArmed(state)) : undefined,
     faults: faults?.length ? faults : undefined,
-    peerInfo: machineWord(context),
+    peerInfo: localPeerInfo(context),
   });
   context.emit({ kind: "heartbeat", to, heartbeat });
 }

@@ -5,10 +5,10 @@ import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import { WRITE_IN_DOUBT } from "../protocol/host-io.js";
 import type { PeerMessage } from "../protocol/peer-messages.js";
-import { commitRevision, markWriteInDoubt, takenBack } from "./config/commit.js";
+import { commitRevision, markWriteInDoubt, onRollbackWritten } from "./config/commit.js";
 import { maintainCredentials } from "./config/credentials.js";
-import { completed, prepared, takeTold } from "./config/reconfiguration.js";
-import { answer } from "./context/reply.js";
+import { handleRevisionNotice, onFinalRevisionWritten, onJointRevisionWritten } from "./config/reconfiguration.js";
+import { replyToClient } from "./context/reply.js";
 import type { StepContext } from "./context/step-context.js";
 import { takeEarlyResults, takeResult } from "./controller/action-results.js";
 import { orderCalls } from "./controller/dispatch.js";
@@ -19,34 +19,39 @@ import { driveFencer, orderFence } from "./fencer/dispatch.js";
 import { isFencedHere } from "./fencer/fence-reaction.js";
 import { recallFencing } from "./fencer/history.js";
 import { released, takeGuarded } from "./fencer/watchdog.js";
-import { synchronised, takeReport, takeRevision, takeTable } from "./join/dc.js";
-import { tellAttributes } from "./journal/alerts.js";
-import { fetchJournal, takeJournalMessage } from "./journal/replication.js";
+import {
+  handleFetchedRevision,
+  handleJoinReport,
+  handleStatusReplica,
+  onJoinBroadcastAcknowledged,
+} from "./join/dc.js";
+import { alertOnAttributes } from "./journal/alerts.js";
+import { fetchJournal, handleJournalMessage } from "./journal/replication.js";
 import { rejectRequest, rejectRevision } from "./peers/compatibility.js";
 import { isPermittedSender } from "./peers/senders.js";
-import { followVerdict } from "./quorum/quorum-status.js";
-import { acknowledge, acknowledged } from "./replication/broadcast.js";
-import { exchange, exchanged } from "./replication/history-sync.js";
+import { onQuorumStatusReceived } from "./quorum/quorum-status.js";
+import { acknowledge, recordAcknowledgement } from "./replication/broadcast.js";
+import { onRevisionTransferred, syncHistory } from "./replication/history-sync.js";
 import { writeRevision } from "./replication/revision-store.js";
 import type { Continuation } from "./replication/state.js";
-import { gaveBackMemory, takeRecovered } from "./replication/state-recovery.js";
-import { followChanges, installSnapshot } from "./replication/status-replica.js";
+import { onRecoveryAcknowledged, persistRecovery } from "./replication/state-recovery.js";
+import { applyStatusChanges, installSnapshot } from "./replication/status-replica.js";
 import { takeQueued, takeRequest } from "./requests/dispatch.js";
 import { relayResponse } from "./requests/forwarding.js";
-import { completeShutdown, endFenced, exitIfOutdated, prepareShutdown } from "./shutdown.js";
+import { completeShutdown, exitIfOutdated, prepareShutdown, shutDownAfterFencing } from "./shutdown.js";
 import { driveMembership } from "./view-changes.js";
 
 export function handleMessage(context: StepContext, from: NodeName, incarnation: number, message: PeerMessage): void {
   if (!isPermittedSender(context.state, { node: from, incarnation }, message)) return;
   switch (message.kind) {
     case "notify-revision":
-      takeTold(context, message.revision);
+      handleRevisionNotice(context, message.revision);
       return;
     case "unreadable-revision":
       exitIfOutdated(context, rejectRevision(context, message));
       return;
     case "notify-fenced":
-      if (isFencedHere(context, message.incarnation)) endFenced(context, from);
+      if (isFencedHere(context, message.incarnation)) shutDownAfterFencing(context, from);
       return;
     case "handover-data":
       inherit(context, message.resource, message.text);
@@ -59,7 +64,7 @@ export function handleMessage(context: StepContext, from: NodeName, incarnation:
       driveMembership(context, { kind: "message", from, incarnation, message });
       return;
     default:
-      if (context.actsIn(message.view)) handleViewMessage(context, from, message);
+      if (context.isActiveView(message.view)) handleViewMessage(context, from, message);
   }
 }
 
@@ -98,7 +103,7 @@ function handleViewMessage(context: StepContext, from: NodeName, message: ViewMe
     case "fetch-journal":
     case "fetched-journal":
     case "journal-notes":
-      takeJournalMessage(context, from, message);
+      handleJournalMessage(context, from, message);
       if (message.kind === "fetched-journal" && context.state.dc) recallFencing(context, message.entries);
       return;
     case "response":
@@ -128,56 +133,56 @@ type MessageFromDc = Extract<
   }
 >;
 
-function handleMessageFromDc(context: StepContext, order: MessageFromDc): void {
-  const dc = order.view.node;
-  switch (order.kind) {
+function handleMessageFromDc(context: StepContext, message: MessageFromDc): void {
+  const dc = message.view.node;
+  switch (message.kind) {
     case "fetch-revision": {
-      const revision = findRevision(context.state.revisions, order.version);
-      if (revision) context.send([dc], { kind: "revision", view: order.view, revision });
+      const revision = findRevision(context.state.revisions, message.version);
+      if (revision) context.send([dc], { kind: "revision", view: message.view, revision });
       return;
     }
     case "fetch-status":
-      context.send([dc], { kind: "status", view: order.view, status: context.state.status });
+      context.send([dc], { kind: "status", view: message.view, status: context.state.status });
       return;
     case "snapshot":
-      handleSnapshot(context, order);
+      handleSnapshot(context, message);
       return;
     case "change-status":
-      handleStatusChanges(context, order);
-      stopForgotten(context, order.changes);
-      acknowledge(context, order, "");
+      handleStatusChanges(context, message);
+      stopForgotten(context, message.changes);
+      acknowledge(context, message, "");
       return;
     case "write-revision":
-      writeRevision(context, order);
+      writeRevision(context, message);
       return;
     case "recovered":
-      takeRecovered(context, order);
+      persistRecovery(context, message);
       return;
     case "execute":
-      execute(context, order);
+      execute(context, message);
       return;
     case "cancel":
-      cancel(context, order.resource, order.operation, order.interval);
+      cancel(context, message.resource, message.operation, message.interval);
       return;
     case "execute-fence":
-      runFenceAgent(context, order);
+      runFenceAgent(context, message);
       return;
   }
 }
 
-function handleStatusChanges(context: StepContext, order: Extract<MessageFromDc, { kind: "change-status" }>): void {
+function handleStatusChanges(context: StepContext, message: Extract<MessageFromDc, { kind: "change-status" }>): void {
   const before = context.state.status;
   // The DC applied the changes to its own replica before it sent them.
-  if (!context.state.dc) followChanges(context, order.changes);
-  tellAttributes(context, order.changes);
-  followVerdict(context, order, before);
+  if (!context.state.dc) applyStatusChanges(context, message.changes);
+  alertOnAttributes(context, message.changes);
+  onQuorumStatusReceived(context, message, before);
 }
 
-function handleSnapshot(context: StepContext, order: Extract<MessageFromDc, { kind: "snapshot" }>): void {
+function handleSnapshot(context: StepContext, message: Extract<MessageFromDc, { kind: "snapshot" }>): void {
   const before = context.state.status;
-  installSnapshot(context, order.status);
-  followVerdict(context, order, before);
-  acknowledge(context, order, "");
+  installSnapshot(context, message.status);
+  onQuorumStatusReceived(context, message, before);
+  acknowledge(context, message, "");
 }
 
 type MessageToDc = Extract<
@@ -200,13 +205,13 @@ type MessageToDc = Extract<
 function handleMessageToDc(context: StepContext, from: NodeName, message: MessageToDc): void {
   switch (message.kind) {
     case "report":
-      takeReport(context, from, message.report);
+      handleJoinReport(context, from, message.report);
       return;
     case "revision":
-      takeRevision(context, message.revision);
+      handleFetchedRevision(context, message.revision);
       return;
     case "status":
-      takeTable(context, from, message.status);
+      handleStatusReplica(context, from, message.status);
       return;
     case "acknowledge":
       handleAcknowledgement(context, from, message.number, message.error);
@@ -215,7 +220,7 @@ function handleMessageToDc(context: StepContext, from: NodeName, message: Messag
       takeResult(context, from, message.record);
       return;
     case "executed-fence":
-      // one that comes too early is told again: the fencer repeats its orders as soon as the view is ready
+      // An early result is sent again, because the fencer repeats its requests once the view is ready.
       if (context.dc.phase !== "ready") return;
       driveFencer(context, { kind: "agent-finished", correlationId: message.correlationId, result: message.result });
       return;
@@ -238,7 +243,7 @@ function handleMessageToDc(context: StepContext, from: NodeName, message: Messag
 
 export function handleAcknowledgement(context: StepContext, from: NodeName, number: number, error: string): void {
   if (error.includes(WRITE_IN_DOUBT)) markWriteInDoubt(context, from);
-  const done = acknowledged(context, from, number, error);
+  const done = recordAcknowledgement(context, from, number, error);
   if (done) onAllAcknowledged(context, done.then, done.error);
 }
 
@@ -246,8 +251,8 @@ function onAllAcknowledged(context: StepContext, then: Continuation, error: stri
   switch (then.kind) {
     case "nothing":
       return;
-    case "synced":
-      synchronised(context, error);
+    case "join":
+      onJoinBroadcastAcknowledged(context, error);
       if (context.dc.phase !== "ready") return;
       driveFencer(context, { kind: "changed" });
       takeEarlyResults(context);
@@ -258,35 +263,35 @@ function onAllAcknowledged(context: StepContext, then: Continuation, error: stri
     case "execute":
       orderCalls(context, then.calls);
       return;
-    case "order-fence":
-      orderFence(context, then.node, then.ticket, then.run);
+    case "execute-fence":
+      orderFence(context, then.node, then.correlationId, then.run);
       return;
-    case "answer":
-      answer(context, then.to, { kind: "done", message: then.message });
+    case "reply":
+      replyToClient(context, then.to, { kind: "done", message: then.message });
       return;
-    case "adopt":
+    case "commit-revision":
       commitRevision(context, then.to, then.revision, then.message, error);
       onRevisionWritten(context);
       return;
-    case "prepared":
-      prepared(context, then.to, then.revision, then.message, error);
-      exchange(context);
+    case "joint-written":
+      onJointRevisionWritten(context, then.to, then.revision, then.message, error);
+      syncHistory(context);
       return;
-    case "completed":
-      completed(context, then.to, then.revision, then.message, error);
+    case "final-written":
+      onFinalRevisionWritten(context, then.to, then.revision, then.message, error);
       onRevisionWritten(context);
       return;
-    case "taken-back":
-      takenBack(context, then.to, then.revision, then.error);
+    case "rollback-written":
+      onRollbackWritten(context, then.to, then.revision, then.error);
       onRevisionWritten(context);
       return;
     case "recovered":
-      gaveBackMemory(context, then.to, error);
+      onRecoveryAcknowledged(context, then.to, error);
       return;
-    case "exchanged":
-      exchanged(context, then.to, then.version);
+    case "history-sync":
+      onRevisionTransferred(context, then.to, then.version);
       return;
-    case "released":
+    case "watchdog-released":
       released(context, then.node);
       return;
     case "grant-shutdown":
@@ -302,5 +307,5 @@ export function onRevisionWritten(context: StepContext): void {
   // Before the queue, so that a stream of writes cannot starve a key rotation.
   maintainCredentials(context);
   takeQueued(context);
-  exchange(context);
+  syncHistory(context);
 }

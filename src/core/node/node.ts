@@ -10,8 +10,8 @@
 import { membershipDeadline, onlyTimestampsChanged } from "../membership/membership.js";
 import type { Now, Step } from "../model/step.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../protocol/host-io.js";
-import { layoutDeadline } from "./config/reconfiguration.js";
-import { quorumWord } from "./context/queries.js";
+import { reconfigurationDeadline } from "./config/reconfiguration.js";
+import { currentQuorum } from "./context/queries.js";
 import { type DcState, initialNodeState, type NodeState } from "./context/state.js";
 import { StepContext, type TransitionControl } from "./context/step-context.js";
 import { abortTransition, completeAction } from "./controller/abort.js";
@@ -23,20 +23,20 @@ import { executionDeadline } from "./executor/operations.js";
 import { leaseEndDeadline } from "./fencer/lease-expiry.js";
 import { graceDeadline, hasEndings } from "./fencer/restart-grace.js";
 import { tendWatchdog } from "./fencer/watchdog.js";
-import { newcomersDeadline } from "./join/new-node-wait.js";
+import { newNodeWaitDeadline } from "./join/new-node-wait.js";
 import { noteChanges } from "./journal/local-events.js";
-import { flushJournal, followQuorum } from "./journal/replication.js";
-import { reserveMore } from "./peers/epoch-reservation.js";
+import { flushJournal, journalQuorumChange } from "./journal/replication.js";
+import { extendReservation } from "./peers/epoch-reservation.js";
 import { journalStall, measureStall } from "./peers/pause-detection.js";
 import { isCheckDue, trackAgentRuns } from "./peers/progress.js";
-import { noticeHealing } from "./peers/reconnect.js";
+import { detectReconnect } from "./peers/reconnect.js";
 import { updateQuorum } from "./quorum/quorum-status.js";
-import { followWitness, witnessDeadline } from "./quorum/witness-client.js";
+import { driveWitnessClient, witnessDeadline } from "./quorum/witness-client.js";
 import { reconcile } from "./reconcile.js";
 import { replicationDeadline } from "./replication/broadcast.js";
-import { exchangeDeadline } from "./replication/history-sync.js";
+import { historySyncDeadline } from "./replication/history-sync.js";
 import { handleInput } from "./routing.js";
-import { looksDifferent } from "./snapshot.js";
+import { hasVisibleChange } from "./snapshot.js";
 import { driveMembership, updateExclusions } from "./view-changes.js";
 import { untrackedLoopState } from "./writer.js";
 
@@ -53,13 +53,13 @@ export function beginStep(state: NodeState, now: Now): StepContext {
 
 export function createNode(settings: NodeSettings, disk: DiskState, now: Now): Step<NodeState, NodeEffect> {
   const context = beginStep(initialNodeState(settings, disk, now), now);
-  tellDamage(context);
-  reserveMore(context, context.state.reservedEpoch);
+  logStorageDamage(context);
+  extendReservation(context, context.state.reservedEpoch);
   const first = stepNode(context.state, { kind: "time" }, now);
   return { state: first.state, effects: [...context.effects, ...first.effects] };
 }
 
-function tellDamage(context: StepContext): void {
+function logStorageDamage(context: StepContext): void {
   for (const text of context.state.storageDamage)
     context.trace("error", "node.storage-damaged", { damage: text }, text);
 }
@@ -67,10 +67,10 @@ function tellDamage(context: StepContext): void {
 /** Handles one input. `before` is not modified. The host must carry out the effects in order. */
 export function stepNode(before: NodeState, input: NodeInput, now: Now): Step<NodeState, NodeEffect> {
   const context = beginStep(before, now);
-  noticeStall(context);
-  if (context.state.witness.lease) countVotes(context);
+  detectStall(context);
+  if (context.state.witness.lease) expireWitnessVotes(context);
   handleInput(context, input);
-  if (!isWithoutNews(context, before)) conclude(context, before);
+  if (!canSkipReconcile(context, before)) finishStep(context, before);
   trackAgentRuns(context, input);
   untrackedLoopState(context).steppedAt = now.mono;
   return { state: context.state, effects: context.effects };
@@ -80,7 +80,7 @@ export function stepNode(before: NodeState, input: NodeInput, now: Now): Step<No
  * Fast path for the common heartbeat that changes nothing. Timers need no check before `wakeAt`. The exception is the
  * DC's restart grace, which depends on how long peers have been silent.
  */
-function isWithoutNews(context: StepContext, before: NodeState): boolean {
+function canSkipReconcile(context: StepContext, before: NodeState): boolean {
   const { state, now } = context;
   return (
     before.settled &&
@@ -93,25 +93,25 @@ function isWithoutNews(context: StepContext, before: NodeState): boolean {
 }
 
 /** Lets every subsystem react to the new state, and computes the next deadline. */
-function conclude(context: StepContext, before: NodeState): void {
+function finishStep(context: StepContext, before: NodeState): void {
   if (isCheckDue(context)) updateExclusions(context);
   reconcile(context);
   tendWatchdog(context);
   tendLeases(context);
   if (context.inbox.length > 0) reconcile(context);
-  if (looksDifferent(before, context.state)) {
+  if (hasVisibleChange(before, context.state)) {
     context.emit({ kind: "changed" });
-    const word = quorumWord(context.state);
-    if (word) followQuorum(context, word.quorate, word.note);
+    const quorum = currentQuorum(context.state);
+    if (quorum) journalQuorumChange(context, quorum.quorate, quorum.note);
   }
   noteChanges(context, before);
-  noticeHealing(context, before);
+  detectReconnect(context, before);
   flushJournal(context);
   const { state, now } = context;
   // A deadline that is already past is moved to now, so that the next step does not count as a stall.
   untrackedLoopState(context).wakeAt = isDispatchLimitReached(context)
     ? now.mono
-    : Math.max(deadline(state, now.mono), now.mono);
+    : Math.max(computeDeadline(state, now.mono), now.mono);
 }
 
 /** Monotonic time at which the host must deliver a `time` input; Infinity if no timer is pending. */
@@ -119,7 +119,7 @@ export function nextDeadline(state: NodeState): number {
   return state.wakeAt;
 }
 
-function deadline(state: NodeState, steppedAt: number): number {
+function computeDeadline(state: NodeState, steppedAt: number): number {
   return Math.min(
     membershipDeadline(state.membership),
     witnessDeadline(state, steppedAt),
@@ -131,18 +131,18 @@ function deadline(state: NodeState, steppedAt: number): number {
 function dcDeadline(dc: DcState, state: NodeState, steppedAt: number): number {
   return Math.min(
     replicationDeadline(dc.pendingBroadcasts),
-    exchangeDeadline(dc, steppedAt),
+    historySyncDeadline(dc, steppedAt),
     graceDeadline(dc),
     leaseEndDeadline(state, dc),
     decisionDeadline(dc, state.fencer, steppedAt),
     dampeningDeadline(dc),
-    layoutDeadline(dc, state.membershipConfig, steppedAt),
-    newcomersDeadline(state, dc, steppedAt),
+    reconfigurationDeadline(dc, state.membershipConfig, steppedAt),
+    newNodeWaitDeadline(state, dc, steppedAt),
   );
 }
 
 /** Tells membership of a stall before the input is handled, because membership may deactivate the view. */
-function noticeStall(context: StepContext): void {
+function detectStall(context: StepContext): void {
   const lateMs = measureStall(context);
   if (lateMs > 0) {
     context.trace(
@@ -157,7 +157,7 @@ function noticeStall(context: StepContext): void {
 }
 
 /** Drops witness votes whose lease has expired, before anything in this step can rely on them. */
-function countVotes(context: StepContext): void {
-  followWitness(context);
+function expireWitnessVotes(context: StepContext): void {
+  driveWitnessClient(context);
   if (context.state.dc) updateQuorum(context);
 }

@@ -1,19 +1,19 @@
 /** Runs the subsystems' reactions to the current state until none has more to do. */
 
-import { adoptRemembered } from "./config/commit.js";
+import { commitIfWitnessStored } from "./config/commit.js";
 import { maintainCredentials } from "./config/credentials.js";
-import { followKeys } from "./config/key-rotation.js";
-import { applyMembershipConfig, tendLayout } from "./config/reconfiguration.js";
+import { updateKeyring } from "./config/key-rotation.js";
+import { applyMembershipConfig, maintainMembershipConfig } from "./config/reconfiguration.js";
 import { isQuorate } from "./context/queries.js";
 import type { StepContext } from "./context/step-context.js";
 import { advanceTransition } from "./controller/transition.js";
 import { tendLeaseEnd } from "./fencer/lease-expiry.js";
 import { tendGrace } from "./fencer/restart-grace.js";
-import { gather } from "./join/dc.js";
+import { advanceJoin } from "./join/dc.js";
 import { handleMessage, onRevisionWritten } from "./message-routing.js";
 import { updateQuorum } from "./quorum/quorum-status.js";
-import { tendForgettable } from "./quorum/uncommitted-members.js";
-import { followWitness } from "./quorum/witness-client.js";
+import { releaseCommittedMembers } from "./quorum/uncommitted-members.js";
+import { driveWitnessClient } from "./quorum/witness-client.js";
 import { restoreVotes } from "./replication/state-recovery.js";
 import { driveMembership } from "./view-changes.js";
 import { untrackedLoopState } from "./writer.js";
@@ -26,7 +26,7 @@ export function reconcile(context: StepContext): void {
       handleMessage(context, context.self, context.state.settings.incarnation, message);
       continue;
     }
-    const epoch = context.covered.shift();
+    const epoch = context.persistedEpochs.shift();
     if (epoch !== undefined) {
       driveMembership(context, { kind: "epoch-persisted", epoch });
       continue;
@@ -38,21 +38,21 @@ export function reconcile(context: StepContext): void {
     }
     context.hasChanged = false;
     if (applyMembershipConfig(context)) driveMembership(context, { kind: "nodes", nodeIds: context.state.nodeIds });
-    followKeys(context);
-    followWitness(context);
-    if (context.state.dc?.phase === "gathering") gather(context);
+    updateKeyring(context);
+    driveWitnessClient(context);
+    if (context.state.dc?.phase === "gathering") advanceJoin(context);
     if (context.state.dc?.phase === "ready") {
       updateQuorum(context);
       if (isQuorate(context.state)) restoreVotes(context);
-      if (adoptRemembered(context)) onRevisionWritten(context);
-      tendLayout(context);
+      if (commitIfWitnessStored(context)) onRevisionWritten(context);
+      maintainMembershipConfig(context);
       maintainCredentials(context);
-      tendForgettable(context);
+      releaseCommittedMembers(context);
       tendGrace(context);
       tendLeaseEnd(context);
     }
     if (context.state.dc) advanceTransition(context);
-    if (context.inbox.length + context.covered.length + context.evictions.length > 0) continue;
+    if (context.inbox.length + context.persistedEpochs.length + context.evictions.length > 0) continue;
     untrackedLoopState(context).settled = !context.hasChanged;
     return;
   }

@@ -10,8 +10,8 @@ import type { SchedulerResult } from "../planner/scheduler-job.js";
 import type { NodeInput } from "../protocol/host-io.js";
 import { markWriteInDoubt } from "./config/commit.js";
 import { listJoinTokens } from "./config/credentials.js";
-import { keyGenerated, witnessKeyUpdated } from "./config/key-rotation.js";
-import { sendRevisionToNonMember, toldPersisted } from "./config/reconfiguration.js";
+import { onKeyGenerated, onWitnessKeyUpdated } from "./config/key-rotation.js";
+import { onNoticedRevisionPersisted, sendRevisionToNonMember } from "./config/reconfiguration.js";
 import { newestRevision } from "./context/queries.js";
 import type { StepContext } from "./context/step-context.js";
 import { dampeningTime } from "./controller/attribute-dampening.js";
@@ -28,20 +28,20 @@ import { connectionClosed, hearAfterEnding } from "./fencer/restart-grace.js";
 import { watchdogOpened } from "./fencer/watchdog.js";
 import { needsHeartbeatAcks } from "./heartbeat.js";
 import { noteRefusal } from "./journal/dc-events.js";
-import { journalWritten, sendJournalIfDue, writeJournalIfDue } from "./journal/replication.js";
+import { onJournalWritten, sendJournalIfDue, writeJournalIfDue } from "./journal/replication.js";
 import { handleAcknowledgement, handleMessage } from "./message-routing.js";
 import { checkRequiredLevel } from "./peers/compatibility.js";
-import { epochsWritten, reserveMore } from "./peers/epoch-reservation.js";
-import { hearOnLink, noteCarrier } from "./peers/links.js";
-import { hearStall } from "./peers/pause-detection.js";
-import { hearMachine } from "./peers/peer-info.js";
+import { extendReservation, onEpochsPersisted } from "./peers/epoch-reservation.js";
+import { receiveOnLink, updateCarrier } from "./peers/links.js";
+import { recordPeerStall } from "./peers/pause-detection.js";
+import { recordPeerInfo } from "./peers/peer-info.js";
 import { observePeer } from "./peers/progress.js";
-import { hearWatch } from "./quorum/membership-lease.js";
-import { takeOutcome } from "./quorum/witness-client.js";
+import { recordHeartbeatAcks } from "./quorum/membership-lease.js";
+import { handleWitnessOutcome } from "./quorum/witness-client.js";
 import { overdueWrites } from "./replication/broadcast.js";
-import { exchangeTime, fetched } from "./replication/history-sync.js";
-import { revisionPersisted, takeWritten } from "./replication/revision-store.js";
-import { recoveryPersisted } from "./replication/state-recovery.js";
+import { handleHistorySyncTimer, onRevisionFetched } from "./replication/history-sync.js";
+import { onRevisionPersisted, recordRevisionWrite } from "./replication/revision-store.js";
+import { onRecoveryPersisted } from "./replication/state-recovery.js";
 import { forwardToDc } from "./requests/forwarding.js";
 import { guardRequest } from "./requests/guard.js";
 import { moveJudged } from "./requests/resources.js";
@@ -64,7 +64,7 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       connectionClosed(context, { node: input.peer, incarnation: input.incarnation });
       return;
     case "carrier":
-      noteCarrier(context, input.lostOn);
+      updateCarrier(context, input.lostOn);
       return;
     case "persisted":
       handlePersisted(context, input.correlationId, input.error);
@@ -89,7 +89,7 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       watchdogOpened(context, input.error);
       return;
     case "witness-query-finished":
-      takeOutcome(context, input.number, input.outcome);
+      handleWitnessOutcome(context, input.number, input.outcome);
       return;
     case "process-exited":
       context.trace(
@@ -115,10 +115,10 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       noteRefusal(context, input);
       return;
     case "key-generated":
-      keyGenerated(context, input.key);
+      onKeyGenerated(context, input.key);
       return;
     case "witness-key-updated":
-      witnessKeyUpdated(context, input.correlationId, input.stored);
+      onWitnessKeyUpdated(context, input.correlationId, input.stored);
       return;
     case "shutdown":
       beginShutdown(context);
@@ -128,27 +128,28 @@ export function handleInput(context: StepContext, input: NodeInput): void {
   }
 }
 
-function handleSchedulerResult(context: StepContext, ticket: number, thought: SchedulerResult): void {
-  if (thought.kind === "decided") {
-    const isIdle = takeDecision(context, ticket, thought.decision);
+function handleSchedulerResult(context: StepContext, correlationId: number, result: SchedulerResult): void {
+  if (result.kind === "decided") {
+    const isIdle = takeDecision(context, correlationId, result.decision);
     if (isIdle) grantNextShutdown(context);
-  } else if (thought.kind === "move-checked") moveJudged(context, ticket, thought.refusal);
-  else if (context.dc.pendingMoves[ticket])
-    moveJudged(context, ticket, { code: "failed", message: describeSchedulerError(thought.error) });
-  else takeSchedulerFailure(context, ticket, thought.error);
+  } else if (result.kind === "move-checked") moveJudged(context, correlationId, result.refusal);
+  else if (context.dc.pendingMoves[correlationId])
+    moveJudged(context, correlationId, { code: "failed", message: describeSchedulerError(result.error) });
+  else takeSchedulerFailure(context, correlationId, result.error);
 }
 
 /** Ignores heartbeats from nodes that are not in the membership configuration. */
 function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): void {
-  if (!Object.hasOwn(context.state.nodeIds, input.from) || !hearOnLink(context, input)) return;
+  if (!Object.hasOwn(context.state.nodeIds, input.from) || !receiveOnLink(context, input)) return;
   if (exitIfOutdated(context, checkRequiredLevel(context, input.heartbeat))) return;
-  hearStall(context, input.from, input.heartbeat);
-  hearMachine(context, input.from, input.heartbeat);
-  if (input.heartbeat.acks || needsHeartbeatAcks(context.state)) hearWatch(context, input.from, input.heartbeat);
+  recordPeerStall(context, input.from, input.heartbeat);
+  recordPeerInfo(context, input.from, input.heartbeat);
+  if (input.heartbeat.acks || needsHeartbeatAcks(context.state))
+    recordHeartbeatAcks(context, input.from, input.heartbeat);
   hearAfterEnding(context, input.from, input.heartbeat.incarnation);
   if (observePeer(context, input)) updateExclusions(context);
   driveMembership(context, input);
-  reserveMore(context, input.heartbeat.epoch);
+  extendReservation(context, input.heartbeat.epoch);
   sendRevisionToNonMember(context, input.from, input.heartbeat);
   tellFenced(context, input.from, input.heartbeat);
 }
@@ -160,7 +161,7 @@ function handleTimer(context: StepContext): void {
   if (context.state.dc) sendJournalIfDue(context);
   if (context.state.dc) expireWrites(context);
   if (context.state.dc?.phase !== "ready") return;
-  exchangeTime(context);
+  handleHistorySyncTimer(context);
   dampeningTime(context);
   decisionTime(context);
 }
@@ -172,12 +173,12 @@ function expireWrites(context: StepContext): void {
   }
 }
 
-function handlePersisted(context: StepContext, ticket: number, error: string | undefined): void {
-  const purpose = context.finishWrite(ticket);
+function handlePersisted(context: StepContext, correlationId: number, error: string | undefined): void {
+  const purpose = context.finishWrite(correlationId);
   if (!purpose) return;
   switch (purpose.kind) {
     case "epoch":
-      for (const epoch of epochsWritten(context, purpose, error)) {
+      for (const epoch of onEpochsPersisted(context, purpose, error)) {
         driveMembership(context, { kind: "epoch-persisted", epoch, ...(error === undefined ? {} : { error }) });
       }
       return;
@@ -185,21 +186,21 @@ function handlePersisted(context: StepContext, ticket: number, error: string | u
       driveMembership(context, { kind: "incarnation-persisted", ...(error === undefined ? {} : { error }) });
       return;
     case "revision":
-      revisionPersisted(context, purpose, error);
+      onRevisionPersisted(context, purpose, error);
       return;
     case "journal":
-      journalWritten(context, error);
+      onJournalWritten(context, error);
       return;
     case "recovered":
-      recoveryPersisted(context, purpose, error);
+      onRecoveryPersisted(context, purpose, error);
       return;
     case "fetched":
-      takeWritten(context, purpose.revision, error);
-      if (!context.actsIn(purpose.view) || !context.state.dc) return;
-      fetched(context, purpose.revision.version);
+      recordRevisionWrite(context, purpose.revision, error);
+      if (!context.isActiveView(purpose.view) || !context.state.dc) return;
+      onRevisionFetched(context, purpose.revision.version);
       return;
-    case "told":
-      toldPersisted(context, purpose.revision, error);
+    case "notice":
+      onNoticedRevisionPersisted(context, purpose.revision, error);
       return;
     default:
       assertNever(purpose);

@@ -19,7 +19,7 @@ import { scheduleInput } from "./controller/scheduler-input.js";
 import { lookAgainAt } from "./executor/interrupted-migrations.js";
 import { beginToEnd } from "./fencer/fence-reaction.js";
 import { disarm } from "./fencer/watchdog.js";
-import { note, writeJournal } from "./journal/replication.js";
+import { recordLocalEvent, writeJournal } from "./journal/replication.js";
 import { leaveSilently } from "./peers/membership.js";
 import { changeStatus } from "./replication/broadcast.js";
 import { driveMembership, leaveView } from "./view-changes.js";
@@ -28,7 +28,7 @@ import { setShutdownDcState, setShutdownState } from "./writer.js";
 export function beginShutdown(context: StepContext): void {
   if (context.state.stopping) return;
   setShutdownState(context, { stopping: true });
-  note(context, { kind: "stopping" });
+  recordLocalEvent(context, { kind: "stopping" });
   context.trace("info", "node.shutdown-started", {}, "stops when everything has moved away");
   const view = actingView(context.state.membership);
   if (view) context.send([view.id.node], { kind: "request-shutdown", view: view.id });
@@ -61,7 +61,7 @@ export function prepareShutdown(context: StepContext, node: NodeName): void {
 /**
  * Reacts to the news that this node was fenced. The peers are told that it left only after its resources have stopped.
  */
-export function endFenced(context: StepContext, from: NodeName): void {
+export function shutDownAfterFencing(context: StepContext, from: NodeName): void {
   leaveView(context);
   leaveSilently(context);
   beginToEnd(context, from);
@@ -89,23 +89,23 @@ export function grantNextShutdown(context: StepContext): void {
   const drained = leaving
     .filter((name) => isDrained(context, name))
     .sort((a, b) => Number(a === context.self) - Number(b === context.self));
-  const arrivals = drained.flatMap((node) => unconfirmedAtTarget(status.nodes, node));
-  lookAgainAt(context, arrivals);
-  if (arrivals.length > 0) return;
-  const [node] = drained.filter((name) => !isAwaitingMore(context, name));
+  const migrations = drained.flatMap((node) => unconfirmedAtTarget(status.nodes, node));
+  lookAgainAt(context, migrations);
+  if (migrations.length > 0) return;
+  const [node] = drained.filter((name) => !hasIncomingMigrations(context, name));
   if (node !== undefined) grantShutdown(context, node);
 }
 
-function isAwaitingMore(context: StepContext, node: NodeName): boolean {
-  const coming = pendingMigrationsTo(context.state.status.nodes, node);
-  if (coming.length > 0)
+function hasIncomingMigrations(context: StepContext, node: NodeName): boolean {
+  const incoming = pendingMigrationsTo(context.state.status.nodes, node);
+  if (incoming.length > 0)
     context.trace(
       "info",
       "node.shutdown-delayed",
-      { node, arriving: coming },
-      `${node} cannot stop yet: ${coming.join(", ")} is on its way there`,
+      { node, arriving: incoming },
+      `${node} cannot stop yet: ${incoming.join(", ")} is on its way there`,
     );
-  return coming.length > 0;
+  return incoming.length > 0;
 }
 
 /**
@@ -115,20 +115,20 @@ function isAwaitingMore(context: StepContext, node: NodeName): boolean {
 function isDrained(context: StepContext, node: NodeName): boolean {
   const view = tryView(scheduleInput(context));
   if (!view) return false;
-  const left = view.resources
+  const activeInstances = view.resources
     .flatMap(instanceViews)
     .filter((instance) => instance.agent.class !== "stonith" && (instance.managed || instance.blocked))
     .filter((instance) => instance.on.some((active) => active.node === node));
-  if (left.length > 0) {
-    const ids = left.map((instance) => instance.id).join(", ");
+  if (activeInstances.length > 0) {
+    const ids = activeInstances.map((instance) => instance.id).join(", ");
     context.trace(
       "warn",
       "node.shutdown-blocked",
-      { node, active: left.map(({ id }) => id) },
+      { node, active: activeInstances.map(({ id }) => id) },
       `${node} cannot stop: ${ids} may still be active there`,
     );
   }
-  return left.length === 0;
+  return activeInstances.length === 0;
 }
 
 /** Marks the node as `left`. The node is allowed to exit once every member has acknowledged that. */
@@ -140,6 +140,6 @@ function grantShutdown(context: StepContext, node: NodeName): void {
   if (granted || !known || known.state === "left") return;
   const status: NodeStatus = { ...known, state: "left", attributes: {}, operations: {} };
   // Clearing the node's history loses the record of its outgoing migrations, so their targets are probed again.
-  const arrivals = unconfirmedFromSource(context.state.status.nodes, known).flatMap(reprobeChanges);
-  changeStatus(context, [{ kind: "node", node, status }, ...arrivals], { kind: "grant-shutdown", node });
+  const migrations = unconfirmedFromSource(context.state.status.nodes, known).flatMap(reprobeChanges);
+  changeStatus(context, [{ kind: "node", node, status }, ...migrations], { kind: "grant-shutdown", node });
 }

@@ -6,10 +6,10 @@ import { actingView } from "../membership/membership.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { describeTransition } from "../transition/transition.js";
 import { rotationStatus } from "./config/key-rotation.js";
-import { newestRevision, quorumWord } from "./context/queries.js";
+import { currentQuorum, newestRevision } from "./context/queries.js";
 import type { NodeState } from "./context/state.js";
 import { stallReports } from "./peers/pause-detection.js";
-import { machineReports } from "./peers/peer-info.js";
+import { peerReports } from "./peers/peer-info.js";
 import { faultReports } from "./peers/progress.js";
 import { sameWitnessStatus, witnessStatus } from "./quorum/witness-client.js";
 
@@ -17,7 +17,7 @@ import { sameWitnessStatus, witnessStatus } from "./quorum/witness-client.js";
 export function clusterState(state: NodeState): ClusterState {
   const { settings, membership, membershipConfig, dc } = state;
   const view = actingView(membership);
-  const word = quorumWord(state);
+  const quorum = currentQuorum(state);
   const witness = witnessStatus(state);
   const faults = faultReports(state);
   return {
@@ -26,21 +26,21 @@ export function clusterState(state: NodeState): ClusterState {
     version: settings.version,
     layout: membershipConfig,
     ...(view ? { view, dc: view.id.node } : {}),
-    quorate: word?.quorate ?? false,
-    quorumNote: word?.note ?? "not judged yet",
+    quorate: quorum?.quorate ?? false,
+    quorumNote: quorum?.note ?? "not judged yet",
     revision: withoutCredentials(newestRevision(state)),
     ...rotationStatus(state),
     status: withoutExpiredLeases(state.status, state.progress.faults),
-    activity: dc ? activityOf(state) : "",
+    activity: dc ? describeActivity(state) : "",
     links: state.links.statuses,
     stalls: stallReports(state),
     ...(faults.length > 0 ? { faults } : {}),
-    peers: machineReports(state),
+    peers: peerReports(state),
     ...(witness ? { witness } : {}),
   };
 }
 
-function activityOf({ dc }: NodeState): string {
+function describeActivity({ dc }: NodeState): string {
   if (!dc) return "";
   if (dc.phase !== "ready") return "bringing the view together";
   if (dc.transition) return describeTransition(dc.transition);
@@ -48,7 +48,7 @@ function activityOf({ dc }: NodeState): string {
 }
 
 /** Whether `clusterState` may differ between the two states. Compares references, so it is cheap. */
-export function looksDifferent(a: NodeState, b: NodeState): boolean {
+export function hasVisibleChange(a: NodeState, b: NodeState): boolean {
   return (
     a.status !== b.status ||
     a.revisions !== b.revisions ||

@@ -12,10 +12,10 @@ import { becomeDc, resignAsDc } from "./join/dc.js";
 import { reportToDc } from "./join/member.js";
 import { closeJournal } from "./journal/dc-events.js";
 import { openJournal } from "./journal/replication.js";
-import { coverEpoch } from "./peers/epoch-reservation.js";
+import { ensureEpochReserved } from "./peers/epoch-reservation.js";
 import { applyMembershipInput } from "./peers/membership.js";
 import { checkProgress } from "./peers/progress.js";
-import { knowUnwritten } from "./replication/revision-store.js";
+import { addInFlightRevisions } from "./replication/revision-store.js";
 import { failForwardedRequests } from "./requests/forwarding.js";
 
 export function driveMembership(context: StepContext, input: MembershipInput): void {
@@ -36,7 +36,7 @@ function applyMembershipEffect(context: StepContext, effect: MembershipEffect): 
       context.send(effect.to, effect.message);
       return;
     case "persist-epoch":
-      coverEpoch(context, effect.epoch);
+      ensureEpochReserved(context, effect.epoch);
       return;
     case "persist-incarnation":
       context.persist({ kind: "incarnation", incarnation: effect.incarnation }, { kind: "incarnation" });
@@ -59,7 +59,7 @@ function applyMembershipEffect(context: StepContext, effect: MembershipEffect): 
 }
 
 function enterView(context: StepContext, view: View): void {
-  knowUnwritten(context);
+  addInFlightRevisions(context);
   forgetEndings(context, view);
   if (view.id.node === context.self) becomeDc(context, view);
   else retireFencer(context);

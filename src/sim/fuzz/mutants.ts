@@ -162,7 +162,7 @@ function oneAcknowledgementIsEnough(step: Step): Step {
   const { dc } = step.state;
   if (!dc) return step;
   const waiting = Object.entries(dc.pendingBroadcasts).map(([number, one]) => {
-    const enough = one.then.kind === "adopt" ? { ...one, members: one.members.slice(0, 1) } : one;
+    const enough = one.then.kind === "commit-revision" ? { ...one, members: one.members.slice(0, 1) } : one;
     return [number, enough] as const;
   });
   return { ...step, state: { ...step.state, dc: { ...dc, pendingBroadcasts: Object.fromEntries(waiting) } } };

@@ -23,14 +23,14 @@ import type { Refusal } from "../../model/refusal.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { Client } from "../../protocol/client-api.js";
 import { evaluateQuorum } from "../../quorum/quorum.js";
-import { isQuorate, layoutInForce } from "../context/queries.js";
-import { answer } from "../context/reply.js";
+import { currentMembershipConfig, isQuorate } from "../context/queries.js";
+import { replyToClient } from "../context/reply.js";
 import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
 import { clearOperationBackoff } from "../controller/backoff.js";
 import { driveFencer } from "../fencer/dispatch.js";
 import { journalRevision } from "../journal/replication.js";
-import { isRemembered } from "../quorum/witness-client.js";
+import { isWitnessUpToDate } from "../quorum/witness-client.js";
 import { changeStatus, replicate } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
 import { setCommittedRevision } from "../replication/revision-store.js";
@@ -38,7 +38,7 @@ import type { Continuation } from "../replication/state.js";
 import { setConfigDcState } from "./writer.js";
 
 /** The content of a revision, before the DC assigns its version. */
-export interface Draft {
+export interface RevisionDraft {
   readonly requestId?: string | undefined;
   readonly author: string;
   readonly comment: string;
@@ -57,7 +57,7 @@ export interface Draft {
  * With two_node, both partitions are quorate until one has fenced the other, and a change acknowledged in that interval
  * could be lost. A single node therefore waits until its peer is known to be down.
  */
-export function writeObstacle(context: StepContext): string | undefined {
+export function findWriteObstacle(context: StepContext): string | undefined {
   if (!isQuorate(context.state)) return "this part of the cluster has no quorum";
   if (!context.state.membershipConfig.quorum.twoNode) return undefined;
   const { nodes } = context.state.status;
@@ -66,7 +66,7 @@ export function writeObstacle(context: StepContext): string | undefined {
 }
 
 /** Refuses a change that introduces a validation error. `nodes` lists the cluster's nodes after the change. */
-export function validationRefusal(
+export function validateRevision(
   context: StepContext,
   configuration: Configuration,
   nodes: readonly NodeName[],
@@ -77,24 +77,28 @@ export function validationRefusal(
     { nodes },
     { nodes: sortedKeys(context.state.nodeIds) },
   );
-  const [problem, ...more] = issues.filter(isError);
+  const [problem, ...otherErrors] = issues.filter(isError);
   if (!problem) return undefined;
   const hint = problem.hint === undefined ? "" : ` (did you mean "${problem.hint}"?)`;
-  const others = more.length > 0 ? ` (and ${more.length} more)` : "";
+  const others = otherErrors.length > 0 ? ` (and ${otherErrors.length} more)` : "";
   return { code: "invalid", message: `${problem.path.join(".")}: ${problem.message}${hint}${others}` };
 }
 
 /** Broadcasts a new revision. `dc.writing` blocks further proposals until this one is committed or rolled back. */
-export function propose(context: StepContext, draft: Draft, then: (revision: Revision) => Continuation): void {
+export function proposeRevision(
+  context: StepContext,
+  draft: RevisionDraft,
+  then: (revision: Revision) => Continuation,
+): void {
   const {
     layout,
     layoutBefore,
     requestId,
-    secrets: _given,
+    secrets: _secrets,
     credentials = context.dc.revision.credentials,
     ...rest
   } = draft;
-  const secrets = secretsOf(context, draft);
+  const secrets = selectSecrets(context, draft);
   const { version: parent } = context.dc.revision;
   const number = Math.max(parent.number, context.dc.lastProposed) + 1;
   const feature = newestFeatureUsed(draft, context.state.settings.features);
@@ -115,7 +119,7 @@ export function propose(context: StepContext, draft: Draft, then: (revision: Rev
 }
 
 /** Returns only the secrets that the draft's configuration still references. */
-function secretsOf(context: StepContext, { configuration, secrets }: Draft): Revision["secrets"] {
+function selectSecrets(context: StepContext, { configuration, secrets }: RevisionDraft): Revision["secrets"] {
   const before = context.dc.revision;
   if (!secrets && configuration === before.configuration) return before.secrets;
   return referencedSecrets(configuration, secrets ?? before.secrets).secrets;
@@ -136,18 +140,18 @@ export function commitRevision(
     rollBackRevision(context, to, revision, error);
     return;
   }
-  if (!isRemembered(context)) {
+  if (!isWitnessUpToDate(context)) {
     setConfigDcState(context, { awaitingWitnessAck: { to, revision, message } });
     return;
   }
-  enforce(context, revision);
-  answer(context, to, { kind: "done", message });
+  activateRevision(context, revision);
+  replyToClient(context, to, { kind: "done", message });
 }
 
 /** Commits the revision that was waiting for the witness, if the witness has stored it. Returns true if so. */
-export function adoptRemembered(context: StepContext): boolean {
+export function commitIfWitnessStored(context: StepContext): boolean {
   const { awaitingWitnessAck } = context.dc;
-  if (!awaitingWitnessAck || !isQuorate(context.state) || !isRemembered(context)) return false;
+  if (!awaitingWitnessAck || !isQuorate(context.state) || !isWitnessUpToDate(context)) return false;
   setConfigDcState(context, { awaitingWitnessAck: undefined });
   commitRevision(context, awaitingWitnessAck.to, awaitingWitnessAck.revision, awaitingWitnessAck.message, "");
   return true;
@@ -175,17 +179,22 @@ export function rollBackRevision(context: StepContext, to: Client | undefined, f
   };
   setConfigDcState(context, { lastProposed: number });
   const members = memberNames(context.dc.view);
-  const then: Continuation = { kind: "taken-back", ...(to ? { to } : {}), revision, error };
+  const then: Continuation = { kind: "rollback-written", ...(to ? { to } : {}), revision, error };
   replicate(context, members, { kind: "write-revision", revision }, then);
 }
 
 /** Replies once every member has stored the rollback revision, or has failed to. `error` caused the rollback. */
-export function takenBack(context: StepContext, to: Client | undefined, revision: Revision, error: string): void {
-  enforce(context, revision);
+export function onRollbackWritten(
+  context: StepContext,
+  to: Client | undefined,
+  revision: Revision,
+  error: string,
+): void {
+  activateRevision(context, revision);
   const refusal: Refusal = isRevertFinal(context, revision)
     ? { code: "failed", message: `not changed: ${error}` }
     : { code: "outcome-unknown", message: `${error}; the change was reverted, but not on every disk` };
-  answer(context, to, { kind: "refused", ...refusal });
+  replyToClient(context, to, { kind: "refused", ...refusal });
 }
 
 /**
@@ -206,12 +215,12 @@ function isRevertFinal(context: StepContext, { version, parent = version }: Revi
  * And an absent node may hold an unacknowledged revision with a higher version, which would win when that node returns,
  * so a view that has not written a revision yet writes an unchanged one (like the no-op entry of a new Raft leader).
  */
-export function confirmCurrent(context: StepContext, to: Client, message: string): Refusal | undefined {
-  const obstacle = writeObstacle(context);
+export function confirmCurrentRevision(context: StepContext, to: Client, message: string): Refusal | undefined {
+  const obstacle = findWriteObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `${obstacle}: the configuration cannot be confirmed now` };
   const { version, configuration, layout, layoutBefore } = context.dc.revision;
   if ((version.epoch === context.dc.view.id.epoch || hasAllNodes(context)) && isDurable(context)) {
-    changeStatus(context, [], { kind: "answer", to, message });
+    changeStatus(context, [], { kind: "reply", to, message });
     return undefined;
   }
   const draft = {
@@ -221,7 +230,7 @@ export function confirmCurrent(context: StepContext, to: Client, message: string
     layout,
     layoutBefore,
   };
-  propose(context, draft, (revision) => ({ kind: "adopt", to, revision, message }));
+  proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", to, revision, message }));
   return undefined;
 }
 
@@ -234,8 +243,8 @@ function isDurable(context: StepContext): boolean {
   const { version, layoutBefore } = context.dc.revision;
   const members = memberNames(context.dc.view);
   const holders = members.filter((node) => isEmptyVersion(version) || hasOnDisk(context, node, version));
-  if (holders.length === members.length) return isRemembered(context);
-  const layout = layoutInForce(context.state);
+  if (holders.length === members.length) return isWitnessUpToDate(context);
+  const layout = currentMembershipConfig(context.state);
   if (layout.quorum.twoNode) return false;
   return evaluateQuorum({
     members: holders,
@@ -250,7 +259,7 @@ function isDurable(context: StepContext): boolean {
  * Puts a written revision into effect. A change of only the membership configuration does not abort the transition:
  * placement depends on quorum, not on the vote counts.
  */
-export function enforce(context: StepContext, revision: Revision): void {
+export function activateRevision(context: StepContext, revision: Revision): void {
   const { configuration, secrets } = context.dc.revision;
   setConfigDcState(context, { writing: false });
   setCommittedRevision(context, revision);

@@ -14,11 +14,11 @@ import { formatDuration } from "../../model/duration.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { CredentialChange, QueuedRequest, Request } from "../../protocol/client-api.js";
-import { layoutInForce, newestRevision } from "../context/queries.js";
+import { currentMembershipConfig, newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
-import { type Draft, propose, writeObstacle } from "./commit.js";
+import { findWriteObstacle, proposeRevision, type RevisionDraft } from "./commit.js";
 import { advanceRotation, type CredentialUpdate, offlineParticipants } from "./key-rotation.js";
-import { changeLayout } from "./reconfiguration.js";
+import { changeMembership } from "./reconfiguration.js";
 
 type Change<Kind> = Extract<CredentialChange, { kind: Kind }>;
 
@@ -27,16 +27,16 @@ export function changeCredentials(
   queued: QueuedRequest,
   { change, comment }: Extract<Request, { kind: "change-credentials" }>,
 ): Refusal | undefined {
-  const obstacle = writeObstacle(context);
+  const obstacle = findWriteObstacle(context);
   if (obstacle)
     return { code: "no-quorum", message: `${obstacle}: keys and join tokens cannot be changed or used now` };
   const credentials = applyChange(context, queued.author, change);
   if ("code" in credentials) return credentials;
   if (change.kind === "redeem-token") {
-    const admission = admitNode(layoutInForce(context.state), change);
+    const admission = admitNode(currentMembershipConfig(context.state), change);
     if (admission.kind === "refused") return { code: admission.code, message: admission.message };
     if (admission.kind === "new") {
-      return changeLayout(
+      return changeMembership(
         context,
         queued,
         { kind: "change-membership", edits: admission.edits, force: false, comment },
@@ -45,8 +45,8 @@ export function changeCredentials(
     }
   }
   const to = { node: queued.from, id: queued.id };
-  const draft = { ...draftOf(context, queued.author, comment, credentials), requestId: queued.request.attempt?.id };
-  propose(context, draft, (revision) => ({ kind: "adopt", to, revision, message: "" }));
+  const draft = { ...buildDraft(context, queued.author, comment, credentials), requestId: queued.request.attempt?.id };
+  proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", to, revision, message: "" }));
   return undefined;
 }
 
@@ -143,14 +143,18 @@ export function listJoinTokens({ state, now }: StepContext): readonly JoinTokenI
 export function maintainCredentials(context: StepContext): void {
   const { phase, writing, proposalRetryAt, revision } = context.dc;
   if (!revision.credentials || revision.layoutBefore || phase !== "ready" || writing) return;
-  if (proposalRetryAt > context.now.mono || writeObstacle(context)) return;
+  if (proposalRetryAt > context.now.mono || findWriteObstacle(context)) return;
   const update = completeJoins(context, revision.credentials) ?? advanceRotation(context, revision.credentials);
   if (!update) return;
-  propose(context, draftOf(context, "quorated", traceCause(context, update.cause), update.credentials), (written) => ({
-    kind: "completed",
-    revision: written,
-    message: "",
-  }));
+  proposeRevision(
+    context,
+    buildDraft(context, "quorated", traceCause(context, update.cause), update.credentials),
+    (written) => ({
+      kind: "final-written",
+      revision: written,
+      message: "",
+    }),
+  );
 }
 
 /** Once a node has been a member, its token no longer yields the key in its name, even while its daemon is stopped. */
@@ -169,7 +173,7 @@ function completeJoins(context: StepContext, credentials: Credentials): Credenti
   };
 }
 
-function draftOf(context: StepContext, author: string, comment: string, credentials: Credentials): Draft {
+function buildDraft(context: StepContext, author: string, comment: string, credentials: Credentials): RevisionDraft {
   const { configuration, layout, layoutBefore } = context.dc.revision;
   return { author, configuration, layout, layoutBefore, comment, credentials };
 }

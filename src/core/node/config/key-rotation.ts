@@ -29,7 +29,7 @@ import { sortedKeys } from "../../model/names.js";
 import { type Cause, cause } from "../../model/trace.js";
 import type { ClusterState } from "../../protocol/client-api.js";
 import type { WitnessKeyUpdate } from "../../protocol/host-io.js";
-import { layoutInForce, newestRevision } from "../context/queries.js";
+import { currentMembershipConfig, newestRevision } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { hasOnDisk } from "../replication/history-sync.js";
@@ -44,7 +44,7 @@ export interface CredentialUpdate {
 }
 
 /** Sends the host the keyring of the newest revision, if it has changed. Runs on every node. */
-export function followKeys(context: StepContext): void {
+export function updateKeyring(context: StepContext): void {
   const stored = newestRevision(context.state).credentials?.keys;
   const { keys } = context.state;
   if (!stored && !keys.ring.alternate) return;
@@ -56,7 +56,7 @@ export function followKeys(context: StepContext): void {
 
 /** The nodes, and `WITNESS`, that cannot be given a new key now. */
 export function offlineParticipants(state: NodeState): readonly string[] {
-  const { nodes, quorum } = layoutInForce(state);
+  const { nodes, quorum } = currentMembershipConfig(state);
   const members = memberNames(actingView(state.membership));
   const offline = sortedKeys(nodes).filter((node) => !members.includes(node));
   return quorum.witness && state.witness.lastError ? [...offline, WITNESS] : offline;
@@ -72,22 +72,22 @@ export function rotationStatus(state: NodeState): Pick<ClusterState, "keyRotatio
 /** Returns the next rotation phase if it may start now; otherwise requests what is missing. DC only. */
 export function advanceRotation(context: StepContext, credentials: Credentials): CredentialUpdate | undefined {
   if (!isRotating(credentials) || !isOnAllDisks(context, credentials)) return undefined;
-  followKeys(context);
+  updateKeyring(context);
   const { keys } = credentials;
   // If an administrator has replaced the key files, the stored phase is obsolete.
-  if (!keys || !knownKeys(keys).includes(context.state.keys.ring.current)) return stage(context, credentials);
+  if (!keys || !knownKeys(keys).includes(context.state.keys.ring.current)) return stageNewKey(context, credentials);
   const { current, next, previous, retired } = keys;
   if (next) {
     if (!updateWitness(context, credentials, "stage", next)) return undefined;
-    return phase(2, "new key activated", credentials, { current: next, previous: current, retired });
+    return buildPhase(2, "new key activated", credentials, { current: next, previous: current, retired });
   }
-  if (!previous) return stage(context, credentials);
+  if (!previous) return stageNewKey(context, credentials);
   if (!updateWitness(context, credentials, "commit", current)) return undefined;
   const excluded = credentials.rotationRequested ? credentials.excluded : [];
-  return phase(3, "old key retired", { ...credentials, excluded }, { current, retired: [...retired, previous] });
+  return buildPhase(3, "old key retired", { ...credentials, excluded }, { current, retired: [...retired, previous] });
 }
 
-function phase(step: number, description: string, credentials: Credentials, keys: ClusterKeys): CredentialUpdate {
+function buildPhase(step: number, description: string, credentials: Credentials, keys: ClusterKeys): CredentialUpdate {
   return {
     cause: cause("key-rotation", [step], `key rotation, step ${step} of 3: ${description}`),
     credentials: { ...credentials, keys },
@@ -96,12 +96,12 @@ function phase(step: number, description: string, credentials: Credentials, keys
 
 function isOnAllDisks(context: StepContext, { excluded }: Credentials): boolean {
   const members = memberNames(context.dc.view);
-  return sortedKeys(layoutInForce(context.state).nodes).every((node) =>
+  return sortedKeys(currentMembershipConfig(context.state).nodes).every((node) =>
     members.includes(node) ? hasOnDisk(context, node, context.dc.revision.version) : excluded.includes(node),
   );
 }
 
-function stage(context: StepContext, credentials: Credentials): CredentialUpdate | undefined {
+function stageNewKey(context: StepContext, credentials: Credentials): CredentialUpdate | undefined {
   const { ring, generated } = context.state.keys;
   if (!generated) {
     setConfigState(context, { keys: { ring, generated: {} } });
@@ -113,10 +113,10 @@ function stage(context: StepContext, credentials: Credentials): CredentialUpdate
   // The first key is always kept: a read-only key file, or configuration management, may still have it.
   const retired = old.filter((_, index) => index === 0 || index > old.length - MAX_RETIRED_KEYS);
   const keys = { current: ring.current, next: generated.key, retired };
-  return phase(1, "new key staged", { ...credentials, rotationRequested: false }, keys);
+  return buildPhase(1, "new key staged", { ...credentials, rotationRequested: false }, keys);
 }
 
-export function keyGenerated(context: StepContext, key: ClusterKey): void {
+export function onKeyGenerated(context: StepContext, key: ClusterKey): void {
   setConfigState(context, { keys: { ...context.state.keys, generated: { key } } });
 }
 
@@ -127,21 +127,21 @@ function updateWitness(
   action: WitnessKeyUpdate["action"],
   key: ClusterKey,
 ): boolean {
-  const { witness } = layoutInForce(context.state).quorum;
+  const { witness } = currentMembershipConfig(context.state).quorum;
   if (!witness || excluded.includes(WITNESS)) return true;
   const update = { witness, action, key };
   const last = context.state.keys.witness;
   const isRetryDue = last?.retryAt !== undefined && last.retryAt <= context.now.mono;
   if (last && deepEqual(last.update, update) && !isRetryDue) return last.stored;
-  const ticket = context.takeTicket();
-  setConfigState(context, { keys: { ...context.state.keys, witness: { update, ticket, stored: false } } });
-  context.emit({ kind: "update-witness-key", correlationId: ticket, update });
+  const correlationId = context.allocateCorrelationId();
+  setConfigState(context, { keys: { ...context.state.keys, witness: { update, correlationId, stored: false } } });
+  context.emit({ kind: "update-witness-key", correlationId, update });
   return false;
 }
 
-export function witnessKeyUpdated(context: StepContext, ticket: number, stored: boolean): void {
+export function onWitnessKeyUpdated(context: StepContext, correlationId: number, stored: boolean): void {
   const { keys } = context.state;
-  if (keys.witness?.ticket !== ticket) return;
+  if (keys.witness?.correlationId !== correlationId) return;
   const outcome = stored ? { stored } : { retryAt: context.now.mono + WITNESS_RETRY_MS };
   setConfigState(context, { keys: { ...keys, witness: { ...keys.witness, ...outcome } } });
 }

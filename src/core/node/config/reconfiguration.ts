@@ -48,53 +48,53 @@ import { adaptMembership } from "../../quorum/adaptation.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../quorum/membership-edits.js";
 import { haveSameQuorums } from "../../quorum/quorum.js";
 import {
+  currentMembershipConfig,
+  currentQuorum,
+  effectiveMembershipConfig,
   isQuorate,
-  layoutInForce,
-  layoutToFollow,
   newestRevision,
   nodesToRemove,
-  quorumWord,
 } from "../context/queries.js";
-import { answer } from "../context/reply.js";
+import { replyToClient } from "../context/reply.js";
 import type { DcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
 import { markFenced } from "../fencer/dispatch.js";
-import { followLinks } from "../peers/links.js";
+import { reconfigureLinks } from "../peers/links.js";
 import { markAllSeen } from "../peers/membership.js";
-import { hasQuorum, judgeBy } from "../quorum/quorum-status.js";
+import { evaluateViewQuorum, hasQuorum } from "../quorum/quorum-status.js";
 import { replacesWitness } from "../quorum/witness-client.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
-import { setCommittedRevision, takeWritten } from "../replication/revision-store.js";
+import { recordRevisionWrite, setCommittedRevision } from "../replication/revision-store.js";
 import { updateNodeList } from "../replication/status-replica.js";
 import {
+  activateRevision,
   commitRevision,
-  confirmCurrent,
-  enforce,
-  propose,
+  confirmCurrentRevision,
+  findWriteObstacle,
+  proposeRevision,
   rollBackRevision,
-  validationRefusal,
-  writeObstacle,
+  validateRevision,
 } from "./commit.js";
 import { setConfigDcState, setConfigState } from "./writer.js";
 
 /** Backoff after a member failed to write a revision. */
-const REST_MS = 10_000;
+const RETRY_BACKOFF_MS = 10_000;
 /** Minimum interval between two revisions sent to the same non-member, in token timeouts. */
-const TELL_AGAIN = 2;
-const PREPARES = "prepares: ";
+const RESEND_INTERVAL_TOKENS = 2;
+const JOINT_COMMENT_PREFIX = "prepares: ";
 
 // --- Administrator requests ---
 
 /** `credentials` are written in the same revision. A removal requests a key rotation, to revoke the node's access. */
-export function changeLayout(
+export function changeMembership(
   context: StepContext,
   queued: QueuedRequest,
   request: Extract<Request, { kind: "change-membership" }>,
   credentials?: Credentials,
 ): Refusal | undefined {
-  const before = layoutInForce(context.state);
+  const before = currentMembershipConfig(context.state);
   const unfinished =
     context.dc.revision.layoutBefore && "an earlier change of the nodes or votes is not on every disk yet";
   if (unfinished) return { code: "try-again", message: `${unfinished}: try again` };
@@ -102,28 +102,28 @@ export function changeLayout(
   if (edited.kind === "refused") return { code: edited.code, message: edited.message };
 
   const removed = removedNodes(request.edits);
-  const unsafe = removalObstacle(context, removed, request.force);
+  const unsafe = findRemovalObstacle(context, removed, request.force);
   if (unsafe) return { code: "unsafe", message: unsafe };
   const { configuration } = context.dc.revision;
   const members = memberNames(context.dc.view);
-  const layout = adaptMembership(edited.config, members, false)?.config ?? edited.config;
+  const target = adaptMembership(edited.config, members, false)?.config ?? edited.config;
   const to: Client = { node: queued.from, id: queued.id };
-  if (deepEqual(before, layout)) return confirmCurrent(context, to, "it is so already");
+  if (deepEqual(before, target)) return confirmCurrentRevision(context, to, "it is so already");
   const obstacle =
-    changeObstacle(context, layout, request.force) ??
-    validationRefusal(context, removed.reduce(withoutNode, configuration), sortedKeys(layout.nodes));
+    checkQuorumForChange(context, target, request.force) ??
+    validateRevision(context, removed.reduce(withoutNode, configuration), sortedKeys(target.nodes));
   if (obstacle) return obstacle;
-  countAsOff(context, removed);
-  begin(context, {
+  assumeDown(context, removed);
+  beginChange(context, {
     requestId: request.attempt?.id,
     author: queued.author,
     comment: request.comment,
     configuration,
-    layout,
+    target,
     credentials: removed.length > 0 ? withRotationRequested(credentialsOf(context.dc.revision)) : credentials,
-    message: [...edited.notes, ...leftNotes(configuration, removed)].join("; "),
+    message: [...edited.notes, ...describeDroppedReferences(configuration, removed)].join("; "),
     to,
-    atOnce: !isQuorate(context.state),
+    skipJoint: !isQuorate(context.state),
   });
   return undefined;
 }
@@ -132,11 +132,11 @@ function removedNodes(edits: readonly MembershipEdit[]): readonly NodeName[] {
   return edits.flatMap((edit) => (edit.kind === "remove-node" ? [edit.node] : []));
 }
 
-function removalObstacle(context: StepContext, removed: readonly NodeName[], force: boolean): string | undefined {
+function findRemovalObstacle(context: StepContext, removed: readonly NodeName[], force: boolean): string | undefined {
   const { configuration } = context.dc.revision;
   for (const node of removed) {
     if (isMember(context, node)) return `${node} is a member of the cluster: stop its daemon first`;
-    if (!force && !isOff(context, node)) {
+    if (!force && !isKnownDown(context, node)) {
       return `it is not known whether ${node} is off: fence it, or confirm that it is off (crm node clearstate ${node}); or force it`;
     }
     const mentions = nodeReferences(configuration, node);
@@ -147,7 +147,7 @@ function removalObstacle(context: StepContext, removed: readonly NodeName[], for
   return undefined;
 }
 
-function isOff({ state }: StepContext, node: NodeName): boolean {
+function isKnownDown({ state }: StepContext, node: NodeName): boolean {
   return ["left", "fenced"].includes(state.status.nodes[node]?.state ?? "");
 }
 
@@ -156,20 +156,20 @@ function isMember({ dc }: StepContext, node: NodeName): boolean {
 }
 
 /** A forced removal is the administrator's confirmation that the nodes are down. */
-function countAsOff(context: StepContext, nodes: readonly NodeName[]): void {
-  const doubtful = nodes.filter((node) => !isOff(context, node));
-  for (const node of doubtful) markFenced(context, node, context.state.status.nodes[node]?.incarnation ?? 0);
-  if (doubtful.length > 0)
-    abortTransition(context, cause("assumed-off", [doubtful], `${doubtful.join(" ")} counts as off`));
+function assumeDown(context: StepContext, nodes: readonly NodeName[]): void {
+  const unconfirmed = nodes.filter((node) => !isKnownDown(context, node));
+  for (const node of unconfirmed) markFenced(context, node, context.state.status.nodes[node]?.incarnation ?? 0);
+  if (unconfirmed.length > 0)
+    abortTransition(context, cause("assumed-off", [unconfirmed], `${unconfirmed.join(" ")} counts as off`));
 }
 
-function leftNotes(configuration: Configuration, removed: readonly NodeName[]): readonly string[] {
+function describeDroppedReferences(configuration: Configuration, removed: readonly NodeName[]): readonly string[] {
   return removed.flatMap((node) => {
     const dropped = nodeReferences(configuration, node);
-    const left = sharedDevicesForNode(configuration, node);
+    const sharedDevices = sharedDevicesForNode(configuration, node);
     return [
       ...(dropped.length > 0 ? [`dropped: ${dropped.join(", ")}`] : []),
-      ...(left.length > 0 ? [`removed ${node} from the fence devices: ${left.join(", ")}`] : []),
+      ...(sharedDevices.length > 0 ? [`removed ${node} from the fence devices: ${sharedDevices.join(", ")}`] : []),
     ];
   });
 }
@@ -180,26 +180,28 @@ function leftNotes(configuration: Configuration, removed: readonly NodeName[]): 
  * A partition without quorum may do so only if the change is forced and every other node is confirmed down. This is how
  * a cluster recovers after permanently losing most of its nodes.
  */
-function changeObstacle(context: StepContext, layout: MembershipConfig, force: boolean): Refusal | undefined {
-  const obstacle = writeObstacle(context);
+function checkQuorumForChange(context: StepContext, target: MembershipConfig, force: boolean): Refusal | undefined {
+  const obstacle = findWriteObstacle(context);
   if (obstacle && (isQuorate(context.state) || !force)) {
     return { code: "no-quorum", message: `${obstacle}: nodes and votes cannot be changed now` };
   }
-  if (obstacle) return doubtOf(context);
-  const before = layoutInForce(context.state);
-  const replaced = replacesWitness(before, layout);
-  const verdict = judgeBy(context, layout, replaced ? before : undefined);
-  if (verdict.quorate) return undefined;
-  const why = `${verdict.note}${replaced ? ", for no witness has a vote while it changes" : ""}`;
+  if (obstacle) return requireOthersDown(context);
+  const before = currentMembershipConfig(context.state);
+  const replaced = replacesWitness(before, target);
+  const result = evaluateViewQuorum(context, target, replaced ? before : undefined);
+  if (result.quorate) return undefined;
+  const why = `${result.note}${replaced ? ", for no witness has a vote while it changes" : ""}`;
   const message = `the nodes that are here would have no quorum by it (${why}): start the others first`;
   return { code: "unsafe", message };
 }
 
-function doubtOf(context: StepContext): Refusal | undefined {
+function requireOthersDown(context: StepContext): Refusal | undefined {
   const members = memberNames(context.dc.view);
-  const doubtful = sortedKeys(context.state.nodeIds).filter((node) => !members.includes(node) && !isOff(context, node));
-  if (doubtful.length === 0) return undefined;
-  const message = `first confirm that these are off (crm node clearstate NODE): ${doubtful.join(" ")}`;
+  const unconfirmed = sortedKeys(context.state.nodeIds).filter(
+    (node) => !members.includes(node) && !isKnownDown(context, node),
+  );
+  if (unconfirmed.length === 0) return undefined;
+  const message = `first confirm that these are off (crm node clearstate NODE): ${unconfirmed.join(" ")}`;
   return { code: "unsafe", message };
 }
 
@@ -209,55 +211,55 @@ export function cancelWaitForAll(context: StepContext, client: Client): Refusal 
   if (!membershipConfig.quorum.waitForAll) return { code: "already-exists", message: "wait_for_all is off" };
   if (membership.allSeen) return { code: "already-exists", message: "all nodes were seen already" };
   markAllSeen(context);
-  changeStatus(context, [], { kind: "answer", to: client, message: "waits for no more nodes" });
+  changeStatus(context, [], { kind: "reply", to: client, message: "waits for no more nodes" });
   abortTransition(context, cause("wait-for-all-cancelled", [], "an administrator has cancelled wait_for_all"));
   return undefined;
 }
 
 // --- Joint consensus ---
 
-interface Change {
+interface MembershipChange {
   readonly requestId?: string | undefined;
   readonly author: string;
   readonly comment: string;
   readonly configuration: Configuration;
-  readonly layout: MembershipConfig;
+  readonly target: MembershipConfig;
   readonly credentials?: Credentials | undefined;
   /** The reply for the client `to`. An automatic change has no client. */
   readonly message: string;
   readonly to?: Client;
   /** Skips the joint revision, because the administrator has confirmed that all other nodes are down. */
-  readonly atOnce: boolean;
+  readonly skipJoint: boolean;
 }
 
-function begin(
+function beginChange(
   context: StepContext,
-  { requestId, author, comment, configuration, layout, credentials, message, to, atOnce }: Change,
+  { requestId, author, comment, configuration, target, credentials, message, to, skipJoint }: MembershipChange,
 ): void {
-  const before = layoutInForce(context.state);
-  const waiting = { ...(to ? { to } : {}), message };
-  if (atOnce || haveSameQuorums(before, layout)) {
+  const before = currentMembershipConfig(context.state);
+  const reply = { ...(to ? { to } : {}), message };
+  if (skipJoint || haveSameQuorums(before, target)) {
     const draft = {
       requestId,
       author,
       comment,
-      configuration: withoutRemovedNodes(configuration, before, layout),
-      layout,
+      configuration: withoutRemovedNodes(configuration, before, target),
+      layout: target,
       credentials,
     };
-    propose(context, draft, (revision) => ({ kind: "completed", ...waiting, revision }));
+    proposeRevision(context, draft, (revision) => ({ kind: "final-written", ...reply, revision }));
     return;
   }
   const draft = {
     requestId,
     author,
-    comment: PREPARES + comment,
+    comment: JOINT_COMMENT_PREFIX + comment,
     configuration,
-    layout,
+    layout: target,
     layoutBefore: before,
     credentials,
   };
-  propose(context, draft, (revision) => ({ kind: "prepared", ...waiting, revision }));
+  proposeRevision(context, draft, (revision) => ({ kind: "joint-written", ...reply, revision }));
 }
 
 /**
@@ -274,7 +276,7 @@ function withoutRemovedNodes(
 }
 
 /** Continues after the joint revision was written by every member, or rolls it back if one reported an `error`. */
-export function prepared(
+export function onJointRevisionWritten(
   context: StepContext,
   to: Client | undefined,
   revision: Revision,
@@ -282,51 +284,51 @@ export function prepared(
   error: string,
 ): void {
   if (error) {
-    rest(context);
+    delayNextProposal(context);
     rollBackRevision(context, to, revision, error);
     return;
   }
-  enforce(context, revision);
-  if (hasQuorum(context)) complete(context, to, message);
+  activateRevision(context, revision);
+  if (hasQuorum(context)) proposeFinalRevision(context, to, message);
   else setConfigDcState(context, { pendingReconfiguration: { message, ...(to ? { to } : {}) } });
 }
 
 /**
  * Proposes the final revision, with the author and comment of the joint one unless another revision came in between.
  */
-function complete(context: StepContext, to: Client | undefined, message: string): void {
+function proposeFinalRevision(context: StepContext, to: Client | undefined, message: string): void {
   const { author, comment, configuration, layout, layoutBefore } = context.dc.revision;
-  const by = comment.startsWith(PREPARES)
-    ? { author, comment: comment.slice(PREPARES.length) }
+  const attribution = comment.startsWith(JOINT_COMMENT_PREFIX)
+    ? { author, comment: comment.slice(JOINT_COMMENT_PREFIX.length) }
     : {
         author: "quorated",
         comment: traceCause(context, cause("complete-joint", [], "completes a change of the nodes or votes")),
       };
-  const draft = { ...by, configuration: withoutRemovedNodes(configuration, layoutBefore, layout), layout };
-  propose(context, draft, (revision) => ({ kind: "completed", ...(to ? { to } : {}), message, revision }));
+  const draft = { ...attribution, configuration: withoutRemovedNodes(configuration, layoutBefore, layout), layout };
+  proposeRevision(context, draft, (revision) => ({ kind: "final-written", ...(to ? { to } : {}), message, revision }));
 }
 
 /**
  * Cancels the removal of nodes that were restarted meanwhile. The way back also needs joint consensus, because an
  * absent node may have the final revision of the removal on disk.
  */
-function keep(
+function cancelRemoval(
   context: StepContext,
   to: Client | undefined,
   nodes: readonly NodeName[],
-  layout: MembershipConfig,
+  target: MembershipConfig,
 ): void {
   const { configuration } = context.dc.revision;
   const comment = traceCause(
     context,
     cause("removal-cancelled", [nodes], `does not remove ${nodes.join(" ")}: started again meanwhile`),
   );
-  answer(context, to, { kind: "refused", code: "outcome-unknown", message: `the cluster ${comment}` });
-  begin(context, { author: "quorated", comment, configuration, layout, message: "", atOnce: false });
+  replyToClient(context, to, { kind: "refused", code: "outcome-unknown", message: `the cluster ${comment}` });
+  beginChange(context, { author: "quorated", comment, configuration, target, message: "", skipJoint: false });
 }
 
 /** Continues after the final revision of a joint change, or a change that needs only one revision, was written. */
-export function completed(
+export function onFinalRevisionWritten(
   context: StepContext,
   to: Client | undefined,
   revision: Revision,
@@ -339,22 +341,22 @@ export function completed(
     return;
   }
   if (!error) {
-    enforce(context, revision);
-    answer(context, to, { kind: "done", message });
+    activateRevision(context, revision);
+    replyToClient(context, to, { kind: "done", message });
     return;
   }
-  rest(context);
+  delayNextProposal(context);
   if (!context.dc.revision.layoutBefore) {
     rollBackRevision(context, to, revision, error);
     return;
   }
-  const begun = "not every member could write the last step, and the cluster will try again";
-  answer(context, to, { kind: "refused", code: "outcome-unknown", message: `${begun}: ${error}` });
+  const explanation = "not every member could write the last step, and the cluster will try again";
+  replyToClient(context, to, { kind: "refused", code: "outcome-unknown", message: `${explanation}: ${error}` });
   rollBackRevision(context, undefined, revision, error);
 }
 
-function rest(context: StepContext): void {
-  setConfigDcState(context, { proposalRetryAt: context.now.mono + REST_MS });
+function delayNextProposal(context: StepContext): void {
+  setConfigDcState(context, { proposalRetryAt: context.now.mono + RETRY_BACKOFF_MS });
 }
 
 // --- Automatic changes ---
@@ -363,47 +365,51 @@ function rest(context: StepContext): void {
  * Completes an unfinished joint change, or else adapts the votes to the current members. Runs on the DC after each step
  * once the view is ready.
  */
-export function tendLayout(context: StepContext): void {
+export function maintainMembershipConfig(context: StepContext): void {
   const { writing, proposalRetryAt, revision, view } = context.dc;
   if (writing || proposalRetryAt > context.now.mono) return;
   if (revision.layoutBefore) {
-    const everywhere = memberNames(view).every((node) => hasOnDisk(context, node, revision.version));
-    if (!everywhere || writeObstacle(context) || !hasQuorum(context)) return;
-    const back = nodesToRemove(revision).flatMap(([node]) => (isOff(context, node) ? [] : [node]));
+    const isOnAllDisks = memberNames(view).every((node) => hasOnDisk(context, node, revision.version));
+    if (!isOnAllDisks || findWriteObstacle(context) || !hasQuorum(context)) return;
+    const restarted = nodesToRemove(revision).flatMap(([node]) => (isKnownDown(context, node) ? [] : [node]));
     const { to, message } = context.dc.pendingReconfiguration ?? { to: undefined, message: "" };
     setConfigDcState(context, { pendingReconfiguration: undefined });
-    if (back.length > 0) {
-      keep(context, to, back, revision.layoutBefore);
+    if (restarted.length > 0) {
+      cancelRemoval(context, to, restarted, revision.layoutBefore);
       return;
     }
-    complete(context, to, message);
+    proposeFinalRevision(context, to, message);
     return;
   }
-  const layout = layoutInForce(context.state);
-  if (!adapts(layout) || writeObstacle(context)) return;
-  const adaptation = adaptMembership(layout, memberNames(view), context.now.mono >= windowEnd(context.dc, layout));
-  if (!adaptation || !judgeBy(context, adaptation.config).quorate) return;
+  const current = currentMembershipConfig(context.state);
+  if (!adaptsAutomatically(current) || findWriteObstacle(context)) return;
+  const adaptation = adaptMembership(
+    current,
+    memberNames(view),
+    context.now.mono >= lastManStandingWindowEnd(context.dc, current),
+  );
+  if (!adaptation || !evaluateViewQuorum(context, adaptation.config).quorate) return;
   const { configuration } = revision;
   const change = {
     author: "quorated",
     comment: traceCause(context, adaptation.cause),
     configuration,
-    layout: adaptation.config,
+    target: adaptation.config,
   };
-  begin(context, { ...change, message: "", atOnce: false });
+  beginChange(context, { ...change, message: "", skipJoint: false });
 }
 
-function adapts({ quorum, standing }: MembershipConfig): boolean {
+function adaptsAutomatically({ quorum, standing }: MembershipConfig): boolean {
   return quorum.lastManStanding || quorum.autoTieBreaker?.kind === "nodes" || standing !== undefined;
 }
 
-function windowEnd({ installedAt }: DcState, layout: MembershipConfig): number {
-  return installedAt + layout.quorum.lastManStandingWindowMs;
+function lastManStandingWindowEnd({ installedAt }: DcState, config: MembershipConfig): number {
+  return installedAt + config.quorum.lastManStandingWindowMs;
 }
 
 /** Monotonic time at which a backoff or last_man_standing_window ends; Infinity if none is pending. */
-export function layoutDeadline(dc: DcState, layout: MembershipConfig, steppedAt: number): number {
-  const window = layout.quorum.lastManStanding ? windowEnd(dc, layout) : 0;
+export function reconfigurationDeadline(dc: DcState, config: MembershipConfig, steppedAt: number): number {
+  const window = config.quorum.lastManStanding ? lastManStandingWindowEnd(dc, config) : 0;
   const times = [dc.proposalRetryAt, window].filter((time) => time > steppedAt);
   return Math.min(Number.POSITIVE_INFINITY, ...times);
 }
@@ -414,18 +420,22 @@ export function layoutDeadline(dc: DcState, layout: MembershipConfig, steppedAt:
  */
 export function sendRevisionToNonMember(context: StepContext, node: NodeName, heartbeat: Heartbeat): void {
   const { membershipConfigSince, settings, revisionSentAt, membership } = context.state;
-  if (!membershipConfigSince || compareVersions(heartbeat.revision, membershipConfigSince) >= 0 || !mayTell(context))
+  if (
+    !membershipConfigSince ||
+    compareVersions(heartbeat.revision, membershipConfigSince) >= 0 ||
+    !isSynchronised(context)
+  )
     return;
   if (memberNames(actingView(membership)).includes(node)) return;
-  const again = (revisionSentAt[node] ?? Number.NEGATIVE_INFINITY) + TELL_AGAIN * settings.tokenMs;
-  if (again > context.now.mono) return;
+  const resendAt = (revisionSentAt[node] ?? Number.NEGATIVE_INFINITY) + RESEND_INTERVAL_TOKENS * settings.tokenMs;
+  if (resendAt > context.now.mono) return;
   setConfigState(context, { revisionSentAt: { ...revisionSentAt, [node]: context.now.mono } });
   context.send([node], { kind: "notify-revision", revision: newestRevision(context.state) });
 }
 
 /** Whether this node is synchronised with its view. Quorum is not required: it may depend on the non-member's vote. */
-function mayTell(context: StepContext): boolean {
-  return context.state.dc ? context.state.dc.phase === "ready" : quorumWord(context.state) !== undefined;
+function isSynchronised(context: StepContext): boolean {
+  return context.state.dc ? context.state.dc.phase === "ready" : currentQuorum(context.state) !== undefined;
 }
 
 /**
@@ -435,29 +445,29 @@ function mayTell(context: StepContext): boolean {
  * which it has synchronised them. Such nodes ignore the message, and leave their view one by one as the other members
  * learn of the new nodes.
  */
-export function takeTold(context: StepContext, revision: Revision): void {
-  if (compareVersions(revision.version, newestRevision(context.state).version) <= 0 || isBound(context)) return;
-  const underWay = Object.values(context.state.writes).some(
-    (write) => write.kind === "told" && compareVersions(write.revision.version, revision.version) >= 0,
+export function handleRevisionNotice(context: StepContext, revision: Revision): void {
+  if (compareVersions(revision.version, newestRevision(context.state).version) <= 0 || isBoundToView(context)) return;
+  const isInFlight = Object.values(context.state.writes).some(
+    (write) => write.kind === "notice" && compareVersions(write.revision.version, revision.version) >= 0,
   );
-  if (!underWay) context.persist({ kind: "revision", revision }, { kind: "told", revision });
+  if (!isInFlight) context.persist({ kind: "revision", revision }, { kind: "notice", revision });
 }
 
-function isBound(context: StepContext): boolean {
+function isBoundToView(context: StepContext): boolean {
   const members = memberNames(actingView(context.state.membership));
   return isQuorate(context.state) || (context.state.dc !== undefined && members.length > 1);
 }
 
-export function toldPersisted(context: StepContext, revision: Revision, error: string | undefined): void {
-  takeWritten(context, revision, error);
+export function onNoticedRevisionPersisted(context: StepContext, revision: Revision, error: string | undefined): void {
+  recordRevisionWrite(context, revision, error);
   if (context.state.dc?.phase !== "ready" || memberNames(context.dc.view).length > 1) return;
   setCommittedRevision(context, newestRevision(context.state));
   abortTransition(context, cause("newer-configuration", [], "a newer configuration"));
 }
 
 /** Logs an error if this node was removed. It then keeps the last configuration that listed it, and has no vote. */
-function isRemoved(context: StepContext, layout: MembershipConfig): boolean {
-  if (Object.hasOwn(layout.nodes, context.self)) return false;
+function isRemoved(context: StepContext, config: MembershipConfig): boolean {
+  if (Object.hasOwn(config.nodes, context.self)) return false;
   context.trace(
     "error",
     "node.removed",
@@ -473,16 +483,16 @@ export function applyMembershipConfig(context: StepContext): boolean {
   if (revision === context.state.examinedRevision) return false;
   setConfigState(context, { examinedRevision: revision });
   const before = context.state.membershipConfig;
-  const layout = layoutToFollow(context.state);
-  if (isRemoved(context, layout)) return false;
-  updateNodeList(context, before, layout);
-  if (deepEqual(before, layout)) return false;
+  const config = effectiveMembershipConfig(context.state);
+  if (isRemoved(context, config)) return false;
+  updateNodeList(context, before, config);
+  if (deepEqual(before, config)) return false;
   setConfigState(context, {
-    membershipConfig: layout,
-    nodeIds: nodeIdsByName(layout),
+    membershipConfig: config,
+    nodeIds: nodeIdsByName(config),
     membershipConfigSince: revision.version,
   });
-  context.emit({ kind: "membership-config", layout });
-  followLinks(context);
+  context.emit({ kind: "membership-config", layout: config });
+  reconfigureLinks(context);
   return true;
 }

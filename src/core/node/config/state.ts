@@ -67,7 +67,7 @@ interface KeyState {
   /** The last update sent to the witness. */
   readonly witness?: {
     readonly update: WitnessKeyUpdate;
-    readonly ticket: number;
+    readonly correlationId: number;
     readonly stored: boolean;
     /** Monotonic time. Present after a failure. */
     readonly retryAt?: number;

@@ -87,7 +87,7 @@ function draftOfNode(state: NodeState): Mutable<NodeState> {
     stopping: state.stopping,
     outdated: state.outdated,
     fenced: state.fenced,
-    nextTicket: state.nextTicket,
+    nextCorrelationId: state.nextCorrelationId,
     settled: state.settled,
     wakeAt: state.wakeAt,
     steppedAt: state.steppedAt,

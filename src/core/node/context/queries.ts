@@ -10,7 +10,7 @@ import { sameViewId } from "../../model/view-id.js";
 import type { NodeState } from "./state.js";
 
 /** The membership configuration of the newest revision, or that of quorate.yaml if the revision has none. */
-export function layoutInForce(state: Pick<NodeState, "revisions" | "settings">): MembershipConfig {
+export function currentMembershipConfig(state: Pick<NodeState, "revisions" | "settings">): MembershipConfig {
   return newestRevision(state).layout ?? state.settings.layout;
 }
 
@@ -18,10 +18,10 @@ export function layoutInForce(state: Pick<NodeState, "revisions" | "settings">):
  * The configuration that determines which nodes this node communicates with. A node that is being removed stays in it,
  * without a vote, until the removal is final, because it may have been restarted in another partition.
  */
-export function layoutToFollow(state: Pick<NodeState, "revisions" | "settings">): MembershipConfig {
-  const layout = layoutInForce(state);
-  const leaving = nodesToRemove(newestRevision(state)).map(([node, facts]) => [node, { ...facts, votes: 0 }] as const);
-  return leaving.length === 0 ? layout : { ...layout, nodes: { ...layout.nodes, ...Object.fromEntries(leaving) } };
+export function effectiveMembershipConfig(state: Pick<NodeState, "revisions" | "settings">): MembershipConfig {
+  const config = currentMembershipConfig(state);
+  const leaving = nodesToRemove(newestRevision(state)).map(([node, entry]) => [node, { ...entry, votes: 0 }] as const);
+  return leaving.length === 0 ? config : { ...config, nodes: { ...config.nodes, ...Object.fromEntries(leaving) } };
 }
 
 /** The nodes that a joint revision removes. Empty for any other revision. */
@@ -38,11 +38,11 @@ export function newestRevision(state: Pick<NodeState, "revisions">): Revision {
 /**
  * The DC's quorum result for this node's active view. Undefined without an active view, or until the result arrives.
  */
-export function quorumWord(state: Pick<NodeState, "membership" | "status">): QuorumStatus | undefined {
+export function currentQuorum(state: Pick<NodeState, "membership" | "status">): QuorumStatus | undefined {
   const { quorum } = state.status;
   return quorum && sameViewId(actingView(state.membership)?.id, quorum.view) ? quorum : undefined;
 }
 
 export function isQuorate(state: Pick<NodeState, "membership" | "status">): boolean {
-  return quorumWord(state)?.quorate ?? false;
+  return currentQuorum(state)?.quorate ?? false;
 }

@@ -3,6 +3,6 @@ import type { Client, Response } from "../../protocol/client-api.js";
 import type { StepContext } from "./step-context.js";
 
 /** Does nothing without a `client`, as for changes that the DC makes automatically. */
-export function answer(context: StepContext, client: Client | undefined, response: Response): void {
+export function replyToClient(context: StepContext, client: Client | undefined, response: Response): void {
   if (client) context.send([client.node], { kind: "response", view: context.dc.view.id, id: client.id, response });
 }

@@ -77,7 +77,7 @@ export interface DcState
 /** Written by the methods of StepContext. */
 interface ContextSlice {
   readonly settings: NodeSettings;
-  readonly nextTicket: number;
+  readonly nextCorrelationId: number;
   /** The purpose of each disk write in flight, by correlation ID. */
   readonly writes: Readonly<Record<number, WritePurpose>>;
 }
@@ -96,9 +96,8 @@ export interface LoopSlice {
 export type WritePurpose =
   | { readonly kind: "journal" }
   /** The incarnation number for the daemon's next start. */
-  /** For the next start. */
-  /** An epoch reservation. Membership is waiting for the epochs in `awaited`. */
   | { readonly kind: "incarnation" }
+  /** An epoch reservation. Membership is waiting for the epochs in `awaited`. */
   | { readonly kind: "epoch"; readonly epoch: number; readonly awaited: readonly number[] }
   | { readonly kind: "recovered"; readonly view: ViewId; readonly number: number }
   /** A revision broadcast by the DC, which expects an acknowledgement. */
@@ -106,12 +105,12 @@ export type WritePurpose =
   /** A revision that this node, as DC, fetched from a member. */
   | { readonly kind: "fetched"; readonly view: ViewId; readonly revision: Revision }
   /** A revision received from a view that this node is not a member of. */
-  | { readonly kind: "told"; readonly revision: Revision };
+  | { readonly kind: "notice"; readonly revision: Revision };
 
 export function initialNodeState(settings: NodeSettings, disk: DiskState, now: Now): NodeState {
   return {
     settings,
-    nextTicket: 1,
+    nextCorrelationId: 1,
     writes: {},
     settled: false,
     wakeAt: now.mono,

@@ -31,7 +31,7 @@ export class StepContext {
   /** Peers whose daemons are known to have exited. Membership evicts them without waiting for the token timeout. */
   readonly evictions: Member[] = [];
   /** Epochs that membership asked to persist and that are already reserved on disk. */
-  readonly covered: number[] = [];
+  readonly persistedEpochs: number[] = [];
   /** Journal entries that the DC has created in this step and not yet stored or sent. */
   readonly entries: JournalEntry[] = [];
   /** Reflects every write of this step at once. */
@@ -74,7 +74,7 @@ export class StepContext {
   /** Returns a function that undoes all state changes and effects since this call. */
   savepoint(): () => void {
     const restoreState = this[DRAFT].savepoint();
-    const lists = [this.effects, this.inbox, this.evictions, this.covered, this.entries];
+    const lists = [this.effects, this.inbox, this.evictions, this.persistedEpochs, this.entries];
     const saved = lists.map((list: unknown[]) => ({ list, items: [...list] }));
     return () => {
       restoreState();
@@ -97,29 +97,29 @@ export class StepContext {
   }
 
   persist(record: DiskRecord, purpose: WritePurpose): void {
-    const ticket = this.takeTicket();
-    this.setWritePurpose(ticket, purpose);
-    this.emit({ kind: "persist", correlationId: ticket, record });
+    const correlationId = this.allocateCorrelationId();
+    this.setWritePurpose(correlationId, purpose);
+    this.emit({ kind: "persist", correlationId, record });
   }
 
   /** Sets or replaces the purpose of a disk write in flight. */
-  setWritePurpose(ticket: number, purpose: WritePurpose): void {
+  setWritePurpose(correlationId: number, purpose: WritePurpose): void {
     this.hasChanged = true;
-    this[DRAFT].state.writes = { ...this.state.writes, [ticket]: purpose };
+    this[DRAFT].state.writes = { ...this.state.writes, [correlationId]: purpose };
   }
 
   /** Removes a completed disk write and returns its purpose, or undefined if the write is unknown. */
-  finishWrite(ticket: number): WritePurpose | undefined {
-    const { [ticket]: purpose, ...writes } = this.state.writes;
+  finishWrite(correlationId: number): WritePurpose | undefined {
+    const { [correlationId]: purpose, ...writes } = this.state.writes;
     if (!purpose) return undefined;
     this.hasChanged = true;
     this[DRAFT].state.writes = writes;
     return purpose;
   }
 
-  takeTicket(): number {
+  allocateCorrelationId(): number {
     this.hasChanged = true;
-    return this[DRAFT].state.nextTicket++;
+    return this[DRAFT].state.nextCorrelationId++;
   }
 
   reply(id: number, response: Response): void {
@@ -131,7 +131,7 @@ export class StepContext {
   }
 
   /** Whether `view` is this node's active view. Messages of any other view are dropped. */
-  actsIn(view: ViewId): boolean {
+  isActiveView(view: ViewId): boolean {
     return sameViewId(actingView(this.state.membership)?.id, view);
   }
 }

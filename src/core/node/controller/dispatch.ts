@@ -14,7 +14,7 @@ import { actionStarted, readyActions, type Transition } from "../../transition/t
 import { isQuorate } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { fence } from "../fencer/dispatch.js";
-import { journalOrders } from "../journal/dc-events.js";
+import { journalDispatchedActions } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { callKey, completeAction } from "./abort.js";
 import { isDelayed } from "./backoff.js";
@@ -39,7 +39,7 @@ export function dispatchReadyActions(context: StepContext, walk: Transition): bo
   if (ready.length === 0) return false;
   context.dispatched += ready.length;
   setControllerState(context, { transition: ready.reduce((next, action) => actionStarted(next, action.id), walk) });
-  journalOrders(context, ready);
+  journalDispatchedActions(context, ready);
   order(
     context,
     ready.filter((action) => action.kind === "resource"),

@@ -12,7 +12,7 @@ import type { TransitionPlan } from "../../planner/scheduler-job.js";
 import type { TableFacts } from "../../scheduler/table-input.js";
 import type { StepContext } from "../context/step-context.js";
 import { setTransitionTrigger } from "../journal/dc-events.js";
-import { lastEntry } from "../journal/replication.js";
+import { lastEntryId } from "../journal/replication.js";
 import { abortTransition } from "./abort.js";
 import type { Revalidation } from "./state.js";
 import { setControllerState } from "./writer.js";
@@ -23,7 +23,7 @@ export function reconsider(context: StepContext, why: Cause): void {
   else if (before) setControllerState(context, { revalidation: { ...before, again: before.ticket !== undefined } });
   else
     setControllerState(context, {
-      revalidation: { why, trigger: lastEntry(context), ticket: undefined, again: false },
+      revalidation: { why, trigger: lastEntryId(context), ticket: undefined, again: false },
     });
 }
 
@@ -31,7 +31,7 @@ export function reconsider(context: StepContext, why: Cause): void {
 export function askAgain(context: StepContext): void {
   const { revalidation, lastSchedulerInput } = context.dc;
   if (!revalidation || revalidation.ticket !== undefined || !lastSchedulerInput) return;
-  const ticket = context.takeTicket();
+  const ticket = context.allocateCorrelationId();
   setControllerState(context, { revalidation: { ...revalidation, ticket } });
   context.emit({
     kind: "run-scheduler",

@@ -7,7 +7,7 @@ import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { leasesSeen, type TableFacts } from "../../scheduler/table-input.js";
 import { isQuorate } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
-import { forgettableNodes } from "../quorum/uncommitted-members.js";
+import { findUncommittedMembers } from "../quorum/uncommitted-members.js";
 
 const ABSENT: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.notInstalled];
 
@@ -29,7 +29,7 @@ export function scheduleInput(context: StepContext): TableFacts {
  */
 function withoutForgettable(context: StepContext): ClusterStatus {
   const { status } = context.state;
-  const passedOver = forgettableNodes(context).flatMap((node) => {
+  const passedOver = findUncommittedMembers(context).flatMap((node) => {
     const row = status.nodes[node];
     if (row?.state !== "member" || !runsNothing(row)) return [];
     return [[node, { ...row, attributes: { ...row.attributes, standby: "on" } }] as const];

@@ -28,9 +28,9 @@ import {
 import type { DcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { driveFencer } from "../fencer/dispatch.js";
-import { journalDecision, journalEnd } from "../journal/dc-events.js";
-import { journal } from "../journal/replication.js";
-import { passOver } from "../quorum/uncommitted-members.js";
+import { journalTransitionEnd, journalTransitionStart } from "../journal/dc-events.js";
+import { appendEntry } from "../journal/replication.js";
+import { recordUncommittedMembers } from "../quorum/uncommitted-members.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { abortTransition } from "./abort.js";
 import { backoffDeadline, endIfOnlyDelayed, retryDelay } from "./backoff.js";
@@ -74,7 +74,7 @@ function finish(context: StepContext, walk: Transition): void {
   const outcome = isComplete(walk) ? "complete" : walk.aborted === undefined ? "failed" : "aborted";
   const abortCause = outcome === "aborted" ? storedText(walk.aborted ?? "") : undefined;
   context.trace("info", `transition.${outcome}`, { id: walk.id, cause: abortCause }, `${walk.id} ${how}`);
-  journalEnd(context, walk, walk.aborted);
+  journalTransitionEnd(context, walk, walk.aborted);
   endSecondThought(context);
   leaveBehind(context, walk);
   const acted = walk.graph.actions.some((action) => action.kind !== "pseudo");
@@ -91,14 +91,14 @@ function finish(context: StepContext, walk: Transition): void {
 
 function decide(context: StepContext, why: string): void {
   setControllerState(context, { rescheduleReason: undefined });
-  passOver(context);
+  recordUncommittedMembers(context);
   const input = scheduleInput(context);
   const patience = waitsForNodes(context, input);
   if (patience > 0) {
     setControllerState(context, { recheckAt: context.now.mono + patience });
     return;
   }
-  const ticket = context.takeTicket();
+  const ticket = context.allocateCorrelationId();
   setControllerState(context, {
     schedulerRun: { ticket, why },
     lastSchedulerInput: input,
@@ -137,7 +137,7 @@ function reportSchedulerError(context: StepContext, error: string | undefined): 
   if (error === context.state.status.schedulerError) return;
   const event = { kind: "scheduler", ...(error === undefined ? {} : { error }) } as const;
   changeStatus(context, [event], { kind: "nothing" });
-  journal(context, event);
+  appendEntry(context, event);
   context.trace(
     error === undefined ? "info" : "error",
     error === undefined ? "transition.scheduler-recovered" : "transition.scheduler-failed",
@@ -155,7 +155,7 @@ function follow(context: StepContext, decision: TransitionPlan, why: string): bo
   const walk = beginTransition(context.dc.nextTransitionId, decision.graph);
   setControllerState(context, { transition: walk, nextTransitionId: walk.id + 1 });
   announce(context, walk, decision, why);
-  journalDecision(context, walk, decision, why);
+  journalTransitionStart(context, walk, decision, why);
   return false;
 }
 

@@ -16,7 +16,7 @@ import { tryView } from "../../scheduler/checked-view.js";
 import { newestRevision } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
-import { quorateUntil, vouchedSince } from "../quorum/membership-lease.js";
+import { membershipLeaseStart, quorateUntil } from "../quorum/membership-lease.js";
 import { repair } from "./address-repair.js";
 import { stopMonitors } from "./operations.js";
 import type { LeaseState } from "./state.js";
@@ -72,7 +72,7 @@ function leasedIn(context: StepContext, { configuration }: Revision): readonly R
 function mayHoldUntil(context: StepContext): number {
   const view = actingView(context.state.membership);
   if (!view || context.state.fenced) return Number.NEGATIVE_INFINITY;
-  return Math.min(vouchedSince(context, view) + leaseMs(context.state.settings.tokenMs), quorateUntil(context));
+  return Math.min(membershipLeaseStart(context, view) + leaseMs(context.state.settings.tokenMs), quorateUntil(context));
 }
 
 function tend(context: StepContext, resource: ResourceId, until: number): void {

@@ -18,7 +18,7 @@ import { tryView } from "../../scheduler/checked-view.js";
 import { instanceViews } from "../../scheduler/current.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
-import { note } from "../journal/replication.js";
+import { recordLocalEvent } from "../journal/replication.js";
 import { start, triggerMonitor } from "./operations.js";
 import type { Call } from "./state.js";
 import { setExecutorState } from "./writer.js";
@@ -45,7 +45,7 @@ export function repair(context: StepContext, resource: ResourceId, what: string)
     });
     return;
   }
-  note(context, { kind: "repair", resource, what, how: "left", why: traceCause(context, why), tookMs: 0 });
+  recordLocalEvent(context, { kind: "repair", resource, what, how: "left", why: traceCause(context, why), tookMs: 0 });
   triggerMonitor(context, resource);
 }
 
@@ -59,7 +59,7 @@ export function repairFinished(context: StepContext, ticket: number, result: Ope
   const { resource } = call.spec;
   const how = result.kind === "exited" && result.rc === OcfRc.ok ? "repaired" : "failed";
   const why = how === "repaired" ? "" : result.exitReason || `exit code ${result.rc}`;
-  note(context, { kind: "repair", resource, what, how, why, tookMs: Math.round(context.now.mono - since) });
+  recordLocalEvent(context, { kind: "repair", resource, what, how, why, tookMs: Math.round(context.now.mono - since) });
   context.trace(
     "warn",
     "operation.address-repair",

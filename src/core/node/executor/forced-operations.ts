@@ -13,7 +13,7 @@ import type { Request } from "../../protocol/client-api.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
-import { askedCommand, noteCommand } from "../journal/dc-events.js";
+import { noteCommand, summariseCommand } from "../journal/dc-events.js";
 import { setExecutorState } from "./writer.js";
 
 type Asked = Extract<Request, { kind: "force-operation" }>;
@@ -30,8 +30,8 @@ export function runByHand(context: StepContext, id: number, author: string, aske
     context.reply(id, { kind: "refused", code: primitive ? "invalid" : "no-such-object", message });
     return;
   }
-  if (!LOOKING.includes(asked.operation)) noteCommand(context, author, askedCommand(asked));
-  const ticket = context.takeTicket();
+  if (!LOOKING.includes(asked.operation)) noteCommand(context, author, summariseCommand(asked));
+  const ticket = context.allocateCorrelationId();
   setExecutorState(context, { forcedOperations: { ...context.state.forcedOperations, [ticket]: id } });
   const { params } = plainOptions(primitive, configuration);
   context.emit({ kind: "run-operation", correlationId: ticket, operation: specOf(context, primitive, params, asked) });

@@ -21,7 +21,7 @@ import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { digestOfNamed } from "../../scheduler/resolve/digest.js";
 import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
-import { tellOperation } from "../journal/alerts.js";
+import { alertOnOperation } from "../journal/alerts.js";
 import { recordOwnResult } from "../replication/status-replica.js";
 import { NO_MISSES, withTolerance } from "./monitor-tolerance.js";
 import type { Call, ExecutionState, Recurring } from "./state.js";
@@ -111,7 +111,7 @@ function stopRecurring(context: StepContext, key: string): void {
 }
 
 export function start(context: StepContext, call: Call): void {
-  const ticket = context.takeTicket();
+  const ticket = context.allocateCorrelationId();
   setCalls(context, { ...context.state.execution.calls, [ticket]: call });
   context.emit({ kind: "run-operation", correlationId: ticket, operation: withTrace(context, call.spec) });
 }
@@ -206,7 +206,7 @@ function sameResult(a: OperationRecord | undefined, b: OperationRecord): boolean
 
 function report(context: StepContext, key: string, record: OperationRecord, first: boolean): void {
   if (leavesRecord(record)) recordOwnResult(context, key, record);
-  tellOperation(context, record, first);
+  alertOnOperation(context, record, first);
   const view = actingView(context.state.membership);
   if (view) context.send([view.id.node], { kind: "executed", view: view.id, record });
 }

@@ -22,7 +22,7 @@ export function runFenceAgent(context: StepContext, order: Extract<PeerMessage, 
     deliverFenceResult(context, known);
     return;
   }
-  const ticket = context.takeTicket();
+  const ticket = context.allocateCorrelationId();
   setFencerState(context, {
     fenceRuns: { ...Object.fromEntries(mine), [ticket]: { dc, ticket: order.correlationId } },
   });

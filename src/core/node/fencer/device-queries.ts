@@ -24,7 +24,7 @@ export function askDevice(context: StepContext, id: number, { device: name, quer
     context.reply(id, { kind: "refused", code: "invalid", message: "status of which node?" });
     return;
   }
-  const ticket = context.takeTicket();
+  const ticket = context.allocateCorrelationId();
   setFencerState(context, { deviceQueries: { ...context.state.deviceQueries, [ticket]: { id, question } } });
   const about = node === undefined ? undefined : { node, port: devicePort(device, node) };
   context.emit({

@@ -79,7 +79,7 @@ function carryOut(context: StepContext, effect: FencerEffect): void {
     case "run": {
       const { node, correlationId: ticket, run } = effect;
       if (isHarmless(run)) orderFence(context, node, ticket, run);
-      else changeStatus(context, [], { kind: "order-fence", node, ticket, run });
+      else changeStatus(context, [], { kind: "execute-fence", node, correlationId: ticket, run });
       return;
     }
     case "record":

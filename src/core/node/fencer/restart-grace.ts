@@ -28,7 +28,7 @@ import { cause } from "../../model/trace.js";
 import type { PeerExitReport } from "../../protocol/peer-messages.js";
 import type { DcState, NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
-import { journal } from "../journal/replication.js";
+import { appendEntry } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
 import type { PeerExit } from "./state.js";
 import { setFencerDcState, setFencerState } from "./writer.js";
@@ -206,7 +206,7 @@ function tell(context: StepContext, node: NodeName, graces: readonly Grace[]): v
 function announce(context: StepContext, node: NodeName, graces: readonly Grace[], again: boolean): void {
   const { mono } = context.now;
   const { since, until } = graces.find((grace) => grace.node === node) ?? { since: mono, until: mono };
-  if (!again) journal(context, { kind: "awaited", peer: node, forMs: Math.round(until - mono) });
+  if (!again) appendEntry(context, { kind: "awaited", peer: node, forMs: Math.round(until - mono) });
   const seconds = (ms: Millis) => `${(ms / 1000).toFixed(1)} s`;
   const fields = { node, downMs: Math.round(mono - since), remainingMs: Math.round(until - mono) };
   const text = `the daemon of ${node} ended ${seconds(mono - since)} ago, and its machine lives`;

@@ -22,7 +22,7 @@ import { isQuorate, newestRevision } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { isEmptied } from "../executor/operations.js";
-import { isQuorateToDc, vouchedSince } from "../quorum/membership-lease.js";
+import { isQuorumConfirmedByDc, membershipLeaseStart } from "../quorum/membership-lease.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
 import type { WatchdogState } from "./state.js";
@@ -38,7 +38,7 @@ const GIVES_UP = 0.5;
 /** This node is guarded, or a peer is, or they are to be: heartbeats say who is wanted. */
 export function isWatching({ watchdog, heartbeatAcks }: Pick<NodeState, "watchdog" | "heartbeatAcks">): boolean {
   const { timeoutMs, device } = watchdog;
-  return timeoutMs > 0 || device === "fed" || Object.values(heartbeatAcks.peers).some(({ fed }) => fed);
+  return timeoutMs > 0 || device === "fed" || Object.values(heartbeatAcks.peers).some(({ watchdogArmed: fed }) => fed);
 }
 
 /** Every member of its view vouches for it, and the view is quorate; or nobody is left who could count on its reset. */
@@ -46,10 +46,10 @@ function isWanted(context: StepContext): boolean {
   const view = actingView(context.state.membership);
   if (
     view === undefined ||
-    vouchedSince(context, view) < context.now.mono - watchdogLeaseMs(context.state.settings.tokenMs)
+    membershipLeaseStart(context, view) < context.now.mono - watchdogLeaseMs(context.state.settings.tokenMs)
   )
     return false;
-  return isQuorateToDc(context, view) || isLeftAlone(context, view);
+  return isQuorumConfirmedByDc(context, view) || isLeftAlone(context, view);
 }
 
 /**
@@ -229,7 +229,7 @@ function releaseMembers(context: StepContext): void {
   if (guarded.length === 0 || usesWatchdogFencing(dc.revision.configuration)) return;
   if (!members.every((node) => hasOnDisk(context, node, dc.revision.version))) return;
   for (const node of guarded)
-    changeStatus(context, [{ kind: "watchdog", node, watchdogMs: RELEASED }], { kind: "released", node });
+    changeStatus(context, [{ kind: "watchdog", node, watchdogMs: RELEASED }], { kind: "watchdog-released", node });
 }
 
 /** Every member knows it. Turned on again meanwhile, the option leaves the node guarded. */

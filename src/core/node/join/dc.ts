@@ -29,23 +29,23 @@ import { type NodeName, sortedKeys } from "../../model/names.js";
 import { storedText } from "../../model/trace.js";
 import { compareViewIds, type ViewId, viewKey } from "../../model/view-id.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
-import { layoutToFollow, newestRevision } from "../context/queries.js";
+import { effectiveMembershipConfig, newestRevision } from "../context/queries.js";
 import { initialDcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { requestFirstSchedulerRun } from "../controller/abort.js";
 import { mergedFencing } from "../fencer/history.js";
 import { takeLastHeard } from "../fencer/lease-expiry.js";
 import { takeEndingReports, withGrace } from "../fencer/restart-grace.js";
-import { judge, markQuorate } from "../quorum/quorum-status.js";
+import { computeQuorumStatus, markQuorate } from "../quorum/quorum-status.js";
 import { awaitsWitness } from "../quorum/witness-client.js";
 import { changeStatus, replicate } from "../replication/broadcast.js";
-import { exchange, hasOnDisk } from "../replication/history-sync.js";
+import { hasOnDisk, syncHistory } from "../replication/history-sync.js";
 import { initMemberStore } from "../replication/member-stores.js";
 import { setCommittedRevision } from "../replication/revision-store.js";
 import { EMPTY_STATUS } from "../replication/state.js";
-import { noteDamage } from "../replication/state-recovery.js";
-import { awaitsNewcomers } from "./new-node-wait.js";
-import { withDoubts } from "./stale-down-state.js";
+import { logMemberDamage } from "../replication/state-recovery.js";
+import { shouldWaitForNewNodes } from "./new-node-wait.js";
+import { distrustStaleDownStates } from "./stale-down-state.js";
 import { setJoinDcState, setJoinState } from "./writer.js";
 
 export function becomeDc(context: StepContext, view: View): void {
@@ -63,22 +63,22 @@ export function resignAsDc(context: StepContext): void {
   setJoinState(context, { dc: undefined });
 }
 
-export function takeReport(context: StepContext, from: NodeName, report: MemberReport): void {
+export function handleJoinReport(context: StepContext, from: NodeName, report: MemberReport): void {
   setJoinDcState(context, { reports: { ...context.dc.reports, [from]: report } });
   initMemberStore(context, from, report);
-  noteDamage(context, from, report);
+  logMemberDamage(context, from, report);
   takeEndingReports(context, report.peerExits);
   takeLastHeard(context, report.lastSeen);
 }
 
 /** Stores a revision that the DC has fetched from a member. */
-export function takeRevision(context: StepContext, revision: Revision): void {
+export function handleFetchedRevision(context: StepContext, revision: Revision): void {
   if (findRevision(context.state.revisions, revision.version)) return;
   context.persist({ kind: "revision", revision }, { kind: "fetched", view: context.dc.view.id, revision });
 }
 
-export function takeTable(context: StepContext, from: NodeName, table: ClusterStatus): void {
-  setJoinDcState(context, { statusReplicas: { ...context.dc.statusReplicas, [from]: table } });
+export function handleStatusReplica(context: StepContext, from: NodeName, replica: ClusterStatus): void {
+  setJoinDcState(context, { statusReplicas: { ...context.dc.statusReplicas, [from]: replica } });
 }
 
 /**
@@ -86,23 +86,27 @@ export function takeTable(context: StepContext, from: NodeName, table: ClusterSt
  * all reports, the newest revision and the status replicas have arrived, and the witness has answered if quorum depends
  * on it.
  */
-export function gather(context: StepContext): void {
+export function advanceJoin(context: StepContext): void {
   const { view, reports, phase } = context.dc;
   if (phase !== "gathering" || memberNames(view).some((node) => !reports[node])) return;
   const newest = newestReport(reports);
-  const holders = tableHolders(reports);
-  if (!context.dc.fetchesSent) ask(context, newest, holders);
+  const holders = chooseReplicaHolders(reports);
+  if (!context.dc.fetchesSent) fetchMissingData(context, newest, holders);
 
   const { statusReplicas } = context.dc;
   const behind = compareVersions(newest.report.revision, newestRevision(context.state).version) > 0;
   if (behind || holders.some((node) => !statusReplicas[node]) || awaitsWitness(context)) return;
   const newestFirst = holders.flatMap((node) => statusReplicas[node] ?? []);
-  if (awaitsNewcomers(context, context.dc, newestFirst)) return;
-  const nodes = knownNodes(context, newestFirst);
-  synchronise(context, mergeTables(context, nodes, newestFirst), inDoubt(context, nodes, newestFirst));
+  if (shouldWaitForNewNodes(context, context.dc, newestFirst)) return;
+  const nodes = mergeNodeStatuses(context, newestFirst);
+  synchronise(
+    context,
+    mergeReplicas(context, nodes, newestFirst),
+    reprobeInterruptedMigrations(context, nodes, newestFirst),
+  );
 }
 
-function ask(
+function fetchMissingData(
   context: StepContext,
   newest: { node: NodeName; report: MemberReport },
   holders: readonly NodeName[],
@@ -135,7 +139,7 @@ function newestReport(reports: Readonly<Record<NodeName, MemberReport>>): { node
  * Members that followed the same DC differ only in the last changes, so the one that is furthest ahead is enough. After
  * partitions merge there is one replica per partition, each of which knows most about the nodes on its side.
  */
-function tableHolders(reports: Readonly<Record<NodeName, MemberReport>>): readonly NodeName[] {
+function chooseReplicaHolders(reports: Readonly<Record<NodeName, MemberReport>>): readonly NodeName[] {
   const holders = new Map<string, { node: NodeName; view: ViewId; number: number }>();
   for (const node of sortedKeys(reports)) {
     const { statusView: view, statusNumber: number = 0 } = reports[node] ?? {};
@@ -154,7 +158,7 @@ function tableHolders(reports: Readonly<Record<NodeName, MemberReport>>): readon
  * snapshot, which no longer records those migrations: a node that is cut off between the two messages is asked again in
  * the next view.
  */
-function synchronise(context: StepContext, table: ClusterStatus, doubts: readonly StatusChange[]): void {
+function synchronise(context: StepContext, status: ClusterStatus, reprobes: readonly StatusChange[]): void {
   const members = memberNames(context.dc.view);
   const revision = newestRevision(context.state);
   setJoinDcState(context, { phase: "syncing" });
@@ -162,12 +166,12 @@ function synchronise(context: StepContext, table: ClusterStatus, doubts: readonl
   const behind = isEmptyVersion(revision.version)
     ? []
     : members.filter((node) => !hasOnDisk(context, node, revision.version));
-  if (behind.length > 0) replicate(context, behind, { kind: "write-revision", revision }, { kind: "synced" });
-  const quorum = judge(context);
+  if (behind.length > 0) replicate(context, behind, { kind: "write-revision", revision }, { kind: "join" });
+  const quorum = computeQuorumStatus(context);
   if (quorum.quorate) markQuorate(context);
-  if (doubts.length > 0) changeStatus(context, doubts, { kind: "synced" });
-  const snapshot = { ...applyChanges(table, doubts, context.self), quorum };
-  replicate(context, members, { kind: "snapshot", status: snapshot }, { kind: "synced" });
+  if (reprobes.length > 0) changeStatus(context, reprobes, { kind: "join" });
+  const snapshot = { ...applyChanges(status, reprobes, context.self), quorum };
+  replicate(context, members, { kind: "snapshot", status: snapshot }, { kind: "join" });
 }
 
 /**
@@ -176,46 +180,49 @@ function synchronise(context: StepContext, table: ClusterStatus, doubts: readonl
  * The node list comes from the newest revision, which may only just have been fetched, so that resources on recently
  * added nodes are known too.
  */
-function knownNodes(context: StepContext, tables: readonly ClusterStatus[]): ClusterStatus["nodes"] {
-  const names = sortedKeys(layoutToFollow(context.state).nodes);
+function mergeNodeStatuses(context: StepContext, replicas: readonly ClusterStatus[]): ClusterStatus["nodes"] {
+  const names = sortedKeys(effectiveMembershipConfig(context.state).nodes);
   return Object.fromEntries(
-    names.map((node) => [node, context.dc.reports[node]?.nodeStatus ?? withoutReport(lastWord(tables, node))]),
+    names.map((node) => [
+      node,
+      context.dc.reports[node]?.nodeStatus ?? statusOfNonMember(lastKnownStatus(replicas, node)),
+    ]),
   );
 }
 
-function mergeTables(
+function mergeReplicas(
   context: StepContext,
   nodes: ClusterStatus["nodes"],
-  tables: readonly ClusterStatus[],
+  replicas: readonly ClusterStatus[],
 ): ClusterStatus {
   return {
-    nodes: withGrace(context, withDoubts(context, nodes)),
-    fencing: mergedFencing(tables, context.state.journal.entries, ownAttempts(context)),
-    oneShotRequests: (tables[0] ?? EMPTY_STATUS).oneShotRequests,
-    ...(tables[0]?.requestIds && { requestIds: tables[0].requestIds }),
+    nodes: withGrace(context, distrustStaleDownStates(context, nodes)),
+    fencing: mergedFencing(replicas, context.state.journal.entries, ownAttempts(context)),
+    oneShotRequests: (replicas[0] ?? EMPTY_STATUS).oneShotRequests,
+    ...(replicas[0]?.requestIds && { requestIds: replicas[0].requestIds }),
   };
 }
 
-function lastWord(tables: readonly ClusterStatus[], node: NodeName): NodeStatus | undefined {
-  return tables.flatMap((table) => table.nodes[node] ?? []).reduce(laterWord, undefined);
+function lastKnownStatus(replicas: readonly ClusterStatus[], node: NodeName): NodeStatus | undefined {
+  return replicas.flatMap((replica) => replica.nodes[node] ?? []).reduce(newerStatus, undefined);
 }
 
 /** Changes that force a probe wherever an interrupted migration may have arrived (cib/migrations.ts). */
-function inDoubt(
+function reprobeInterruptedMigrations(
   context: StepContext,
   nodes: ClusterStatus["nodes"],
-  tables: readonly ClusterStatus[],
+  replicas: readonly ClusterStatus[],
 ): readonly StatusChange[] {
   const names = sortedKeys(nodes);
   // A restarted daemon does not know which migrations its previous incarnation started.
   const lost = names.flatMap((node) => {
-    const before = lastWord(tables, node);
+    const before = lastKnownStatus(replicas, node);
     return before && before.incarnation !== nodes[node]?.incarnation ? unconfirmedFromSource(nodes, before) : [];
   });
-  const untold = names.flatMap((node) =>
+  const unknownToSource = names.flatMap((node) =>
     migrationsUnknownToSource(nodes, node, context.dc.reports[node]?.incomingMigrations ?? []),
   );
-  return [...lost, ...unconfirmedAtViewChange(nodes), ...untold].flatMap(reprobeChanges);
+  return [...lost, ...unconfirmedAtViewChange(nodes), ...unknownToSource].flatMap(reprobeChanges);
 }
 
 function ownAttempts(context: StepContext): readonly string[] {
@@ -223,19 +230,19 @@ function ownAttempts(context: StepContext): readonly string[] {
 }
 
 /** Prefers the status from the later view. Within one view, `fenced` and `left` supersede `lost`. */
-function laterWord(known: NodeStatus | undefined, other: NodeStatus): NodeStatus {
+function newerStatus(known: NodeStatus | undefined, other: NodeStatus): NodeStatus {
   if (!known || other.epoch > known.epoch) return other;
-  const settled = other.state === "fenced" || other.state === "left";
-  return other.epoch === known.epoch && settled && known.state === "lost" ? other : known;
+  const isKnownDown = other.state === "fenced" || other.state === "left";
+  return other.epoch === known.epoch && isKnownDown && known.state === "lost" ? other : known;
 }
 
-function withoutReport(known: NodeStatus | undefined): NodeStatus {
+function statusOfNonMember(known: NodeStatus | undefined): NodeStatus {
   if (!known) return NEW_NODE_STATUS;
   return known.state === "member" ? { ...known, state: "lost" } : known;
 }
 
 /** Called for each acknowledged broadcast of the join. The view becomes ready after the last one. */
-export function synchronised(context: StepContext, error: string): void {
+export function onJoinBroadcastAcknowledged(context: StepContext, error: string): void {
   invariant(context.dc.phase !== "gathering", "a view is synchronised after it was gathered", {
     view: context.dc.view.id,
   });
@@ -247,10 +254,10 @@ export function synchronised(context: StepContext, error: string): void {
       `the newest configuration is not on every disk yet: ${error}`,
     );
   }
-  const pending = Object.values(context.dc.pendingBroadcasts).some((waiting) => waiting.then.kind === "synced");
+  const pending = Object.values(context.dc.pendingBroadcasts).some((broadcast) => broadcast.then.kind === "join");
   if (pending || context.dc.phase === "ready") return;
   setJoinDcState(context, { phase: "ready" });
   requestFirstSchedulerRun(context);
   context.trace("info", "dc.ready", {}, "every member has the same configuration and status");
-  exchange(context);
+  syncHistory(context);
 }

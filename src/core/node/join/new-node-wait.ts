@@ -11,25 +11,31 @@
 import type { ClusterStatus } from "../../cib/status.js";
 import { memberNames } from "../../membership/view.js";
 import { sortedKeys } from "../../model/names.js";
-import { layoutInForce, newestRevision } from "../context/queries.js";
+import { currentMembershipConfig, newestRevision } from "../context/queries.js";
 import type { DcState, NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 
-export function awaitsNewcomers({ state, now }: StepContext, dc: DcState, tables: readonly ClusterStatus[]): boolean {
-  if (now.mono >= meetingEnds(state, dc)) return false;
-  const known = layoutInForce({ revisions: [dc.revision], settings: state.settings }).nodes;
+export function shouldWaitForNewNodes(
+  { state, now }: StepContext,
+  dc: DcState,
+  replicas: readonly ClusterStatus[],
+): boolean {
+  if (now.mono >= waitEndsAt(state, dc)) return false;
+  const known = currentMembershipConfig({ revisions: [dc.revision], settings: state.settings }).nodes;
   const members = memberNames(dc.view);
-  const newcomers = sortedKeys(layoutInForce(state).nodes).filter((node) => !known[node] && !members.includes(node));
-  return newcomers.some((node) => tables.some((table) => table.nodes[node]?.state === "member"));
+  const newNodes = sortedKeys(currentMembershipConfig(state).nodes).filter(
+    (node) => !known[node] && !members.includes(node),
+  );
+  return newNodes.some((node) => replicas.some((replica) => replica.nodes[node]?.state === "member"));
 }
 
 /** Monotonic time at which the wait ends; Infinity if the DC is not waiting. */
-export function newcomersDeadline(state: NodeState, dc: DcState, steppedAt: number): number {
-  const meets = dc.phase === "gathering" && dc.revision !== newestRevision(state);
-  const ends = meetingEnds(state, dc);
-  return meets && ends > steppedAt ? ends : Number.POSITIVE_INFINITY;
+export function newNodeWaitDeadline(state: NodeState, dc: DcState, steppedAt: number): number {
+  const hasFetchedRevision = dc.phase === "gathering" && dc.revision !== newestRevision(state);
+  const deadline = waitEndsAt(state, dc);
+  return hasFetchedRevision && deadline > steppedAt ? deadline : Number.POSITIVE_INFINITY;
 }
 
-function meetingEnds({ settings }: NodeState, { installedAt }: DcState): number {
+function waitEndsAt({ settings }: NodeState, { installedAt }: DcState): number {
   return installedAt + settings.tokenMs;
 }

@@ -14,15 +14,15 @@ import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { scheduleInput } from "../controller/scheduler-input.js";
 
-type NodeTable = Readonly<Record<NodeName, NodeStatus>>;
+type NodeStatuses = Readonly<Record<NodeName, NodeStatus>>;
 
-export function withDoubts(context: StepContext, nodes: NodeTable): NodeTable {
+export function distrustStaleDownStates(context: StepContext, nodes: NodeStatuses): NodeStatuses {
   const noQuorumPolicy = clusterProperty(newestRevision(context.state).configuration, "no-quorum-policy");
-  const outOfSight = Object.values(nodes).some(({ state }) => state === "lost" || state === "unseen");
-  if (noQuorumPolicy !== "ignore" || !outOfSight || scheduleInput(context).quorate) return nodes;
-  return Object.fromEntries(Object.entries(nodes).map(([node, status]) => [node, doubted(status)]));
+  const hasUnreachableNodes = Object.values(nodes).some(({ state }) => state === "lost" || state === "unseen");
+  if (noQuorumPolicy !== "ignore" || !hasUnreachableNodes || scheduleInput(context).quorate) return nodes;
+  return Object.fromEntries(Object.entries(nodes).map(([node, status]) => [node, markLostIfDown(status)]));
 }
 
-function doubted(status: NodeStatus): NodeStatus {
+function markLostIfDown(status: NodeStatus): NodeStatus {
   return status.state === "fenced" || status.state === "left" ? { ...status, state: "lost" } : status;
 }

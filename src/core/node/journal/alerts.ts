@@ -20,48 +20,56 @@ import type { StepContext } from "../context/step-context.js";
 import { setJournalState } from "./writer.js";
 
 /** Sends the node and fencing alerts for new journal entries of the current view. */
-export function tellEntries(context: StepContext, entries: readonly JournalEntry[]): void {
+export function alertOnEntries(context: StepContext, entries: readonly JournalEntry[]): void {
   for (const { event, time } of entries) {
     const once = context.state.dc !== undefined;
-    if (event.kind === "fencing" && event.record.state !== "pending") tell(context, event, { time, once });
+    if (event.kind === "fencing" && event.record.state !== "pending") sendAlerts(context, event, { time, once });
     if (event.kind !== "view") continue;
-    const tellOf = (state: "member" | "lost") => (node: string) =>
-      tell(context, { kind: "node", node, nodeId: context.state.nodeIds[node], state }, { time, once });
-    [...event.lost, ...event.left].forEach(tellOf("lost"));
-    event.joined.forEach(tellOf("member"));
+    const alertOnNode = (state: "member" | "lost") => (node: string) =>
+      sendAlerts(context, { kind: "node", node, nodeId: context.state.nodeIds[node], state }, { time, once });
+    [...event.lost, ...event.left].forEach(alertOnNode("lost"));
+    event.joined.forEach(alertOnNode("member"));
   }
 }
 
 /** `first` is true for a probe, and for the first run of a monitor after it was scheduled. */
-export function tellOperation(context: StepContext, record: OperationRecord, first: boolean): void {
+export function alertOnOperation(context: StepContext, record: OperationRecord, first: boolean): void {
   const { operation, outcome, rc, expectedRc } = record;
   const expected = outcome === "complete" && rc === expectedRc;
   if (operation === "notify" || (operation === "monitor" && first && expected)) return;
-  tell(context, { kind: "resource", node: context.self, record }, { time: context.now.wall, once: true });
+  sendAlerts(context, { kind: "resource", node: context.self, record }, { time: context.now.wall, once: true });
 }
 
-export function tellAttributes(context: StepContext, changes: readonly StatusChange[]): void {
+export function alertOnAttributes(context: StepContext, changes: readonly StatusChange[]): void {
   for (const change of changes) {
     if (change.kind !== "attributes" || change.node !== context.self) continue;
     const removed = change.remove.map((name) => [name, ""] as const);
     for (const [name, value] of [...removed, ...Object.entries(change.set)])
-      tell(context, { kind: "attribute", node: context.self, name, value }, { time: context.now.wall, once: true });
+      sendAlerts(
+        context,
+        { kind: "attribute", node: context.self, name, value },
+        { time: context.now.wall, once: true },
+      );
   }
 }
 
-function tell(context: StepContext, event: AlertEvent, when: { readonly time: number; readonly once: boolean }): void {
+function sendAlerts(
+  context: StepContext,
+  event: AlertEvent,
+  when: { readonly time: number; readonly once: boolean },
+): void {
   const { alerts } = newestRevision(context.state).configuration;
   if (!alerts) return;
   const { settings, alertSequence: sequence } = context.state;
   const runs = alertRuns(alerts, event, { ...when, version: settings.version, sequence });
   if (runs.length === 0) return;
   setJournalState(context, { alertSequence: sequence + runs.length });
-  const told = [...new Set(runs.map(({ alert }) => alert))];
+  const alertIds = [...new Set(runs.map(({ alert }) => alert))];
   context.trace(
     "info",
     "alert.sent",
-    { alerts: told, ...alertFields(event) },
-    `tells ${told.join(", ")}: ${describeEvent(event)}`,
+    { alerts: alertIds, ...alertFields(event) },
+    `tells ${alertIds.join(", ")}: ${describeEvent(event)}`,
   );
   for (const run of runs) context.emit({ kind: "alert", run });
 }

@@ -18,55 +18,62 @@ import type { NodeInput } from "../../protocol/host-io.js";
 import { type Action, LINES_TOLD } from "../../scheduler/graph.js";
 import { isComplete, type Transition } from "../../transition/transition.js";
 import type { StepContext } from "../context/step-context.js";
-import { amend, changeDesk, journal, keepJournal, lastEntry, note } from "./replication.js";
+import {
+  amendEntry,
+  appendEntry,
+  lastEntryId,
+  recordLocalEvent,
+  storeStepEntries,
+  updateJournalWriter,
+} from "./replication.js";
 import { setJournalDcState } from "./writer.js";
 
 /** Maximum number of actions in one entry. */
-const LISTED = 100;
+const MAX_ACTIONS_PER_ENTRY = 100;
 
 /** Records the last entry of this step, if there is one, as the cause of the next transition. */
 export function journalTrigger(context: StepContext): void {
-  const trigger = lastEntry(context);
-  if (trigger) changeDesk(context, { trigger });
+  const trigger = lastEntryId(context);
+  if (trigger) updateJournalWriter(context, { trigger });
 }
 
-export function journalDecision(
+export function journalTransitionStart(
   context: StepContext,
-  walk: Transition,
+  transition: Transition,
   { summary }: TransitionPlan,
   why: string,
 ): void {
-  const { trigger, ...desk } = context.dc.journal;
+  const { trigger, ...writer } = context.dc.journal;
   const more = Math.max(0, summary.length - LINES_TOLD);
   const event: JournalEvent = {
     kind: "decided",
-    transition: walk.id,
+    transition: transition.id,
     why,
     summary: summary.slice(0, LINES_TOLD).map(({ causes: _causes, ...line }) => line),
     more,
   };
-  const transition = journal(context, event, trigger);
-  setJournalDcState(context, { journal: { ...desk, transition, uneventfulMonitors: 0 } });
+  const entryId = appendEntry(context, event, trigger);
+  setJournalDcState(context, { journal: { ...writer, transition: entryId, uneventfulMonitors: 0 } });
 }
 
 /** Omits monitors, cancellations and notifications. Their results are recorded separately. */
-export function journalOrders(context: StepContext, actions: readonly Action[]): void {
-  const ordered = actions.flatMap(orderedAction);
-  for (let from = 0; from < ordered.length; from += LISTED) {
-    const event: JournalEvent = { kind: "ordered", actions: ordered.slice(from, from + LISTED) };
-    journal(context, event, context.dc.journal.transition);
+export function journalDispatchedActions(context: StepContext, actions: readonly Action[]): void {
+  const dispatched = actions.flatMap(toDispatchedAction);
+  for (let from = 0; from < dispatched.length; from += MAX_ACTIONS_PER_ENTRY) {
+    const event: JournalEvent = { kind: "ordered", actions: dispatched.slice(from, from + MAX_ACTIONS_PER_ENTRY) };
+    appendEntry(context, event, context.dc.journal.transition);
   }
 }
 
-const UNLISTED: ReadonlySet<string> = new Set(["monitor", "cancel", "notify"]);
+const UNLISTED_OPERATIONS: ReadonlySet<string> = new Set(["monitor", "cancel", "notify"]);
 
-function orderedAction(action: Action): readonly DispatchedAction[] {
+function toDispatchedAction(action: Action): readonly DispatchedAction[] {
   switch (action.kind) {
     case "fence":
       return [{ resource: "", operation: "fence", interval: 0, node: action.node }];
     case "resource": {
       const { instance: resource, operation, interval, node } = action;
-      return UNLISTED.has(operation) ? [] : [{ resource, operation, interval, node }];
+      return UNLISTED_OPERATIONS.has(operation) ? [] : [{ resource, operation, interval, node }];
     }
     case "pseudo":
     case "forget":
@@ -83,46 +90,54 @@ export function journalResult(
   context: StepContext,
   node: NodeName,
   record: OperationRecord,
-  ordered: boolean,
-  news: boolean,
+  inTransition: boolean,
+  isUnexpected: boolean,
 ): void {
-  const { transition, uneventfulMonitors: looks } = context.dc.journal;
-  if (ordered && !news && record.operation === "monitor") {
-    changeDesk(context, { uneventfulMonitors: looks + 1 });
+  const { transition, uneventfulMonitors } = context.dc.journal;
+  if (inTransition && !isUnexpected && record.operation === "monitor") {
+    updateJournalWriter(context, { uneventfulMonitors: uneventfulMonitors + 1 });
     return;
   }
   const { resource, operation, interval, outcome, rc, expectedRc, exitReason, execMs, queueMs } = record;
   const result = { outcome, rc, expectedRc, exitReason, execMs, queueMs };
   const event: JournalEvent = { kind: "operation", resource, operation, interval, node, ...result };
-  journal(context, event, ordered ? transition : undefined);
+  appendEntry(context, event, inTransition ? transition : undefined);
 }
 
-export function journalEnd(context: StepContext, walk: Transition, stopped: string | undefined): void {
-  const { transition, uneventfulMonitors: looks, ...desk } = context.dc.journal;
-  const how = isComplete(walk) ? "complete" : stopped === undefined ? "failed" : "stopped";
-  const why = how === "stopped" ? (stopped ?? "") : "";
-  journal(context, { kind: "transition-ended", transition: walk.id, how, why, uneventfulMonitors: looks }, transition);
-  setJournalDcState(context, { journal: { ...desk, uneventfulMonitors: 0 } });
+export function journalTransitionEnd(
+  context: StepContext,
+  transition: Transition,
+  abortReason: string | undefined,
+): void {
+  const { transition: startEntry, uneventfulMonitors, ...writer } = context.dc.journal;
+  const how = isComplete(transition) ? "complete" : abortReason === undefined ? "failed" : "stopped";
+  const why = how === "stopped" ? (abortReason ?? "") : "";
+  appendEntry(
+    context,
+    { kind: "transition-ended", transition: transition.id, how, why, uneventfulMonitors },
+    startEntry,
+  );
+  setJournalDcState(context, { journal: { ...writer, uneventfulMonitors: 0 } });
 }
 
 /** Called when the view ends. Unsent entries are kept locally, and the other nodes fetch them in the next view. */
 export function closeJournal(context: StepContext): void {
   if (!context.state.dc) return;
-  if (context.dc.transition) journalEnd(context, context.dc.transition, "the view has ended");
-  keepJournal(context);
+  if (context.dc.transition) journalTransitionEnd(context, context.dc.transition, "the view has ended");
+  storeStepEntries(context);
 }
 
 /** Records a fencing request or its outcome. The outcome's cause is the entry of the request. */
 export function journalFencing(context: StepContext, record: FencingRecord): void {
-  const isIt = ({ event }: JournalEntry) => event.kind === "fencing" && event.record.id === record.id;
-  const asked = context.entries.findLast(isIt) ?? context.state.journal.entries.findLast(isIt);
-  journal(context, { kind: "fencing", record }, asked?.id ?? context.dc.journal.transition);
+  const isSameFencing = ({ event }: JournalEntry) => event.kind === "fencing" && event.record.id === record.id;
+  const requestEntry = context.entries.findLast(isSameFencing) ?? context.state.journal.entries.findLast(isSameFencing);
+  appendEntry(context, { kind: "fencing", record }, requestEntry?.id ?? context.dc.journal.transition);
 }
 
 /** Call before executing the request, so that its consequences follow it in the journal. */
 export function journalCommand(context: StepContext, { author, request }: QueuedRequest): EntryId {
-  const id = journal(context, { kind: "command", author, command: askedCommand(request) });
-  if (REQUEST_CLASSES[request.kind] === "revision") changeDesk(context, { command: id });
+  const id = appendEntry(context, { kind: "command", author, command: summariseCommand(request) });
+  if (REQUEST_CLASSES[request.kind] === "revision") updateJournalWriter(context, { command: id });
   return id;
 }
 
@@ -132,49 +147,49 @@ export function journalRefusal(
   id: EntryId,
   refused: { code: RefusalCode; message: string },
 ): void {
-  const { command, ...desk } = context.dc.journal;
-  if (command === id) setJournalDcState(context, { journal: desk });
+  const { command, ...writer } = context.dc.journal;
+  if (command === id) setJournalDcState(context, { journal: writer });
   const message = truncate(refused.message, PERMITTED_LIMITS.text);
-  amend(context, id, (event) =>
+  amendEntry(context, id, (event) =>
     event.kind === "command" ? { ...event, refused: { code: refused.code, message } } : event,
   );
 }
 
 /** Records a command that this node executes locally, without the DC. */
 export function noteCommand(context: StepContext, author: string, command: CommandSummary): void {
-  note(context, { kind: "command", author, command });
+  recordLocalEvent(context, { kind: "command", author, command });
 }
 
 /** Records a request that this node denied before it reached the DC. */
 export function noteRefusal(context: StepContext, input: Extract<NodeInput, { kind: "refused" }>): void {
   const { author, request, message } = input;
   const refused = { code: "not-permitted", message: truncate(message, DENIED_LIMITS.text) } as const;
-  note(context, { kind: "command", author, command: askedCommand(request, DENIED_LIMITS), refused });
+  recordLocalEvent(context, { kind: "command", author, command: summariseCommand(request, DENIED_LIMITS), refused });
 }
 
-export function askedCommand(request: Request, limits = PERMITTED_LIMITS): CommandSummary {
+export function summariseCommand(request: Request, limits = PERMITTED_LIMITS): CommandSummary {
   return truncateCommand(describeRequest(request), limits);
 }
 
 function describeRequest(request: Request): CommandSummary {
   const { kind } = request;
-  const nothing = { request: kind, names: [], comment: "" };
+  const base = { request: kind, names: [], comment: "" };
   switch (request.kind) {
     case "edit":
-      return { ...edited(request.edit), request: `edit ${request.edit.kind}`, comment: request.comment };
+      return { ...describeEdit(request.edit), request: `edit ${request.edit.kind}`, comment: request.comment };
     case "change-secret": {
       const { resource, name, change, comment } = request;
       return { request: `${change} secret`, resource, names: [name], comment };
     }
     case "replace-configuration":
-      return { ...nothing, comment: request.comment };
+      return { ...base, comment: request.comment };
     case "change-credentials":
-      return { ...nothing, request: request.change.kind, comment: request.comment };
+      return { ...base, request: request.change.kind, comment: request.comment };
     case "change-membership":
-      return { ...nothing, names: request.edits.map((edit) => edit.kind), comment: request.comment };
+      return { ...base, names: request.edits.map((edit) => edit.kind), comment: request.comment };
     case "fence":
       return {
-        ...nothing,
+        ...base,
         node: request.node,
         comment: request.tag === undefined ? "" : `fence ${request.node} (${request.tag})`,
       };
@@ -185,22 +200,22 @@ function describeRequest(request: Request): CommandSummary {
     case "clear-fencing-history":
     case "confirm-fenced": {
       const { kind: _kind, attempt: _attempt, ...subject } = request;
-      return { ...nothing, ...subject };
+      return { ...base, ...subject };
     }
     case "cleanup": {
       const { kind: _kind, attempt: _attempt, operation, ...subject } = request;
-      return { ...nothing, ...subject, names: operation === undefined ? [] : [operation] };
+      return { ...base, ...subject, names: operation === undefined ? [] : [operation] };
     }
     case "force-operation":
-      return { ...nothing, resource: request.resource, names: [request.operation] };
+      return { ...base, resource: request.resource, names: [request.operation] };
     case "set-status-attributes":
-      return { ...nothing, node: request.node, names: [...Object.keys(request.set), ...request.remove] };
+      return { ...base, node: request.node, names: [...Object.keys(request.set), ...request.remove] };
     default:
-      return nothing;
+      return base;
   }
 }
 
-function edited(edit: Edit): Omit<CommandSummary, "request" | "comment"> {
+function describeEdit(edit: Edit): Omit<CommandSummary, "request" | "comment"> {
   switch (edit.kind) {
     case "property":
       return { names: namesIn(edit) };
@@ -224,5 +239,5 @@ function namesIn({ set, remove }: { readonly set: object; readonly remove: reado
 
 /** Records `trigger` as the cause of the next transition. */
 export function setTransitionTrigger(context: StepContext, trigger: EntryId): void {
-  changeDesk(context, { trigger });
+  updateJournalWriter(context, { trigger });
 }

@@ -25,45 +25,45 @@ import { type Member, memberNames, type View } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import type { StepContext } from "../context/step-context.js";
-import { tellEntries } from "./alerts.js";
+import { alertOnEntries } from "./alerts.js";
 import { setJournalDcState, setJournalState } from "./writer.js";
 
 /** Maximum number of entries in one message (about 50 KiB). */
-const BATCH = 100;
+const BATCH_SIZE = 100;
 /** Events that are sent in batches. The status already shows them, so they are not urgent. */
-const WAITING: readonly JournalEvent["kind"][] = ["ordered", "operation", "transition-ended"];
-const SEND_PAUSE_MS = 1000;
+const BATCHED_EVENTS: readonly JournalEvent["kind"][] = ["ordered", "operation", "transition-ended"];
+const SEND_INTERVAL_MS = 1000;
 /** Minimum interval between disk writes. A power failure on all nodes can lose this much of the journal. */
-const WRITE_PAUSE_MS = 2000;
+const WRITE_INTERVAL_MS = 2000;
 /** Maximum number of queued notes. The oldest is dropped first. */
-const NOTES = 100;
+const MAX_NOTES = 100;
 
 /** Creates an entry in the current view. DC only. */
-export function journal(context: StepContext, event: JournalEvent, cause?: EntryId): EntryId {
-  return write(context, { time: context.now.wall, node: context.self, event }, cause);
+export function appendEntry(context: StepContext, event: JournalEvent, cause?: EntryId): EntryId {
+  return createEntry(context, { time: context.now.wall, node: context.self, event }, cause);
 }
 
 /** Records a local event on any node. The DC turns the note into an entry. */
-export function note(context: StepContext, event: JournalEvent): void {
+export function recordLocalEvent(context: StepContext, event: JournalEvent): void {
   const { notes } = context.state.journal;
-  const fresh: JournalNote = { time: freeTime(notes, context.now.wall), node: context.self, event };
-  const dropped = notes.length < NOTES ? 0 : 1;
-  changeJournal(context, { notes: [...notes.slice(dropped), fresh] });
-  if (dropped > 0) exchanged(context, { sentNotes: Math.max(0, context.state.journal.sync.sentNotes - dropped) });
-  handOver(context);
+  const fresh: JournalNote = { time: uniqueTimestamp(notes, context.now.wall), node: context.self, event };
+  const dropped = notes.length < MAX_NOTES ? 0 : 1;
+  updateJournal(context, { notes: [...notes.slice(dropped), fresh] });
+  if (dropped > 0) updateSync(context, { sentNotes: Math.max(0, context.state.journal.sync.sentNotes - dropped) });
+  sendNotes(context);
 }
 
-export function changeDesk(context: StepContext, changes: Partial<JournalWriter>): void {
+export function updateJournalWriter(context: StepContext, changes: Partial<JournalWriter>): void {
   setJournalDcState(context, { journal: { ...context.dc.journal, ...changes } });
 }
 
 /** The ID of the last entry created in this step. */
-export function lastEntry(context: StepContext): EntryId | undefined {
+export function lastEntryId(context: StepContext): EntryId | undefined {
   return context.entries.at(-1)?.id;
 }
 
 /** Modifies an entry that was created in this step, and so has not been stored or sent. */
-export function amend(context: StepContext, id: EntryId, change: (event: JournalEvent) => JournalEvent): void {
+export function amendEntry(context: StepContext, id: EntryId, change: (event: JournalEvent) => JournalEvent): void {
   const at = context.entries.findIndex((entry) => compareEntryIds(entry.id, id) === 0);
   const entry = context.entries[at];
   if (entry) context.entries[at] = { ...entry, event: change(entry.event) };
@@ -72,97 +72,102 @@ export function amend(context: StepContext, id: EntryId, change: (event: Journal
 /** Records a committed revision, or an `orphaned` one that was written in the losing partition of a split. */
 export function journalRevision(context: StepContext, revision: Revision, orphaned = false): void {
   const { version, author, comment, time } = revision;
-  const { command, ...desk } = context.dc.journal;
+  const { command, ...writer } = context.dc.journal;
   const event: JournalEvent = { kind: "revision", version, author, comment, time, orphaned };
-  journal(context, event, orphaned ? undefined : command);
-  if (!orphaned) setJournalDcState(context, { journal: desk });
+  appendEntry(context, event, orphaned ? undefined : command);
+  if (!orphaned) setJournalDcState(context, { journal: writer });
 }
 
 /** Adds this step's entries to the local journal, sends their alerts and returns them. */
-export function keepJournal(context: StepContext): readonly JournalEntry[] {
+export function storeStepEntries(context: StepContext): readonly JournalEntry[] {
   const entries = context.entries.splice(0);
   if (entries.length === 0) return entries;
-  changeDesk(context, { nextNumber: context.dc.journal.nextNumber + entries.length });
-  keep(context, entries);
-  tellEntries(context, entries);
+  updateJournalWriter(context, { nextNumber: context.dc.journal.nextNumber + entries.length });
+  storeEntries(context, entries);
+  alertOnEntries(context, entries);
   return entries;
 }
 
 /** Stores this step's entries and sends them, unless all can be batched. Call at the end of a step. */
 export function flushJournal(context: StepContext): void {
-  const entries = keepJournal(context);
+  const entries = storeStepEntries(context);
   if (entries.length === 0) return;
-  changeDesk(context, { unsent: [...context.dc.journal.unsent, ...entries] });
-  if (entries.some(({ event }) => !WAITING.includes(event.kind))) sendJournal(context);
+  updateJournalWriter(context, { unsent: [...context.dc.journal.unsent, ...entries] });
+  if (entries.some(({ event }) => !BATCHED_EVENTS.includes(event.kind))) sendJournal(context);
 }
 
 /** Sends the batched entries once the send interval has passed. */
 export function sendJournalIfDue(context: StepContext): void {
   const { unsent, sentAt } = context.dc.journal;
-  if (unsent.length > 0 && context.now.mono - sentAt >= SEND_PAUSE_MS) sendJournal(context);
+  if (unsent.length > 0 && context.now.mono - sentAt >= SEND_INTERVAL_MS) sendJournal(context);
 }
 
 function sendJournal(context: StepContext): void {
   const { unsent } = context.dc.journal;
-  changeDesk(context, { unsent: [], sentAt: context.now.mono });
+  updateJournalWriter(context, { unsent: [], sentAt: context.now.mono });
   const others = memberNames(context.dc.view).filter((node) => node !== context.self);
-  for (let from = 0; others.length > 0 && from < unsent.length; from += BATCH) {
-    context.send(others, { kind: "journal", view: context.dc.view.id, entries: unsent.slice(from, from + BATCH) });
+  for (let from = 0; others.length > 0 && from < unsent.length; from += BATCH_SIZE) {
+    context.send(others, { kind: "journal", view: context.dc.view.id, entries: unsent.slice(from, from + BATCH_SIZE) });
   }
 }
 
-function write(context: StepContext, happened: JournalNote, cause?: EntryId): EntryId {
+function createEntry(context: StepContext, source: JournalNote, cause?: EntryId): EntryId {
   const id = { view: context.dc.view.id, number: context.dc.journal.nextNumber + context.entries.length };
-  context.entries.push({ id, ...happened, ...(cause ? { cause } : {}) });
+  context.entries.push({ id, ...source, ...(cause ? { cause } : {}) });
   return id;
 }
 
-function keep(context: StepContext, fresh: readonly JournalEntry[]): void {
+function storeEntries(context: StepContext, fresh: readonly JournalEntry[]): void {
   const { entries, notes, unwritten } = context.state.journal;
   const added = selectNewEntries(entries, fresh);
   if (added.length === 0) return;
-  changeJournal(context, { entries: mergeEntries(entries, added), unwritten: [...unwritten, ...added] });
-  if (notes.length > 0) forgetNotes(context, added);
+  updateJournal(context, { entries: mergeEntries(entries, added), unwritten: [...unwritten, ...added] });
+  if (notes.length > 0) dropRecordedNotes(context, added);
 }
 
 /** Batches disk writes, to avoid one fsync per entry. */
 export function writeJournalIfDue(context: StepContext): void {
   const { unwritten, writtenAt } = context.state.journal;
-  if (unwritten.length > 0 && context.now.mono - writtenAt >= WRITE_PAUSE_MS) writeJournal(context);
+  if (unwritten.length > 0 && context.now.mono - writtenAt >= WRITE_INTERVAL_MS) writeJournal(context);
 }
 
 export function writeJournal(context: StepContext): void {
   const { unwritten } = context.state.journal;
   if (unwritten.length === 0) return;
-  changeJournal(context, { unwritten: [], writtenAt: context.now.mono });
+  updateJournal(context, { unwritten: [], writtenAt: context.now.mono });
   context.persist({ kind: "journal", entries: unwritten }, { kind: "journal" });
 }
 
-function forgetNotes(context: StepContext, added: readonly JournalEntry[]): void {
-  const { notes, sync: exchange } = context.state.journal;
-  const left = notes.filter((waiting) => !added.some((entry) => isSame(entry, waiting)));
-  if (left.length === notes.length) return;
-  changeJournal(context, { notes: left });
-  exchanged(context, { sentNotes: Math.max(0, exchange.sentNotes - (notes.length - left.length)) });
+function dropRecordedNotes(context: StepContext, added: readonly JournalEntry[]): void {
+  const { notes, sync } = context.state.journal;
+  const remaining = notes.filter((queued) => !added.some((entry) => isSameEvent(entry, queued)));
+  if (remaining.length === notes.length) return;
+  updateJournal(context, { notes: remaining });
+  updateSync(context, { sentNotes: Math.max(0, sync.sentNotes - (notes.length - remaining.length)) });
 }
 
 /** Returns a timestamp that no queued note has. The timestamp identifies the entry that is later made of the note. */
-function freeTime(notes: readonly JournalNote[], wall: number): number {
+function uniqueTimestamp(notes: readonly JournalNote[], wall: number): number {
   let time = wall;
-  while (notes.some((waiting) => waiting.time === time)) time += 1;
+  while (notes.some((queued) => queued.time === time)) time += 1;
   return time;
 }
 
-function isSame(entry: JournalNote, other: JournalNote): boolean {
+function isSameEvent(entry: JournalNote, other: JournalNote): boolean {
   return entry.node === other.node && entry.time === other.time && entry.event.kind === other.event.kind;
 }
 
 /** Records the first failed write of the journal file, and the first successful one after that. */
-export function journalWritten(context: StepContext, error: string | undefined): void {
+export function onJournalWritten(context: StepContext, error: string | undefined): void {
   const written = error === undefined;
   if (written === context.state.journal.writable) return;
-  changeJournal(context, { writable: written });
-  note(context, { kind: "disk", what: "journal", condition: written ? "works" : "refuses", detail: error ?? "" });
+  updateJournal(context, { writable: written });
+  recordLocalEvent(context, {
+    kind: "disk",
+    what: "journal",
+    condition: written ? "works" : "refuses",
+    detail: error ?? "",
+  });
 }
 
 // --- Start of a view ---
@@ -170,9 +175,9 @@ export function journalWritten(context: StepContext, error: string | undefined):
 /** Starts the journal synchronisation of a new view. On the DC, call after `becomeDc`. */
 export function openJournal(context: StepContext, view: View): void {
   const former = context.state.journal.members;
-  changeJournal(context, { members: view.members, sync: INITIAL_SYNC });
+  updateJournal(context, { members: view.members, sync: INITIAL_SYNC });
   if (context.state.dc) {
-    changeDesk(context, { trigger: journalView(context, view, former) });
+    updateJournalWriter(context, { trigger: journalView(context, view, former) });
     return;
   }
   const spans = toSpans(context.state.journal.entries);
@@ -188,14 +193,14 @@ function journalView(context: StepContext, view: View, former: readonly Member[]
   const joined = view.members
     .filter(({ node, incarnation }) => !former.some((old) => old.node === node && old.incarnation === incarnation))
     .map(({ node }) => node);
-  return journal(context, { kind: "view", members, joined, lost, left });
+  return appendEntry(context, { kind: "view", members, joined, lost, left });
 }
 
 /** Records a change of the quorum state that this node reports to its clients. */
-export function followQuorum(context: StepContext, quorate: boolean, note: string): void {
+export function journalQuorumChange(context: StepContext, quorate: boolean, note: string): void {
   if (quorate === context.state.journal.quorate || !actingView(context.state.membership)) return;
-  changeJournal(context, { quorate });
-  if (context.state.dc) journal(context, { kind: "quorum", quorate, note });
+  updateJournal(context, { quorate });
+  if (context.state.dc) appendEntry(context, { kind: "quorum", quorate, note });
 }
 
 // --- Messages ---
@@ -206,44 +211,44 @@ export type JournalMessage = Extract<
 >;
 
 /** The caller must check that the message belongs to the active view. */
-export function takeJournalMessage(context: StepContext, from: NodeName, message: JournalMessage): void {
+export function handleJournalMessage(context: StepContext, from: NodeName, message: JournalMessage): void {
   switch (message.kind) {
     case "journal":
-      keep(context, message.entries);
-      tellEntries(context, message.entries);
+      storeEntries(context, message.entries);
+      alertOnEntries(context, message.entries);
       return;
     case "fetched-journal":
-      keep(context, message.entries);
-      if (context.state.journal.sync.fetchingFrom === from) answered(context);
+      storeEntries(context, message.entries);
+      if (context.state.journal.sync.fetchingFrom === from) onBatchReceived(context);
       return;
     case "journal-spans":
-      exchanged(context, { offers: { ...context.state.journal.sync.offers, [from]: message.spans } });
+      updateSync(context, { offers: { ...context.state.journal.sync.offers, [from]: message.spans } });
       fetchJournal(context);
       return;
     case "fetch-journal": {
-      const entries = entriesIn(context.state.journal.entries, message.spans, BATCH);
+      const entries = entriesIn(context.state.journal.entries, message.spans, BATCH_SIZE);
       context.send([from], { kind: "fetched-journal", view: message.view, entries });
       return;
     }
     case "journal-notes":
-      if (context.state.dc) takeNotes(context, message.notes, from);
+      if (context.state.dc) createEntriesFromNotes(context, message.notes, from);
       return;
   }
 }
 
 /** Skips duplicates: a node resends a note until it has seen the entry made of it. */
-function takeNotes(context: StepContext, notes: readonly JournalNote[], from: NodeName): void {
+function createEntriesFromNotes(context: StepContext, notes: readonly JournalNote[], from: NodeName): void {
   for (const each of notes) {
-    const known = [...context.entries, ...context.state.journal.entries].some((entry) => isSame(entry, each));
-    if (!known && each.node === from) write(context, each);
+    const known = [...context.entries, ...context.state.journal.entries].some((entry) => isSameEvent(entry, each));
+    if (!known && each.node === from) createEntry(context, each);
   }
 }
 
 /** Requests the next batch of missing entries, or finishes the synchronisation. Waits until all spans have arrived. */
 export function fetchJournal(context: StepContext): void {
   const view = actingView(context.state.membership);
-  const { fetchingFrom: asked, done, offers } = context.state.journal.sync;
-  if (!view || asked !== undefined || done || (context.state.dc && context.state.dc.phase !== "ready")) return;
+  const { fetchingFrom, done, offers } = context.state.journal.sync;
+  if (!view || fetchingFrom !== undefined || done || (context.state.dc && context.state.dc.phase !== "ready")) return;
   const others = memberNames(view).filter((node) => node !== context.self);
   const awaited = context.state.dc ? others : [view.id.node];
   if (awaited.some((node) => !offers[node])) return;
@@ -251,54 +256,59 @@ export function fetchJournal(context: StepContext): void {
     context.entries.length === 0
       ? context.state.journal.entries
       : [...context.state.journal.entries, ...context.entries];
-  const here = toSpans(known);
+  const localSpans = toSpans(known);
   for (const [node, offer] of Object.entries(offers)) {
-    const spans = newestSpans(lacking(context.state.journal, offer, here), BATCH);
+    const spans = newestSpans(missingSpans(context.state.journal, offer, localSpans), BATCH_SIZE);
     if (spans.length === 0) continue;
-    exchanged(context, { fetchingFrom: node, offers: { ...offers, [node]: subtractSpans(offer, spans) } });
+    updateSync(context, { fetchingFrom: node, offers: { ...offers, [node]: subtractSpans(offer, spans) } });
     context.send([node], { kind: "fetch-journal", view: view.id, spans });
     return;
   }
-  complete(context, view, others, here);
+  finishSync(context, view, others, localSpans);
 }
 
-function lacking(
+function missingSpans(
   { entries }: JournalState,
   offer: readonly JournalSpan[],
-  here: readonly JournalSpan[],
+  localSpans: readonly JournalSpan[],
 ): readonly JournalSpan[] {
   const oldest = entries.length < KEPT_ENTRIES ? undefined : entries[0]?.id;
-  return subtractSpans(spansSince(offer, oldest), here);
+  return subtractSpans(spansSince(offer, oldest), localSpans);
 }
 
-function answered(context: StepContext): void {
-  const { fetchingFrom: _asked, ...exchange } = context.state.journal.sync;
-  changeJournal(context, { sync: exchange });
+function onBatchReceived(context: StepContext): void {
+  const { fetchingFrom: _fetchingFrom, ...sync } = context.state.journal.sync;
+  updateJournal(context, { sync });
   fetchJournal(context);
 }
 
 /** The DC announces its spans here. Members receive any later entries through the normal broadcast. */
-function complete(context: StepContext, view: View, others: readonly NodeName[], spans: readonly JournalSpan[]): void {
-  exchanged(context, { done: true });
-  handOver(context);
+function finishSync(
+  context: StepContext,
+  view: View,
+  others: readonly NodeName[],
+  spans: readonly JournalSpan[],
+): void {
+  updateSync(context, { done: true });
+  sendNotes(context);
   if (!context.state.dc || others.length === 0) return;
   context.send(others, { kind: "journal-spans", view: view.id, spans });
 }
 
-function handOver(context: StepContext): void {
-  const { notes, sync: exchange } = context.state.journal;
+function sendNotes(context: StepContext): void {
+  const { notes, sync } = context.state.journal;
   const view = actingView(context.state.membership);
-  if (!view || !exchange.done || notes.length === exchange.sentNotes) return;
-  const fresh = notes.slice(exchange.sentNotes);
-  exchanged(context, { sentNotes: notes.length });
-  if (context.state.dc) takeNotes(context, fresh, context.self);
+  if (!view || !sync.done || notes.length === sync.sentNotes) return;
+  const fresh = notes.slice(sync.sentNotes);
+  updateSync(context, { sentNotes: notes.length });
+  if (context.state.dc) createEntriesFromNotes(context, fresh, context.self);
   else context.send([view.id.node], { kind: "journal-notes", view: view.id, notes: fresh });
 }
 
-function changeJournal(context: StepContext, changes: Partial<JournalState>): void {
+function updateJournal(context: StepContext, changes: Partial<JournalState>): void {
   setJournalState(context, { journal: { ...context.state.journal, ...changes } });
 }
 
-function exchanged(context: StepContext, changes: Partial<JournalSync>): void {
-  changeJournal(context, { sync: { ...context.state.journal.sync, ...changes } });
+function updateSync(context: StepContext, changes: Partial<JournalSync>): void {
+  updateJournal(context, { sync: { ...context.state.journal.sync, ...changes } });
 }

@@ -17,7 +17,7 @@ import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 
 /** Why the DC must refuse this draft of a revision, or undefined if every member can store it. */
-export function featureObstacle(context: StepContext, draft: object): string | undefined {
+export function findFeatureObstacle(context: StepContext, draft: object): string | undefined {
   const feature = newestFeatureUsed(draft, context.state.settings.features);
   if (!feature) return undefined;
   const levelOf = (node: NodeName) => context.state.peerInfo[node]?.featureLevel ?? BASE_FEATURE_LEVEL;
@@ -27,12 +27,9 @@ export function featureObstacle(context: StepContext, draft: object): string | u
 }
 
 /** Why this node is too old for the configuration of a heartbeat's sender, or undefined if it is not. */
-export function checkRequiredLevel(
-  context: StepContext,
-  { peerInfo: machine, revision }: Heartbeat,
-): string | undefined {
+export function checkRequiredLevel(context: StepContext, { peerInfo, revision }: Heartbeat): string | undefined {
   const own = supportedLevel(context.state.settings.features);
-  const required = machine?.requiredLevel ?? BASE_FEATURE_LEVEL;
+  const required = peerInfo?.requiredLevel ?? BASE_FEATURE_LEVEL;
   if (required <= own || !isNewer(context, revision)) return undefined;
   return upgradeAdvice(context, revision, `it requires feature level ${required}, and this node has level ${own}`);
 }
@@ -47,7 +44,7 @@ export function rejectRevision(
   context: StepContext,
   { view, number, version, reason }: UnreadableRevision,
 ): string | undefined {
-  if (view && !context.actsIn(view)) return undefined;
+  if (view && !context.isActiveView(view)) return undefined;
   const advice = isNewer(context, version) ? upgradeAdvice(context, version, reason) : undefined;
   if (view && number !== undefined)
     context.send([view.node], { kind: "acknowledge", view, number, error: advice ?? "" });

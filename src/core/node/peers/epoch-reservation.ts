@@ -15,38 +15,39 @@ import type { StepContext } from "../context/step-context.js";
 import { setPeersState } from "./writer.js";
 
 /** The number of epochs that one write reserves. A restart skips at most this many. */
-const RESERVE = 16;
+const RESERVED_EPOCHS = 16;
 
 type EpochWrite = Extract<WritePurpose, { kind: "epoch" }>;
 
 /** Ensures that `epoch` is reserved. Membership is notified when it is on disk: in this step, if it already is. */
-export function coverEpoch(context: StepContext, epoch: number): void {
-  const [ticket, write] = writesUnderWay(context).find(([, { epoch: upTo }]) => upTo >= epoch) ?? [];
-  if (epoch <= context.state.reservedEpoch) context.covered.push(epoch);
-  else if (write) context.setWritePurpose(Number(ticket), { ...write, awaited: [...write.awaited, epoch] });
+export function ensureEpochReserved(context: StepContext, epoch: number): void {
+  const [correlationId, write] = epochWritesInFlight(context).find(([, { epoch: upTo }]) => upTo >= epoch) ?? [];
+  if (epoch <= context.state.reservedEpoch) context.persistedEpochs.push(epoch);
+  else if (write) context.setWritePurpose(Number(correlationId), { ...write, awaited: [...write.awaited, epoch] });
   else reserve(context, epoch, [epoch]);
-  reserveMore(context, epoch);
+  extendReservation(context, epoch);
 }
 
 /** Extends the reservation when `epoch`, used by this node or a peer, comes close to its end. */
-export function reserveMore(context: StepContext, epoch: number): void {
-  if (context.state.reservedEpoch - epoch >= RESERVE / 2 || context.now.mono < context.state.reserveRetryAt) return;
-  if (writesUnderWay(context).length === 0) reserve(context, epoch, []);
+export function extendReservation(context: StepContext, epoch: number): void {
+  if (context.state.reservedEpoch - epoch >= RESERVED_EPOCHS / 2 || context.now.mono < context.state.reserveRetryAt)
+    return;
+  if (epochWritesInFlight(context).length === 0) reserve(context, epoch, []);
 }
 
-function writesUnderWay(context: StepContext): readonly (readonly [string, EpochWrite])[] {
-  return Object.entries(context.state.writes).flatMap(([ticket, write]) =>
-    write.kind === "epoch" ? [[ticket, write] as const] : [],
+function epochWritesInFlight(context: StepContext): readonly (readonly [string, EpochWrite])[] {
+  return Object.entries(context.state.writes).flatMap(([correlationId, write]) =>
+    write.kind === "epoch" ? [[correlationId, write] as const] : [],
   );
 }
 
 function reserve(context: StepContext, epoch: number, awaited: readonly number[]): void {
-  const upTo = epoch + RESERVE;
+  const upTo = epoch + RESERVED_EPOCHS;
   context.persist({ kind: "epoch", epoch: upTo }, { kind: "epoch", epoch: upTo, awaited });
 }
 
 /** Handles a completed reservation write. Returns the epochs that membership was waiting for. */
-export function epochsWritten(
+export function onEpochsPersisted(
   context: StepContext,
   { epoch, awaited }: EpochWrite,
   error: string | undefined,

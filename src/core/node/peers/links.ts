@@ -6,28 +6,28 @@ import type { StepContext } from "../context/step-context.js";
 import { setPeersState, untrackedPeersState } from "./writer.js";
 
 /** Returns false for a stale heartbeat, or a duplicate that arrived on another link. */
-export function hearOnLink(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): boolean {
+export function receiveOnLink(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): boolean {
   const before = context.state.links;
   const step = handleLinkHeartbeat(before, input.from, input.link, input.heartbeat, context.now.wall);
-  takeStep(context, step);
+  applyLinksStep(context, step);
   return step.isNew;
 }
 
 /** Advances the heartbeat sequence number. Returns the link fields of the next heartbeat. */
-export function countHeartbeat(context: StepContext): Pick<Heartbeat, "number" | "downLinks"> {
+export function advanceHeartbeat(context: StepContext): Pick<Heartbeat, "number" | "downLinks"> {
   const { links, membership, settings } = context.state;
-  takeStep(context, handleHeartbeatSent(links, membership.reachable, settings.tokenMs, context.now));
+  applyLinksStep(context, handleHeartbeatSent(links, membership.reachable, settings.tokenMs, context.now));
   const { sent, downLinks: deafOn } = context.state.links;
   return { number: sent, downLinks: deafOn };
 }
 
-export function followLinks(context: StepContext): void {
+export function reconfigureLinks(context: StepContext): void {
   const { links, membershipConfig } = context.state;
   setPeersState(context, { links: applyMembershipConfig(links, membershipConfig, context.now.mono, context.now.wall) });
 }
 
 /** Records the links whose local interface has no carrier, as reported by the host. */
-export function noteCarrier(context: StepContext, lostOn: readonly number[]): void {
+export function updateCarrier(context: StepContext, lostOn: readonly number[]): void {
   const before = context.state.linksWithoutCarrier;
   setPeersState(context, { linksWithoutCarrier: lostOn });
   for (const link of lostOn.filter((each) => !before.includes(each))) {
@@ -38,7 +38,7 @@ export function noteCarrier(context: StepContext, lostOn: readonly number[]): vo
   }
 }
 
-function takeStep(context: StepContext, { state, effects }: LinksStep): void {
+function applyLinksStep(context: StepContext, { state, effects }: LinksStep): void {
   if (state.peers === context.state.links.peers) untrackedPeersState(context).links = state;
   else setPeersState(context, { links: state });
   for (const effect of effects) context.emit(effect);

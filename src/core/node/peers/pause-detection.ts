@@ -14,29 +14,29 @@ import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { StallReport } from "../../protocol/client-api.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
-import { note } from "../journal/replication.js";
+import { recordLocalEvent } from "../journal/replication.js";
 import type { OwnStall } from "./state.js";
 import { setPeersState } from "./writer.js";
 
 /** Thresholds, as fractions of the token timeout. */
-const COUNTS = 0.25;
-const DISTURBS = 0.5;
+const REPORT_THRESHOLD = 0.25;
+const MEMBERSHIP_THRESHOLD = 0.5;
 
 /** How long a stall is remembered and reported. */
 const WINDOW_MS = 600_000;
 /** Minimum interval between journal entries, unless a stall is twice as long as the last one recorded. */
-const PAUSE_MS = 60_000;
+const JOURNAL_INTERVAL_MS = 60_000;
 
 /** Records a stall. Returns the lateness of this step in milliseconds if membership must be told, otherwise 0. */
 export function measureStall(context: StepContext): Millis {
   const { wakeAt, settings } = context.state;
   const lateMs = context.now.mono - wakeAt;
-  if (lateMs <= COUNTS * settings.tokenMs) return 0;
-  count(context, lateMs);
-  return lateMs > DISTURBS * settings.tokenMs ? lateMs : 0;
+  if (lateMs <= REPORT_THRESHOLD * settings.tokenMs) return 0;
+  recordStall(context, lateMs);
+  return lateMs > MEMBERSHIP_THRESHOLD * settings.tokenMs ? lateMs : 0;
 }
 
-function count(context: StepContext, lateMs: Millis): void {
+function recordStall(context: StepContext, lateMs: Millis): void {
   const { mono, wall } = context.now;
   const stall: OwnStall = { lateMs: Math.round(lateMs), time: wall, at: mono };
   const own = [
@@ -52,16 +52,19 @@ function isRecent(stall: OwnStall, now: number): boolean {
 
 /** Records this step's stall in the journal. Call after membership has handled it. */
 export function journalStall(context: StepContext): void {
-  const { own, told } = context.state.stalls;
+  const { own, lastJournaled } = context.state.stalls;
   const last = own.at(-1);
   if (last?.at !== context.now.mono) return;
-  const soon = told !== undefined && last.at - told.at < PAUSE_MS && last.lateMs < 2 * told.lateMs;
-  if (soon) return;
-  setPeersState(context, { stalls: { ...context.state.stalls, told: last } });
+  const isRateLimited =
+    lastJournaled !== undefined &&
+    last.at - lastJournaled.at < JOURNAL_INTERVAL_MS &&
+    last.lateMs < 2 * lastJournaled.lateMs;
+  if (isRateLimited) return;
+  setPeersState(context, { stalls: { ...context.state.stalls, lastJournaled: last } });
   const { tokenMs } = context.state.settings;
   const worst = own[0] ?? last;
   const suggestedTokenMs = suggestedToken(worst.lateMs, tokenMs);
-  note(context, { kind: "stall", lateMs: last.lateMs, tokenMs, suggestedTokenMs });
+  recordLocalEvent(context, { kind: "stall", lateMs: last.lateMs, tokenMs, suggestedTokenMs });
 }
 
 /** This node's longest stall within the window. */
@@ -70,7 +73,7 @@ export function worstStall({ stalls }: Pick<NodeState, "stalls">, now: number): 
   return worst && { lateMs: worst.lateMs, time: worst.time };
 }
 
-export function hearStall(context: StepContext, from: NodeName, { stall }: Heartbeat): void {
+export function recordPeerStall(context: StepContext, from: NodeName, { stall }: Heartbeat): void {
   const { peers } = context.state.stalls;
   if (peers[from]?.time === stall?.time && peers[from]?.lateMs === stall?.lateMs) return;
   const { [from]: _known, ...others } = peers;
@@ -95,7 +98,7 @@ export function stallReports(state: Pick<NodeState, "stalls" | "settings" | "nod
  * less than the current timeout.
  */
 export function suggestedToken(worstMs: Millis, tokenMs: Millis): Millis {
-  const enough = 5 * worstMs;
-  const unit = enough < 1000 ? 100 : enough < 10_000 ? 500 : 5000;
-  return Math.max(tokenMs, Math.ceil(enough / unit) * unit);
+  const minimumMs = 5 * worstMs;
+  const unit = minimumMs < 1000 ? 100 : minimumMs < 10_000 ? 500 : 5000;
+  return Math.max(tokenMs, Math.ceil(minimumMs / unit) * unit);
 }

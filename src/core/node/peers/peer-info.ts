@@ -15,10 +15,10 @@ import type { StepContext } from "../context/step-context.js";
 import { setPeersState } from "./writer.js";
 
 /** With a larger offset, the logs of two nodes appear in the wrong order. */
-const APART_MS: Millis = 1000;
-const LASTS_MS: Millis = 10_000;
+const MAX_CLOCK_SKEW_MS: Millis = 1000;
+const MIN_SKEW_DURATION_MS: Millis = 10_000;
 
-export function machineWord({ state, now }: StepContext): PeerInfo {
+export function localPeerInfo({ state, now }: StepContext): PeerInfo {
   return {
     version: state.settings.version,
     clock: Math.max(0, Math.round(now.wall)),
@@ -27,26 +27,26 @@ export function machineWord({ state, now }: StepContext): PeerInfo {
   };
 }
 
-export function hearMachine(context: StepContext, from: NodeName, { peerInfo: machine }: Heartbeat): void {
+export function recordPeerInfo(context: StepContext, from: NodeName, { peerInfo: received }: Heartbeat): void {
   const { peerInfo } = context.state;
   const known = peerInfo[from];
-  if (!machine) return;
-  const aheadMs = machine.clock - context.now.wall;
-  const isApart = Math.abs(aheadMs) >= APART_MS;
-  const isNews = known?.apart ? Math.abs(known.apart.aheadMs - aheadMs) >= APART_MS : isApart;
-  const { version, featureLevel = BASE_FEATURE_LEVEL } = machine;
+  if (!received) return;
+  const aheadMs = received.clock - context.now.wall;
+  const isSkewed = Math.abs(aheadMs) >= MAX_CLOCK_SKEW_MS;
+  const hasSkewChanged = known?.skew ? Math.abs(known.skew.aheadMs - aheadMs) >= MAX_CLOCK_SKEW_MS : isSkewed;
+  const { version, featureLevel = BASE_FEATURE_LEVEL } = received;
   const sameBuild = known?.version === version && known.featureLevel === featureLevel;
-  if (sameBuild && isApart === (known.apart !== undefined) && !isNews) return;
-  const apart = isApart ? { apart: { aheadMs, since: known?.apart?.since ?? context.now.mono } } : {};
-  setPeersState(context, { peerInfo: { ...peerInfo, [from]: { version, featureLevel, ...apart } } });
+  if (sameBuild && isSkewed === (known.skew !== undefined) && !hasSkewChanged) return;
+  const skew = isSkewed ? { skew: { aheadMs, since: known?.skew?.since ?? context.now.mono } } : {};
+  setPeersState(context, { peerInfo: { ...peerInfo, [from]: { version, featureLevel, ...skew } } });
 }
 
 /** One report for each peer that has sent a heartbeat, sorted by node name. */
-export function machineReports(state: Pick<NodeState, "peerInfo" | "nodeIds" | "steppedAt">): PeerReport[] {
-  const heard = sortedKeys(state.peerInfo).filter((node) => Object.hasOwn(state.nodeIds, node));
-  return heard.map((node) => {
-    const { version = "", apart } = state.peerInfo[node] ?? {};
-    const lasts = apart !== undefined && state.steppedAt - apart.since >= LASTS_MS;
-    return { node, version, clockAheadMs: lasts ? Math.round(apart.aheadMs) : 0 };
+export function peerReports(state: Pick<NodeState, "peerInfo" | "nodeIds" | "steppedAt">): PeerReport[] {
+  const peers = sortedKeys(state.peerInfo).filter((node) => Object.hasOwn(state.nodeIds, node));
+  return peers.map((node) => {
+    const { version = "", skew } = state.peerInfo[node] ?? {};
+    const isPersistent = skew !== undefined && state.steppedAt - skew.since >= MIN_SKEW_DURATION_MS;
+    return { node, version, clockAheadMs: isPersistent ? Math.round(skew.aheadMs) : 0 };
   });
 }

@@ -34,7 +34,7 @@ import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
 import { newestRevision } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
-import { note } from "../journal/replication.js";
+import { recordLocalEvent } from "../journal/replication.js";
 import type { Connection, ProgressState } from "./state.js";
 import { setPeersState, untrackedPeersState } from "./writer.js";
 
@@ -72,7 +72,7 @@ export function observePeer(context: StepContext, input: Extract<NodeInput, { ki
   setFaults(context, from, heartbeat.faults ?? NONE);
   const { [from]: excluded, ...excludedUntil } = context.state.progress.excludedUntil;
   // A restarted daemon gets a new chance.
-  if (excluded !== undefined && peer?.incarnation !== heartbeat.incarnation) set(context, { excludedUntil });
+  if (excluded !== undefined && peer?.incarnation !== heartbeat.incarnation) updateProgress(context, { excludedUntil });
   return connection !== undefined && sampleConnection(context, from, heartbeat, connection);
 }
 
@@ -84,17 +84,17 @@ function inheritConnectionFault(context: StepContext, peer: NodeName): void {
   const { connections } = context.state.progress;
   const known = connections[peer];
   if (!known || !isMutual(context.state, context.self, { kind: "connection", subject: peer })) return;
-  set(context, { connections: { ...connections, [peer]: { ...known, broken: true } } });
+  updateProgress(context, { connections: { ...connections, [peer]: { ...known, broken: true } } });
 }
 
 /** Logs a peer's faults here, because it may be fenced before its own journal entries are replicated. */
-function logPeerFaults(context: StepContext, from: NodeName, { eligible: fit, faults = NONE }: Heartbeat): void {
+function logPeerFaults(context: StepContext, from: NodeName, { eligible, faults = NONE }: Heartbeat): void {
   const { membership, progress } = context.state;
-  const hasWithdrawn = !fit && membership.peers[from]?.eligible !== false;
-  const aboutUs = faultsExcept(faults, progress.faults[from] ?? NONE).filter(
+  const hasWithdrawn = !eligible && membership.peers[from]?.eligible !== false;
+  const aboutThisNode = faultsExcept(faults, progress.faults[from] ?? NONE).filter(
     (fault) => isPeerFault(fault) && fault.subject === context.self && !isMutual(context.state, from, fault),
   );
-  for (const fault of [...aboutUs, ...(hasWithdrawn ? faults.filter(isLocalFault) : NONE)])
+  for (const fault of [...aboutThisNode, ...(hasWithdrawn ? faults.filter(isLocalFault) : NONE)])
     logFault(context, from, fault);
 }
 
@@ -114,13 +114,15 @@ function sampleConnection(
   const idleMs = same && !advanced && receivesHeartbeatsOf(context.self, heartbeat) ? same.idleMs + elapsed : 0;
   const broken = !advanced && (known?.broken === true || idleMs >= connectionTimeout(context));
   const connection: Connection = { incarnation, receivedBytes, diagnosis, idleMs, broken };
-  set(context, { connections: { ...progress.connections, [from]: connection } });
+  updateProgress(context, { connections: { ...progress.connections, [from]: connection } });
   return broken !== (known?.broken ?? false) || (receivedBytes === 0) !== (known?.receivedBytes === 0);
 }
 
 /** Whether the peer receives this node's heartbeats. If not, the whole path is down and TCP is not the cause. */
-function receivesHeartbeatsOf(self: NodeName, { reachable: heard, faults = NONE }: Heartbeat): boolean {
-  return heard.some(({ node }) => node === self) || faults.some((each) => isPeerFault(each) && each.subject === self);
+function receivesHeartbeatsOf(self: NodeName, { reachable, faults = NONE }: Heartbeat): boolean {
+  return (
+    reachable.some(({ node }) => node === self) || faults.some((each) => isPeerFault(each) && each.subject === self)
+  );
 }
 
 /** Shorter just after another connection has timed out, so that membership sees the whole fault at once. */
@@ -132,10 +134,10 @@ function connectionTimeout({ state, now }: StepContext): Millis {
 
 /** Each additional link adds one token timeout, to allow for link failover. */
 function connectionBound(state: NodeState): Millis {
-  return atLeast(CONNECTION_TIMEOUT_MS, state) + (state.links.count - 1) * state.settings.tokenMs;
+  return scaledTimeout(CONNECTION_TIMEOUT_MS, state) + (state.links.count - 1) * state.settings.tokenMs;
 }
 
-function atLeast(floorMs: Millis, { settings }: NodeState): Millis {
+function scaledTimeout(floorMs: Millis, { settings }: NodeState): Millis {
   return Math.max(floorMs, TIMEOUT_TOKENS * settings.tokenMs);
 }
 
@@ -158,7 +160,7 @@ export function trackAgentRuns(context: StepContext, input: NodeInput): void {
       };
     }
   }
-  set(context, { runs });
+  updateProgress(context, { runs });
 }
 
 /** True about once per heartbeat interval. */
@@ -173,14 +175,14 @@ export function checkProgress(context: StepContext): Exclusions | undefined {
   const { others } = membership.roster;
   const unresponsive = excludeUnresponsive(context, expired);
   const faults: NodeFault[] = [
-    ...faultsOf(
+    ...makeFaults(
       "connection",
       others.filter((node) => progress.connections[node]?.broken),
     ),
-    ...faultsOf("unresponsive", unresponsive),
+    ...makeFaults("unresponsive", unresponsive),
     ...warned.filter((fault, at) => isLocalFault(fault) && at === warned.findIndex(({ kind }) => kind === fault.kind)),
-    ...faultsOf("lease", leases.lapsed),
-    ...faultsOf(
+    ...makeFaults("lease", leases.lapsed),
+    ...makeFaults(
       "storage",
       includesVersion(context.state.unwrittenVersions, newestRevision(context.state).version) ? [""] : NONE,
     ),
@@ -196,7 +198,7 @@ export function checkProgress(context: StepContext): Exclusions | undefined {
   return deepEqual(exclusions, membership.exclusions) ? undefined : exclusions;
 }
 
-function faultsOf(kind: NodeFault["kind"], subjects: readonly string[]): readonly NodeFault[] {
+function makeFaults(kind: NodeFault["kind"], subjects: readonly string[]): readonly NodeFault[] {
   return subjects.map((subject) => ({ kind, subject }));
 }
 
@@ -213,13 +215,13 @@ function advanceWaits(context: StepContext): Record<"warned" | "expired", readon
     if (waited >= warnMs) warned.push(fault);
     if (waited >= timeoutMs) expired.push(fault);
   }
-  set(context, { waitedMs, checkedAt: now.mono });
+  updateProgress(context, { waitedMs, checkedAt: now.mono });
   return { warned, expired };
 }
 
 /** Only the oldest write is timed, so a backlog is no fault. Nothing waits for the journal, which only gives a warning. */
 function diskWaits(state: NodeState): readonly Wait[] {
-  const limit = atLeast(DISK_TIMEOUT_MS, state);
+  const limit = scaledTimeout(DISK_TIMEOUT_MS, state);
   return [false, true].flatMap((journal): Wait[] => {
     const [key] = Object.entries(state.writes).find(([, { kind }]) => (kind === "journal") === journal) ?? [];
     const timeoutMs = journal ? Number.POSITIVE_INFINITY : limit;
@@ -229,7 +231,7 @@ function diskWaits(state: NodeState): readonly Wait[] {
 
 /** The operations of a resource run one after another, so only the first is timed. */
 function agentWaits(state: NodeState): readonly Wait[] {
-  const graceMs = atLeast(AGENT_GRACE_MS, state);
+  const graceMs = scaledTimeout(AGENT_GRACE_MS, state);
   const first = new Map<string, Wait>();
   for (const [key, { queue, timeoutMs }] of Object.entries(state.progress.runs)) {
     if (first.has(queue)) continue;
@@ -248,9 +250,9 @@ function answerWaits(state: NodeState): readonly Wait[] {
   return memberNames(dc.view).flatMap((node): Wait[] => {
     // A member that knows of its own fault decides by itself whether to withdraw.
     if (node === settings.self || progress.faults[node]?.some(isLocalFault)) return [];
-    const owed = dc.reports[node] ? waiting.find(([, { members }]) => members.includes(node))?.[0] : "report";
-    if (owed === undefined) return [];
-    const key = `${dc.view.id.epoch} ${node} ${owed}`;
+    const awaited = dc.reports[node] ? waiting.find(([, { members }]) => members.includes(node))?.[0] : "report";
+    if (awaited === undefined) return [];
+    const key = `${dc.view.id.epoch} ${node} ${awaited}`;
     return [{ key, fault: { kind: "unresponsive", subject: node }, warnMs: timeoutMs, timeoutMs }];
   });
 }
@@ -259,8 +261,8 @@ function answerWaits(state: NodeState): readonly Wait[] {
 function excludeUnresponsive(context: StepContext, expired: readonly NodeFault[]): readonly NodeName[] {
   const { state, now } = context;
   for (const { subject } of expired.filter(isPeerFault)) {
-    const until = now.mono + 4 * atLeast(ANSWER_TIMEOUT_MS, state);
-    set(context, { excludedUntil: { ...state.progress.excludedUntil, [subject]: until } });
+    const until = now.mono + 4 * scaledTimeout(ANSWER_TIMEOUT_MS, state);
+    updateProgress(context, { excludedUntil: { ...state.progress.excludedUntil, [subject]: until } });
   }
   return state.membership.roster.others.filter((node) => (state.progress.excludedUntil[node] ?? NEVER) > now.mono);
 }
@@ -307,7 +309,7 @@ function updateSilent(context: StepContext): void {
   const silent = membership.roster.others.filter(
     (node) => involved.includes(node) && silenceMs(membership, node, context.now.mono) > settings.tokenMs,
   );
-  if (!deepEqual(silent, progress.silent)) set(context, { silent });
+  if (!deepEqual(silent, progress.silent)) updateProgress(context, { silent });
 }
 
 function logChanges(context: StepContext, before: readonly NodeFault[], after: readonly NodeFault[]): void {
@@ -330,12 +332,16 @@ function logChanges(context: StepContext, before: readonly NodeFault[], after: r
 }
 
 function logFault(context: StepContext, node: NodeName, fault: NodeFault): void {
-  const message = messageFor(context.state, node, fault);
+  const message = formatFault(context.state, node, fault);
   context.trace("error", "node.fault", { fault: faultCause(node, fault, message) }, message);
-  note(context, { kind: "fault", peer: node === context.self && isPeerFault(fault) ? fault.subject : node, message });
+  recordLocalEvent(context, {
+    kind: "fault",
+    peer: node === context.self && isPeerFault(fault) ? fault.subject : node,
+    message,
+  });
 }
 
-function messageFor({ settings, progress }: NodeState, node: NodeName, fault: NodeFault): string {
+function formatFault({ settings, progress }: NodeState, node: NodeName, fault: NodeFault): string {
   const peer = node === settings.self ? fault.subject : node;
   const isOwnConnection = node === settings.self || fault.subject === settings.self;
   return describeFault(node, fault, isOwnConnection ? progress.connections[peer]?.diagnosis : undefined);
@@ -357,14 +363,14 @@ export function faultReports(state: NodeState): readonly FaultReport[] {
     );
     const messages = shown.map((fault) => {
       const down = silent.find((each) => each === node || (isPeerFault(fault) && each === fault.subject));
-      return `${down === undefined ? "" : `before ${down} went down: `}${messageFor(state, node, fault)}`;
+      return `${down === undefined ? "" : `before ${down} went down: `}${formatFault(state, node, fault)}`;
     });
     return [...new Set(messages)].map((message) => ({ node, message }));
   });
 }
 
 /** Does not set `hasChanged`, so that most heartbeats stay on the fast path. */
-function set(context: StepContext, changes: Partial<ProgressState>): void {
+function updateProgress(context: StepContext, changes: Partial<ProgressState>): void {
   untrackedPeersState(context).progress = { ...context.state.progress, ...changes };
 }
 

@@ -8,17 +8,18 @@ import { memberNames } from "../../membership/view.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 
-export function noticeHealing(context: StepContext, before: NodeState): void {
-  if (hasCompany(before, context.state) || hasMended(before, context.state)) context.emit({ kind: "network-healed" });
+export function detectReconnect(context: StepContext, before: NodeState): void {
+  if (hasNewMember(before, context.state) || hasRecoveredLink(before, context.state))
+    context.emit({ kind: "network-healed" });
 }
 
-function hasCompany({ membership: before }: NodeState, { membership: after }: NodeState): boolean {
+function hasNewMember({ membership: before }: NodeState, { membership: after }: NodeState): boolean {
   if (before.view === after.view || !after.view) return false;
   const known = before.view ? memberNames(before.view) : [];
   return memberNames(after.view).some((name) => !known.includes(name));
 }
 
-function hasMended({ links: before }: NodeState, { links: after }: NodeState): boolean {
+function hasRecoveredLink({ links: before }: NodeState, { links: after }: NodeState): boolean {
   if (before.statuses === after.statuses) return false;
   const wasDown = (peer: string, link: number) =>
     before.statuses.some((old) => old.peer === peer && old.link === link && !old.up);

@@ -23,7 +23,7 @@ export interface PeersSlice {
   readonly stalls: StallState;
   readonly progress: ProgressState;
   /** Version and clock offset of each peer from which a heartbeat was received. */
-  readonly peerInfo: Readonly<Record<NodeName, Machine>>;
+  readonly peerInfo: Readonly<Record<NodeName, PeerRecord>>;
 }
 
 export function initialPeersState(settings: NodeSettings, disk: DiskState, now: Now): PeersSlice {
@@ -46,7 +46,7 @@ interface StallState {
   /** The longest recent stall of each peer, from its heartbeats. */
   readonly peers: Readonly<Record<NodeName, Stall>>;
   /** The last stall recorded in the journal. */
-  readonly told?: OwnStall;
+  readonly lastJournaled?: OwnStall;
 }
 
 export interface OwnStall extends Stall {
@@ -93,10 +93,10 @@ const INITIAL_PROGRESS: ProgressState = {
   recoveredAt: NEVER,
 };
 
-interface Machine {
+interface PeerRecord {
   readonly version: string;
   readonly featureLevel: number;
-  readonly apart?: {
+  readonly skew?: {
     readonly aheadMs: Millis;
     /** Monotonic time at which the skew was first seen. */
     readonly since: number;

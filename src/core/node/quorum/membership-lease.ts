@@ -19,23 +19,25 @@ import { sameViewId } from "../../model/view-id.js";
 import { isQuorate } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
-import type { Voucher, VouchingState } from "./state.js";
-import { votesLeft } from "./witness-client.js";
+import type { HeartbeatAckState, PeerAck } from "./state.js";
+import { witnessLeaseRemainingMs } from "./witness-client.js";
 import { setQuorumState, untrackedQuorumState } from "./writer.js";
 
 /** How long the send time of a heartbeat is kept, in token timeouts. Longer than any lease lasts. */
-const REMEMBERED = 3;
+const SEND_TIME_RETENTION_TOKENS = 3;
 
 /** Records the send time of heartbeat `number`, and returns the acknowledgements that it carries. */
-export function watchWord(context: StepContext, number: number, watchdogArmed: boolean): HeartbeatAcks {
+export function buildHeartbeatAcks(context: StepContext, number: number, watchdogArmed: boolean): HeartbeatAcks {
   const { heartbeatAcks, membership, settings } = context.state;
-  const since = context.now.mono - REMEMBERED * settings.tokenMs;
-  set(context, { sent: [...heartbeatAcks.sent.filter(({ at }) => at >= since), { number, at: context.now.mono }] });
+  const since = context.now.mono - SEND_TIME_RETENTION_TOKENS * settings.tokenMs;
+  updateAcks(context, {
+    sent: [...heartbeatAcks.sent.filter(({ at }) => at >= since), { number, at: context.now.mono }],
+  });
   const numbers = membership.reachable.map(({ node, incarnation }) => {
     const peer = heartbeatAcks.peers[node];
     return peer?.incarnation === incarnation ? peer.number : 0;
   });
-  const quorateMs = votesLeft(context);
+  const quorateMs = witnessLeaseRemainingMs(context);
   return {
     watchdogArmed,
     quorate: isQuorate(context.state),
@@ -44,41 +46,41 @@ export function watchWord(context: StepContext, number: number, watchdogArmed: b
   };
 }
 
-export function hearWatch(context: StepContext, from: NodeName, heartbeat: Heartbeat): void {
+export function recordHeartbeatAcks(context: StepContext, from: NodeName, heartbeat: Heartbeat): void {
   const { heartbeatAcks } = context.state;
-  const { acks: watch, incarnation, number } = heartbeat;
+  const { acks, incarnation, number } = heartbeat;
   const known = heartbeatAcks.peers[from];
   if (known && (incarnation < known.incarnation || (incarnation === known.incarnation && number <= known.number)))
     return;
-  const peer: Voucher = {
+  const peer: PeerAck = {
     incarnation,
     number,
-    fed: watch?.watchdogArmed ?? false,
+    watchdogArmed: acks?.watchdogArmed ?? false,
     view: heartbeat.inView ? heartbeat.view : undefined,
-    quorate: watch?.quorate ?? false,
-    quorateMs: watch?.quorateMs,
-    provesAt: provenBy(context.state, heartbeat),
+    quorate: acks?.quorate ?? false,
+    quorateMs: acks?.quorateMs,
+    acknowledgedSentAt: acknowledgedSendTime(context.state, heartbeat),
   };
-  const heard = { ...heartbeatAcks, peers: { ...heartbeatAcks.peers, [from]: peer } };
-  if (known && saysTheSame(known, peer)) untrackedQuorumState(context).heartbeatAcks = heard;
-  else setQuorumState(context, { heartbeatAcks: heard });
+  const updated = { ...heartbeatAcks, peers: { ...heartbeatAcks.peers, [from]: peer } };
+  if (known && isSameAckState(known, peer)) untrackedQuorumState(context).heartbeatAcks = updated;
+  else setQuorumState(context, { heartbeatAcks: updated });
 }
 
 /** Whether at most the lease times differ. That needs no reconciliation before this node's next heartbeat. */
-function saysTheSame(before: Voucher, now: Voucher): boolean {
+function isSameAckState(before: PeerAck, after: PeerAck): boolean {
   return (
-    before.incarnation === now.incarnation &&
-    before.fed === now.fed &&
-    before.quorate === now.quorate &&
-    sameViewId(before.view, now.view)
+    before.incarnation === after.incarnation &&
+    before.watchdogArmed === after.watchdogArmed &&
+    before.quorate === after.quorate &&
+    sameViewId(before.view, after.view)
   );
 }
 
-function provenBy({ settings, heartbeatAcks }: NodeState, { reachable: heard, acks: watch }: Heartbeat): number {
-  const place = heard.findIndex(({ node, incarnation }) => {
+function acknowledgedSendTime({ settings, heartbeatAcks }: NodeState, { reachable, acks }: Heartbeat): number {
+  const index = reachable.findIndex(({ node, incarnation }) => {
     return node === settings.self && incarnation === settings.incarnation;
   });
-  const number = watch?.numbers[place] ?? 0;
+  const number = acks?.numbers[index] ?? 0;
   return heartbeatAcks.sent.findLast((sent) => sent.number === number)?.at ?? Number.NEGATIVE_INFINITY;
 }
 
@@ -86,19 +88,19 @@ function provenBy({ settings, heartbeatAcks }: NodeState, { reachable: heard, ac
  * The start of the lease: the monotonic send time of the newest heartbeat that every member of the view has
  * acknowledged. -Infinity if some member has acknowledged none.
  */
-export function vouchedSince({ state, now }: StepContext, view: View): number {
+export function membershipLeaseStart({ state, now }: StepContext, view: View): number {
   let since = now.mono;
   for (const { node, incarnation } of view.members) {
     if (node === state.settings.self) continue;
     const peer = state.heartbeatAcks.peers[node];
-    const vouches = peer?.incarnation === incarnation && sameViewId(peer.view, view.id);
-    since = Math.min(since, vouches ? peer.provesAt : Number.NEGATIVE_INFINITY);
+    const isInSameView = peer?.incarnation === incarnation && sameViewId(peer.view, view.id);
+    since = Math.min(since, isInSameView ? peer.acknowledgedSentAt : Number.NEGATIVE_INFINITY);
   }
   return since;
 }
 
 /** Also checks the DC's latest heartbeat, because the status broadcast that reports a loss of quorum may be delayed. */
-export function isQuorateToDc({ state, self }: StepContext, { id }: View): boolean {
+export function isQuorumConfirmedByDc({ state, self }: StepContext, { id }: View): boolean {
   return isQuorate(state) && (id.node === self || state.heartbeatAcks.peers[id.node]?.quorate === true);
 }
 
@@ -108,12 +110,14 @@ export function isQuorateToDc({ state, self }: StepContext, { id }: View): boole
  */
 export function quorateUntil(context: StepContext): number {
   const view = actingView(context.state.membership);
-  if (!view || !isQuorateToDc(context, view)) return Number.NEGATIVE_INFINITY;
-  if (view.id.node === context.self) return context.now.mono + (votesLeft(context) ?? Number.POSITIVE_INFINITY);
-  const { provesAt = Number.NEGATIVE_INFINITY, quorateMs } = context.state.heartbeatAcks.peers[view.id.node] ?? {};
-  return quorateMs === undefined ? Number.POSITIVE_INFINITY : provesAt + quorateMs;
+  if (!view || !isQuorumConfirmedByDc(context, view)) return Number.NEGATIVE_INFINITY;
+  if (view.id.node === context.self)
+    return context.now.mono + (witnessLeaseRemainingMs(context) ?? Number.POSITIVE_INFINITY);
+  const { acknowledgedSentAt = Number.NEGATIVE_INFINITY, quorateMs } =
+    context.state.heartbeatAcks.peers[view.id.node] ?? {};
+  return quorateMs === undefined ? Number.POSITIVE_INFINITY : acknowledgedSentAt + quorateMs;
 }
 
-function set(context: StepContext, changes: Partial<VouchingState>): void {
+function updateAcks(context: StepContext, changes: Partial<HeartbeatAckState>): void {
   setQuorumState(context, { heartbeatAcks: { ...context.state.heartbeatAcks, ...changes } });
 }

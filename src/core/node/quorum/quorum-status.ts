@@ -11,69 +11,74 @@ import { memberNames } from "../../membership/view.js";
 import { cause, causeCode, storedText, traceCause } from "../../model/trace.js";
 import { sameViewId, type ViewId } from "../../model/view-id.js";
 import { evaluateQuorum, type QuorumResult } from "../../quorum/quorum.js";
-import { layoutInForce, newestRevision, quorumWord } from "../context/queries.js";
+import { currentMembershipConfig, currentQuorum, newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { markAllSeen } from "../peers/membership.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { nonVotingMembers } from "../replication/state-recovery.js";
 import { setReplicaPosition } from "../replication/status-replica.js";
-import type { JudgedOn } from "./state.js";
-import { awaitsRenewal, lentVotes, replacesWitness } from "./witness-client.js";
+import type { QuorumInputs } from "./state.js";
+import { awaitsWitnessRenewal, grantedWitnessVotes, replacesWitness } from "./witness-client.js";
 import { setQuorumDcState } from "./writer.js";
 
 /** Evaluates quorum from the DC's current state. */
-export function judge(context: StepContext): QuorumStatus {
+export function computeQuorumStatus(context: StepContext): QuorumStatus {
   const { view } = context.dc;
   const { layoutBefore } = newestRevision(context.state);
-  const { codes, ...verdict } = judgeBy(context, layoutInForce(context.state), layoutBefore);
-  traceCause(context, { code: codes.join(","), text: verdict.note });
-  return { view: view.id, ...verdict };
+  const { codes, ...result } = evaluateViewQuorum(context, currentMembershipConfig(context.state), layoutBefore);
+  traceCause(context, { code: codes.join(","), text: result.note });
+  return { view: view.id, ...result };
 }
 
 export function hasQuorum(context: StepContext): boolean {
-  return judgeBy(context, layoutInForce(context.state), newestRevision(context.state).layoutBefore).quorate;
+  return evaluateViewQuorum(context, currentMembershipConfig(context.state), newestRevision(context.state).layoutBefore)
+    .quorate;
 }
 
 /** Evaluates the current view under the given configuration, or under the joint configuration if two are given. */
-export function judgeBy(context: StepContext, layout: MembershipConfig, layoutBefore?: MembershipConfig): QuorumResult {
-  const { allSeen, witnessVotes: lent } = groundsOf(context);
-  const witnessVotes = layoutBefore && replacesWitness(layoutBefore, layout) ? 0 : lent;
-  const uncounted = nonVotingMembers(context, layout);
-  const members = memberNames(context.dc.view).filter((node) => !uncounted.includes(node));
-  const verdict = evaluateQuorum({ members, config: layout, previousConfig: layoutBefore, allSeen, witnessVotes });
-  if (uncounted.length === 0) return verdict;
-  const codes = [...verdict.codes, causeCode("non-voting", uncounted)];
+export function evaluateViewQuorum(
+  context: StepContext,
+  config: MembershipConfig,
+  previousConfig?: MembershipConfig,
+): QuorumResult {
+  const { allSeen, witnessVotes: grantedVotes } = collectQuorumInputs(context);
+  const witnessVotes = previousConfig && replacesWitness(previousConfig, config) ? 0 : grantedVotes;
+  const nonVoting = nonVotingMembers(context, config);
+  const members = memberNames(context.dc.view).filter((node) => !nonVoting.includes(node));
+  const result = evaluateQuorum({ members, config, previousConfig, allSeen, witnessVotes });
+  if (nonVoting.length === 0) return result;
+  const codes = [...result.codes, causeCode("non-voting", nonVoting)];
   return {
-    ...verdict,
+    ...result,
     codes,
-    note: `${verdict.note}, not counting ${uncounted.join(" ")} (new, or lost what it knew)`,
+    note: `${result.note}, not counting ${nonVoting.join(" ")} (new, or lost what it knew)`,
   };
 }
 
 /** The inputs of the evaluation that can change within a view. */
-function groundsOf(context: StepContext): JudgedOn {
+function collectQuorumInputs(context: StepContext): QuorumInputs {
   return {
     revision: newestRevision(context.state),
     allSeen: context.state.membership.allSeen,
-    witnessVotes: lentVotes(context),
-    uncounted: nonVotingMembers(context, layoutInForce(context.state)).join(" "),
+    witnessVotes: grantedWitnessVotes(context),
+    nonVoting: nonVotingMembers(context, currentMembershipConfig(context.state)).join(" "),
   };
 }
 
 /** Re-evaluates quorum if an input has changed, and broadcasts a changed result. */
 export function updateQuorum(context: StepContext): void {
   if (context.dc.phase !== "ready") return;
-  const grounds = groundsOf(context);
-  if (context.dc.quorumInputs && (sameGrounds(context.dc.quorumInputs, grounds) || awaitsRenewal(context))) return;
+  const inputs = collectQuorumInputs(context);
+  if (context.dc.quorumInputs && (sameInputs(context.dc.quorumInputs, inputs) || awaitsWitnessRenewal(context))) return;
   const before = context.state.status.quorum;
-  const word = judge(context);
-  setQuorumDcState(context, { quorumInputs: grounds, quorateSince: quorateSince(context, word.quorate) });
-  if (before && sameWord(before, word)) return;
-  changeStatus(context, [{ kind: "quorum", status: word }], { kind: "nothing" });
-  announce(context, before, word);
-  if (before?.quorate !== word.quorate)
+  const quorum = computeQuorumStatus(context);
+  setQuorumDcState(context, { quorumInputs: inputs, quorateSince: quorateSince(context, quorum.quorate) });
+  if (before && sameQuorumStatus(before, quorum)) return;
+  changeStatus(context, [{ kind: "quorum", status: quorum }], { kind: "nothing" });
+  logQuorum(context, before, quorum);
+  if (before?.quorate !== quorum.quorate)
     context.abortTransition(
-      word.quorate
+      quorum.quorate
         ? cause("quorum-gained", [], "the view is quorate")
         : cause("quorum-lost", [], "the view has lost quorum"),
     );
@@ -85,12 +90,12 @@ function quorateSince({ dc, now }: StepContext, quorate: boolean): number | unde
   return dc.quorumInputs ? (dc.quorateSince ?? now.mono) : now.mono;
 }
 
-function sameGrounds(a: JudgedOn, b: JudgedOn): boolean {
+function sameInputs(a: QuorumInputs, b: QuorumInputs): boolean {
   const same = a.revision === b.revision && a.allSeen === b.allSeen && a.witnessVotes === b.witnessVotes;
-  return same && a.uncounted === b.uncounted;
+  return same && a.nonVoting === b.nonVoting;
 }
 
-function sameWord(a: QuorumStatus, b: QuorumStatus): boolean {
+function sameQuorumStatus(a: QuorumStatus, b: QuorumStatus): boolean {
   return sameViewId(a.view, b.view) && a.quorate === b.quorate && a.note === b.note;
 }
 
@@ -100,29 +105,33 @@ function sameWord(a: QuorumStatus, b: QuorumStatus): boolean {
  * The replica's position advances only with quorum. An inquorate partition's knowledge of the other nodes is older than
  * their own, however high its epoch.
  */
-export function followVerdict(
+export function onQuorumStatusReceived(
   context: StepContext,
-  order: { view: ViewId; number: number },
+  message: { view: ViewId; number: number },
   before: ClusterStatus,
 ): void {
-  const word = quorumWord(context.state);
-  if (!word) return;
-  if (!before.quorum || !sameWord(before.quorum, word)) announce(context, before.quorum, word);
-  if (!word.quorate) return;
-  setReplicaPosition(context, order.view, order.number);
-  rememberAllSeen(context);
+  const quorum = currentQuorum(context.state);
+  if (!quorum) return;
+  if (!before.quorum || !sameQuorumStatus(before.quorum, quorum)) logQuorum(context, before.quorum, quorum);
+  if (!quorum.quorate) return;
+  setReplicaPosition(context, message.view, message.number);
+  inheritAllSeen(context);
 }
 
 /** With wait_for_all, a quorate view implies that some member has seen all nodes. Every member inherits that. */
-function rememberAllSeen(context: StepContext): void {
+function inheritAllSeen(context: StepContext): void {
   const { membership, membershipConfig } = context.state;
   if (!membershipConfig.quorum.waitForAll || membership.allSeen) return;
   markAllSeen(context);
 }
 
-function announce(context: StepContext, before: QuorumStatus | undefined, { view, quorate, note }: QuorumStatus): void {
-  const kept = before && sameViewId(before.view, view) && before.quorate === quorate;
-  const level = kept ? "debug" : quorate ? "info" : "warn";
+function logQuorum(
+  context: StepContext,
+  before: QuorumStatus | undefined,
+  { view, quorate, note }: QuorumStatus,
+): void {
+  const isUnchanged = before && sameViewId(before.view, view) && before.quorate === quorate;
+  const level = isUnchanged ? "debug" : quorate ? "info" : "warn";
   context.trace(
     level,
     quorate ? "quorum.quorate" : "quorum.inquorate",

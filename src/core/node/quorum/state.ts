@@ -8,45 +8,45 @@ import { INITIAL_WITNESS_CLIENT, type WitnessClientState } from "../../witness/c
 
 export interface QuorumSlice {
   readonly witness: WitnessClientState;
-  readonly heartbeatAcks: VouchingState;
+  readonly heartbeatAcks: HeartbeatAckState;
 }
 
 export interface QuorumDcSlice {
   /** The inputs of the last quorum evaluation. */
-  readonly quorumInputs: JudgedOn | undefined;
+  readonly quorumInputs: QuorumInputs | undefined;
   /** Monotonic time since which the view has been continuously quorate; undefined without quorum. */
   readonly quorateSince: number | undefined;
   /** Members that the last scheduler run treated as in standby (uncommitted-members.ts). */
   readonly uncommittedMembers: readonly NodeName[];
 }
 
-export interface JudgedOn {
+export interface QuorumInputs {
   readonly revision: Revision;
   readonly allSeen: boolean;
   readonly witnessVotes: number;
   /** Space-separated names of the members whose votes do not count. */
-  readonly uncounted: string;
+  readonly nonVoting: string;
 }
 
-export interface VouchingState {
+export interface HeartbeatAckState {
   /** This node's recent heartbeats with their monotonic send times, oldest first. */
   readonly sent: readonly { readonly number: number; readonly at: number }[];
-  readonly peers: Readonly<Record<NodeName, Voucher>>;
+  readonly peers: Readonly<Record<NodeName, PeerAck>>;
 }
 
 /** The content of a peer's latest heartbeat that matters for the membership lease. */
-export interface Voucher {
+export interface PeerAck {
   readonly incarnation: number;
   /** The highest heartbeat number received from the peer. */
   readonly number: number;
-  readonly fed: boolean;
+  readonly watchdogArmed: boolean;
   /** The peer's active view, if it has one. */
   readonly view: ViewId | undefined;
   readonly quorate: boolean;
   /** The minimum time for which the peer remains quorate after sending the heartbeat; undefined if unlimited. */
   readonly quorateMs: Millis | undefined;
   /** Monotonic time at which this node sent the heartbeat that the peer acknowledged. */
-  readonly provesAt: number;
+  readonly acknowledgedSentAt: number;
 }
 
 export const INITIAL_QUORUM_STATE: QuorumSlice = {

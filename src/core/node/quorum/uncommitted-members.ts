@@ -18,59 +18,59 @@ import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
 import { sumVotes } from "../../quorum/quorum.js";
-import { layoutInForce, nodesToRemove } from "../context/queries.js";
+import { currentMembershipConfig, nodesToRemove } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
-import { diskOf } from "../replication/history-sync.js";
+import { storedVersionsOf } from "../replication/history-sync.js";
 import { setQuorumDcState } from "./writer.js";
 
 /** Records the members that the next scheduler run must treat as in standby. */
-export function passOver(context: StepContext): void {
-  const passedOver = forgettableNodes(context);
-  const news = passedOver.filter((node) => !context.dc.uncommittedMembers.includes(node));
-  if (news.length > 0)
+export function recordUncommittedMembers(context: StepContext): void {
+  const uncommitted = findUncommittedMembers(context);
+  const added = uncommitted.filter((node) => !context.dc.uncommittedMembers.includes(node));
+  if (added.length > 0)
     context.trace(
       "warn",
       "dc.uncommitted-members",
-      { nodes: news },
-      `${news.join(" ")} gets nothing to run yet: not every disk knows it`,
+      { nodes: added },
+      `${added.join(" ")} gets nothing to run yet: not every disk knows it`,
     );
-  setQuorumDcState(context, { uncommittedMembers: passedOver });
+  setQuorumDcState(context, { uncommittedMembers: uncommitted });
 }
 
-export function forgettableNodes(context: StepContext): readonly NodeName[] {
+export function findUncommittedMembers(context: StepContext): readonly NodeName[] {
   const { revision, view } = context.dc;
   const leaving = nodesToRemove(revision).map(([node]) => node);
-  const settled = revision.layoutBefore ?? layoutOf(context, revision);
+  const committedConfig = revision.layoutBefore ?? membershipConfigOf(context, revision);
   return memberNames(view).filter((node) => {
-    return leaving.includes(node) || (sumVotes([node], settled) === 0 && !isOnEveryDisk(context, node));
+    return leaving.includes(node) || (sumVotes([node], committedConfig) === 0 && !isOnEveryDisk(context, node));
   });
 }
 
 function isOnEveryDisk(context: StepContext, node: NodeName): boolean {
-  return memberNames(context.dc.view).every((member) => layoutOnDisk(context, member)?.nodes[node]);
+  return memberNames(context.dc.view).every((member) => membershipConfigOnDisk(context, member)?.nodes[node]);
 }
 
 /**
  * The membership configuration that a member would load after a power failure; undefined if the DC does not know it.
  */
-function layoutOnDisk(context: StepContext, member: NodeName): MembershipConfig | undefined {
-  const newest = [...diskOf(context, member)].sort(compareVersions).at(-1);
+function membershipConfigOnDisk(context: StepContext, member: NodeName): MembershipConfig | undefined {
+  const newest = [...storedVersionsOf(context, member)].sort(compareVersions).at(-1);
   if (!newest) return context.state.settings.layout;
   const revision = findRevision(context.state.revisions, newest);
-  return revision && layoutOf(context, revision);
+  return revision && membershipConfigOf(context, revision);
 }
 
-function layoutOf({ state }: StepContext, revision: Revision): MembershipConfig {
-  return layoutInForce({ revisions: [revision], settings: state.settings });
+function membershipConfigOf({ state }: StepContext, revision: Revision): MembershipConfig {
+  return currentMembershipConfig({ revisions: [revision], settings: state.settings });
 }
 
 /** Aborts the transition once a member that the last scheduler run left in standby is committed. */
-export function tendForgettable(context: StepContext): void {
+export function releaseCommittedMembers(context: StepContext): void {
   const { uncommittedMembers } = context.dc;
   if (uncommittedMembers.length === 0) return;
-  const forgettable = forgettableNodes(context);
-  const safe = uncommittedMembers.filter((node) => !forgettable.includes(node));
-  if (safe.length === 0) return;
-  setQuorumDcState(context, { uncommittedMembers: uncommittedMembers.filter((node) => !safe.includes(node)) });
-  context.abortTransition(cause("members-committed", [safe], `every disk knows ${safe.join(" ")} now`));
+  const uncommitted = findUncommittedMembers(context);
+  const committed = uncommittedMembers.filter((node) => !uncommitted.includes(node));
+  if (committed.length === 0) return;
+  setQuorumDcState(context, { uncommittedMembers: uncommittedMembers.filter((node) => !committed.includes(node)) });
+  context.abortTransition(cause("members-committed", [committed], `every disk knows ${committed.join(" ")} now`));
 }

@@ -17,33 +17,33 @@ import { removeStoredVersion } from "./member-stores.js";
 import { isOnDisk, versionsOnDisk } from "./revision-store.js";
 import { setReplicationDcState } from "./writer.js";
 
-const REST_MS = 10_000;
+const BACKOFF_MS = 10_000;
 
 /** Starts the transfer of the next missing revision, unless one is in flight. */
-export function exchange(context: StepContext): void {
+export function syncHistory(context: StepContext): void {
   const { phase, pendingFetch } = context.dc;
-  if (phase !== "ready" || pendingFetch || isExchanging(context)) return;
-  for (const version of wantedVersions(context)) {
+  if (phase !== "ready" || pendingFetch || isTransferInFlight(context)) return;
+  for (const version of versionsToSync(context)) {
     const lacking = membersLacking(context, version);
-    if (lacking.length > 0 && provide(context, version, lacking)) return;
+    if (lacking.length > 0 && transferRevision(context, version, lacking)) return;
   }
 }
 
-function isExchanging(context: StepContext): boolean {
-  return Object.values(context.dc.pendingBroadcasts).some(({ then }) => then.kind === "exchanged");
+function isTransferInFlight(context: StepContext): boolean {
+  return Object.values(context.dc.pendingBroadcasts).some(({ then }) => then.kind === "history-sync");
 }
 
 /** The versions on any member's disk that are within the history limit and not being written now, newest first. */
-function wantedVersions(context: StepContext): readonly RevisionVersion[] {
+function versionsToSync(context: StepContext): readonly RevisionVersion[] {
   const all = [
     versionsOnDisk(context.state),
-    ...memberNames(context.dc.view).map((node) => diskOf(context, node)),
+    ...memberNames(context.dc.view).map((node) => storedVersionsOf(context, node)),
   ].flat();
   if (!isEmptyVersion(context.dc.revision.version)) all.push(context.dc.revision.version);
   const distinct = [...new Map(all.map((version) => [formatVersion(version), version])).values()];
-  const underWay = Object.values(context.dc.pendingBroadcasts).flatMap(({ revision }) => revision ?? []);
+  const inFlight = Object.values(context.dc.pendingBroadcasts).flatMap(({ revision }) => revision ?? []);
   return truncateHistory(distinct.sort(compareVersions))
-    .filter((version) => !includesVersion(underWay, version))
+    .filter((version) => !includesVersion(inFlight, version))
     .reverse();
 }
 
@@ -53,60 +53,64 @@ function membersLacking(context: StepContext, version: RevisionVersion): readonl
   const order = compareVersions(version, current);
   const mayStore = (node: NodeName) => order === 0 || (order < 0 && hasOnDisk(context, node, current));
   return memberNames(context.dc.view).filter(
-    (node) => !hasOnDisk(context, node, version) && !isResting(context, node) && mayStore(node),
+    (node) => !hasOnDisk(context, node, version) && !isInBackoff(context, node) && mayStore(node),
   );
 }
 
 /** The versions on a member's disk, according to its report and acknowledgements. Exact for this node. */
-export function diskOf(context: StepContext, node: NodeName): readonly RevisionVersion[] {
+export function storedVersionsOf(context: StepContext, node: NodeName): readonly RevisionVersion[] {
   return node === context.self ? versionsOnDisk(context.state) : (context.dc.memberStores[node]?.versions ?? []);
 }
 
 export function hasOnDisk(context: StepContext, node: NodeName, version: RevisionVersion): boolean {
-  return node === context.self ? isOnDisk(context.state, version) : includesVersion(diskOf(context, node), version);
+  return node === context.self
+    ? isOnDisk(context.state, version)
+    : includesVersion(storedVersionsOf(context, node), version);
 }
 
 /** Sends a revision, or fetches it first. Returns false if no member has it. */
-function provide(context: StepContext, version: RevisionVersion, lacking: readonly NodeName[]): boolean {
+function transferRevision(context: StepContext, version: RevisionVersion, lacking: readonly NodeName[]): boolean {
   const revision = findRevision(context.state.revisions, version);
   if (revision) {
-    replicate(context, lacking, { kind: "write-revision", revision }, { kind: "exchanged", to: lacking, version });
+    replicate(context, lacking, { kind: "write-revision", revision }, { kind: "history-sync", to: lacking, version });
     return true;
   }
   const holder = memberNames(context.dc.view).find(
     (node) => node !== context.self && hasOnDisk(context, node, version),
   );
   if (holder === undefined) return false;
-  setReplicationDcState(context, { pendingFetch: { version, from: holder, until: context.now.mono + REST_MS } });
+  setReplicationDcState(context, { pendingFetch: { version, from: holder, until: context.now.mono + BACKOFF_MS } });
   context.send([holder], { kind: "fetch-revision", view: context.dc.view.id, version });
   return true;
 }
 
 /** Continues after a fetched revision has been stored. */
-export function fetched(context: StepContext, version: RevisionVersion): void {
+export function onRevisionFetched(context: StepContext, version: RevisionVersion): void {
   const { pendingFetch } = context.dc;
   if (pendingFetch && compareVersions(pendingFetch.version, version) === 0)
     setReplicationDcState(context, { pendingFetch: undefined });
-  exchange(context);
+  syncHistory(context);
 }
 
 /** Continues after a transfer, and backs off from the recipients that failed to store the revision. */
-export function exchanged(context: StepContext, to: readonly NodeName[], version: RevisionVersion): void {
-  for (const node of to) if (!hasOnDisk(context, node, version)) rest(context, node);
-  exchange(context);
+export function onRevisionTransferred(context: StepContext, to: readonly NodeName[], version: RevisionVersion): void {
+  for (const node of to) if (!hasOnDisk(context, node, version)) startBackoff(context, node);
+  syncHistory(context);
 }
 
-export function isResting(context: StepContext, node: NodeName): boolean {
+export function isInBackoff(context: StepContext, node: NodeName): boolean {
   return (context.dc.backoffUntil[node] ?? Number.NEGATIVE_INFINITY) > context.now.mono;
 }
 
 /** Skips a member for a while after a failed write. */
-export function rest(context: StepContext, node: NodeName): void {
-  setReplicationDcState(context, { backoffUntil: { ...context.dc.backoffUntil, [node]: context.now.mono + REST_MS } });
+export function startBackoff(context: StepContext, node: NodeName): void {
+  setReplicationDcState(context, {
+    backoffUntil: { ...context.dc.backoffUntil, [node]: context.now.mono + BACKOFF_MS },
+  });
 }
 
 /** Monotonic time at which a fetch times out or a backoff ends; Infinity if neither is pending. */
-export function exchangeDeadline({ pendingFetch, backoffUntil }: StepContext["dc"], steppedAt: number): number {
+export function historySyncDeadline({ pendingFetch, backoffUntil }: StepContext["dc"], steppedAt: number): number {
   let deadline = pendingFetch?.until ?? Number.POSITIVE_INFINITY;
   for (const node in backoffUntil) {
     const until = backoffUntil[node];
@@ -115,12 +119,12 @@ export function exchangeDeadline({ pendingFetch, backoffUntil }: StepContext["dc
   return deadline;
 }
 
-export function exchangeTime(context: StepContext): void {
-  if (exchangeDeadline(context.dc, context.state.steppedAt) > context.now.mono) return;
+export function handleHistorySyncTimer(context: StepContext): void {
+  if (historySyncDeadline(context.dc, context.state.steppedAt) > context.now.mono) return;
   const { pendingFetch } = context.dc;
   if (pendingFetch && pendingFetch.until <= context.now.mono) {
     setReplicationDcState(context, { pendingFetch: undefined });
     removeStoredVersion(context, pendingFetch.from, pendingFetch.version);
   }
-  exchange(context);
+  syncHistory(context);
 }

@@ -27,24 +27,24 @@ import type { StepContext } from "../context/step-context.js";
 import { acknowledge } from "./broadcast.js";
 import { setReplicationDcState, setReplicationState } from "./writer.js";
 
-type Known = Pick<NodeState, "revisions" | "unwrittenVersions">;
+type RevisionState = Pick<NodeState, "revisions" | "unwrittenVersions">;
 
-export function versionsOnDisk({ revisions, unwrittenVersions }: Known): readonly RevisionVersion[] {
+export function versionsOnDisk({ revisions, unwrittenVersions }: RevisionState): readonly RevisionVersion[] {
   const versions = revisions.map(({ version }) => version);
   return versions.filter((version) => !isEmptyVersion(version) && !includesVersion(unwrittenVersions, version));
 }
 
-export function isOnDisk(state: Known, version: RevisionVersion): boolean {
+export function isOnDisk(state: RevisionState, version: RevisionVersion): boolean {
   return findRevision(state.revisions, version) !== undefined && !includesVersion(state.unwrittenVersions, version);
 }
 
 /** Adds a revision to the history after its write has succeeded or failed. */
-export function takeWritten(context: StepContext, revision: Revision, error: string | undefined): void {
+export function recordRevisionWrite(context: StepContext, revision: Revision, error: string | undefined): void {
   const { revisions: before, unwrittenVersions } = context.state;
-  const refused = includesVersion(unwrittenVersions, revision.version);
+  const failedBefore = includesVersion(unwrittenVersions, revision.version);
   if (error !== undefined) {
     context.trace(
-      refused ? "debug" : "error",
+      failedBefore ? "debug" : "error",
       "config.write-failed",
       { error },
       `the configuration cannot be written here: ${error}`,
@@ -55,14 +55,14 @@ export function takeWritten(context: StepContext, revision: Revision, error: str
     revisions: withRevision(before, revision),
     unwrittenVersions: truncateHistory(error === undefined ? others : [...others, revision.version]),
   });
-  if (!findRevision(before, revision.version)) announce(context, revision);
+  if (!findRevision(before, revision.version)) logRevision(context, revision);
 }
 
 /**
  * Adds the revisions whose writes are still in flight to the history, marked as unwritten. They may reach the disk at
  * any moment, so the DC of a new view must learn of them from the join report.
  */
-export function knowUnwritten(context: StepContext): void {
+export function addInFlightRevisions(context: StepContext): void {
   for (const write of Object.values(context.state.writes)) {
     if (!("revision" in write) || findRevision(context.state.revisions, write.revision.version)) continue;
     const { revisions, unwrittenVersions } = context.state;
@@ -70,11 +70,11 @@ export function knowUnwritten(context: StepContext): void {
       revisions: withRevision(revisions, write.revision),
       unwrittenVersions: truncateHistory([...unwrittenVersions, write.revision.version]),
     });
-    announce(context, write.revision);
+    logRevision(context, write.revision);
   }
 }
 
-function announce(context: StepContext, revision: Revision): void {
+function logRevision(context: StepContext, revision: Revision): void {
   const { revisions } = context.state;
   // A command's arguments can be credentials, and the system log has more readers than the configuration.
   const [comment] = /^(crm \S+ \S+|crm_\w+|cibadmin|stonith_admin)/.exec(revision.comment) ?? [revision.comment];
@@ -88,12 +88,12 @@ function announce(context: StepContext, revision: Revision): void {
   if (revisions.at(-1) === revision) context.trace("info", "config.revision", fields, text);
   else context.trace("debug", "config.older-revision", fields, `keeps ${text}`);
   for (const orphan of findOrphans(revisions)) {
-    const news = orphan.revision === revision || orphan.supersededBy === revision;
+    const isNewOrphan = orphan.revision === revision || orphan.supersededBy === revision;
     const versions = {
       version: formatVersion(orphan.revision.version),
       by: formatVersion(orphan.supersededBy.version),
     };
-    if (news) context.trace("warn", "config.orphaned", versions, describeOrphan(orphan));
+    if (isNewOrphan) context.trace("warn", "config.orphaned", versions, describeOrphan(orphan));
   }
 }
 
@@ -102,31 +102,31 @@ function describeOrphan({ revision, supersededBy }: Orphan): string {
   return `revision ${orphan} by ${revision.author} is orphaned: ${winner} was written meanwhile`;
 }
 
-export function writeRevision(context: StepContext, order: Extract<PeerMessage, { kind: "write-revision" }>): void {
-  const { view, number, revision } = order;
+export function writeRevision(context: StepContext, message: Extract<PeerMessage, { kind: "write-revision" }>): void {
+  const { view, number, revision } = message;
   if (isOnDisk(context.state, revision.version)) {
-    acknowledge(context, order, "");
+    acknowledge(context, message, "");
     return;
   }
   const purpose: WritePurpose = { kind: "revision", view, number, revision };
-  const [ticket] = writesOf(context, revision);
-  if (ticket === undefined) context.persist({ kind: "revision", revision }, purpose);
-  else context.setWritePurpose(ticket, purpose);
+  const [correlationId] = writesInFlight(context, revision);
+  if (correlationId === undefined) context.persist({ kind: "revision", revision }, purpose);
+  else context.setWritePurpose(correlationId, purpose);
 }
 
 /** The writes of `revision` in flight. A DC that retries after a timeout is answered when the first write completes. */
-function writesOf(context: StepContext, revision: Revision): readonly number[] {
+function writesInFlight(context: StepContext, revision: Revision): readonly number[] {
   return Object.entries(context.state.writes)
     .filter(([, write]) => write.kind === "revision" && isSameVersion(write.revision.version, revision.version))
-    .map(([ticket]) => Number(ticket));
+    .map(([correlationId]) => Number(correlationId));
 }
 
-export function revisionPersisted(
+export function onRevisionPersisted(
   context: StepContext,
   purpose: Extract<WritePurpose, { kind: "revision" }>,
   error: string | undefined,
 ): void {
-  takeWritten(context, purpose.revision, error);
+  recordRevisionWrite(context, purpose.revision, error);
   acknowledge(context, purpose, error ?? "");
 }
 

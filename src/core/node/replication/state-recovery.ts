@@ -33,22 +33,22 @@ import type { MemberReport, PeerMessage } from "../../protocol/peer-messages.js"
 import type { WritePurpose } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { acknowledge, replicate } from "./broadcast.js";
-import { hasOnDisk, isResting, rest } from "./history-sync.js";
+import { hasOnDisk, isInBackoff, startBackoff } from "./history-sync.js";
 import { markStoreIntact } from "./member-stores.js";
 import { setReplicationState } from "./writer.js";
 
 /** The members whose votes do not count under the given configuration. Requires the join reports of all members. */
-export function nonVotingMembers(context: StepContext, layout: MembershipConfig): readonly NodeName[] {
+export function nonVotingMembers(context: StepContext, config: MembershipConfig): readonly NodeName[] {
   const { memberStores, view } = context.dc;
   const members = memberNames(view).filter((node) => memberStores[node]?.health !== "intact");
   if (members.length === 0) return members;
-  const allHere = sortedKeys(layout.nodes).every((node) => memberStores[node]);
-  const allBlank = memberNames(view).every((node) => memberStores[node]?.health === "empty");
-  return allHere || allBlank ? [] : members;
+  const allNodesPresent = sortedKeys(config.nodes).every((node) => memberStores[node]);
+  const allEmpty = memberNames(view).every((node) => memberStores[node]?.health === "empty");
+  return allNodesPresent || allEmpty ? [] : members;
 }
 
 /** Logs a member's storage damage on the DC too, where an administrator is most likely to look. */
-export function noteDamage(context: StepContext, from: NodeName, { damage }: MemberReport): void {
+export function logMemberDamage(context: StepContext, from: NodeName, { damage }: MemberReport): void {
   if (from === context.self) return;
   for (const text of damage)
     context.trace("warn", "node.peer-storage-damaged", { node: from, damage: text }, `${from}: ${text}`);
@@ -59,39 +59,39 @@ export function restoreVotes(context: StepContext): void {
   const { phase, revision, memberStores, pendingBroadcasts } = context.dc;
   if (phase !== "ready") return;
   const nodes = memberNames(context.dc.view).filter((node) => {
-    const forgot = memberStores[node]?.health !== "intact" && !isResting(context, node);
-    return forgot && (isEmptyVersion(revision.version) || hasOnDisk(context, node, revision.version));
+    const needsRecovery = memberStores[node]?.health !== "intact" && !isInBackoff(context, node);
+    return needsRecovery && (isEmptyVersion(revision.version) || hasOnDisk(context, node, revision.version));
   });
   if (nodes.length === 0 || Object.values(pendingBroadcasts).some(({ then }) => then.kind === "recovered")) return;
   replicate(context, nodes, { kind: "recovered" }, { kind: "recovered", to: nodes });
 }
 
 /** Counts the votes of `nodes` again. After an `error`, they are all retried following a backoff. */
-export function gaveBackMemory(context: StepContext, nodes: readonly NodeName[], error: string): void {
+export function onRecoveryAcknowledged(context: StepContext, nodes: readonly NodeName[], error: string): void {
   for (const node of nodes) {
-    if (error) rest(context, node);
+    if (error) startBackoff(context, node);
     else markStoreIntact(context, node);
   }
 }
 
-export function takeRecovered(
+export function persistRecovery(
   context: StepContext,
   { view, number }: Extract<PeerMessage, { kind: "recovered" }>,
 ): void {
   context.persist({ kind: "recovered" }, { kind: "recovered", view, number });
 }
 
-function recovered(context: StepContext): void {
+function markStorageRecovered(context: StepContext): void {
   if (context.state.storageHealth === "damaged")
     context.trace("info", "node.storage-recovered", {}, "has got back all that its disk had lost");
   setReplicationState(context, { storageHealth: "intact", storageDamage: [] });
 }
 
-export function recoveryPersisted(
+export function onRecoveryPersisted(
   context: StepContext,
   purpose: Extract<WritePurpose, { kind: "recovered" }>,
   error: string | undefined,
 ): void {
-  if (error === undefined) recovered(context);
+  if (error === undefined) markStorageRecovered(context);
   acknowledge(context, purpose, error ?? "");
 }

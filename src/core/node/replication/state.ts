@@ -88,23 +88,23 @@ export interface PendingBroadcast {
 /** The action that the DC takes when all recipients have acknowledged a broadcast. */
 export type Continuation =
   | { readonly kind: "nothing" }
-  | { readonly kind: "synced" }
+  | { readonly kind: "join" }
   | { readonly kind: "recovered"; readonly to: readonly NodeName[] }
-  | { readonly kind: "exchanged"; readonly to: readonly NodeName[]; readonly version: RevisionVersion }
+  | { readonly kind: "history-sync"; readonly to: readonly NodeName[]; readonly version: RevisionVersion }
   | {
-      readonly kind: "order-fence";
+      readonly kind: "execute-fence";
       readonly node: NodeName;
-      readonly ticket: number;
+      readonly correlationId: number;
       readonly run: FenceAgentSpec;
     }
   | { readonly kind: "execute"; readonly calls: readonly { readonly action: number; readonly callId: number }[] }
-  | { readonly kind: "answer"; readonly to: Client; readonly message: string }
+  | { readonly kind: "reply"; readonly to: Client; readonly message: string }
   /** In this and the next three variants, `to` is absent if the DC made the change automatically. */
-  | { readonly kind: "adopt"; readonly to?: Client; readonly revision: Revision; readonly message: string }
+  | { readonly kind: "commit-revision"; readonly to?: Client; readonly revision: Revision; readonly message: string }
   /** The joint and the final revision of a membership change. Single-revision automatic changes use the second too. */
-  | { readonly kind: "prepared"; readonly to?: Client; readonly revision: Revision; readonly message: string }
-  | { readonly kind: "completed"; readonly to?: Client; readonly revision: Revision; readonly message: string }
+  | { readonly kind: "joint-written"; readonly to?: Client; readonly revision: Revision; readonly message: string }
+  | { readonly kind: "final-written"; readonly to?: Client; readonly revision: Revision; readonly message: string }
   /** `error` is the reason for the rollback. */
-  | { readonly kind: "taken-back"; readonly to?: Client; readonly revision: Revision; readonly error: string }
-  | { readonly kind: "released"; readonly node: NodeName }
+  | { readonly kind: "rollback-written"; readonly to?: Client; readonly revision: Revision; readonly error: string }
+  | { readonly kind: "watchdog-released"; readonly node: NodeName }
   | { readonly kind: "grant-shutdown"; readonly node: NodeName };

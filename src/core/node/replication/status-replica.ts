@@ -18,16 +18,17 @@ import { setReplicationState } from "./writer.js";
  * Applies the DC's status changes. A pending record replaces the previous result of the same operation. On this node,
  * that result remains true until the new operation has run, so it is kept in `supersededResults`.
  */
-export function followChanges(context: StepContext, changes: readonly StatusChange[]): void {
+export function applyStatusChanges(context: StepContext, changes: readonly StatusChange[]): void {
   const { status, supersededResults } = context.state;
   const own = status.nodes[context.self]?.operations ?? {};
-  const meant = changes.flatMap((change) => {
-    const isIntent = change.kind === "operation" && change.node === context.self && change.record.outcome === "pending";
-    return isIntent && own[change.key]?.outcome !== "pending" ? [change.key] : [];
+  const pendingKeys = changes.flatMap((change) => {
+    const isPending =
+      change.kind === "operation" && change.node === context.self && change.record.outcome === "pending";
+    return isPending && own[change.key]?.outcome !== "pending" ? [change.key] : [];
   });
-  if (meant.length > 0) {
-    const others = Object.entries(supersededResults).filter(([key]) => !meant.includes(key));
-    const replaced = meant.flatMap((key) => (own[key] ? [[key, own[key]] as const] : []));
+  if (pendingKeys.length > 0) {
+    const others = Object.entries(supersededResults).filter(([key]) => !pendingKeys.includes(key));
+    const replaced = pendingKeys.flatMap((key) => (own[key] ? [[key, own[key]] as const] : []));
     setReplicationState(context, { supersededResults: Object.fromEntries([...others, ...replaced]) });
   }
   setReplicationState(context, { status: applyChanges(status, changes, context.self) });
@@ -35,17 +36,17 @@ export function followChanges(context: StepContext, changes: readonly StatusChan
 
 export function recordOwnResult(context: StepContext, key: string, record: OperationRecord): void {
   const known = context.state.status.nodes[context.self]?.operations[key];
-  if (known && known.callId > record.callId) overtake(context, key, record);
-  else rememberOwn(context, key, record);
+  if (known && known.callId > record.callId) keepSupersededResult(context, key, record);
+  else storeOwnResult(context, key, record);
 }
 
 /** Keeps a result that a newer pending record hides. It remains true until the newer operation has run. */
-function overtake(context: StepContext, key: string, record: OperationRecord): void {
+function keepSupersededResult(context: StepContext, key: string, record: OperationRecord): void {
   setReplicationState(context, { supersededResults: { ...context.state.supersededResults, [key]: record } });
 }
 
 /** Stores a result directly in the replica, so that the next join report has it even if there is no DC now. */
-function rememberOwn(context: StepContext, key: string, record: OperationRecord): void {
+function storeOwnResult(context: StepContext, key: string, record: OperationRecord): void {
   const { status } = context.state;
   const change = { kind: "operation" as const, node: context.self, key, record };
   setReplicationState(context, { status: applyChanges(status, [change], "") });
@@ -72,24 +73,26 @@ export function setReplicaPosition(context: StepContext, view: ViewId, sequence:
 
 /** Adds and removes node entries after a change of the membership configuration. */
 export function updateNodeList(context: StepContext, before: MembershipConfig, after: MembershipConfig): void {
-  setReplicationState(context, { status: rowsFor(context.state.status, before, after) });
+  setReplicationState(context, { status: withNodeList(context.state.status, before, after) });
 }
 
 /** An added node has never run a resource of this cluster, so it starts as `left` and is not fenced. */
-function rowsFor(table: ClusterStatus, before: MembershipConfig, now: MembershipConfig): ClusterStatus {
-  const added = sortedKeys(now.nodes).filter((node) => !before.nodes[node] && !table.nodes[node]);
-  const rows = added.map((node) => [node, { ...NEW_NODE_STATUS, state: "left" }] as const);
-  const known = Object.entries(table.nodes).filter(([node]) => now.nodes[node]);
-  const wishes = table.oneShotRequests.filter((wish) => !concerns(wish, (node) => !now.nodes[node]));
-  return { ...table, nodes: Object.fromEntries([...known, ...rows]), oneShotRequests: wishes };
+function withNodeList(status: ClusterStatus, before: MembershipConfig, after: MembershipConfig): ClusterStatus {
+  const added = sortedKeys(after.nodes).filter((node) => !before.nodes[node] && !status.nodes[node]);
+  const addedEntries = added.map((node) => [node, { ...NEW_NODE_STATUS, state: "left" }] as const);
+  const known = Object.entries(status.nodes).filter(([node]) => after.nodes[node]);
+  const oneShotRequests = status.oneShotRequests.filter(
+    (request) => !involvesNode(request, (node) => !after.nodes[node]),
+  );
+  return { ...status, nodes: Object.fromEntries([...known, ...addedEntries]), oneShotRequests };
 }
 
-function concerns(wish: OneShotRequest, removed: (node: NodeName) => boolean): boolean {
-  switch (wish.kind) {
+function involvesNode(request: OneShotRequest, removed: (node: NodeName) => boolean): boolean {
+  switch (request.kind) {
     case "fence":
-      return removed(wish.node);
+      return removed(request.node);
     case "move":
-      return (wish.to !== undefined && removed(wish.to)) || (wish.from !== undefined && removed(wish.from));
+      return (request.to !== undefined && removed(request.to)) || (request.from !== undefined && removed(request.from));
     case "restart":
       return false;
   }

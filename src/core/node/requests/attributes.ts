@@ -4,7 +4,7 @@ import type { NodeName } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause } from "../../model/trace.js";
 import type { Client, Request } from "../../protocol/client-api.js";
-import { answer } from "../context/reply.js";
+import { replyToClient } from "../context/reply.js";
 import type { StepContext } from "../context/step-context.js";
 import { holdBack, overtakeHeld } from "../controller/attribute-dampening.js";
 import { reconsider } from "../controller/revalidation.js";
@@ -39,7 +39,7 @@ export function setAttributes(
   const { node, set, remove } = request;
   if (!isNode(context, node)) return noNode(node);
   changeStatus(context, [{ kind: "attributes", node, set, remove }, ...recordRequest(request)], {
-    kind: "answer",
+    kind: "reply",
     to: client,
     message: "",
   });
@@ -49,6 +49,6 @@ export function setAttributes(
 
 /** A node is the authority on its own attributes, so agents that repeat a value at every monitor cost no round trip. */
 export function confirmAttributes(context: StepContext, client: Client, node: NodeName): void {
-  if (client.node === node) answer(context, client, { kind: "done", message: "" });
-  else changeStatus(context, [], { kind: "answer", to: client, message: "" });
+  if (client.node === node) replyToClient(context, client, { kind: "done", message: "" });
+  else changeStatus(context, [], { kind: "reply", to: client, message: "" });
 }

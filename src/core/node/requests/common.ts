@@ -3,12 +3,12 @@
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { Client, QueuedRequest } from "../../protocol/client-api.js";
-import { answer } from "../context/reply.js";
+import { replyToClient } from "../context/reply.js";
 import type { StepContext } from "../context/step-context.js";
 import { journalCommand, journalRefusal } from "../journal/dc-events.js";
 
 export function refuse(context: StepContext, client: Client, refusal: Refusal | undefined): void {
-  if (refusal) answer(context, client, { kind: "refused", ...refusal });
+  if (refusal) replyToClient(context, client, { kind: "refused", ...refusal });
 }
 
 /** `begin` carries it out, and everything that it does not refuse is answered when it is done. */

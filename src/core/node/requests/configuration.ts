@@ -8,11 +8,11 @@ import { limitIssues } from "../../cib/validation/limits.js";
 import { sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { QueuedRequest, Request } from "../../protocol/client-api.js";
-import { confirmCurrent, propose, validationRefusal, writeObstacle } from "../config/commit.js";
+import { confirmCurrentRevision, findWriteObstacle, proposeRevision, validateRevision } from "../config/commit.js";
 import type { StepContext } from "../context/step-context.js";
 import { panicObstacle } from "../fencer/fence-reaction.js";
 import { watchdogObstacle } from "../fencer/watchdog.js";
-import { featureObstacle } from "../peers/compatibility.js";
+import { findFeatureObstacle } from "../peers/compatibility.js";
 import { clientOf } from "./common.js";
 
 export function replaceConfiguration(
@@ -37,7 +37,7 @@ export function editConfiguration(
   const edited = applyEdit(context.dc.revision.configuration, request.edit, nodes);
   if (edited.kind === "refused") return { code: edited.code, message: edited.message };
   if (edited.configuration === context.dc.revision.configuration)
-    return confirmCurrent(context, clientOf(queued), edited.message);
+    return confirmCurrentRevision(context, clientOf(queued), edited.message);
   return write(context, queued, edited.configuration, request.comment, edited.message);
 }
 
@@ -59,12 +59,12 @@ function write(
   message: string,
   secrets = context.dc.revision.secrets,
 ): Refusal | undefined {
-  const obstacle = writeObstacle(context);
+  const obstacle = findWriteObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `${obstacle}: the configuration cannot be changed now` };
   const nodeCount = Object.keys(context.state.nodeIds).length;
   const [exceeded] = limitIssues(withSecretValues({ configuration, ...(secrets && { secrets }) }), nodeCount);
   if (exceeded) return { code: "invalid", message: exceeded.message };
-  const invalid = validationRefusal(context, configuration, sortedKeys(context.state.nodeIds));
+  const invalid = validateRevision(context, configuration, sortedKeys(context.state.nodeIds));
   if (invalid) return invalid;
   const { missing } = referencedSecrets(configuration, secrets);
   if (missing !== undefined) {
@@ -84,8 +84,8 @@ function write(
     layout,
     layoutBefore,
   };
-  const tooNew = featureObstacle(context, draft);
+  const tooNew = findFeatureObstacle(context, draft);
   if (tooNew) return { code: "invalid", message: tooNew };
-  propose(context, draft, (revision) => ({ kind: "adopt", to, revision, message }));
+  proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", to, revision, message }));
   return undefined;
 }

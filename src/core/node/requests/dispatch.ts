@@ -9,9 +9,9 @@ import { formatVersion } from "../../cib/revision.js";
 import { assertNever } from "../../model/invariant.js";
 import type { Refusal } from "../../model/refusal.js";
 import { type Client, type QueuedRequest, REQUEST_CLASSES, type Request } from "../../protocol/client-api.js";
-import { confirmCurrent } from "../config/commit.js";
+import { confirmCurrentRevision } from "../config/commit.js";
 import { changeCredentials } from "../config/credentials.js";
-import { cancelWaitForAll, changeLayout } from "../config/reconfiguration.js";
+import { cancelWaitForAll, changeMembership } from "../config/reconfiguration.js";
 import type { StepContext } from "../context/step-context.js";
 import { attributeChangeError } from "../controller/attribute-dampening.js";
 import { changeStatus } from "../replication/broadcast.js";
@@ -52,15 +52,15 @@ function beginRequest(context: StepContext, queued: QueuedRequest): void {
 
 function confirmApplied(context: StepContext, client: Client, request: Request): Refusal | undefined {
   const message = "the change was applied by an earlier attempt";
-  if (writesConfiguration(request)) return confirmCurrent(context, client, message);
-  changeStatus(context, [], { kind: "answer", to: client, message });
+  if (writesConfiguration(request)) return confirmCurrentRevision(context, client, message);
+  changeStatus(context, [], { kind: "reply", to: client, message });
   return undefined;
 }
 
 type ConfirmRequest = Extract<Request, { kind: "confirm-configuration" }>;
 
 function confirmRead(context: StepContext, client: Client, request: ConfirmRequest): Refusal | undefined {
-  if (isValidRead(context, request)) return confirmCurrent(context, client, "");
+  if (isValidRead(context, request)) return confirmCurrentRevision(context, client, "");
   const message = `this command read revision ${formatVersion(request.version)}, which is out of date: run it again`;
   return { code: "conflict", message };
 }
@@ -115,7 +115,7 @@ function carryOut(
     case "set-status-attributes":
       return setAttributes(context, client, request);
     case "change-membership":
-      return changeLayout(context, queued, request);
+      return changeMembership(context, queued, request);
     case "change-credentials":
       return changeCredentials(context, queued, request);
     case "cancel-wait-for-all":

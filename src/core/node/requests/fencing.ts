@@ -7,7 +7,7 @@ import type { NodeName } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause } from "../../model/trace.js";
 import type { Client, QueuedRequest, Request } from "../../protocol/client-api.js";
-import { answer } from "../context/reply.js";
+import { replyToClient } from "../context/reply.js";
 import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
 import { clearFencingBackoff, driveFencer, markFenced } from "../fencer/dispatch.js";
@@ -33,7 +33,7 @@ function unfence(context: StepContext, queued: QueuedRequest, target: NodeName):
   const incarnation = context.state.status.nodes[target]?.incarnation ?? 0;
   const asked = { target, incarnation, action: "on", reason: `${queued.author} asked for it` } as const;
   driveFencer(context, { kind: "request", request: { ...asked, origin: `${queued.author}@${queued.from}` } });
-  answer(context, clientOf(queued), { kind: "done", message: `${target} will be turned on` });
+  replyToClient(context, clientOf(queued), { kind: "done", message: `${target} will be turned on` });
   return undefined;
 }
 
@@ -45,7 +45,7 @@ export function tidyFencing(context: StepContext, client: Client, node: NodeName
   );
   const changes = ended.map((record) => ({ kind: "fencing" as const, record: { ...record, seen: true } }));
   const message = `cleaned up ${ended.length} fencing event${ended.length === 1 ? "" : "s"}`;
-  changeStatus(context, changes, { kind: "answer", to: client, message });
+  changeStatus(context, changes, { kind: "reply", to: client, message });
   return undefined;
 }
 
@@ -69,7 +69,7 @@ export function confirmOff(context: StepContext, client: Client, node: NodeName,
     time: context.now.wall,
   };
   changeStatus(context, [{ kind: "fencing", record }], {
-    kind: "answer",
+    kind: "reply",
     to: client,
     message: `${node} is taken to be off`,
   });

@@ -17,7 +17,7 @@ export function addOneShotRequest(
 ): void {
   const others = context.state.status.oneShotRequests.filter((other) => !concernsTheSame(other, wish));
   changeStatus(context, [{ kind: "one-shot-requests", oneShotRequests: [...others, wish] }, ...also], {
-    kind: "answer",
+    kind: "reply",
     to: client,
     message,
   });

@@ -34,7 +34,7 @@ export function moveResource(context: StepContext, queued: QueuedRequest, reques
     runJournaled(context, queued, () => wish);
     return;
   }
-  const ticket = context.takeTicket();
+  const ticket = context.allocateCorrelationId();
   setRequestsDcState(context, { pendingMoves: { ...context.dc.pendingMoves, [ticket]: { queued, wish } } });
   context.emit({
     kind: "run-scheduler",
@@ -103,7 +103,7 @@ export function clearResourceHistory(
   const operation = request.kind === "cleanup" ? request.operation : undefined;
   const changes = nodes.flatMap((name) => forgetOn(context, name, ids, request.kind === "refresh", operation));
   const message = `${resource ?? "all resources"} on ${node ?? "all nodes"}`;
-  changeStatus(context, changes, { kind: "answer", to: client, message: `Cleaned up ${message}` });
+  changeStatus(context, changes, { kind: "reply", to: client, message: `Cleaned up ${message}` });
   clearOperationBackoff(context);
   abortTransition(context, cause(request.kind, [resource, node], `${request.kind} of ${message}`));
   return undefined;
@@ -154,7 +154,7 @@ export function failResource(
   const exitReason = traceCause(context, cause("failed-by", [queued.author], `${queued.author} says so`));
   takeResult(context, node, { ...monitor, rc: OcfRc.error, exitReason, lastRcChange: context.now.wall });
   const message = `${monitor.resource} on ${node} counts as failed`;
-  changeStatus(context, [], { kind: "answer", to: clientOf(queued), message });
+  changeStatus(context, [], { kind: "reply", to: clientOf(queued), message });
   return undefined;
 }
 

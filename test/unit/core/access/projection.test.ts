@@ -7,7 +7,7 @@ import { RefusalBudget } from "../../../../src/core/access/refusal-budget.js";
 import { maskExitReason } from "../../../../src/core/access/secret-masking.js";
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
 import { DENIED_LIMITS } from "../../../../src/core/journal/truncation.js";
-import { askedCommand } from "../../../../src/core/node/journal/dc-events.js";
+import { summariseCommand } from "../../../../src/core/node/journal/dc-events.js";
 import { takePicture } from "../../../../src/status/model.js";
 import { CONFIGURATION, clusterState, member, NOW, primitive, record, TROUBLE } from "../../tui/cluster-states.js";
 
@@ -72,7 +72,7 @@ test("a secret that an agent quotes is masked", () => {
 test("every field of a denied request is truncated", () => {
   const long = "x".repeat(10_000);
   const edit = { kind: "resource-meta", resource: long, set: {}, remove: Array(100).fill(long) } as const;
-  assert.ok(JSON.stringify(askedCommand({ kind: "edit", edit, comment: long }, DENIED_LIMITS)).length < 700);
+  assert.ok(JSON.stringify(summariseCommand({ kind: "edit", edit, comment: long }, DENIED_LIMITS)).length < 700);
 });
 
 test("unauthenticated callers share one budget of journalled refusals, and cannot use up a known user's", () => {

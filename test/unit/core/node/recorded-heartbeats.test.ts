@@ -11,7 +11,7 @@ import { clusterState, createNode, nextDeadline, stepNode } from "../../../../sr
 import type { NodeEffect, NodeInput, NodeSettings } from "../../../../src/core/protocol/host-io.js";
 
 const TOKEN = 1000;
-const LAYOUT: MembershipConfig = {
+const MEMBERSHIP_CONFIG: MembershipConfig = {
   nodes: Object.fromEntries(
     ["lb1", "lb2", "lb3"].map((name, index) => [
       name,
@@ -22,16 +22,16 @@ const LAYOUT: MembershipConfig = {
 };
 
 function settings(incarnation: number): NodeSettings {
-  return { cluster: "web", self: "lb2", version: "1", layout: LAYOUT, incarnation, tokenMs: TOKEN };
+  return { cluster: "web", self: "lb2", version: "1", layout: MEMBERSHIP_CONFIG, incarnation, tokenMs: TOKEN };
 }
 
 /** A heartbeat from view 7, which had all three nodes, including the previous incarnation of lb2. */
 function recorded(incarnation: number, number: number): Heartbeat {
-  const heard = ["lb1", "lb2", "lb3"].map((node, index) => ({ node, incarnation: 101 + index }));
+  const members = ["lb1", "lb2", "lb3"].map((node, index) => ({ node, incarnation: 101 + index }));
   return {
     incarnation,
     number,
-    reachable: heard.filter((member) => member.incarnation !== incarnation),
+    reachable: members.filter((member) => member.incarnation !== incarnation),
     overdue: [],
     unreachable: [],
     view: { epoch: 7, node: "lb1", incarnation: 1 },
@@ -44,24 +44,24 @@ function recorded(incarnation: number, number: number): Heartbeat {
 }
 
 /** Runs lb2 for ten token timeouts. Returns the views that it installed, with their times. */
-function live(played: (beat: number) => readonly NodeInput[]): readonly string[] {
+function runNode(replay: (beat: number) => readonly NodeInput[]): readonly string[] {
   const installed: string[] = [];
   let { state, effects } = createNode(settings(200), { epoch: 7, revisions: [] }, at(0));
-  const waiting: NodeInput[] = [];
-  const note = (now: number, all: readonly NodeEffect[]) => {
-    for (const effect of all) {
-      if (effect.kind === "persist") waiting.push({ kind: "persisted", correlationId: effect.correlationId });
+  const inputs: NodeInput[] = [];
+  const collect = (now: number, emitted: readonly NodeEffect[]) => {
+    for (const effect of emitted) {
+      if (effect.kind === "persist") inputs.push({ kind: "persisted", correlationId: effect.correlationId });
       const text = effect.kind === "trace" && effect.event.name.startsWith("membership.") ? effect.event.text : "";
       if (text.startsWith("view ")) installed.push(`${now}: ${text}`);
     }
   };
-  note(0, effects);
+  collect(0, effects);
   for (let now = 1, beat = 0; now < 10 * TOKEN; now++) {
-    if (now % (TOKEN / 5) === 0) waiting.push(...played(beat++));
-    if (nextDeadline(state) <= now) waiting.push({ kind: "time" });
-    for (let input = waiting.shift(); input; input = waiting.shift()) {
+    if (now % (TOKEN / 5) === 0) inputs.push(...replay(beat++));
+    if (nextDeadline(state) <= now) inputs.push({ kind: "time" });
+    for (let input = inputs.shift(); input; input = inputs.shift()) {
       ({ state, effects } = stepNode(state, input, at(now)));
-      note(now, effects);
+      collect(now, effects);
     }
   }
   assert.deepEqual(clusterState(state).view?.members, [{ node: "lb2", incarnation: 200 }]);
@@ -74,14 +74,14 @@ function at(mono: number) {
 }
 
 test("replayed heartbeats neither add members nor delay a daemon's first view", () => {
-  const alone = live(() => []);
-  const haunted = live((beat) => [
+  const alone = runNode(() => []);
+  const withReplay = runNode((beat) => [
     { kind: "heartbeat", from: "lb1", link: 0, heartbeat: recorded(101, beat) },
     { kind: "heartbeat", from: "lb3", link: 0, heartbeat: recorded(103, beat) },
   ]);
   assert.equal(alone.length, 1);
   assert.deepEqual(
-    haunted.map((line) => line.replace(/ \(without .*\)$/, "")),
+    withReplay.map((line) => line.replace(/ \(without .*\)$/, "")),
     alone,
   );
 });

@@ -7,24 +7,24 @@ import { readConfiguration } from "../../../../src/sim/scenario/configuration-te
 import { runScenario } from "../../../../src/sim/scenario/run.js";
 
 test("watchers are notified when the DC becomes idle", () => {
-  const told: string[] = [];
+  const activities: string[] = [];
   const watched: NodeCore<NodeState> = {
     ...productionCore,
     step(state, input, now) {
       const result = productionCore.step(state, input, now);
       if (result.effects.some(({ kind }) => kind === "changed"))
-        told.push(productionCore.clusterState(result.state).activity);
+        activities.push(productionCore.clusterState(result.state).activity);
       return result;
     },
   };
-  const story = [
+  const scenario = [
     "cluster alpha token=1s",
     "config",
     "  property stonith-enabled=false",
     "  primitive db ocf:test:Dummy",
     "run until=idle",
   ];
-  runScenario(story.join("\n"), watched, readConfiguration);
-  assert.ok(told.some((activity) => activity.includes("start db")));
-  assert.equal(told.at(-1), "");
+  runScenario(scenario.join("\n"), watched, readConfiguration);
+  assert.ok(activities.some((activity) => activity.includes("start db")));
+  assert.equal(activities.at(-1), "");
 });

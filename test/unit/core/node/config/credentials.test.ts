@@ -41,12 +41,13 @@ function cluster(onKeyring: (rings: ReadonlyMap<string, Keyring>) => void = () =
     action();
     world.runFor(5000);
   };
-  const ask = (request: Request) => {
+  const send = (request: Request) => {
     const label = `request ${world.now}`;
     run(() => world.request("b", label, request));
     return world.trace.find(({ text }) => text.startsWith(label))?.text.slice(label.length + 2) ?? "no answer";
   };
-  const change = (what: CredentialChange) => ask({ kind: "change-credentials", change: what, comment: "" });
+  const change = (credentialChange: CredentialChange) =>
+    send({ kind: "change-credentials", change: credentialChange, comment: "" });
   const createToken = (maxUses: number, ttlMs = 600_000) =>
     change({ kind: "create-token", id: ID, secret: SECRET, maxUses, ttlMs });
   const join = (node: string) => change({ kind: "redeem-token", id: ID, node, addresses: world.addressesOf(node) });
@@ -57,7 +58,7 @@ function cluster(onKeyring: (rings: ReadonlyMap<string, Keyring>) => void = () =
     assert.equal(world.stateOf("b")?.keyRotation, undefined);
   };
   run(() => FOUNDERS.map((node) => world.boot(node)));
-  return { world, rings, run, ask, change, createToken, join, assertRotated };
+  return { world, rings, run, ask: send, change, createToken, join, assertRotated };
 }
 
 test("a token admits a limited number of nodes, each until it has been a member", () => {
@@ -74,20 +75,20 @@ test("a token admits a limited number of nodes, each until it has been a member"
 });
 
 test("a token is invalidated by expiry, revocation or rotation, and restoring a configuration does not revive it", () => {
-  const { ask, change, createToken, join } = cluster();
+  const { ask: send, change, createToken, join } = cluster();
   createToken(1, 1000);
   assert.match(join("d"), /expired or was revoked/);
-  for (const end of [() => change({ kind: "revoke-token", id: ID }), () => ask(ROTATE)]) {
+  for (const end of [() => change({ kind: "revoke-token", id: ID }), () => send(ROTATE)]) {
     assert.deepEqual([createToken(1), end()], ["done", "done"]);
-    assert.equal(ask({ kind: "replace-configuration", configuration: EMPTY_CONFIGURATION, comment: "" }), "done");
+    assert.equal(send({ kind: "replace-configuration", configuration: EMPTY_CONFIGURATION, comment: "" }), "done");
     assert.match(join("d"), /expired or was revoked/);
   }
 });
 
 test("a rotation keeps the view, and no response or log contains a key or a token's secret", () => {
-  const { world, ask, createToken, assertRotated } = cluster();
+  const { world, ask: send, createToken, assertRotated } = cluster();
   const view = world.stateOf("a")?.view;
-  assert.deepEqual([ask(ROTATE), createToken(1)], ["done", "done"]);
+  assert.deepEqual([send(ROTATE), createToken(1)], ["done", "done"]);
   assertRotated(...FOUNDERS);
   assert.deepEqual(world.stateOf("a")?.view, view);
   const machine = world.machine("a");
@@ -117,14 +118,18 @@ for (const [fault, victims] of [
           else world.boot(node);
         }
       };
-      const { world, ask, assertRotated } = cluster((rings) => {
+      const {
+        world,
+        ask: send,
+        assertRotated,
+      } = cluster((rings) => {
         for (const sender of rings.values()) {
           for (const { current, alternate } of rings.values()) assert.ok([current, alternate].includes(sender.current));
         }
         if (--countdown === 0) world.queue.after(0, () => setFault(true));
       });
       countdown = step;
-      ask(ROTATE);
+      send(ROTATE);
       setFault(false);
       world.runFor(15_000);
       assertRotated(...FOUNDERS);
@@ -133,19 +138,19 @@ for (const [fault, victims] of [
 }
 
 test("a rotation skips an offline node only on request", () => {
-  const { world, run, ask, change, assertRotated } = cluster();
+  const { world, run, ask: send, change, assertRotated } = cluster();
   run(() => world.shutdown("c"));
-  assert.match(ask(ROTATE), /^refused \(unsafe\).* c \(offline\)/);
+  assert.match(send(ROTATE), /^refused \(unsafe\).* c \(offline\)/);
   assert.equal(change({ kind: "rotate-key", excludeOffline: true }), "done");
   assertRotated("a", "b");
 });
 
 test("a removal revokes the tokens at once, and rotates the key when all remaining nodes are online", () => {
-  const { world, rings, run, ask, createToken, join, assertRotated } = cluster();
+  const { world, rings, run, ask: send, createToken, join, assertRotated } = cluster();
   createToken(2);
   join("d");
   run(() => world.shutdown("c"));
-  assert.match(ask(commandRequest(["node", "delete", "d"])), /^done/);
+  assert.match(send(commandRequest(["node", "delete", "d"])), /^done/);
   assert.match(join("d"), /expired or was revoked/);
   assert.deepEqual([world.stateOf("b")?.keyRotation, rings.get("b")], [{ waitingFor: ["c"] }, { current: OLD }]);
   run(() => world.startDaemon("c"));

@@ -6,7 +6,7 @@ import { type OperationRecord, operationKey } from "../../../../../src/core/cib/
 import { ownOperations } from "../../../../../src/core/node/executor/operations.js";
 import { setExecutorState } from "../../../../../src/core/node/executor/writer.js";
 import { beginStep, createNode } from "../../../../../src/core/node/node.js";
-import { followChanges } from "../../../../../src/core/node/replication/status-replica.js";
+import { applyStatusChanges } from "../../../../../src/core/node/replication/status-replica.js";
 import { setReplicationState } from "../../../../../src/core/node/replication/writer.js";
 
 const NOW = { mono: 0, wall: 0 };
@@ -61,15 +61,15 @@ test("or the one that has ended meanwhile", () => {
 
 test("or the one that had ended before, and not an older one", () => {
   const context = turnWith(record(15, "complete"), [], { [START]: record(3, "complete") });
-  followChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(17, "pending") }]);
-  followChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(18, "pending") }]);
+  applyStatusChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(17, "pending") }]);
+  applyStatusChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(18, "pending") }]);
   assert.equal(context.state.status.nodes.lb1?.operations[START]?.callId, 18);
   assert.equal(ownOperations(context)[START]?.callId, 15);
 });
 
 test("what was forgotten before does not come back", () => {
   const context = turnWith(record(15, "complete"), [], { [START]: record(3, "complete") });
-  followChanges(context, [{ kind: "clear-operations", node: "lb1", keys: [START] }]);
-  followChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(17, "pending") }]);
+  applyStatusChanges(context, [{ kind: "clear-operations", node: "lb1", keys: [START] }]);
+  applyStatusChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(17, "pending") }]);
   assert.deepEqual(ownOperations(context), {});
 });

@@ -10,9 +10,9 @@ test("a denied request is recorded without its values, even when there is no DC"
   const { state } = createNode(settings, { epoch: 0, revisions: [] }, now);
   const edit = { kind: "resource-params", resource: "db", set: { password: "x" }, remove: [] } as const;
   const request = { kind: "edit", edit, comment: "" } as const;
-  const after = stepNode(state, { kind: "refused", author: "eve", request, message: "no" }, now).state;
+  const stateAfter = stepNode(state, { kind: "refused", author: "eve", request, message: "no" }, now).state;
   assert.deepEqual(
-    after.journal.notes.map(({ event }) => event),
+    stateAfter.journal.notes.map(({ event }) => event),
     [
       {
         kind: "command",

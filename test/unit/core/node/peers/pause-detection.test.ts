@@ -18,10 +18,10 @@ const TOKEN = 1000;
 
 /** Three nodes: a is the DC and is about to fence c, after a delay; b is a member. */
 function cluster(): World<NodeState> {
-  const layout = { seed: 1, nodes: ["a", "b", "c"], tokenMs: TOKEN, quorum: DEFAULT_QUORUM };
-  const world = new World(productionCore, { ...layout, bootMs: Number.POSITIVE_INFINITY });
+  const options = { seed: 1, nodes: ["a", "b", "c"], tokenMs: TOKEN, quorum: DEFAULT_QUORUM };
+  const world = new World(productionCore, { ...options, bootMs: Number.POSITIVE_INFINITY });
   const agent = { class: "stonith", type: "fence_sim" } as const;
-  const gun = {
+  const device = {
     kind: "primitive",
     id: "gun",
     agent,
@@ -32,7 +32,7 @@ function cluster(): World<NodeState> {
   const configuration = {
     properties: {},
     nodes: {},
-    resources: [gun],
+    resources: [device],
     constraints: [],
     fencingTopology: [],
     rscDefaults: {},
@@ -69,7 +69,7 @@ function nowAfter(state: NodeState, ms: number): Now {
   return { mono: state.steppedAt + ms, wall: 1_800_000_000_000 };
 }
 
-const WELL: NodeInput = {
+const OPERATION_SUCCEEDED: NodeInput = {
   kind: "operation-finished",
   correlationId: 1,
   result: { kind: "exited", rc: 0, exitReason: "", execMs: 1, queueMs: 0 },
@@ -96,7 +96,7 @@ const INPUTS: readonly NodeInput[] = [
     },
   },
   { kind: "message", from: "b", incarnation: INCARNATION, message: { kind: "promise", view: VIEW.id, allSeen: true } },
-  WELL,
+  OPERATION_SUCCEEDED,
   {
     kind: "fence-agent-finished",
     correlationId: 1,
@@ -124,13 +124,13 @@ function actsOn(view: View, effect: NodeEffect): boolean {
   }
 }
 
-for (const [who, before] of [
+for (const [role, before] of [
   ["the DC", DC],
   ["a member", MEMBER],
 ] as const) {
   for (const input of INPUTS) {
-    const what = input.kind === "message" ? `the message ${input.message.kind}` : input.kind;
-    test(`after a stall, ${who} leaves its view before handling ${what}`, () => {
+    const inputName = input.kind === "message" ? `the message ${input.message.kind}` : input.kind;
+    test(`after a stall, ${role} leaves its view before handling ${inputName}`, () => {
       // The time since the last step matters, even if the step is less than one token timeout late.
       for (const pause of [TOKEN + 1, 1.5 * TOKEN, 100 * TOKEN]) {
         const { state, effects } = stepNode(before, input, nowAfter(before, pause));
@@ -146,8 +146,8 @@ for (const [who, before] of [
 }
 
 test("a delayed fencing action that became due during a stall is not executed", () => {
-  const shotAt = Object.values(DC.fencer.attempts).map(({ phase }) => phase.kind);
-  assert.deepEqual(shotAt, ["precondition: one fencing action is delayed"], "the situation is as it should be");
+  const phases = Object.values(DC.fencer.attempts).map(({ phase }) => phase.kind);
+  assert.deepEqual(phases, ["precondition: one fencing action is delayed"], "the situation is as it should be");
   const { effects } = stepNode(DC, { kind: "time" }, nowAfter(DC, 2000));
   assert.equal(effects.filter(({ kind }) => kind === "run-fence-agent" || kind === "send").length, 0);
 });
