@@ -36,7 +36,7 @@ function asListItem(section: readonly Line[]): readonly Line[] {
   return section.map((spans, index) => (index === 0 ? item(1, ...spans) : line("  ", ...spans)));
 }
 
-/** What `--show-scores` and `--show-utilization` print. Undefined without these options. */
+/** The output of `--show-scores` and `--show-utilization`, or undefined if neither is given. */
 export function placementSection(run: SchedulerRun, { scores, utilization }: SimulateOptions) {
   if (!scores && !utilization) return undefined;
   const titles = [...(scores ? ["Assignment Scores"] : []), ...(utilization ? ["Utilization Information"] : [])];

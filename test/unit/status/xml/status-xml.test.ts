@@ -1,4 +1,4 @@
-/** The status as XML: what agents look for in it. */
+/** The parts of the XML status that agents read. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { childOf, childrenOf, type XmlElement } from "../../../../src/formats/xml/element.js";
@@ -14,7 +14,7 @@ function read(...changes: Parameters<typeof clusterState>): XmlElement {
   return result.root;
 }
 
-/** Each as `id role: nodes`. */
+/** Formats each resource as `id role: nodes`. */
 function resourcesBelow(parent: XmlElement | undefined): readonly string[] {
   return (parent?.children ?? []).flatMap((each) => {
     if (each.tag !== "resource") return resourcesBelow(each);
@@ -23,7 +23,7 @@ function resourcesBelow(parent: XmlElement | undefined): readonly string[] {
   });
 }
 
-test("resources say what they are and where they are", () => {
+test("resources are listed with their roles and nodes", () => {
   const resources = childOf(read(), "resources");
   assert.deepEqual(resourcesBelow(resources), [
     "fence-lb1 Started: lb1",
@@ -39,7 +39,7 @@ test("resources say what they are and where they are", () => {
   assert.equal(clone?.attributes.multi_state, "false");
 });
 
-test("nodes are shown with their attributes, whatever these are called", () => {
+test("nodes are listed with their attributes, including unusual names", () => {
   const root = read({ nodes: { lb3: { ...member([]), attributes: { site: `<"west">` } } } });
   const [first] = childrenOf(childOf(root, "nodes"), "node");
   assert.equal(first?.attributes.name, "lb1");
