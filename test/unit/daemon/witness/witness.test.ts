@@ -148,11 +148,11 @@ const garbage: readonly [string, Buffer, RegExp][] = [
   ["an invalid frame", frame(Buffer.from([1, 2, 3])), /invalid frame/],
   ["a frame that is too large", Buffer.from([0x7f, 0xff, 0xff, 0xff]), /over the limit/],
   [
-    "an answer",
+    "a response",
     frame(
       witnessFrameCodec.encode({ kind: "response", number: 1, verdict: "granted", leaseMs: 1, retryMs: 0, reason: "" }),
     ),
-    /unexpected answer frame from a node/,
+    /unexpected response frame from a node/,
   ],
   [
     "another version",
