@@ -1,4 +1,4 @@
-/** The transition under way, as whatever happens meanwhile changes it: it is to be given up, or one of its actions has ended. */
+/** Aborts the current transition and completes its actions. Other subsystems call these through the step context. */
 
 import { operationKey } from "../../cib/status.js";
 import type { NodeName } from "../../model/names.js";
@@ -9,7 +9,9 @@ import { journalTrigger } from "../journal/dc-events.js";
 import { beginPatience } from "./in-flight-actions.js";
 import { setControllerState } from "./writer.js";
 
-/** Something is not as the last decision assumed. */
+/**
+ * Aborts the current transition, if any, and requests a scheduler run. Call it when the scheduler's input has changed.
+ */
 export function abortTransition(context: StepContext, reason: Cause): void {
   const why = traceCause(context, reason);
   const walk = context.dc.transition && markAborted(context.dc.transition, why);
@@ -21,13 +23,16 @@ export function abortTransition(context: StepContext, reason: Cause): void {
   });
 }
 
-/** What was ordered is done, or has failed. */
+/** Marks an action of the current transition as succeeded or failed. */
 export function completeAction(context: StepContext, id: number, succeeded: boolean): void {
   if (context.dc.transition)
     setControllerState(context, { transition: actionEnded(context.dc.transition, id, succeeded) });
 }
 
-/** A number alone is not enough: a former DC may have given the same one to a monitor that is still under way. */
+/**
+ * Identifies a dispatched operation. The call ID alone is not unique: a previous DC may have assigned the same ID to a
+ * monitor that is still running.
+ */
 export function callKey(
   node: NodeName,
   callId: number,

@@ -1,4 +1,4 @@
-/** The DC takes what came of operations: into the status of their nodes, their fail counts, the journal, and the transition that waits for them. */
+/** Processes operation results on the DC: updates the status, fail counts, journal and current transition. */
 
 import { arrivedDuringStop, unconfirmedOnCompletion } from "../../cib/migrations.js";
 import { isFailedOperation, isProbe, leavesRecord } from "../../cib/operation-result.js";
@@ -18,6 +18,7 @@ import { endLeftBehind } from "./in-flight-actions.js";
 import { scheduleInput } from "./scheduler-input.js";
 import { setControllerState } from "./writer.js";
 
+/** Records a result from `node`. An unexpected result aborts the transition. */
 export function takeResult(context: StepContext, node: NodeName, record: OperationRecord): void {
   if (context.dc.phase !== "ready") {
     setControllerState(context, { earlyResults: [...context.dc.earlyResults, { node, record }] });
@@ -38,7 +39,7 @@ export function takeResult(context: StepContext, node: NodeName, record: Operati
   changeStatus(context, [{ kind: "operation", node, key, record: stored }, ...failures], { kind: "nothing" });
 
   const failed = isFailedOperation(record);
-  // what a probe finds running, and what works but badly, has not failed; it is news all the same
+  // A probe that finds the resource running, or a degraded result, is not a failure but is still unexpected.
   const news = failed || record.rc !== record.expectedRc;
   const text = `${record.operation} ${record.resource} on ${node}: ${describeResult(record)}`;
   const level = failed ? "warn" : news ? "info" : "debug";
@@ -48,7 +49,7 @@ export function takeResult(context: StepContext, node: NodeName, record: Operati
   const { [callKey(node, record.callId, record)]: action, ...calls } = context.dc.calls;
   journalResult(context, node, record, action !== undefined, news);
   if (action === undefined) {
-    // Ordered by a former DC or out of sight, perhaps while it was still on its way.
+    // The operation is not part of this transition. A stop may have run before an incoming migration arrived.
     if (record.operation === "stop")
       lookAgainAt(context, arrivedDuringStop(context.state.status.nodes, node, record.resource));
     lookAgainAt(context, unconfirmedOnCompletion(context.state.status.nodes, record));
@@ -62,13 +63,13 @@ export function takeResult(context: StepContext, node: NodeName, record: Operati
   if (news) abortTransition(context, result);
 }
 
-/** How long one of its failures counts; 0: until it is cleaned up. */
+/** Returns the resource's failure-timeout; 0 means that failures count until they are cleaned up. */
 function failureTimeoutOf(context: StepContext, id: ResourceId): Millis {
   const instances = tryView(scheduleInput(context))?.observation.instances;
   return instances?.find(({ historyId }) => historyId === id)?.resource.failureTimeout ?? 0;
 }
 
-/** A copy that could not be told something is no reason to stop: what it was told about goes on. */
+/** A failed notification is logged but does not block the action that it announces. */
 function takeNotified(context: StepContext, node: NodeName, record: OperationRecord): void {
   const failed = isFailedOperation(record);
   context.trace(
@@ -91,7 +92,7 @@ function takeNotified(context: StepContext, node: NodeName, record: OperationRec
   completeAction(context, action, true);
 }
 
-/** Results that came while the view was being brought together. */
+/** Processes the results that arrived during the join phase. */
 export function takeEarlyResults(context: StepContext): void {
   const { earlyResults } = context.dc;
   setControllerState(context, { earlyResults: [] });

@@ -1,11 +1,13 @@
 /**
- * Dampening: attributes that are measured on every node (how many hosts answer a ping) change on all of them when the network changes, but
- * not at the same moment. A change that comes with a delay is held back, so that the others can be said, too, before anything is decided;
- * else a service would flee from the node that noticed first.
+ * Attribute dampening, as in attrd_updater(8) `--delay`.
  *
- * In: changes with a delay, the time.   Out: what is held, and one change of the status with all that was said of an attribute meanwhile.
- * The first change of an attribute, on whichever node, decides for how long; each node's last word counts; what was taken back never was.
- * Only the DC holds them, and they are lost with the view: agents say the same again at their next monitor. Source: attrd_updater(8), --delay.
+ * An attribute that is measured on every node, such as ping connectivity, changes on all nodes when the network
+ * changes, but not at the same moment. Delaying the change lets the other nodes report before the scheduler runs.
+ * Otherwise resources would move away from whichever node noticed first.
+ *
+ * The first change of an attribute, on any node, starts the timer. When it expires, each node's latest value is
+ * applied. A change that is reverted before then is dropped. Delayed values exist only on the DC and are lost on a view
+ * change; agents send them again at their next monitor.
  */
 
 import type { Values } from "../../cib/configuration.js";
@@ -26,7 +28,7 @@ export interface AttributeChange {
   readonly remove: readonly string[];
 }
 
-/** Why a change must be refused. Values that are held back count towards the node's limits. */
+/** Returns an error message if the change is invalid. Delayed values count towards the node's limits. */
 export function attributeChangeError(
   context: StepContext,
   change: AttributeChange & { readonly delayMs?: number },
@@ -39,7 +41,7 @@ export function attributeChangeError(
   return attributeError({ ...context.state.status.nodes[node]?.attributes, ...Object.fromEntries(held) }, set, remove);
 }
 
-/** What is so already is no change, and ends one that is held. */
+/** Delays a change. Setting an attribute to its current value cancels the node's delayed change of it. */
 export function holdBack(context: StepContext, change: AttributeChange, delayMs: number): void {
   const before = context.state.status.nodes[change.node]?.attributes ?? {};
   const dampened = { ...context.dc.dampenedAttributes };
@@ -51,7 +53,7 @@ export function holdBack(context: StepContext, change: AttributeChange, delayMs:
   setControllerState(context, { dampenedAttributes: dampened });
 }
 
-/** It counts at once: what was held of it is overtaken. */
+/** Drops the delayed values that an immediate change supersedes. */
 export function overtakeHeld(context: StepContext, change: AttributeChange): void {
   const dampened = { ...context.dc.dampenedAttributes };
   for (const [name] of words(change)) letGo(dampened, change.node, name);
@@ -64,6 +66,7 @@ export function dampeningDeadline({ phase, dampenedAttributes }: DcState): numbe
     : Number.POSITIVE_INFINITY;
 }
 
+/** Applies the delayed changes whose timer has expired. */
 export function dampeningTime(context: StepContext): void {
   const all = Object.entries(context.dc.dampenedAttributes);
   const due = all.filter(([, { until }]) => until <= context.now.mono);

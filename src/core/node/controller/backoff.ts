@@ -23,7 +23,7 @@ import { setControllerState } from "./writer.js";
 const IMMEDIATE_RETRIES = 2;
 const FIRST_DELAY_MS = 1000;
 const MAX_DELAY_MS = 30_000;
-/** Failures are forgotten when none has followed this long after the retry was due. */
+/** The count is reset if no further failure occurs within this time after the retry was due. */
 const RESET_MS = 60_000;
 
 /** 1 s before the first retry, doubling up to 30 s. */
@@ -35,7 +35,7 @@ function keyOf(operation: string, resource: string, node: NodeName): string {
   return `${operation} ${resource} on ${node}`;
 }
 
-/** Counts the failure of an operation that a transition ordered. */
+/** Counts the failure of an operation that a transition dispatched. */
 export function countFailure(context: StepContext, node: NodeName, record: OperationRecord): void {
   // A delayed probe would hold up other resources, and a delayed migrate_from would leave this one between two nodes.
   if (isProbe(record) || record.operation === "migrate_from") return;

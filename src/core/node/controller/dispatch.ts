@@ -30,7 +30,7 @@ export function isDispatchLimitReached(context: StepContext): boolean {
   return context.dispatched >= ACTIONS_PER_STEP;
 }
 
-/** Starts what is ready; false when nothing was. */
+/** Dispatches the actions whose dependencies are met. Returns false if there were none. */
 export function dispatchReadyActions(context: StepContext, walk: Transition): boolean {
   const ready = readyActions(walk, (action) => isDelayed(context, action)).slice(
     0,
@@ -77,8 +77,10 @@ function order(context: StepContext, ready: readonly ResourceAction[]): void {
 }
 
 /**
- * The scheduler gives a leased address no new place without quorum, but may restart it where it is, or end a migration. Nothing is decided anew
- * because of that: the same could come out again, without end.
+ * Fails an action that would activate a leased address without quorum, and returns true if it did.
+ *
+ * Without quorum the scheduler does not move a leased address, but it may restart it in place or finish a migration.
+ * The failure does not trigger a scheduler run, which could produce the same action again in an endless loop.
  */
 function isWithoutLease(context: StepContext, { id, operation, resource, node, params }: ResourceAction): boolean {
   if (params.CRM_meta_requires !== "lease" || !ARRIVALS.has(operation) || isQuorate(context.state)) return false;
@@ -99,8 +101,9 @@ function changesNothing(action: ResourceAction): boolean {
 }
 
 /**
- * What recurs no longer must not look as if it did to whoever decides next. A stop says that by itself, and what was found before it
- * is told by those records.
+ * Promote and demote cancel recurring monitors. Remove their records, or the next run would assume that they are
+ * active. A stop needs no such cleanup: its record implies the cancellation, and the monitor records keep the earlier
+ * results.
  */
 function endedMonitors(context: StepContext, { node, resource, operation }: ResourceAction): readonly StatusChange[] {
   if (operation !== "promote" && operation !== "demote") return [];
@@ -155,14 +158,14 @@ function intentOf(action: ResourceAction, callId: number, now: number): StatusCh
   return { kind: "operation", node: action.node, key: operationKey(resource, operation, interval), record };
 }
 
-/** Every member has the intent: the nodes are told. */
+/** Sends operations to their executors. Any that can change a resource must already be pending on every member. */
 export function orderCalls(
   context: StepContext,
   calls: readonly { readonly action: number; readonly callId: number }[],
 ): void {
   for (const { action: id, callId } of calls) {
     const action = context.dc.transition?.graph.actions.find((candidate) => candidate.id === id);
-    invariant(action?.kind === "resource", "a transition waits for what it ordered", { id });
+    invariant(action?.kind === "resource", "a dispatched action belongs to the current transition", { id });
     const { resource, agent, operation, interval, timeoutMs, params, expectedRc, digest } = action;
     const spec = { resource, agent, operation, interval, timeoutMs, params };
     const fields = { action: `${operation}:${action.instance}@${action.node}`, interval: interval || undefined };

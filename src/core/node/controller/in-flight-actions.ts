@@ -1,11 +1,14 @@
 /**
- * Operations that a transition leaves behind. One that is given up waits for what it has ordered, since most operations are short; but a database
- * that takes a minute to start must not keep an address from being recovered for so long.
+ * Tracks operations that outlive an aborted transition.
  *
- * In: a transition that is given up, the time.   Out: whether the next decision still waits; and what it orders that is under way already.
- * The scheduler knows them from their intents: what is being started there is to be started, what depends on it waits. Where the next transition
- * wants the same, it waits for what runs instead of ordering it again.
- * Never: a migration is left behind, whose two ends belong together; nor what has not been ordered yet, because a member has not got its intent.
+ * An aborted transition waits briefly for its running operations, because most are short. It does not wait for all: a
+ * database that takes a minute to start must not delay the recovery of an address.
+ *
+ * The scheduler sees such operations as pending records. It schedules a pending start again, so that dependent actions
+ * wait for it. If the next transition contains the same action, it adopts the running operation and dispatches nothing.
+ *
+ * Never: a transition ends during a migration, whose two halves belong together; or while an operation is waiting for
+ * the members to acknowledge its pending record.
  */
 
 import type { Millis } from "../../model/duration.js";
@@ -17,10 +20,9 @@ import type { StepContext } from "../context/step-context.js";
 import type { InFlightActions } from "./state.js";
 import { setControllerState } from "./writer.js";
 
-/** For which the next decision waits. */
+/** How long an aborted transition waits for its running operations. */
 const PATIENCE_MS: Millis = 200;
 
-/** The transition under way has been given up. */
 export function beginPatience(context: StepContext): void {
   setControllerState(context, { abortDeadline: context.now.mono + PATIENCE_MS });
 }
@@ -29,12 +31,14 @@ export function patienceDeadline({ transition, abortDeadline }: DcState, stepped
   return transition?.aborted !== undefined && abortDeadline > steppedAt ? abortDeadline : Number.POSITIVE_INFINITY;
 }
 
+/** True if an aborted transition must still wait for this running action. */
 export function isWaitedFor({ dc, now }: StepContext, action: Action): boolean {
   if (action.kind === "fence") return false;
   if (now.mono < dc.abortDeadline || action.kind !== "resource" || action.operation.startsWith("migrate_")) return true;
   return Object.values(dc.pendingBroadcasts).some(({ then }) => then.kind === "execute");
 }
 
+/** Moves the running operations of a finished transition to `inFlightActions`. */
 export function leaveBehind(context: StepContext, walk: Transition): void {
   const running = new Map(runningActions(walk).flatMap((each) => (each.kind === "resource" ? [[each.id, each]] : [])));
   const left = Object.entries(context.dc.calls).flatMap(([call, id]) => {
@@ -48,8 +52,8 @@ export function leaveBehind(context: StepContext, walk: Transition): void {
 }
 
 /**
- * False: nothing like that is under way. What is ordered instead follows what still is of that resource there, or ends it: from then on that is
- * over for the DC.
+ * Attaches `action` to an identical operation that is already running, and returns true. Otherwise the caller
+ * dispatches the action, which supersedes the resource's in-flight operations on that node.
  */
 export function goOnWith(context: StepContext, action: ResourceAction): boolean {
   const found = Object.entries(context.dc.inFlightActions).find(([, left]) => isSame(left, action));
@@ -65,7 +69,7 @@ export function goOnWith(context: StepContext, action: ResourceAction): boolean 
   return true;
 }
 
-/** What is cancelled may never say how it ended. */
+/** Stops tracking the resource's in-flight operations on the node: a cancelled operation may never report a result. */
 export function overtake(context: StepContext, { node, resource }: ResourceAction): void {
   const all = Object.entries(context.dc.inFlightActions);
   const others = all.filter(([, left]) => left.node !== node || left.resource !== resource);
@@ -82,7 +86,10 @@ function isSame(a: ResourceAction, b: ResourceAction): boolean {
   );
 }
 
-/** True: the transition under way goes on, and all is looked at anew when it is over. */
+/**
+ * Handles the result of an in-flight operation. Returns true if the current transition can continue, in which case the
+ * scheduler runs again when it ends.
+ */
 export function endLeftBehind(context: StepContext, call: string, result: Cause): boolean {
   const { inFlightActions, transition } = context.dc;
   if (!Object.hasOwn(inFlightActions, call)) return false;

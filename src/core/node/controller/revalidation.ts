@@ -1,9 +1,11 @@
 /**
- * Second thoughts about the transition under way. Agents set attributes of their nodes all the time (how busy it is, how many servers answer), and
- * most of them decide nothing. So the transition goes on while the scheduler is asked: had that been known, what would have been decided?
+ * Avoids needless aborts when node attributes change.
  *
- * In: attributes have changed.   Out: nothing where it is the same; else a new decision is wanted, as after any other change.
- * Never: more than one such question at a time; one that outlives its transition, after which all is looked at anyway.
+ * Agents update attributes often (load, connectivity), and most updates affect no placement. So the transition
+ * continues while the scheduler runs again on the original input with the new attribute values. The transition is
+ * aborted only if the graph differs.
+ *
+ * Never: more than one revalidation runs at a time; a revalidation outlives its transition.
  */
 
 import type { ClusterStatus } from "../../cib/status.js";
@@ -17,6 +19,7 @@ import { abortTransition } from "./abort.js";
 import type { Revalidation } from "./state.js";
 import { setControllerState } from "./writer.js";
 
+/** Requests a revalidation after an attribute change, or an ordinary scheduler run if no transition is active. */
 export function reconsider(context: StepContext, why: Cause): void {
   const { transition, rescheduleReason, revalidation: before } = context.dc;
   if (!transition || rescheduleReason !== undefined) abortTransition(context, why);
@@ -27,7 +30,7 @@ export function reconsider(context: StepContext, why: Cause): void {
     });
 }
 
-/** Once the change is in the table. */
+/** Starts the scheduler job of a requested revalidation. The status must already contain the change. */
 export function askAgain(context: StepContext): void {
   const { revalidation, lastSchedulerInput } = context.dc;
   if (!revalidation || revalidation.ticket !== undefined || !lastSchedulerInput) return;
@@ -47,7 +50,7 @@ function asKnownNow(basis: TableFacts, { nodes }: ClusterStatus): TableFacts {
   return { ...basis, status: { ...basis.status, nodes: Object.fromEntries(rows) } };
 }
 
-/** False: that was asked for another reason. `decision` is undefined if the scheduler failed. */
+/** Returns false if the job was not a revalidation. `plan` is undefined if the scheduler failed. */
 export function takeSecondThought(context: StepContext, ticket: number, decision: TransitionPlan | undefined): boolean {
   const { revalidation, transition } = context.dc;
   if (revalidation?.ticket !== ticket) return false;
@@ -65,7 +68,7 @@ function wantAnyway(context: StepContext, { why, trigger }: Revalidation): void 
   if (isFirst && trigger) setTransitionTrigger(context, trigger);
 }
 
-/** The transition is over: what was asked is looked at with all the rest. */
+/** Replaces an unfinished revalidation with an ordinary scheduler run when the transition ends. */
 export function endSecondThought(context: StepContext): void {
   const { revalidation } = context.dc;
   if (!revalidation) return;

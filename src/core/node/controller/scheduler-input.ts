@@ -1,4 +1,4 @@
-/** What the scheduler is asked: at a DC as it is now, and about a cluster as one of its nodes shows it. */
+/** Builds the scheduler's input from the DC's current state. */
 
 import { isProbe } from "../../cib/operation-result.js";
 import { withSecretValues } from "../../cib/secret-values.js";
@@ -24,8 +24,8 @@ export function scheduleInput(context: StepContext): TableFacts {
 }
 
 /**
- * Who could be forgotten is asked what it runs, but counts as in standby. Not where it runs something already: that was
- * given to it by who was certain of it.
+ * A node whose membership is not committed is probed, but scheduled as if in standby. A node that already runs
+ * resources is exempt: a DC that knew its membership to be committed placed them there.
  */
 function withoutForgettable(context: StepContext): ClusterStatus {
   const { status } = context.state;
@@ -38,7 +38,7 @@ function withoutForgettable(context: StepContext): ClusterStatus {
   return { ...status, nodes: { ...status.nodes, ...Object.fromEntries(passedOver) } };
 }
 
-/** Nothing was found there, and nothing begun. */
+/** True if the node's only records are probes that found nothing. */
 function runsNothing({ operations }: NodeStatus): boolean {
   return Object.values(operations).every((record) => isProbe(record) && ABSENT.includes(record.rc));
 }

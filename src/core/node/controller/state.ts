@@ -1,4 +1,4 @@
-/** State of scheduler runs and transitions. Only the DC has any. */
+/** State of scheduler runs and transitions. It exists only on the DC. */
 
 import type { OperationRecord } from "../../cib/status.js";
 import type { EntryId } from "../../journal/entry.js";
@@ -69,9 +69,9 @@ export function initialControllerDcState(now: Now): ControllerDcSlice {
 }
 
 export interface Backoff {
-  /** By `keyOf`. `retryAt` is monotonic time. */
+  /** By `backoffKey`. `retryAt` is monotonic time. */
   readonly operations: Readonly<Record<string, { readonly failures: number; readonly retryAt: number }>>;
-  /** The actions of the last transition that `endIfOnlyDelayed` ended. */
+  /** The actions of the last transition that `abortIfOnlyDelayed` aborted. */
   readonly lastEnded: string;
 }
 
@@ -79,21 +79,21 @@ export const NO_BACKOFF: Backoff = { operations: {}, lastEnded: "" };
 
 export interface Revalidation {
   readonly why: Cause;
-  /** What is in the journal of it. */
+  /** The journal entry of the attribute change. */
   readonly trigger: EntryId | undefined;
-  /** Undefined: it is to be asked. */
+  /** Identifies the scheduler job; undefined until the job is started. */
   readonly ticket: number | undefined;
-  /** More has changed since. */
+  /** True if attributes have changed again since the job started. */
   readonly again: boolean;
 }
 
 export type InFlightActions = Readonly<Record<string, ResourceAction>>;
 
-/** Undefined: to be taken away. */
+/** Undefined means that the attribute is deleted. */
 export type Value = string | undefined;
 
 export interface Dampened {
-  /** By the monotonic clock. */
+  /** Monotonic time at which the values are applied. */
   readonly until: number;
   readonly says: Readonly<Record<NodeName, Value>>;
 }

@@ -1,10 +1,12 @@
 /**
- * The DC's second duty: decide, and have it carried out.
+ * The DC's control loop: runs the scheduler and executes the resulting transition.
  *
- * A change makes a decision wanted. While a transition is under way it is aborted (nothing new starts), and the next
- * decision waits for what runs already; only a shot does not hold it up, since it goes on by itself and the next graph
- * needs it just the same.
- * Never: an action that could make something active, or a shot, is ordered before every member has its intent.
+ * A change to the scheduler's input aborts the current transition, so that no further actions start. The next scheduler
+ * run waits for running operations (in-flight-actions.ts), but not for fencing: the fencer continues on its own, and
+ * the next graph contains the same fence action.
+ *
+ * Never: a fence action, or an action that could activate a resource, is dispatched before every member has recorded it
+ * as pending.
  */
 
 import { clusterProperty } from "../../cib/options/registry.js";
@@ -40,10 +42,10 @@ import { askAgain, endSecondThought, takeSecondThought } from "./revalidation.js
 import { scheduleInput } from "./scheduler-input.js";
 import { setControllerState } from "./writer.js";
 
-/** More than clocks drift between two decisions: somebody has set the clock. */
+/** A larger change of the offset between wall clock and monotonic clock means that the clock was set. */
 const CLOCK_SET_MS = 5000;
 
-/** Decides and orders as far as is possible now. */
+/** Dispatches ready actions, ends a finished transition and starts the next scheduler run, until all must wait. */
 export function advanceTransition(context: StepContext): void {
   while (context.state.dc?.phase === "ready" && !isDispatchLimitReached(context)) {
     askAgain(context);
@@ -132,7 +134,7 @@ export function takeSchedulerFailure(context: StepContext, ticket: number, error
   reportSchedulerError(context, error);
 }
 
-/** Updates status, journal and log when the error changes. Undefined: the scheduler works. */
+/** Updates the status, journal and log when the error changes. `error` is undefined if the scheduler works. */
 function reportSchedulerError(context: StepContext, error: string | undefined): void {
   if (error === context.state.status.schedulerError) return;
   const event = { kind: "scheduler", ...(error === undefined ? {} : { error }) } as const;
@@ -174,8 +176,8 @@ function logNewWarnings(context: StepContext, { warnings }: TransitionPlan): voi
 }
 
 /**
- * How long to wait for nodes that were never seen. After a start of all some boot more slowly than others: they are
- * given dc-deadtime before they count as lost (and are fenced), and nothing is started that they might be running.
+ * Returns the remaining dc-deadtime in ms, or at most 0 if there is no need to wait. After a full cluster start, slow
+ * nodes get this long to join before they are fenced and resources that they might be running are started elsewhere.
  */
 function waitsForNodes(context: StepContext, { configuration, status, quorate, now }: TableFacts): number {
   const unseen = Object.values(status.nodes).some((node) => node.state === "unseen");
@@ -206,7 +208,7 @@ function announce(context: StepContext, walk: Transition, decision: TransitionPl
   }
 }
 
-/** Of what stays where it is there is one place to name. */
+/** Changes that do not move the resource, so that only one node is named. */
 const IN_PLACE: readonly Change[] = ["promote", "demote", "reload"];
 
 function describeLine(line: SummaryLine): string {
@@ -238,11 +240,14 @@ export function decisionDeadline(dc: DcState, fencer: FencerState, steppedAt: nu
   );
 }
 
-/** Failures are forgiven, and pins end, by the wall clock; when that is set, what was worked out from it is worth nothing. */
+/**
+ * Failure timeouts and constraint lifetimes use the wall clock, so the scheduler must run again if the clock is set.
+ */
 function clockOffset({ now }: StepContext): number {
   return now.wall - now.mono;
 }
 
+/** Handles the DC's timers: fencing timeouts and retries, clock changes and the recheck timer. */
 export function decisionTime(context: StepContext): void {
   const { mono } = context.now;
   if (fencerDeadline(context.state.fencer) <= mono) driveFencer(context, { kind: "time" });

@@ -1,9 +1,11 @@
 /**
- * Leased addresses at a node: those that are here are renewed while this node is wanted, and given up when their lease has run out
- * (lease/lease.ts says why that is safe, and quorum/membership-lease.ts who is wanted).
+ * Renews the leased addresses on this node while it holds its membership lease, and releases them when it expires.
+ * lease/lease.ts has the safety argument; quorum/membership-lease.ts defines the membership lease.
  *
- * In: who vouches for this node, what runs here.   Out: lifetimes for the kernel; a start that puts back what was given up too early.
- * Never: an address is renewed that this node may not hold any more; what has run out is reported as running here.
+ * A renewal sets the address's lifetime in the kernel. If an address expired although this node stayed in the view, it
+ * is restored by a repair (address-repair.ts).
+ *
+ * Never: an address is renewed beyond the membership lease; an expired address is reported to a new DC as running.
  */
 
 import type { Revision } from "../../cib/revision.js";
@@ -22,14 +24,13 @@ import { stopMonitors } from "./operations.js";
 import type { LeaseState } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
-/** Renewals within a token. */
 const RENEWALS = 5;
 
 export function holdsLeases({ leases }: Pick<NodeState, "leases">): boolean {
   return leases.leased.length > 0;
 }
 
-/** After every step. */
+/** Renews, releases or restores each leased address. Called after every step. */
 export function tendLeases(context: StepContext): void {
   followRevision(context);
   if (!holdsLeases(context.state)) return;
@@ -52,7 +53,7 @@ function keepForGood(context: StepContext, resource: ResourceId): void {
   context.emit({ kind: "lease", resource, seconds: Number.POSITIVE_INFINITY });
 }
 
-/** As the scheduler reads it: `requires` may stand at a group, or in the defaults. */
+/** Asks the scheduler, because `requires` can be inherited from a group or from the resource defaults. */
 function leasedIn(context: StepContext, { configuration }: Revision): readonly ResourceId[] {
   if (!JSON.stringify(configuration).includes('"lease"')) return [];
   const { status, nodeIds } = context.state;
@@ -68,7 +69,7 @@ function leasedIn(context: StepContext, { configuration }: Revision): readonly R
   return view.settings.primitives.filter(({ requires }) => requires === "lease").map(({ id }) => id);
 }
 
-/** By this node's clock; what it can prove now is good for one lease. */
+/** Returns the monotonic time until which this node may hold leased addresses. */
 function mayHoldUntil(context: StepContext): number {
   const view = actingView(context.state.membership);
   if (!view || context.state.fenced) return Number.NEGATIVE_INFINITY;
@@ -99,7 +100,7 @@ function renew(context: StepContext, resource: ResourceId, seconds: number): voi
   context.emit({ kind: "lease", resource, seconds });
 }
 
-/** The kernel has done it; a renewal that was held up on its way may have undone that. */
+/** The kernel should have removed the address already, but a delayed renewal may have added it again. */
 function giveUp(context: StepContext, resource: ResourceId): void {
   const { lapsed } = context.state.leases;
   forget(context, resource);
@@ -113,7 +114,7 @@ function giveUp(context: StepContext, resource: ResourceId): void {
   );
 }
 
-/** This node did not fall out of its view, so the address is still meant to be here. */
+/** This node stayed in its view, so the address is still assigned to it. */
 function putBack(context: StepContext, resource: ResourceId): void {
   forget(context, resource);
   repair(context, resource, traceCause(context, cause("lease-expired", [], "its lease had run out")));
@@ -125,7 +126,7 @@ function forget(context: StepContext, resource: ResourceId): void {
   set(context, { held: others, lapsed: lapsed.filter((each) => each !== resource) });
 }
 
-/** Whether the kernel took it away rightly: nobody is to put it back before this node is wanted again. */
+/** Marks the address as expired and returns true if it has no valid lease. It must not be restored without one. */
 function noteRunOut(context: StepContext, resource: ResourceId): boolean {
   const { leased, lapsed } = context.state.leases;
   if (!leased.includes(resource) || lifetimeUntil(mayHoldUntil(context), context.now.mono) > 0) return false;
@@ -133,7 +134,7 @@ function noteRunOut(context: StepContext, resource: ResourceId): boolean {
   return true;
 }
 
-/** For the next DC: of what has run out nothing is known here, so it looks. */
+/** Removes the records of expired addresses from a join report, so that the new DC probes them. */
 export function withoutRunOut(context: StepContext, operations: NodeStatus["operations"]): NodeStatus["operations"] {
   const over = context.state.leases.lapsed;
   if (over.length === 0) return operations;
@@ -151,7 +152,7 @@ function set(context: StepContext, changes: Partial<LeaseState>): void {
   setExecutorState(context, { leases: { ...context.state.leases, ...changes } });
 }
 
-/** `what`: for a person, what was taken away from where. */
+/** Handles the removal of an address from its interface. `description` names the address and the interface. */
 export function addressGone(context: StepContext, resource: ResourceId, what: string): void {
   if (noteRunOut(context, resource)) return;
   context.trace("warn", "operation.address-lost", { resource, cause: storedText(what) }, `${resource}: ${what}`);

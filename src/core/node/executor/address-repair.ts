@@ -1,11 +1,14 @@
 /**
- * Repair: somebody took away an address that a resource holds here. Its agent's start puts it back at once, and the journal tells of it:
- * an event and not a failure, so no fail count rises and nothing that depends on it is restarted.
+ * Restores an address that was removed from under a running resource, by running the agent's start action at once.
  *
- * In: that an address is gone, how the start ended.   Out: the start to be run, a note for the journal, a monitor that looks.
- * Never: of what is to be left alone (unmanaged, blocked), is promoted, has failed already, or is being stopped; and never by a node that does not act
- * in a view. A repair adds nothing to what the others know of this node: all of them have it that the resource is active here.
- * A sixth time within a minute somebody else takes care of that address: from then on the monitors say what they find, and it counts.
+ * A repair is journaled as an event, not as a failure: no fail count rises and no dependent resource restarts. It needs
+ * no pending record, because all members already know that the resource is active here.
+ *
+ * After five repairs within a minute, another program is evidently managing the address. Repairs then stop, and the
+ * monitor reports the failure as usual.
+ *
+ * Never: a resource is repaired that is unmanaged, blocked, promoted, failed or being stopped; a node repairs while it
+ * is not active in a view.
  */
 
 import { operationKey } from "../../cib/status.js";
@@ -26,6 +29,7 @@ import { setExecutorState } from "./writer.js";
 const MOST = 5;
 const WINDOW_MS = 60_000;
 
+/** Starts a repair if that is allowed. Otherwise journals the reason and runs the monitor. */
 export function repair(context: StepContext, resource: ResourceId, what: string): void {
   const spec = context.state.execution.active[resource];
   if (!spec || isUnderWay(context, resource) || isToBeStopped(context, resource)) return;
@@ -49,7 +53,7 @@ export function repair(context: StepContext, resource: ResourceId, what: string)
   triggerMonitor(context, resource);
 }
 
-/** False: it is the end of another operation. */
+/** Returns false if the finished operation was not a repair. */
 export function repairFinished(context: StepContext, ticket: number, result: OperationResult): boolean {
   const { execution } = context.state;
   const { [ticket]: call, ...calls } = execution.calls;
@@ -70,18 +74,18 @@ export function repairFinished(context: StepContext, ticket: number, result: Ope
   return true;
 }
 
-/** An operation other than a recurring one: it may be a stop, and after a start or a repair everything is as it should be. */
+/** A running stop must not be undone, and a running start or repair restores the address anyway. */
 function isUnderWay(context: StepContext, resource: ResourceId): boolean {
   const isIt = ({ spec }: Call) => spec.resource === resource && spec.interval === 0;
   return Object.values(context.state.execution.calls).some(isIt);
 }
 
-/** All members have the intent, and the order is on its way: a start that ended after it would be one that nobody knows of. */
+/** The DC is about to dispatch a stop. A repair that finished after it would leave the resource active unnoticed. */
 function isToBeStopped({ state, self }: StepContext, resource: ResourceId): boolean {
   return state.status.nodes[self]?.operations[operationKey(resource, "stop", 0)]?.outcome === "pending";
 }
 
-/** Without a monitor nobody would learn that the repair was not enough. */
+/** Without a monitor, a repair that did not work would go unnoticed. */
 function isMonitored(context: StepContext, resource: ResourceId): boolean {
   return monitorsOf(context, resource).length > 0;
 }
@@ -115,7 +119,7 @@ function hasFailed(context: StepContext, resource: ResourceId): boolean {
   });
 }
 
-/** By the very facts that decisions rest on; so this is the scheduler's word, and not a second rule. */
+/** Asks the scheduler, so that there is only one definition of "managed". */
 function isManaged(context: StepContext, resource: ResourceId): boolean {
   const { status, nodeIds } = context.state;
   const { configuration } = newestRevision(context.state);

@@ -1,8 +1,8 @@
 /**
- * An operation that a person wants of this node's agent, past the cluster (`crm_resource --force-check`...): with the parameters and in the
- * surroundings that the cluster gives it, after what is under way with the resource here, and only told to who asked.
+ * Runs an agent action on this node for an administrator, bypassing the DC (`crm_resource --force-check` and the like).
  *
- * Nothing follows from the result: what it started or stopped the cluster learns from its next monitor, or when it is told to look.
+ * The action gets the same parameters and environment as any other, and queues behind the resource's running
+ * operations. Only the client receives the result. The cluster notices any effect at the next monitor or refresh.
  */
 import { allResources, type Configuration, type Primitive } from "../../cib/configuration.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
@@ -41,7 +41,7 @@ function noResource({ resource }: Asked): string {
   return `Resource '${resource}' not found`;
 }
 
-/** What runs here is asked with the parameters that it runs with. */
+/** An active resource keeps the parameters that it was started with. */
 function specOf(
   context: StepContext,
   primitive: Primitive,
@@ -67,7 +67,7 @@ function timeoutOf({ opDefaults, opDefaultSets }: Configuration, { operations }:
   return readOption(OPERATION_OPTIONS, { ...plainValues(opDefaults, opDefaultSets), ...own }, "timeout");
 }
 
-/** False when nobody asked for it. */
+/** Replies to the client. Returns false if the finished operation was not a forced one. */
 export function ranByHand(context: StepContext, ticket: number, { kind, rc, exitReason }: OperationResult): boolean {
   const { [ticket]: id, ...others } = context.state.forcedOperations;
   if (id === undefined) return false;

@@ -1,9 +1,8 @@
 /**
- * Bequests: what the agent of a running resource leaves to whoever runs that resource next. Every node keeps a copy, because the one
- * that runs it may be gone without a word when it is needed.
+ * Replicates handover data: text that the agent of a running resource saves for the next node that runs the resource.
+ * Every node keeps a copy, because the current node may fail without warning.
  *
- * In: a text that the agent has changed, here or on another node.   Out: the same text for the other nodes, and for this one's host.
- * Nothing rests on it: a copy may be old, or missing, and nobody waits for it.
+ * Delivery is best effort. A copy may be stale or missing, and no action waits for it.
  */
 import { memberNames } from "../../membership/view.js";
 import type { ResourceId } from "../../model/names.js";
@@ -15,12 +14,12 @@ export function publishHandoverData(context: StepContext, resource: ResourceId, 
   tellOthers(context, resource, text);
 }
 
-/** In a new view: who has just come in has none. */
+/** Sends this node's data again after a view change, for the members that have just joined. */
 export function leaveAnew(context: StepContext): void {
   for (const [resource, text] of Object.entries(context.state.handoverData)) tellOthers(context, resource, text);
 }
 
-/** Another node's agent has left something: it is the last that ran the resource. */
+/** Stores data from another node. That node ran the resource last, so this node stops publishing its own data. */
 export function inherit(context: StepContext, resource: ResourceId, text: string): void {
   const { [resource]: _mine, ...bequests } = context.state.handoverData;
   setExecutorState(context, { handoverData: bequests });

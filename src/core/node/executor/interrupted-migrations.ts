@@ -7,11 +7,12 @@ import { cause } from "../../model/trace.js";
 import type { StepContext } from "../context/step-context.js";
 import { changeStatus } from "../replication/broadcast.js";
 
+/** Like `reprobeMigrationTargets`, but also replicates the changes. */
 export function lookAgainAt(context: StepContext, arrivals: readonly UnconfirmedMigration[]): void {
   if (arrivals.length > 0) changeStatus(context, reprobeMigrationTargets(context, arrivals), { kind: "nothing" });
 }
 
-/** The transition under way could start elsewhere what runs there: it is given up. What is returned all are to know. */
+/** Aborts the transition, which could start a second instance. The caller must replicate the returned changes. */
 export function reprobeMigrationTargets(
   context: StepContext,
   arrivals: readonly UnconfirmedMigration[],

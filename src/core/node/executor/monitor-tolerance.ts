@@ -1,9 +1,10 @@
 /**
- * How many failures in a row of a recurring monitor are borne before they count: `fails` for errors, `timeouts` for monitors that did
- * not end in time, both 1 by default. A timeout is not a death: under load it says something of the machine.
+ * Tolerates consecutive failures of a recurring monitor. The operation options `fails` and `timeouts` set how many
+ * errors or timeouts in a row count as a failure; both default to 1. They are separate because a timeout often
+ * indicates an overloaded machine, not a failed resource.
  *
- * What is borne is shown as degraded (190; 191 of what is promoted), so that nobody is surprised later. An answer is never borne: what
- * says that it does not run, or that it is promoted or not, is believed at once.
+ * A tolerated failure is reported as degraded (exit code 190, or 191 if promoted), so that it shows in the status. A
+ * definite result, such as "not running" or the wrong role, always counts at once.
  */
 
 import type { Values } from "../../cib/configuration.js";
@@ -21,7 +22,10 @@ const ANSWERS: ReadonlySet<ExitCode> = new Set([
   ...[OcfRc.degraded, OcfRc.degradedPromoted],
 ]);
 
-/** `params`: of the operation; its tolerances are among them as `CRM_meta_fails` and `CRM_meta_timeouts`. */
+/**
+ * Returns the result to report and the updated counts. `params` are the operation's parameters, which carry the limits
+ * as `CRM_meta_fails` and `CRM_meta_timeouts`.
+ */
 export function withTolerance(
   result: OperationResult,
   before: Misses,

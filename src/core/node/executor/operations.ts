@@ -1,9 +1,8 @@
 /**
- * Execution: the operations that this node runs, once or again and again.
+ * Runs one-off and recurring resource operations on this node and reports their results to the DC. A recurring monitor
+ * reports only when its result changes.
  *
- * In: what the DC orders, how operations end, the time.   Out: operations to run, results for the DC.
- * Never: an order of another view is carried out; a recurring monitor runs twice at a time, or drifts.
- * A result of a recurring monitor is reported when it differs from the last one: silence means "as before".
+ * Never: an operation dispatched in another view is run; two runs of a recurring monitor overlap; its schedule drifts.
  */
 
 import { leavesRecord, migrationEndpoints } from "../../cib/operation-result.js";
@@ -27,20 +26,21 @@ import { NO_MISSES, withTolerance } from "./monitor-tolerance.js";
 import type { Call, ExecutionState, Recurring } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
-/** Afterwards the resource has another role, or is not there: what recurred would find what it does not expect. */
+/** Operations that change the resource's role or location, after which its monitors would get unexpected results. */
 const ENDING_MONITORS: ReadonlySet<string> = new Set([
   ...["start", "stop", "promote", "demote"],
   ...["migrate_to", "migrate_from"],
 ]);
-/** Operations after which a resource runs, if they have not failed. */
+/** Operations whose success shows that the resource is active. */
 const SHOWING: readonly string[] = ["start", "migrate_from", "monitor", "promote", "demote", "reload-agent"];
-/** Operations after which it runs with the parameters that they were given. */
+/** Operations after which the resource runs with the operation's parameters. */
 const BEGINNING: readonly string[] = ["start", "migrate_from", "reload-agent"];
-/** Operations on what runs with the parameters that it has, whatever the configuration says by now. */
+/** Operations that use the parameters of the active resource, even if the configuration has changed since. */
 const ENDING: readonly string[] = ["stop", "demote"];
-/** Exit codes of what has not failed to run. */
+/** Exit codes that mean that the resource is active. */
 const RUNNING: readonly ExitCode[] = [OcfRc.ok, OcfRc.promoted, OcfRc.degraded, OcfRc.degradedPromoted];
 
+/** Starts an operation that the DC has dispatched. */
 export function execute(context: StepContext, order: Extract<PeerMessage, { kind: "execute" }>): void {
   const { callId, expectedRc, digest } = order;
   const spec = asItRuns(context, order.operation);
@@ -52,8 +52,8 @@ export function execute(context: StepContext, order: Extract<PeerMessage, { kind
 }
 
 /**
- * What is stopped because it is to have another address still has the old one, and what was removed from the configuration has no
- * parameters there any more.
+ * Stop and demote use the parameters that the resource was started with. For example, after a change of address the
+ * stop must remove the old one, and a deleted resource has no configured parameters at all.
  */
 function asItRuns({ state }: StepContext, spec: OperationSpec): OperationSpec {
   const active = state.execution.active[spec.resource];
@@ -68,7 +68,7 @@ export function highestCallId({ calls, recurring }: ExecutionState): number {
   return [...Object.values(calls), ...monitors].reduce((highest, { callId }) => Math.max(highest, callId), 0);
 }
 
-/** The DC orders anew what it still wants. */
+/** Cancels the resource's recurring monitors and discards their outstanding results. The DC restarts those it needs. */
 export function stopMonitors(context: StepContext, resource: ResourceId): void {
   dropRecurring(context, (recurring) => recurring.call.spec.resource === resource);
   const calls = Object.entries(context.state.execution.calls).filter(
@@ -81,10 +81,7 @@ export function cancel(context: StepContext, resource: ResourceId, operation: st
   stopRecurring(context, operationKey(resource, operation, interval));
 }
 
-/**
- * All that runs here, at once and without being asked by a DC: this node is to run nothing any more. The stop of a resource
- * that is being started comes after its start.
- */
+/** Stops all resources at once, without involving a DC. If a resource is starting, its stop runs after the start. */
 export function stopEverything(context: StepContext): void {
   dropRecurring(context, () => true);
   const { active, calls } = context.state.execution;
@@ -101,7 +98,6 @@ export function stopEverything(context: StepContext): void {
   }
 }
 
-/** Nothing is under way. */
 export function isEmptied(context: StepContext): boolean {
   return Object.keys(context.state.execution.calls).length === 0;
 }
@@ -116,7 +112,7 @@ export function start(context: StepContext, call: Call): void {
   context.emit({ kind: "run-operation", correlationId: ticket, operation: withTrace(context, call.spec) });
 }
 
-/** Asked for each run, so that it counts at once, and for what was ordered long ago, too. */
+/** Looks up agent tracing for every run, so that a change also applies to monitors that are already recurring. */
 function withTrace(context: StepContext, spec: OperationSpec): OperationRun {
   const { configuration } = newestRevision(context.state);
   const resource = spec.resource.replace(/:\d+$/, "");
@@ -134,7 +130,7 @@ export function operationFinished(context: StepContext, ticket: number, result: 
   const key = keyOf(call.spec);
   const recurring = context.state.execution.recurring[key];
   const current = recurring?.call.callId === call.callId;
-  if (call.repeats && !current) return; // cancelled meanwhile: nobody waits for it
+  if (call.repeats && !current) return; // The monitor was cancelled while it ran.
   const before = context.state.status.nodes[context.self]?.operations[key];
   const judged = withTolerance(result, recurring?.misses ?? NO_MISSES, call.spec.params, call.expectedRc);
   if (recurring && judged.tolerated) traceCause(context, judged.tolerated);
@@ -143,19 +139,22 @@ export function operationFinished(context: StepContext, ticket: number, result: 
   if (recurring && current) rearm(context, key, { ...recurring, misses: judged.misses });
 }
 
-/** It is being put back, or will be. What a monitor finds now is known, and will be true no longer; the next look says what came of it. */
+/**
+ * True if the resource's address is being restored, or will be. A monitor would only report the known absence, so its
+ * result is ignored; the next run shows whether the repair worked.
+ */
 function isMomentarilyAway({ state }: StepContext, resource: ResourceId): boolean {
   if (state.leases.lapsed.includes(resource)) return true;
   return Object.values(state.execution.calls).some(({ spec, repair }) => repair && spec.resource === resource);
 }
 
-/** What runs here, with the parameters that it was started, or found, with. */
+/** Tracks which resources may be active here, and with which parameters they were started or found. */
 function noteActive(context: StepContext, spec: OperationSpec, { kind, rc }: OperationResult): void {
   const { execution } = context.state;
   const { [spec.resource]: known, ...others } = execution.active;
   const runs = RUNNING.includes(rc) && kind === "exited" && SHOWING.includes(spec.operation);
   const ended = kind === "exited" && (spec.operation === "stop" ? rc === OcfRc.ok : rc === OcfRc.notRunning);
-  // What could not be stopped runs, and what could not be started may.
+  // After a failed stop or a failed start, the resource may be active.
   const wasBegun = ["start", "migrate_from"].includes(spec.operation) && rc !== OcfRc.notInstalled;
   const mayRun = !ended && (spec.operation === "stop" || wasBegun);
   if (ended && known) setExecutorState(context, { execution: { ...execution, active: others } });
@@ -192,7 +191,7 @@ function recordOf(
   return unchanged ? { ...record, lastRcChange: before.lastRcChange } : record;
 }
 
-/** A recurring operation is begun anew with new parameters, whatever they are: nothing else is to be told apart. */
+/** Recurring operations need no restart digest, because any parameter change restarts them. */
 function restartFacts(
   { interval, params }: OperationSpec,
   { restartNames }: OperationResult,
@@ -212,8 +211,8 @@ function report(context: StepContext, key: string, record: OperationRecord, firs
 }
 
 /**
- * This node's operations as they are, without those that a former DC meant to run and never ordered: in place of such a
- * one stands what it would have replaced, an earlier call that is still under way or has ended meanwhile.
+ * Returns this node's operation records for the join report. A pending record that a previous DC wrote but never
+ * dispatched is replaced by the record that it superseded: an earlier call that is still running or has finished.
  */
 export function ownOperations(context: StepContext): NodeStatus["operations"] {
   const known = context.state.status.nodes[context.self]?.operations ?? {};
@@ -235,7 +234,7 @@ function beforeIntent(context: StepContext, key: string, intent: OperationRecord
   return underWay.length > 0 ? { ...intent, callId } : context.state.supersededResults[key];
 }
 
-/** The next run is due a whole number of intervals after the first: a slow run delays nothing but itself. */
+/** Schedules the next run a whole number of intervals after the first, so that a slow run does not shift later ones. */
 function rearm(context: StepContext, key: string, recurring: Recurring): void {
   const { interval } = recurring.call.spec;
   const behind = Math.max(0, context.now.mono - recurring.due);
@@ -253,7 +252,7 @@ export function runDue(context: StepContext): void {
   }
 }
 
-/** The process of a running resource is gone: its monitors look at once instead of at their next turn. */
+/** Runs the resource's recurring monitors now, for example because its process has exited. */
 export function triggerMonitor(context: StepContext, resource: ResourceId): void {
   for (const [key, recurring] of Object.entries(context.state.execution.recurring)) {
     if (recurring.call.spec.resource !== resource) continue;
@@ -263,7 +262,7 @@ export function triggerMonitor(context: StepContext, resource: ResourceId): void
   runDue(context);
 }
 
-/** Asked after every step. */
+/** Monotonic time at which the next recurring operation is due. Called after every step, so it avoids allocation. */
 export function executionDeadline({ recurring }: ExecutionState): number {
   let deadline = Number.POSITIVE_INFINITY;
   for (const key in recurring) {
@@ -291,7 +290,10 @@ function keyOf(spec: OperationSpec): string {
   return operationKey(spec.resource, spec.operation, spec.interval);
 }
 
-/** A monitor that is forgotten is asked for again; if the old one went on, its results would count as older than the new probe. */
+/**
+ * Cancels the monitors whose records are cleared. The DC dispatches them again; results of the old monitor would have a
+ * lower call ID than the new probe and count as outdated.
+ */
 export function stopForgotten(context: StepContext, changes: readonly StatusChange[]): void {
   for (const change of changes) {
     if (change.kind !== "clear-operations" || change.node !== context.self) continue;

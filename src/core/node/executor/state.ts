@@ -13,24 +13,25 @@ export interface ExecutorSlice {
 }
 
 export interface ExecutionState {
+  /** The running operations, by correlation ID. */
   readonly calls: Readonly<Record<number, Call>>;
-  /** What runs here, each with an operation of which its parameters are known. */
+  /** The resources that may be active here, each with the operation that holds its parameters. */
   readonly active: Readonly<Record<ResourceId, OperationSpec>>;
   /** By operation key. */
   readonly recurring: Readonly<Record<string, Recurring>>;
-  /** When each was repaired of late, by the monotonic clock, oldest first. */
+  /** Monotonic times of each resource's recent address repairs, oldest first. */
   readonly repairs: Readonly<Record<ResourceId, readonly number[]>>;
 }
 
-/** An operation that is under way here, by the ticket it was started with. */
+/** An operation that is running on this node. */
 export interface Call {
   readonly callId: number;
   readonly spec: OperationSpec;
   readonly expectedRc: number;
   readonly digest: string;
-  /** A repetition of a recurring one: reported only when its result differs from the last. */
+  /** True for the second and later runs of a recurring operation, which report only a changed result. */
   readonly repeats: boolean;
-  /** It puts back what was taken away, since when; nobody has ordered it. */
+  /** Set if this is an address repair and not an operation of the DC. `startedAt` is monotonic time. */
   readonly repair?: { readonly what: string; readonly since: number };
 }
 
@@ -38,28 +39,28 @@ export interface Recurring {
   readonly call: Call;
   readonly due: number;
   readonly running: boolean;
-  /** Something happened while it ran: look again as soon as it has ended. */
+  /** True if the monitor was triggered while it was running, and must run again as soon as it ends. */
   readonly again: boolean;
   readonly misses: Misses;
 }
 
-/** In a row, up to now. */
+/** Consecutive errors and timeouts of a recurring monitor. */
 export interface Misses {
   readonly fails: number;
   readonly timeouts: number;
 }
 
 export interface LeaseState {
-  /** The resources that say `requires=lease` in that revision, by the ids that nodes know. */
+  /** The resources with `requires=lease` in `revision`. */
   readonly leased: readonly ResourceId[];
   readonly of: Revision | undefined;
-  /** Of those that were renewed here and not given up: when, and when the kernel takes them away. Monotonic times. */
+  /** The leases that this node holds, with the monotonic times of their last renewal and their expiry. */
   readonly held: Readonly<Record<ResourceId, { readonly renewedAt: number; readonly endsAt: number }>>;
-  /** Given up although they are to be here: put back as soon as this node is wanted again. */
+  /** Addresses that expired while assigned to this node. They are restored when it regains its membership lease. */
   readonly lapsed: readonly ResourceId[];
 }
 
-/** What agents of this node have left, and nobody elsewhere since. */
+/** The data written by this node's agents, unless another node has published newer data for the resource. */
 type HandoverData = Readonly<Record<ResourceId, string>>;
 
 export const INITIAL_EXECUTOR_STATE: ExecutorSlice = {

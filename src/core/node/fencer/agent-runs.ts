@@ -8,9 +8,10 @@ import type { StepContext } from "../context/step-context.js";
 import type { FenceRun } from "./state.js";
 import { setFencerState } from "./writer.js";
 
-/** Far more than a DC can be waiting for. */
+/** Far more than the number of results that a DC can be waiting for. */
 const KEPT_FENCE_RESULTS = 100;
 
+/** Starts the agent. A repeated request gets the result of the first run. */
 export function runFenceAgent(context: StepContext, order: Extract<PeerMessage, { kind: "execute-fence" }>): void {
   const dc = dcOf(context);
   if (!dc) return;
@@ -37,7 +38,7 @@ export function fenceAgentFinished(context: StepContext, ticket: number, result:
   deliverFenceResult(context, done);
 }
 
-/** Between two views it waits: the DC will ask again. */
+/** During a view change the result is kept until the DC repeats its request. */
 function deliverFenceResult(context: StepContext, { dc, ticket, result }: FenceRun): void {
   const view = actingView(context.state.membership);
   const present = dcOf(context);

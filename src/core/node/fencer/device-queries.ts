@@ -1,6 +1,6 @@
 /**
- * What this node's own fence agents answer when a person asks: whether a device can be reached from here, whom it lists, how
- * it sees a node's power. Nothing is shot, and nobody else is asked.
+ * Runs a fence agent's monitor, list or status action on this node for a local client. No node is fenced, and the DC is
+ * not involved.
  */
 import { withSecretValues } from "../../cib/secret-values.js";
 import type { FenceAgentResult } from "../../fencing/agent-call.js";
@@ -34,7 +34,7 @@ export function askDevice(context: StepContext, id: number, { device: name, quer
   });
 }
 
-/** False when nobody asked for it. */
+/** Replies to the client. Returns false if the finished agent run was not a device query. */
 export function deviceAnswered(context: StepContext, ticket: number, result: FenceAgentResult): boolean {
   const { [ticket]: asked, ...others } = context.state.deviceQueries;
   if (!asked) return false;

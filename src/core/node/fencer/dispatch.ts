@@ -1,7 +1,8 @@
 /**
- * The DC has nodes fenced, and switched on: what a transition asks for goes to the fencer (core/fencing), and what that wants is carried out.
+ * Connects the DC to the fencer state machine (core/fencing): passes it the fence and unfence actions of a transition,
+ * and executes its effects.
  *
- * Never: a device is told to shoot before every member knows of the shot; a node that is alone shoots itself.
+ * Never: a device is told to fence before every member has recorded the action; the last remaining node fences itself.
  */
 
 import { unconfirmedFromSource } from "../../cib/migrations.js";
@@ -52,12 +53,13 @@ function wishedAction(context: StepContext, node: NodeName): "reboot" | "off" | 
   return wish?.kind === "fence" ? wish.action : undefined;
 }
 
-/** All other members have been shot: the view without them is on its way. */
+/** True if all other members are fenced. The view may still list them. */
 function isLastOne(context: StepContext): boolean {
   const others = memberNames(context.dc.view).filter((node) => node !== context.self);
   return others.every((node) => context.state.status.nodes[node]?.state === "fenced");
 }
 
+/** Feeds one input to the fencer state machine and executes its effects. */
 export function driveFencer(context: StepContext, input: FencerInput): void {
   const { revision, view } = context.dc;
   const others = memberNames(view).filter((node) => node !== context.self);
@@ -108,8 +110,8 @@ function isHarmless({ action }: FenceAgentSpec): boolean {
 }
 
 /**
- * Every member knows of the shot: its record, which says `pending`, went before. So whoever is DC next knows it, too.
- * Nothing is ordered that the fencer has given up meanwhile.
+ * Tells `node` to run a fence agent, unless the fencer has abandoned the run. For a power action, every member must
+ * already have the pending record, so that the next DC knows about it.
  */
 export function orderFence(context: StepContext, node: NodeName, ticket: number, run: FenceAgentSpec): void {
   const wanted = Object.values(context.state.fencer.attempts).some(
@@ -119,8 +121,8 @@ export function orderFence(context: StepContext, node: NodeName, ticket: number,
 }
 
 /**
- * A shot may go on after the node came back (its devices turn it on again, one after another), and the node may be lost
- * anew meanwhile: that shot says nothing of the daemon that ran since.
+ * A fence action can outlast the target's reboot, because its devices are switched on again one by one. If the node
+ * rejoins and is lost again in that time, the action does not prove that the new incarnation is down.
  */
 function fencingEnded(context: StepContext, end: Extract<FencerEffect, { kind: "ended" }>): void {
   const { target, incarnation } = end.request;
@@ -142,7 +144,7 @@ function isShotAt(action: Action, target: NodeName): boolean {
   return action.kind === "fence" && action.node === target && action.action !== "on";
 }
 
-/** The node says so itself from now on: until it restarts, nobody need ask for it again. */
+/** Records successful unfencing in the node's attributes, so that it is not repeated until the node restarts. */
 function unfencingEnded(
   context: StepContext,
   { request: { target }, succeeded }: Extract<FencerEffect, { kind: "ended" }>,
@@ -160,7 +162,7 @@ function isUnfencing(action: Action): action is FenceAction {
   return action.kind === "fence" && action.action === "on";
 }
 
-/** A daemon that started on the node after the shot was ordered is another one: it answers for itself. */
+/** Marks one incarnation of a node as fenced. A daemon that started on the node later is not affected. */
 export function markFenced(context: StepContext, node: NodeName, incarnation: number): void {
   const known = context.state.status.nodes[node];
   const wishes = context.state.status.oneShotRequests.filter(

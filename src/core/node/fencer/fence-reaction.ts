@@ -1,13 +1,16 @@
 /**
- * What a node does that was fenced and is alive all the same: a device lied, or cut off something else than the machine, or
- * an administrator was wrong when he said that it is off. What ran on it runs elsewhere by now, or is about to.
+ * Handles a node that was fenced but is still alive: a device reported a false success or cut off something other than
+ * the machine, or an administrator wrongly confirmed that it is off. Its resources are being recovered elsewhere.
  *
- * Who acts in a view with quorum and hears a daemon that counts as fenced tells it so. That daemon leaves, stops all that it
- * runs, all at once, and ends; it is not to be started again by itself (`fence-reaction: stop`). With `panic` it resets its machine, and stops
- * everything in case that fails.
- * It must be heard for a token: what it said before the shot may be on its way.
- * A guarded node that shall be fenced is told the same before it is: it feeds its watchdog no more (watchdog.ts).
- * Never: a daemon that started after the shot is meant; anything is begun but these stops.
+ * A member of a quorate view notifies a fenced daemon whose heartbeats it still receives. It first waits for one token
+ * timeout, because heartbeats sent before the fencing may still be in transit. The target of watchdog fencing receives
+ * the same notification beforehand, and stops feeding its watchdog (watchdog.ts).
+ *
+ * The notified daemon leaves the view, stops all its resources in parallel, and exits without being restarted
+ * (`fence-reaction: stop`). With `panic` it also reboots the machine; the stops cover a reboot that fails.
+ *
+ * Never: the notification affects a daemon that started after the fencing; a notified daemon starts any operation other
+ * than these stops.
  * Source: Pacemaker Explained, "Cluster Options", fence-reaction.
  */
 
@@ -28,9 +31,10 @@ import { journalFencing } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { setFencerState } from "./writer.js";
 
-/** Tokens. */
+/** Interval between notifications, in token timeouts. */
 const TELL_AGAIN = 2;
 
+/** Called for a heartbeat from `node`. Notifies the sender if its incarnation is recorded as fenced. */
 export function tellFenced(context: StepContext, node: NodeName, { incarnation }: Heartbeat): void {
   const { status, settings, fencedButAlive, membership } = context.state;
   const row = status.nodes[node];
@@ -54,7 +58,7 @@ export function tellFenced(context: StepContext, node: NodeName, { incarnation }
   if (context.state.dc) noteLie(context, node);
 }
 
-/** What was taken for a success was none, and a device that did it once is not to be relied on. */
+/** Changes the fencing record from succeeded to failed, to show that the device is unreliable. */
 function noteLie(context: StepContext, node: NodeName): void {
   const record = context.state.status.fencing.findLast(({ target, action }) => target === node && action !== "on");
   if (record?.state !== "succeeded") return;
@@ -69,11 +73,12 @@ function noteLie(context: StepContext, node: NodeName): void {
   changeStatus(context, [{ kind: "fencing", record: lie }], { kind: "nothing" });
 }
 
-/** Whether this daemon is meant, and hears it for the first time: then it acts in no view any more. */
+/** True if a fencing notification is new and addresses this incarnation. */
 export function isFencedHere(context: StepContext, incarnation: number): boolean {
   return incarnation === context.state.settings.incarnation && !context.state.fenced;
 }
 
+/** Applies fence-reaction after `from` has reported that this node was fenced. */
 export function beginToEnd(context: StepContext, from: NodeName): void {
   setFencerState(context, { fenced: true });
   context.trace(
@@ -98,14 +103,19 @@ function reactsByPanic(configuration: Configuration): boolean {
   return clusterProperty(configuration, "fence-reaction") === "panic";
 }
 
-/** Of other nodes the DC does not know it. */
+/**
+ * Returns an error if `configuration` enables panic and the DC has no reboot command. Other nodes cannot be checked.
+ */
 export function panicObstacle(context: StepContext, configuration: Configuration): string | undefined {
   const isNew = reactsByPanic(configuration) && !reactsByPanic(context.dc.revision.configuration);
   if (!isNew || context.state.settings.canReboot) return undefined;
   return `fence-reaction: panic needs \`reboot\` in quorate.yaml on every node, such as \`reboot: systemctl reboot --force --force\`; ${context.self} has none`;
 }
 
-/** Something was sent here, or may have been: a DC that wants to look here again has forgotten what was known. */
+/**
+ * True if a resource may be active here without this node's knowledge: it may have migrated here, or its records may
+ * have been cleared for a new probe.
+ */
 function mayRunUnknown({ state, self }: StepContext): boolean {
   const known = Object.values(state.status.nodes[self]?.operations ?? {}).map(({ resource }) => resource);
   const isKnown = ({ id, agent }: Primitive) =>
@@ -117,10 +127,11 @@ function mayRunUnknown({ state, self }: StepContext): boolean {
   return isMigrationTarget || !resources.flatMap(primitivesOf).every(isKnown);
 }
 
+/** Exits once this node is fenced and all its stops have finished. */
 export function endIfEmptied(context: StepContext): void {
   if (!context.state.fenced || !isEmptied(context)) return;
   const others = sortedKeys(context.state.nodeIds).filter((node) => node !== context.self);
-  // where a stop has failed, or something may run of which this node knows nothing, its silence has to do
+  // Announce a clean departure only if no resource can be active. Otherwise the peers must rely on their timeouts.
   const runs = Object.keys(context.state.execution.active).length > 0 || mayRunUnknown(context);
   if (!runs) context.send(others, { kind: "leave" });
   context.emit({

@@ -1,8 +1,8 @@
 /**
- * What is remembered of fencing: the newest 100 records, the same at every member, kept across restarts.
+ * The fencing history: the newest 100 records, identical on all members.
  *
- * The status is in memory only; after a restart of everything its records are found again in the journal, which is on the
- * disk of every node. So a member that was shot and comes back, or a new one, knows when who was fenced, and why.
+ * The status exists only in memory, so after a full cluster restart the records are recovered from the journal, which
+ * every node keeps on disk.
  */
 
 import type { ClusterStatus, FencingRecord } from "../../cib/status.js";
@@ -13,8 +13,8 @@ import type { StepContext } from "../context/step-context.js";
 import { changeStatus } from "../replication/broadcast.js";
 
 /**
- * Of the tables that members brought into a view, newest first, and of the journal. What was under way is over, but for what
- * the present DC is about itself: `underWay`, by id.
+ * Merges the fencing records of the members' statuses (newest first) and of the journal. Returns them oldest first.
+ * Pending records are marked as failed, except those in `inFlightIds`, which the current DC is still executing.
  */
 export function mergedFencing(
   tables: readonly ClusterStatus[],
@@ -32,13 +32,13 @@ export function mergedFencing(
     .map((record) => (underWay.includes(record.id) ? record : closeOrphaned(record)));
 }
 
-/** How it ended; and that somebody has seen that. */
+/** A finished record supersedes a pending one, and a cleaned-up record (`seen`) supersedes one that is not. */
 function saysMore(record: FencingRecord, other: FencingRecord): boolean {
   if (record.state === "pending") return false;
   return other.state === "pending" || (record.seen === true && other.seen !== true);
 }
 
-/** At the DC, when it was given entries that it lacked. */
+/** Adds missing fencing records to the status after the DC has received journal entries that it lacked. */
 export function recallFencing(context: StepContext, entries: readonly JournalEntry[]): void {
   if (context.dc.phase !== "ready") return;
   const { fencing } = context.state.status;
@@ -57,7 +57,7 @@ function newestFirst(entries: readonly JournalEntry[]): readonly FencingRecord[]
   return entries.flatMap(({ event }) => (event.kind === "fencing" ? [event.record] : [])).reverse();
 }
 
-/** The DC that would have said how it ended is gone, or has begun anew: if it is still needed, it is ordered again. */
+/** No DC will report this action's result. If the fencing is still needed, the scheduler requests it again. */
 function closeOrphaned(record: FencingRecord): FencingRecord {
   return record.state === "pending" ? { ...record, state: "failed", reason: VIEW_CHANGED.text } : record;
 }

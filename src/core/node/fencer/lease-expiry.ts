@@ -1,9 +1,12 @@
 /**
- * The end of other nodes' leases: from when on the DC may give leased addresses to somebody else, although the nodes that could hold them
- * were not reached (lease/lease.ts says why).
+ * Determines when the leases of unreachable nodes have expired, after which the DC may start leased addresses elsewhere
+ * without fencing. lease/lease.ts has the safety argument.
  *
- * In: when each member last heard each node outside of the view.   Out: `leases` in the status: over, or until when they may run.
- * Never: over without quorum. With `two_node`, whose quorum both halves of a split have, nobody counts on leases.
+ * The expiry follows from the last heartbeat that any member received from each node outside the view. It is published
+ * as `leases` in the status.
+ *
+ * Never: leases are declared expired without quorum. With `two_node` both partitions have quorum, so leases are not
+ * used.
  */
 
 import type { LeaseStatus } from "../../cib/status.js";
@@ -17,10 +20,13 @@ import { holdsLeases } from "../executor/address-leases.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { setFencerDcState } from "./writer.js";
 
-/** By which an end may seem to move because two clocks drift: it is not said anew for that. */
+/** A smaller change of the expiry time is attributed to clock drift and is not published. */
 const DRIFT_MS = 100;
 
-/** For the DC of a new view. Of what it confirmed before its start a daemon knows nothing, so that is when it heard everybody last. */
+/**
+ * Returns the age of each peer's last heartbeat, for the join report. A daemon does not know which heartbeats its
+ * predecessor acknowledged, so it assumes that it received one from every peer at its own start.
+ */
 export function lastHeard({ state, now }: StepContext): readonly LastSeen[] {
   if (!holdsLeases(state)) return [];
   const { membership, startedAt } = state;
@@ -39,7 +45,7 @@ export function takeLastHeard(context: StepContext, reports: readonly LastSeen[]
   setFencerDcState(context, { lastHeartbeatAt: heardAt });
 }
 
-/** After every step of a DC whose view is ready. */
+/** Publishes changes of the lease status. Called after every step of a DC whose view is ready. */
 export function tendLeaseEnd(context: StepContext): void {
   const before = context.state.status.leases;
   const word = judge(context);
@@ -50,7 +56,7 @@ export function tendLeaseEnd(context: StepContext): void {
   context.abortTransition(cause("leases-expired", [nodes], `the leases of ${nodes.join(" and ")} have run out`));
 }
 
-/** Undefined where nobody but the members could hold any. */
+/** Returns undefined if no node outside the view can hold a lease. */
 function judge({ state, dc, now }: StepContext): LeaseStatus | undefined {
   const end = leaseEnd(state, dc);
   if (end === Number.NEGATIVE_INFINITY) return undefined;
@@ -60,13 +66,16 @@ function judge({ state, dc, now }: StepContext): LeaseStatus | undefined {
   return { over, until: said !== undefined && Math.abs(said - until) < DRIFT_MS ? said : until };
 }
 
-/** Monotonic time at which a DC has to look again. */
+/** Monotonic time at which the leases expire; Infinity if the DC is not waiting for that. */
 export function leaseEndDeadline(state: NodeState, dc: DcState): number {
   const isAwaited = state.status.leases?.over === false && dc.quorateSince !== undefined && dc.phase === "ready";
   return isAwaited ? leaseEnd(state, dc) : Number.POSITIVE_INFINITY;
 }
 
-/** When the last of those outside of the view has lost its leases for certain. A node that was added since counts as heard until then. */
+/**
+ * Returns the monotonic time by which every absent node has certainly lost its leases. For a node without a reported
+ * heartbeat, such as one added since the join, the time counts from the installation of the view.
+ */
 function leaseEnd(state: NodeState, dc: DcState): number {
   if (!holdsLeases(state)) return Number.NEGATIVE_INFINITY;
   const ends = outsiders(state, dc).map((node) =>
@@ -75,7 +84,7 @@ function leaseEnd(state: NodeState, dc: DcState): number {
   return Math.max(...ends);
 }
 
-/** Whoever is neither a member nor known to be off. */
+/** Returns the nodes that are neither members nor known to be down. */
 function outsiders({ status }: NodeState, { view }: DcState): readonly NodeName[] {
   return sortedKeys(status.nodes).filter((node) => {
     const isOff = ["fenced", "left"].includes(status.nodes[node]?.state ?? "unseen");

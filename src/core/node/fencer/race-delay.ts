@@ -1,4 +1,7 @@
-/** What a DC waits for before it shoots: what the scheduler asks for, and where two nodes may shoot each other, so that one wins. */
+/**
+ * Computes the delays before a fence action: priority-fencing-delay from the scheduler, and the automatic delay that
+ * picks a winner when two nodes can fence each other.
+ */
 import type { Configuration } from "../../cib/configuration.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import type { FencingRecord } from "../../cib/status.js";
@@ -17,7 +20,7 @@ import type { ClusterView } from "../../scheduler/view.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 
-/** So many of the last ones count. */
+/** How many of the latest fencing actions are used to estimate the duration of the next. */
 const SHOTS = 10;
 
 export function fenceDelays(
@@ -31,7 +34,7 @@ export function fenceDelays(
     : [...asked, ...inRace(context, target, schedulerInput)];
 }
 
-/** Both halves of a cluster of two can act, and the target is not in this one. */
+/** True if the target is the other partition of a two-node cluster in which both partitions may fence. */
 function mayShootBack(context: StepContext, target: NodeName): boolean {
   const { membershipConfig } = context.state;
   if (Object.keys(membershipConfig.nodes).length !== 2 || memberNames(context.dc.view).includes(target)) return false;
@@ -53,7 +56,7 @@ function inRace(context: StepContext, target: NodeName, schedulerInput: TableFac
   });
 }
 
-/** Both nodes know the same of the time before they lost each other. */
+/** Both nodes compute the same value, because they share the history from before the split. */
 function longestShot(history: readonly FencingRecord[]): Millis | undefined {
   const times = history.flatMap(({ tookMs }) => tookMs ?? []).slice(-SHOTS);
   return times.length === 0 ? undefined : Math.max(...times);
@@ -76,7 +79,7 @@ function hasDelays(configuration: Configuration, nodes: readonly NodeName[]): bo
   );
 }
 
-/** None of its own links has a carrier: it is this node that is cut off. */
+/** True if none of this node's links has a carrier, which suggests that this node is the isolated one. */
 function hasNoCarrier({ membershipConfig, settings, linksWithoutCarrier }: NodeState): boolean {
   const links = membershipConfig.nodes[settings.self]?.addresses.length ?? 0;
   return links > 0 && linksWithoutCarrier.length >= links;

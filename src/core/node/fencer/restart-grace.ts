@@ -1,20 +1,22 @@
 /**
- * Restart without harm: a daemon that died, and whose machine lives, gets a moment to come back before its node is fenced.
+ * Gives a crashed daemon a grace period to restart before its node is fenced.
  *
- * When a daemon is killed or crashes, its machine's kernel closes its connections at once; a power cut, a frozen machine
- * or a cable that is out closes nothing. So whoever sees the other side close its last connection knows of an ended
- * daemon, whose resources run on as before. A supervisor starts it again, on a busy machine only after the token: then
- * the node is out of the view, and to fence it would be the only harm in the whole affair.
+ * When a daemon crashes or is killed, the kernel closes its connections at once. A power failure, a frozen machine or
+ * an unplugged cable closes nothing. So if a peer closes its last connection, its daemon has exited and its resources
+ * are still running. On a busy machine the restart can take longer than the token timeout, and fencing the node would
+ * then cause an outage that the crash itself did not.
  *
- * In: closed connections, heartbeats, the endings that members of a new view know of.   Out: lost nodes that are `awaited`.
- * - How soon a node falls out of the view is not changed by any of this.
- * - The grace begins when the first connection was closed; a daemon that ends again before it was taken in gets no second one.
- * - An awaited node is unclean like any that is lost: nothing that it could run is started elsewhere. But it is not shot, and
- *   what it runs counts as being in its place, so nothing is stopped or moved because of it. The rest goes on.
- * - When another member of its last view, or of a later one, is lost without such a sign, nobody is waited for: what that
- *   one ran cannot be recovered while something else is unclean. So it is when an administrator asks for the shot.
- * Never: anything is safe because of an ending. It delays a shot and a recovery and does nothing else, so whoever could
- * forge one gains a delay, and not even that while heartbeats go on.
+ * - The grace period does not change when a node drops out of the view.
+ * - It starts when the first connection closes. A daemon that exits again before it has rejoined gets no second one.
+ * - During the grace period the node is marked `awaited`. It is unclean like any lost node, so no resource that it
+ *   might run is started elsewhere. But it is not fenced, and its resources count as running, so nothing is stopped or
+ *   moved because of it. Other resources are managed as usual.
+ * - If another member of its last view, or of a later one, is lost without closing its connections, there is no grace
+ *   period: that member's resources cannot be recovered while any node is unclean. An administrator's request to fence
+ *   the node also overrides the grace period.
+ *
+ * Never: safety depends on a detected exit. It only delays fencing and recovery, so forging one gains only a delay, and
+ * not even that while heartbeats continue.
  * Scenarios: test/scenario/restart/
  */
 
@@ -33,18 +35,21 @@ import { changeStatus } from "../replication/broadcast.js";
 import type { PeerExit } from "./state.js";
 import { setFencerDcState, setFencerState } from "./writer.js";
 
-/** From a kill to the view with the next daemon: 0.6 s where there is nothing else to do, 2.4 s measured on a loaded machine. */
+/** Measured time from a kill to a view with the new daemon: 0.6 s on an idle machine, 2.4 s on a loaded one. */
 const GRACE_MS: Millis = 3000;
-/** Where tokens are long: one passes before the node is out of the view at all. */
+/** Minimum grace period in token timeouts. One passes before the node even drops out of the view. */
 const GRACE_TOKENS = 2;
-/** Tokens more for who is heard again, and is on the way into the view. */
+/** Extension in token timeouts for a restarted daemon that sends heartbeats but has not joined yet. */
 const JOIN_TOKENS = 1;
-/** Tokens by which a heartbeat may be overtaken by the end of its sender. One that is later shows that the sender lives. */
+/**
+ * How long a heartbeat may arrive after its sender's exit, in token timeouts. A later one shows that there was no exit.
+ */
 const OVERTAKEN = 0.4;
 type NodeTable = Readonly<Record<NodeName, NodeStatus>>;
 
-// --- at every node --------------------------------------------------------------------------------------------------
+// --- On every node ---
 
+/** Records that a peer has closed its last connection. */
 export function connectionClosed(context: StepContext, { node, incarnation }: Member): void {
   if (!Object.hasOwn(context.state.nodeIds, node) || node === context.self) return;
   const known = context.state.peerExits[node];
@@ -54,6 +59,7 @@ export function connectionClosed(context: StepContext, { node, incarnation }: Me
   remember(context, node, { incarnation, at, since: known?.since ?? at });
 }
 
+/** Handles a heartbeat from a peer that was thought to have exited: either it has restarted, or it never exited. */
 export function hearAfterEnding(context: StepContext, from: NodeName, incarnation: number): void {
   const ending = context.state.peerExits[from];
   if (!ending) return;
@@ -65,14 +71,14 @@ export function hearAfterEnding(context: StepContext, from: NodeName, incarnatio
   }
 }
 
-/** Who is a member again, as another daemon, has come back. */
+/** Clears the exits of nodes that have rejoined with a new incarnation or were removed from the cluster. */
 export function forgetEndings(context: StepContext, view: View): void {
   const isOver = (node: NodeName, { incarnation }: PeerExit) =>
     view.members.some((member) => member.node === node && member.incarnation > incarnation);
   keepEndings(context, (node, ending) => Object.hasOwn(context.state.nodeIds, node) && !isOver(node, ending));
 }
 
-/** For the DC of a new view: it may have started a moment ago, and have seen nothing. */
+/** Returns the known exits for the join report. The new DC may have started too recently to have seen them. */
 export function endingReports({ peerExits }: NodeState, now: number): readonly PeerExitReport[] {
   return sortedKeys(peerExits).flatMap((node) => {
     const ending = peerExits[node];
@@ -100,9 +106,9 @@ function keepEndings(context: StepContext, isKept: (node: NodeName, ending: Peer
   if (kept.length < entries.length) setFencerState(context, { peerExits: Object.fromEntries(kept) });
 }
 
-// --- at the DC ------------------------------------------------------------------------------------------------------
+// --- On the DC ---
 
-/** The table of a new view, with who is awaited in it. */
+/** Starts the grace periods of a new view. Returns `nodes` with `awaited` set on the nodes concerned. */
 export function withGrace(context: StepContext, nodes: NodeTable): NodeTable {
   const graces = gracesOf(context, nodes);
   for (const { node } of graces) {
@@ -117,7 +123,7 @@ export function withGrace(context: StepContext, nodes: NodeTable): NodeTable {
   return Object.fromEntries(rows);
 }
 
-/** Whether somebody is to be awaited, or no longer, since the last step. */
+/** Updates `awaited` in the status when a grace period starts or ends. */
 export function tendGrace(context: StepContext): void {
   const { status } = context.state;
   if (context.dc.graceEndsAt === Number.POSITIVE_INFINITY && !hasEndings(context.state)) return;
@@ -136,7 +142,7 @@ export function graceDeadline(dc: DcState): number {
 
 interface Grace {
   readonly node: NodeName;
-  /** Monotonic. */
+  /** Monotonic times. */
   readonly since: number;
   readonly until: number;
 }
@@ -155,7 +161,7 @@ function gracesOf(context: StepContext, nodes: NodeTable): readonly Grace[] {
   });
 }
 
-/** The daemon of that row has, or one after it; and if there is yet another one, that is alive. */
+/** True if the incarnation in `status`, or a later one, has exited, and any daemon started since is still alive. */
 function hasEnded({ state, now }: StepContext, node: NodeName, status: NodeStatus | undefined): boolean {
   const ending = state.peerExits[node];
   if (!ending || ending.incarnation < (status?.incarnation ?? 0)) return false;

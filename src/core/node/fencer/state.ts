@@ -46,32 +46,33 @@ export function initialFencerState({ self, incarnation }: NodeSettings): FencerS
 
 export const INITIAL_FENCER_DC_STATE: FencerDcSlice = { lastHeartbeatAt: {}, graceEndsAt: Number.POSITIVE_INFINITY };
 
-/** A DC that orders it again, because a view changed meanwhile, gets the result and no second run. */
+/** A fence agent run. If the DC repeats its request after a view change, it gets this result and not a second run. */
 export interface FenceRun {
   readonly dc: Member;
-  /** The DC's. */
+  /** The correlation ID of the DC's request. */
   readonly ticket: number;
   readonly result?: FenceAgentResult;
 }
 
 interface DeviceQuestion {
-  /** The client's. */
+  /** The ID of the client's request. */
   readonly id: number;
   readonly question: "monitor" | "list" | "status";
 }
 
 export interface WatchdogState {
-  /** `stonith-watchdog-timeout` of that revision. */
+  /** `stonith-watchdog-timeout` in `revision`. */
   readonly timeoutMs: Millis;
   readonly of: Revision | undefined;
   readonly device: "closed" | "opening" | "fed" | "broken";
   readonly fedAt: number;
-  /** When it was last known to be wanted. */
+  /** Monotonic time at which the device could last be fed. */
   readonly wantedAt: number;
-  /** When the DC was last told, and why the device is left alone, as last said. */
+  /** Monotonic time at which this node last told the DC that its watchdog is armed. */
   readonly toldAt: number;
+  /** The problem that was last logged, so that it is logged once. */
   readonly complaint: string;
-  /** This node has read that nobody counts on its device. */
+  /** True once this node has seen the first step of its release (watchdog.ts). */
   readonly releasing: boolean;
 }
 
@@ -86,13 +87,13 @@ const NO_WATCHDOG: WatchdogState = {
   releasing: false,
 };
 
-/** A daemon whose connections were closed by its own side. Monotonic times. */
+/** A peer daemon that closed its connections. Times are monotonic. */
 export interface PeerExit {
   readonly incarnation: number;
   readonly at: number;
-  /** Of this one, or of an earlier one of that node that was not in a view since. */
+  /** Start of the grace period: the time of this exit, or of an earlier one if the node has not rejoined since. */
   readonly since: number;
-  /** A newer daemon of that node has been heard. */
+  /** The incarnation of a newer daemon on that node from which a heartbeat has arrived. */
   readonly back?: number;
 }
 

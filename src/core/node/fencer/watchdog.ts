@@ -1,13 +1,14 @@
 /**
- * A node's watchdog: when it is started and fed (fencing/watchdog.ts says why that is safe, quorum/membership-lease.ts who is wanted).
+ * Arms, feeds and disarms this node's watchdog device. fencing/watchdog.ts has the safety argument. The device is fed
+ * only while the node holds its membership lease (quorum/membership-lease.ts).
  *
- * In: who vouches for this node, the time, whether the device could be opened.   Out: open, feed, disarm; a word to the DC that this node is guarded.
- * - The device is opened when this node is wanted for the first time, never before: a node that boots alone is not reset for it,
- *   and a daemon that was started again does not feed what the last one left running before it is wanted itself.
- * - Who is not wanted any more and has nothing running starts its daemon anew instead of being reset: that changes as much.
- * - Where the option is turned off the DC releases the guarded members, in two steps: when that revision is on every disk, all learn that nobody counts
- *   on the device (0 in place of its timeout); when all know it, the node learns that they do (nothing there), and stops its device. So whoever
- *   could turn the option on again does not take this node for guarded before it says so anew.
+ * - The device is opened only once the node holds the lease. So a node that boots alone is not reset, and a restarted
+ *   daemon does not feed the device that its predecessor left armed until it has a lease of its own.
+ * - A node that loses the lease and runs no resources restarts its daemon, which is as safe as a reset.
+ * - When watchdog fencing is turned off, the DC releases each armed member in two steps. Once the revision is on every
+ *   disk, it sets the node's `watchdogMs` in the status to 0: no member may rely on the device any more. Once all
+ *   members have acknowledged that, it removes the field, and the node disarms the device. So a DC that turns the
+ *   option on again does not rely on the device until the node reports it armed again.
  */
 import type { Configuration } from "../../cib/configuration.js";
 import { usesWatchdogFencing } from "../../cib/options/registry.js";
@@ -28,20 +29,19 @@ import { hasOnDisk } from "../replication/history-sync.js";
 import type { WatchdogState } from "./state.js";
 import { setFencerState } from "./writer.js";
 
-/** Feedings within one timeout of the device. */
 const FEEDINGS = 5;
-/** Part of the device's timeout after which a node that is not wanted and runs nothing starts anew. */
+/** Fraction of the device timeout after which a node without a lease and without resources restarts its daemon. */
 const GIVES_UP = 0.5;
 
-// --- who is wanted ----------------------------------------------------------------------------------------------------
+// --- Membership lease ---
 
-/** This node is guarded, or a peer is, or they are to be: heartbeats say who is wanted. */
+/** True if heartbeats must carry acknowledgements: watchdog fencing is on, or this node or a peer is still armed. */
 export function isWatching({ watchdog, heartbeatAcks }: Pick<NodeState, "watchdog" | "heartbeatAcks">): boolean {
   const { timeoutMs, device } = watchdog;
   return timeoutMs > 0 || device === "fed" || Object.values(heartbeatAcks.peers).some(({ watchdogArmed: fed }) => fed);
 }
 
-/** Every member of its view vouches for it, and the view is quorate; or nobody is left who could count on its reset. */
+/** True if every member acknowledges this node and the view is quorate, or if no other node can rely on its reset. */
 function isWanted(context: StepContext): boolean {
   const view = actingView(context.state.membership);
   if (
@@ -53,8 +53,8 @@ function isWanted(context: StepContext): boolean {
 }
 
 /**
- * Everybody outside of the view has taken leave: no daemon is left there that knows this node as guarded. Only for who runs nothing, so
- * that it does no harm if one has not gone after all.
+ * True if all nodes outside the view have left cleanly, so that none of them relies on this node's watchdog. This node
+ * must also run no resources, so that no harm is done if one of them has not really left.
  */
 function isLeftAlone(context: StepContext, view: View): boolean {
   const members = memberNames(view);
@@ -62,9 +62,9 @@ function isLeftAlone(context: StepContext, view: View): boolean {
   return others.every(([, { state }]) => state === "left") && isIdle(context);
 }
 
-// --- the device -----------------------------------------------------------------------------------------------------
+// --- The device ---
 
-/** After every step. */
+/** Opens, feeds or releases the device as needed. Called after every step. */
 export function tendWatchdog(context: StepContext): void {
   followTimeout(context);
   releaseMembers(context);
@@ -156,7 +156,7 @@ function giveUp(context: StepContext): void {
   }
 }
 
-/** Again and again, until this node reads it in the table. */
+/** Tells the DC that the watchdog is armed, once per token timeout until the status shows it. */
 function tellGuarded(context: StepContext, watchdogMs: Millis): void {
   const { watchdog, settings, status, membership } = context.state;
   const view = actingView(membership);
@@ -166,7 +166,7 @@ function tellGuarded(context: StepContext, watchdogMs: Millis): void {
   context.send([view.id.node], { kind: "watchdog-armed", view: view.id, watchdogMs });
 }
 
-/** Its last step is taken when every member has taken the first. */
+/** Disarms the device after the second step of a release, which shows that every member has seen the first. */
 function followRelease(context: StepContext): void {
   const { watchdog, status } = context.state;
   if (watchdog.device !== "fed") return;
@@ -182,19 +182,19 @@ export function isWatchdogArmed({ watchdog }: Pick<NodeState, "watchdog">): bool
   return watchdog.device === "fed";
 }
 
-/** For the report to a new DC. */
+/** Returns the watchdog fields of the join report. */
 export function ownWatchdog(state: NodeState): { readonly watchdogMs?: Millis } {
   return isWatchdogArmed(state) && state.settings.watchdog ? { watchdogMs: state.settings.watchdog.timeoutMs } : {};
 }
 
-/** This daemon ends, and is not to answer for what runs here: the machine may live without being fed. */
+/** Disarms the device before the daemon exits, so that the machine is not reset. */
 export function disarm(context: StepContext): void {
   if (!context.state.settings.watchdog) return;
   set(context, { device: "closed" });
   context.emit({ kind: "watchdog", action: "disarm", ...(isIdle(context) ? { empty: true as const } : {}) });
 }
 
-/** Nothing was left running here by an earlier daemon, and what this one began has been stopped, or was found not to run. */
+/** True if no earlier daemon left a resource running here, and every resource since was stopped or found inactive. */
 function isIdle(context: StepContext): boolean {
   if (!context.state.settings.watchdog?.emptyAtStart) return false;
   const runs = Object.values(context.state.execution.active).some(({ agent }) => agent.class !== "stonith");
@@ -210,15 +210,16 @@ function isIdle(context: StepContext): boolean {
   });
 }
 
-// --- at the DC ------------------------------------------------------------------------------------------------------
+// --- On the DC ---
 
+/** Records in the status that a member's watchdog is armed, and its device timeout. */
 export function takeGuarded(context: StepContext, node: NodeName, watchdogMs: Millis): void {
   if (context.dc.phase !== "ready" || context.state.status.nodes[node]?.watchdogMs === watchdogMs) return;
   if (!usesWatchdogFencing(context.dc.revision.configuration)) return;
   changeStatus(context, [{ kind: "watchdog", node, watchdogMs }], { kind: "nothing" });
 }
 
-/** In place of the device's timeout: nobody counts on it. */
+/** Value of `watchdogMs` after the first step of a release. */
 const RELEASED = 0;
 
 function releaseMembers(context: StepContext): void {
@@ -232,7 +233,10 @@ function releaseMembers(context: StepContext): void {
     changeStatus(context, [{ kind: "watchdog", node, watchdogMs: RELEASED }], { kind: "watchdog-released", node });
 }
 
-/** Every member knows it. Turned on again meanwhile, the option leaves the node guarded. */
+/**
+ * Takes the second step of a release, after all members have acknowledged the first. If watchdog fencing has been
+ * turned on again in the meantime, the node stays armed.
+ */
 export function released(context: StepContext, node: NodeName): void {
   const row = context.state.status.nodes[node];
   if (row?.watchdogMs !== RELEASED || usesWatchdogFencing(context.dc.revision.configuration)) return;
@@ -240,7 +244,10 @@ export function released(context: StepContext, node: NodeName): void {
   changeStatus(context, [{ kind: "node", node, status }], { kind: "nothing" });
 }
 
-/** A time for which no watchdog would be used. Of a device that has never been started only its own node knows. */
+/**
+ * Returns an error if `configuration` sets a stonith-watchdog-timeout that the devices cannot meet. Only the DC's own
+ * device and those that have been armed are checked; the DC does not know the others.
+ */
 export function watchdogObstacle(context: StepContext, configuration: Configuration): string | undefined {
   const { settings, membershipConfig, status } = context.state;
   const { tokenMs, watchdog } = settings;

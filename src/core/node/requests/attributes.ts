@@ -13,8 +13,8 @@ import { isNode, noNode } from "./common.js";
 import { recordRequest } from "./deduplication.js";
 
 /**
- * Agents say the same at every monitor: that is no news, neither for the journal nor for the scheduler. What is held back has not changed
- * anything yet, and perhaps never will.
+ * Returns true if the request needs neither a journal entry nor a scheduler run: it repeats the current values, as
+ * agents do at every monitor, or it has a delay and was passed to dampening.
  */
 export function isNoNews(context: StepContext, request: Extract<Request, { kind: "set-status-attributes" }>): boolean {
   const { node, set, remove, delayMs } = request;

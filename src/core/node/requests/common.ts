@@ -11,7 +11,7 @@ export function refuse(context: StepContext, client: Client, refusal: Refusal | 
   if (refusal) replyToClient(context, client, { kind: "refused", ...refusal });
 }
 
-/** `begin` carries it out, and everything that it does not refuse is answered when it is done. */
+/** Journals the request and runs `begin`, which either returns an error or arranges for a later reply. */
 export function runJournaled(context: StepContext, queued: QueuedRequest, begin: () => Refusal | undefined): void {
   const entry = journalCommand(context, queued);
   const refusal = begin();
@@ -24,7 +24,7 @@ export function clientOf({ from, id }: QueuedRequest): Client {
   return { node: from, id };
 }
 
-/** A name that came with a command: `constructor` is no node. */
+/** Uses `hasOwn` because the name is user input and could be `constructor`. */
 export function isNode(context: StepContext, name: string): boolean {
   return Object.hasOwn(context.state.nodeIds, name);
 }

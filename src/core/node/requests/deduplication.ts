@@ -13,7 +13,10 @@ import { REQUEST_CLASSES, type Request } from "../../protocol/client-api.js";
 import { nodesToRemove } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 
-/** What became of the earlier attempts of a request: `none` took effect, one was `applied`, or why it must be refused. */
+/**
+ * Checks whether an earlier attempt of a retried request took effect. Returns `none`, `applied`, or an error if it was
+ * reverted or its outcome is unknown.
+ */
 export function findEarlierAttempt(context: StepContext, request: Request): "none" | "applied" | Refusal {
   if (!request.attempt?.retrySince) return "none";
   const { id, retrySince } = request.attempt;
@@ -31,7 +34,7 @@ export function findEarlierAttempt(context: StepContext, request: Request): "non
   return { code: "outcome-unknown", message: "the DC's history does not reach back to the first attempt" };
 }
 
-/** `later`: the descendants of the revision, newest first. */
+/** `later` holds the descendants of the revision, newest first. */
 function resultOf(revision: Revision, later: readonly Revision[]): "applied" | Refusal {
   const reverted: Refusal = { code: "failed", message: `revision ${formatVersion(revision.version)} was reverted` };
   if (later.at(-1)?.revertsParent) return reverted;
@@ -41,7 +44,7 @@ function resultOf(revision: Revision, later: readonly Revision[]): "applied" | R
   return nodesToRemove(revision).some(([node]) => completion.layout?.nodes[node]) ? reverted : "applied";
 }
 
-/** The status change that records the id of a request of the class `status`. */
+/** Returns the status change that records the ID of a request of the class `status`. */
 export function recordRequest(request: Request): readonly StatusChange[] {
   if (!request.attempt) return [];
   const owner = request.kind === "set-status-attributes" ? { node: request.node } : {};
@@ -49,7 +52,7 @@ export function recordRequest(request: Request): readonly StatusChange[] {
 }
 
 /**
- * Whether a client read a configuration that took effect and was not stale. Newer revisions from the reader's own view
+ * True if a client read a configuration that took effect and was not stale. Newer revisions from the reader's own view
  * do not make it stale: they cannot have been acknowledged before the reader's node had them.
  */
 export function isValidRead(

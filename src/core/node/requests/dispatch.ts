@@ -1,8 +1,8 @@
 /**
- * Commands: what an administrator may ask of a cluster, carried out by its DC.
+ * Dispatches administrator requests to their handlers on the DC. Configuration changes need quorum and are written one
+ * at a time, in order of arrival.
  *
- * Never: an answer "done" before every member has the change (and a revision on its disk).
- * Configuration changes need quorum; they are written one after another, in the order in which they came.
+ * Never: a request is answered with "done" before every member has the change (on disk, if it is a revision).
  */
 
 import { formatVersion } from "../../cib/revision.js";
@@ -24,7 +24,7 @@ import { guardRequest } from "./guard.js";
 import { clearResourceHistory, failResource, type MoveRequest, moveResource, restartResource } from "./resources.js";
 import { setRequestsDcState } from "./writer.js";
 
-/** A command of any node's client, here at the DC. */
+/** Handles a request from a client on any node, or queues it until the DC is ready for it. */
 export function takeRequest(context: StepContext, queued: QueuedRequest): void {
   const busy = context.dc.phase !== "ready" || (context.dc.writing && writesConfiguration(queued.request));
   if (busy) {
@@ -65,7 +65,7 @@ function confirmRead(context: StepContext, client: Client, request: ConfirmReque
   return { code: "conflict", message };
 }
 
-/** Commands that had to wait: for the view to be ready, or for a revision to be written. */
+/** Handles the requests that were waiting for the join or for a revision write. */
 export function takeQueued(context: StepContext): void {
   while (context.dc.phase === "ready" && context.dc.queue.length > 0 && !context.dc.writing) {
     const [first, ...queue] = context.dc.queue;
@@ -78,7 +78,7 @@ function writesConfiguration(request: Request): boolean {
   return REQUEST_CLASSES[request.kind] === "revision" || request.kind === "confirm-configuration";
 }
 
-/** Begins it; a refusal is returned, everything else is answered when it is done. */
+/** Returns an error if the request is refused. Otherwise the handler replies when the request is complete. */
 function carryOut(
   context: StepContext,
   queued: QueuedRequest,

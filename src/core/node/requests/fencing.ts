@@ -15,7 +15,10 @@ import { changeStatus } from "../replication/broadcast.js";
 import { clientOf, isNode, noNode } from "./common.js";
 import { addOneShotRequest } from "./one-shot.js";
 
-/** A shot is a wish, so that the scheduler orders everything else around it; giving back disturbs nothing. */
+/**
+ * Fencing becomes a one-shot request, so that the scheduler orders the recovery around it. Unfencing disturbs no
+ * resource and starts at once.
+ */
 export function fenceNode(
   context: StepContext,
   queued: QueuedRequest,
@@ -37,7 +40,7 @@ function unfence(context: StepContext, queued: QueuedRequest, target: NodeName):
   return undefined;
 }
 
-/** The records stay: that a node was fenced may be what a recovery, or the trust in a device, rests on. */
+/** Hides finished records but keeps them: recovery, or the check that a device works, may depend on them. */
 export function tidyFencing(context: StepContext, client: Client, node: NodeName | undefined): Refusal | undefined {
   if (node !== undefined && !isNode(context, node)) return noNode(node);
   const ended = visibleFencingHistory(context.state.status).filter(
@@ -49,6 +52,7 @@ export function tidyFencing(context: StepContext, client: Client, node: NodeName
   return undefined;
 }
 
+/** Marks a node as fenced because an administrator confirms that it is down. */
 export function confirmOff(context: StepContext, client: Client, node: NodeName, author: string): Refusal | undefined {
   const status = context.state.status.nodes[node];
   if (!status || !isNode(context, node)) return noNode(node);

@@ -1,11 +1,11 @@
-/** Keeps a request from taking down the node that receives it or the DC that carries it out. */
+/** Keeps a request from crashing the node that receives it or the DC that executes it. */
 import { sizeError } from "../../cib/validation/limits.js";
 import { errorSummary } from "../../model/invariant.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { Request } from "../../protocol/client-api.js";
 import type { StepContext } from "../context/step-context.js";
 
-/** Runs `handle` unless the request is too large. If it throws, all that it did is undone and the request is refused. */
+/** Runs `handle` unless the request is too large. If it throws, its changes are undone and the request is refused. */
 export function guardRequest(context: StepContext, request: Request, handle: () => void): Refusal | undefined {
   const tooLarge = sizeError("the request", request);
   if (tooLarge) return { code: "invalid", message: tooLarge };

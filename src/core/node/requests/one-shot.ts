@@ -8,6 +8,7 @@ import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
 import { changeStatus } from "../replication/broadcast.js";
 
+/** Adds a request, replacing any of the same kind for the same target. Replies `message` once it is replicated. */
 export function addOneShotRequest(
   context: StepContext,
   client: Client,

@@ -27,7 +27,7 @@ import { setRequestsDcState } from "./writer.js";
 
 export type MoveRequest = Extract<Request, { kind: "move" }>;
 
-/** Whether it would do anything that lasts takes a while to say. */
+/** Starts a scheduler job that checks whether the move would have a lasting effect. `handleMoveChecked` continues. */
 export function moveResource(context: StepContext, queued: QueuedRequest, request: MoveRequest): void {
   const wish = moveWish(context, request);
   if (wish.kind === "refused") {
@@ -61,7 +61,7 @@ function moveWish(context: StepContext, request: MoveRequest): Move | ({ readonl
   };
 }
 
-/** The answer to whether a move would do anything that lasts. */
+/** Accepts or refuses a move request when its check has finished. */
 export function moveJudged(context: StepContext, ticket: number, refusal: Refusal | undefined): void {
   const { [ticket]: asked, ...moves } = context.dc.pendingMoves;
   if (!asked) return;
@@ -132,9 +132,7 @@ function forgetOn(
   return clearingChanges(node, { attributes, operations: keys });
 }
 
-/**
- * As if its monitor had failed. The next one that succeeds says that it runs, as ever: what counts is that a failure was there.
- */
+/** Injects a failed monitor result. Later successful monitors do not erase the recorded failure. */
 export function failResource(
   context: StepContext,
   queued: QueuedRequest,
@@ -158,7 +156,7 @@ export function failResource(
   return undefined;
 }
 
-/** The resource that is placed as a whole: the group of a member, the clone of a child. */
+/** Returns the resource that is placed as a unit: the enclosing group or clone, or else the resource itself. */
 function topLevel(context: StepContext, id: ResourceId): ResourceView | undefined {
   const { configuration } = context.dc.revision;
   const top = configuration.resources.find((resource) =>
@@ -167,7 +165,7 @@ function topLevel(context: StepContext, id: ResourceId): ResourceView | undefine
   return checkedView(scheduleInput(context)).resources.find((resource) => resource.id === top?.id);
 }
 
-/** The ids under which nodes keep the history of a resource and of all below it; orphans included. */
+/** Returns the IDs under which the status records operations of a resource and its children, including orphans. */
 function historyIds(context: StepContext, id: ResourceId): readonly ResourceId[] {
   const views = checkedView(scheduleInput(context)).resources;
   const whole = views.find((view) => view.id === id);

@@ -1,4 +1,4 @@
-/** What a node reports of its own operations when a DC meant to run one anew, and the view ended before it said so. */
+/** The join report when a DC recorded an operation as pending but the view ended before it was dispatched. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
@@ -41,25 +41,25 @@ function turnWith(known: OperationRecord, running: readonly number[], overtaken:
   return context;
 }
 
-test("what is under way is reported as it is", () => {
+test("a running operation is reported as pending", () => {
   assert.equal(ownOperations(turnWith(record(15, "pending"), [15]))[START]?.callId, 15);
 });
 
-test("what was only meant, and would have replaced nothing, has not happened", () => {
+test("an undispatched operation that superseded nothing is omitted", () => {
   assert.deepEqual(ownOperations(turnWith(record(17, "pending"), [])), {});
 });
 
-test("in place of what was only meant stands the earlier call that is still under way", () => {
+test("an undispatched operation is replaced by the earlier call that is still running", () => {
   const own = ownOperations(turnWith(record(17, "pending"), [15, 16]))[START];
   assert.deepEqual([own?.callId, own?.outcome], [16, "pending"]);
 });
 
-test("or the one that has ended meanwhile", () => {
+test("an undispatched operation is replaced by the earlier call that has finished since", () => {
   const own = ownOperations(turnWith(record(17, "pending"), [], { [START]: record(15, "complete") }))[START];
   assert.deepEqual([own?.callId, own?.outcome], [15, "complete"]);
 });
 
-test("or the one that had ended before, and not an older one", () => {
+test("an undispatched operation is replaced by the latest finished call, not an older one", () => {
   const context = turnWith(record(15, "complete"), [], { [START]: record(3, "complete") });
   applyStatusChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(17, "pending") }]);
   applyStatusChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(18, "pending") }]);
@@ -67,7 +67,7 @@ test("or the one that had ended before, and not an older one", () => {
   assert.equal(ownOperations(context)[START]?.callId, 15);
 });
 
-test("what was forgotten before does not come back", () => {
+test("a cleared record is not restored", () => {
   const context = turnWith(record(15, "complete"), [], { [START]: record(3, "complete") });
   applyStatusChanges(context, [{ kind: "clear-operations", node: "lb1", keys: [START] }]);
   applyStatusChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(17, "pending") }]);

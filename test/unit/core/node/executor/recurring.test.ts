@@ -1,4 +1,4 @@
-/** When a recurring monitor runs: a whole number of intervals after its first run, and never twice at a time. */
+/** A recurring monitor runs a whole number of intervals after its first run, and runs never overlap. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
@@ -31,7 +31,7 @@ const MONITOR = {
 };
 const RUNS: OperationResult = { kind: "exited", rc: 0, exitReason: "", execMs: 0, queueMs: 0 };
 
-/** A node whose clock is set by hand, and what it has run. */
+/** A node with a manual clock that records when operations start. */
 class Node {
   private state: NodeState = createNode(SETTINGS, { epoch: 0, revisions: [] }, { mono: 0, wall: 0 }).state;
   private ticket = 0;
@@ -66,7 +66,7 @@ function monitored(): Node {
   return node;
 }
 
-test("runs that are begun late, or take their time, do not put off the next ones", () => {
+test("late or slow runs do not shift the schedule", () => {
   const node = monitored();
   node.ends(700);
   for (const late of [0, 300, 4000]) {
@@ -78,7 +78,7 @@ test("runs that are begun late, or take their time, do not put off the next ones
   assert.equal(node.due, 40_500);
 });
 
-test("one that takes longer than its interval is not joined by another, and what was missed is not made up for", () => {
+test("a run that exceeds its interval does not overlap with the next, and missed runs are skipped", () => {
   const node = monitored();
   for (const ms of [10_500, 20_500, 30_500]) node.at(ms, runDue);
   assert.deepEqual([node.began, node.due], [[500], Number.POSITIVE_INFINITY]);

@@ -1,4 +1,4 @@
-/** What a node asks for when it hears that it was fenced. */
+/** The effects that a node emits when it learns that it was fenced. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EMPTY_CONFIGURATION, type Values } from "../../../../../src/core/cib/configuration.js";
@@ -29,7 +29,7 @@ function reaction(properties: Values, canReboot: boolean): readonly string[] {
   return context.effects.flatMap((effect) => (effect.kind === "trace" ? [] : [effect.kind]));
 }
 
-test("what could not be started is stopped: it may run all the same", () => {
+test("a resource whose start failed is stopped, because it may be active", () => {
   const stops = (rc: number) => {
     const context = beginStep(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
     const agent = { class: "ocf", provider: "heartbeat", type: "Dummy" } as const;
@@ -45,7 +45,7 @@ test("what could not be started is stopped: it may run all the same", () => {
   assert.deepEqual(stops(OcfRc.notInstalled), ["start"]);
 });
 
-test("it ends, and resets its machine first where it is told to panic and knows how", () => {
+test("the daemon exits, and reboots first if fence-reaction is panic and a reboot command is configured", () => {
   assert.deepEqual(reaction({}, true), ["exit"]);
   assert.deepEqual(reaction({ "fence-reaction": "panic" }, true), ["reboot", "exit"]);
   assert.deepEqual(reaction({ "fencing-reaction": "panic" }, true), ["reboot", "exit"]);

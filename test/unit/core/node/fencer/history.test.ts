@@ -20,19 +20,19 @@ function table(...fencing: FencingRecord[]) {
 
 const states = (records: readonly FencingRecord[]) => records.map(({ id, state }) => `${id} ${state}`);
 
-test("what no table has any more is found in the journal, as it ended", () => {
+test("a record missing from every status is recovered from the journal with its final state", () => {
   const entries = [entry(1, record("a", 1, "pending")), entry(2, record("a", 2, "succeeded"))];
   assert.deepEqual(states(mergedFencing([], entries, [])), ["a succeeded"]);
   assert.deepEqual(states(mergedFencing([table(record("b", 3, "failed"))], entries, [])), ["a succeeded", "b failed"]);
 });
 
-test("of two tables the one that knows the end counts; what nobody goes on with has failed", () => {
+test("a finished record supersedes a pending one, and an orphaned pending record is marked as failed", () => {
   const tables = [table(record("a", 1, "pending"), record("b", 2, "pending")), table(record("a", 3, "succeeded"))];
   assert.deepEqual(states(mergedFencing(tables, [], [])), ["b failed", "a succeeded"]);
   assert.deepEqual(states(mergedFencing(tables, [], ["b"])), ["b pending", "a succeeded"]);
 });
 
-test("the newest hundred are kept", () => {
+test("the newest 100 records are kept", () => {
   const many = Array.from({ length: 150 }, (_, index) => record(`r${index}`, index, "succeeded"));
   const kept = mergedFencing([table(...many)], [], []);
   assert.deepEqual([kept.length, kept[0]?.id, kept.at(-1)?.id], [100, "r50", "r149"]);

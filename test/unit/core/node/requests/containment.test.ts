@@ -109,7 +109,7 @@ test("the DC refuses configurations beyond the limits", () => {
   assert.equal(state().revision.configuration.constraints.length, 1);
 });
 
-test("transient attributes are limited, including those that are held back", () => {
+test("transient attributes are limited, including delayed ones", () => {
   const { ask, state } = cluster();
   const set = (set: Values, delayMs = 0) => ask({ kind: "set-status-attributes", node: "a", set, remove: [], delayMs });
   assert.match(set({ constructor: "1" }), /not a valid attribute name/);
