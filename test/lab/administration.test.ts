@@ -1,7 +1,4 @@
-/**
- * One cluster with an address and a proxy, and what its administrators do: a drill beside a client that measures, too; a user who is bound by
- * access control lists; secrets that are planted and looked for everywhere; and a line in the journal for every change.
- */
+/** Administration of a cluster with an address and a proxy: drills, access control, secrets and the audit journal. */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, statSync } from "node:fs";
@@ -26,7 +23,9 @@ acl_targets:
   nobody: [operator]
 `;
 
-/** Of somebody who is no administrator, but in their group; undefined where there is none, or he cannot read our programs. */
+/**
+ * Returns an argv prefix that runs as `nobody` in group haclient, or undefined if that user cannot run our programs.
+ */
 async function nobody(): Promise<readonly string[] | undefined> {
   const [user, group] = await Promise.all([userIds("nobody"), groupId("haclient")]);
   if (!user || group === undefined) return undefined;
@@ -52,7 +51,7 @@ await inLab(import.meta.url, () => {
     });
   }
 
-  test("three nodes with an address and a proxy", { skip }, async () => {
+  test("set-up: three nodes with an address and a proxy", { skip }, async () => {
     await Promise.all(["web1", "web2"].map((name) => lab().startWebServer(name)));
     cluster = await Cluster.start(lab());
     const web = readFileSync(join(EXAMPLE, "web.yaml"), "utf8");
@@ -68,7 +67,7 @@ await inLab(import.meta.url, () => {
     const fromMs = monotonicMs();
     const said = await crm("--yes", "cluster", "drill");
     const seen = await prober.measure({ fromMs, toMs: monotonicMs() });
-    assert.ok(await prober.firstGood(monotonicMs(), 60_000), "the service answers again");
+    assert.ok(await prober.firstGood(monotonicMs(), 60_000), "the service recovers");
     prober.stop();
     const away = [...said.matchAll(/^([\w-]+): down for ([\d.]+) s$/gm)].map(
       ([, name, s]) => [name, Number(s) * 1000] as const,
@@ -79,7 +78,7 @@ await inLab(import.meta.url, () => {
     assert.deepEqual(away.map(([name]) => name).sort(), ["haproxy", "vip"]);
   });
 
-  test("a user does what his roles allow, and is told what they lack", {
+  test("a user can do what their roles allow, and a refusal names the missing permission", {
     skip: skip || (!become && "other users cannot run this checkout as members of haclient"),
   }, async () => {
     await crm("configure", "property", "enable-acl=true");
@@ -95,7 +94,7 @@ await inLab(import.meta.url, () => {
     assert.match(journal, /nobody.*haproxy.*(refused|may not)/);
   });
 
-  test("secrets are on the disks of the nodes, and nowhere else", { skip }, async () => {
+  test("secrets appear only in the state directories of the nodes", { skip }, async () => {
     await crm("resource", "secret", "d", "set", "fake", "PLANTED-2");
     await crm("resource", "start", "d");
     await cluster.waitUntilSettled();
@@ -119,7 +118,7 @@ await inLab(import.meta.url, () => {
       assert.equal(code, 0, `${argv.slice(1).join(" ")}: ${stderr}`);
       assert.doesNotMatch(stdout + stderr, /PLANTED/, argv.slice(1).join(" "));
     }
-    // What restores a cluster has what the configuration has: a parameter with its value, a secret without.
+    // The CIB dump includes sensitive parameters, so that it can restore a cluster, but not secrets.
     const { stdout: cib } = await node.agentTool("cibadmin", "-Q");
     assert.match(cib, /PLANTED-1/);
     assert.doesNotMatch(cib, /PLANTED-2/);
@@ -134,7 +133,7 @@ await inLab(import.meta.url, () => {
     }
   });
 
-  test("the journal has a line for every change, with who made it and as what", { skip }, async () => {
+  test("the journal records every change with its user and command", { skip }, async () => {
     const [one, other] = cluster.nodes.map(({ name }) => name);
     const changes = [
       ["node", "standby", other],

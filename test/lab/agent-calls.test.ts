@@ -1,4 +1,4 @@
-/** Tools as they are called from inside of an agent that the cluster runs: it says what it needs, as Debian's VirtualDomain does, and asks back. */
+/** Tests the tools that agents call during an operation, as Debian's VirtualDomain does to set its utilization. */
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -25,7 +25,7 @@ esac
 await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
 
-  test("an agent says what it needs, and learns how often it failed", async () => {
+  test("an agent sets its utilization and reads its fail count", async () => {
     const notes = lab().powerDirectory;
     process.env.OCF_ROOT = join(notes, "ocf");
     install(join(process.env.OCF_ROOT, "resource.d/test/guest"));
@@ -33,7 +33,7 @@ await inLab(import.meta.url, () => {
     await cluster.waitFor("lb1 is a member", (picture) => isMember(picture, "lb1"));
     const guest = { agent: "ocf:test:guest", params: { notes }, op: { monitor: { interval: "1s" } } };
     await cluster.load(stringify({ properties: { "stonith-enabled": false }, resources: { guest } }));
-    await cluster.waitFor("it runs", (picture) => activeNode(picture, "guest") === "lb1");
+    await cluster.waitFor("guest is running", (picture) => activeNode(picture, "guest") === "lb1");
     await cluster.waitUntilSettled();
     const tool = async (name: string, ...args: readonly string[]) => {
       const { code, stdout, stderr } = await cluster.node("lb1").agentTool(name, ...args);
@@ -46,7 +46,7 @@ await inLab(import.meta.url, () => {
 
     assert.match(await tool("crm_resource", "--force-check", "-r", "guest"), /^0: .* returned 0 \(ok\)\n$/);
     assert.match(await tool("crm_resource", "-F", "-r", "guest", "-N", "lb1"), /^0: .*counts as failed\n$/);
-    await cluster.waitFor("it was recovered", () => readFileSync(join(notes, "failures"), "utf8") === "1\n");
+    await cluster.waitFor("guest has recovered", () => readFileSync(join(notes, "failures"), "utf8") === "1\n");
     await cluster.waitUntilSettled();
     assert.match(await tool("crm_failcount", "-D", "-r", "guest"), /^0: /);
     assert.equal(await tool("crm_failcount", "-G", "-q", "-r", "guest"), "0: 0\n");

@@ -1,4 +1,4 @@
-/** Pacemaker's own sample of an alert agent, as Debian installs it, on a cluster of ours that loses a node. */
+/** Runs Pacemaker's sample alert agent, from Debian's package, on a cluster that loses a node. */
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
   const skip = existsSync(AGENT) ? false : "the package pacemaker-common is not installed";
 
-  test("an alert agent of Pacemaker's writes down what happens", { skip }, async (context) => {
+  test("Pacemaker's sample alert agent logs node, fencing and resource events", { skip }, async (context) => {
     const directory = mkdtempSync(join(tmpdir(), "quorate-alerts-"));
     context.after(() => rmSync(directory, { recursive: true, force: true }));
     chmodSync(directory, 0o755);

@@ -1,7 +1,4 @@
-/**
- * The Ansible role, played by ansible-playbook over SSH: three machines become a cluster, a second run changes nothing, and a change goes
- * from node to node.
- */
+/** Runs the Ansible role over SSH: it creates a cluster, is idempotent, and applies changes one node at a time. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -24,13 +21,13 @@ await inLab(import.meta.url, () => {
   const missing = ["/usr/bin/ansible-playbook", "/usr/sbin/sshd"].filter((program) => !existsSync(program));
   const skip = missing.length > 0 ? `not installed: ${missing.join(", ")}` : packageObstacle();
 
-  test("the role and its example are read without a complaint", { skip }, async () => {
+  test("the role and its example pass the syntax check", { skip }, async () => {
     const command = ["ansible-playbook", "--syntax-check", "-i", join(ROLE, "inventory.yml"), join(ROLE, "site.yml")];
     const { code, stderr } = await run(command, { env: { ...SETTINGS, ANSIBLE_HOME: "/run/ansible" } });
     assert.deepEqual({ code, stderr }, { code: 0, stderr: "" });
   });
 
-  test("three machines become a cluster, and are changed one after the other", {
+  test("the role creates a three-node cluster and applies a change with a rolling restart", {
     skip,
   }, async (context) => {
     const nodes = ["lb1", "lb2", "lb3"].map((name) => lab().addMachine(name, "node"));
@@ -40,7 +37,7 @@ await inLab(import.meta.url, () => {
     await Promise.all(nodes.map((node) => acceptKey(node, key)));
     const quorate_package = await makePackage();
 
-    /** How many tasks have changed something, by node. */
+    /** Runs the playbook and returns the number of changed tasks per node. */
     async function play(quorate_options: object): Promise<Record<string, number>> {
       const hosts = nodes.map(({ name, address }, at) => [name, { ansible_host: address, quorate_id: at + 1 }]);
       const vars = { quorate_package, quorate_options, quorate_resources: join(ROLE, "resources.yaml") };
@@ -50,7 +47,7 @@ await inLab(import.meta.url, () => {
       const began = performance.now();
       const command = ["ansible-playbook", "--user", "root", "--inventory", INVENTORY, join(ROLE, "site.yml")];
       const said = await controller.runOrFail(command, { env: SETTINGS, timeoutMs: 200_000 });
-      context.diagnostic(`played in ${((performance.now() - began) / 1000).toFixed(1)} s`);
+      context.diagnostic(`playbook took ${((performance.now() - began) / 1000).toFixed(1)} s`);
       const recap = [...said.matchAll(/^(\w+) +: ok=\d+ +changed=(\d+)/gm)];
       return Object.fromEntries(recap.map(([, name, changed]) => [name, Number(changed)]));
     }
@@ -65,7 +62,7 @@ await inLab(import.meta.url, () => {
     assert.deepEqual(await play({}), { lb1: 0, lb2: 0, lb3: 0 });
     assert.deepEqual(await daemons(), first);
 
-    assert.deepEqual(await play({ token: "2s" }), { lb1: 2, lb2: 2, lb3: 2 }, "the file, and a restart");
+    assert.deepEqual(await play({ token: "2s" }), { lb1: 2, lb2: 2, lb3: 2 }, "each node rewrites its file and restarts");
     const second = await daemons();
     for (const [at, daemon] of second.entries()) assert.notEqual(daemon, first[at]);
     assert.match(

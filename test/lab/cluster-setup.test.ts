@@ -1,6 +1,4 @@
-/**
- * From nothing to a service on a cluster of three, as a newcomer types it: the steps of README, "A cluster of three", with what they take.
- */
+/** Creates clusters from scratch with the commands that a new user would type. */
 import assert from "node:assert/strict";
 import { copyFileSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +9,7 @@ import { giveOwnFiles } from "../../lab/namespaces/private-mounts.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
-/** Does what systemd would do of it, and notes what it was asked. */
+/** A mock systemctl that logs its arguments and starts or stops the daemon. */
 const SYSTEMCTL = `#!/bin/sh
 echo "$*" >>/run/asked
 case $1 in
@@ -38,7 +36,7 @@ await inLab(import.meta.url, () => {
     return machine.runOrFail(programLine("crm", ...args));
   };
 
-  test("three machines with the packages installed serve a page", async (context) => {
+  test("cluster init and join turn three machines into a cluster that serves a page", async (context) => {
     const nodes = await machines("lb1", "lb2", "lb3");
     const [lb1, lb2, lb3] = nodes;
     await Promise.all(["web1", "web2"].map((name) => lab().startWebServer(name)));
@@ -81,7 +79,7 @@ await inLab(import.meta.url, () => {
     assert.match(await crm(lb3, "status"), /Online: \[ lb1 lb2 lb3 \]/);
   });
 
-  test("the nodes of a corosync.conf", async () => {
+  test("importing a corosync.conf creates a cluster of its nodes", async () => {
     const [cs1, cs2] = await machines("cs1", "cs2");
     assert.ok(cs1 && cs2);
     const nodes = [cs1, cs2].map(({ name, address }, at) => {
@@ -99,7 +97,7 @@ await inLab(import.meta.url, () => {
     assert.match(await crm(cs2, "cluster", "quorum"), /2 of 2 votes \(two_node\), 1 needed/);
   });
 
-  test("where systemd runs, the daemon is its service", async () => {
+  test("with systemd, crm cluster manages the daemon as a service", async () => {
     const [machine] = await machines("sd1");
     assert.ok(machine);
     const bin = join(machine.disk, "bin");

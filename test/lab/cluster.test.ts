@@ -11,12 +11,12 @@ import type { Machine } from "../../lab/namespaces/machine.js";
 import { fencedTimes, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../lab/services/site.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
-/** Field 41 of /proc/PID/stat, and its values (proc(5), sched(7)). */
+/** The index of the scheduling policy in /proc/PID/stat, and its values (proc(5), sched(7)). */
 const SCHEDULING_POLICY = 40;
 const [OTHER, ROUND_ROBIN] = ["0", "2"];
-/** Some containers have no share of it. */
+/** Some containers have no real-time CPU budget. */
 const noRealTime =
-  spawnSync("chrt", ["--rr", "1", "true"]).status !== 0 && "this machine lets nobody have a real-time policy";
+  spawnSync("chrt", ["--rr", "1", "true"]).status !== 0 && "real-time scheduling is not permitted on this host";
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
@@ -32,11 +32,11 @@ await inLab(import.meta.url, () => {
     return node;
   }
 
-  /** What the client saw while something was done, which ends when the service answers again. */
+  /** Runs the action, waits for the service to recover, and returns the outage that the client saw. */
   async function during(something: () => Promise<void>): Promise<Outage> {
     const fromMs = monotonicMs();
     await something();
-    assert.ok(await prober.firstGood(monotonicMs(), 60_000), "the service answers again");
+    assert.ok(await prober.firstGood(monotonicMs(), 60_000), "the service recovers");
     return prober.measure({ fromMs, toMs: monotonicMs() });
   }
 
@@ -48,7 +48,7 @@ await inLab(import.meta.url, () => {
     });
   }
 
-  test("three daemons form a cluster, take a configuration and serve", async () => {
+  test("three daemons form a cluster, load a configuration and serve requests", async () => {
     cluster = await Cluster.start(lab());
     client = await lab().startClient("client");
     watch = lab().watchAddress(
@@ -63,7 +63,7 @@ await inLab(import.meta.url, () => {
     assert.equal(watch.holder(), await servingNode());
   });
 
-  test("heartbeats go before the services of their node", { skip: noRealTime }, async () => {
+  test("the daemon has real-time priority, and its resources do not", { skip: noRealTime }, async () => {
     const processes = cluster.node(await servingNode()).machine.processes();
     const policyOf = (program: RegExp) => {
       const found = processes.find(({ command }) => program.test(command));
@@ -90,25 +90,25 @@ await inLab(import.meta.url, () => {
     assert.equal(new Set(priorities).size, 1);
   });
 
-  test("a node in standby hands its resources over and is not shot", async () => {
+  test("a node in standby hands its resources over and is not fenced", async () => {
     const from = await servingNode();
     await during(async () => {
       await cluster.crm("node", "standby", from);
-      await cluster.waitFor("it runs elsewhere", (picture) => ![undefined, from].includes(activeNode(picture, "web")));
+      await cluster.waitFor("web runs on another node", (picture) => ![undefined, from].includes(activeNode(picture, "web")));
     });
     await cluster.crm("node", "online", from);
     const picture = await cluster.waitUntilSettled();
     assert.equal(fencedTimes(picture, from), 0);
   });
 
-  test("the power of the active node is cut: it is fenced, replaced, and comes back", async () => {
+  test("after a power cut the active node is fenced, its resources move, and it rejoins", async () => {
     const victim = await servingNode();
     const outage = await during(() => fencedAndReplaced(victim, () => cluster.node(victim).machine.cutPower()));
     assert.ok(outage.failed > 0);
     await cluster.waitUntilSettled();
   });
 
-  test("the active node is cut off: the majority fences it, and it rejoins when the network is whole again", async () => {
+  test("an isolated active node is fenced by the majority, and rejoins when the network heals", async () => {
     const victim = await servingNode();
     await during(() => fencedAndReplaced(victim, () => lab().network.isolate(victim)));
     await lab().network.heal();
@@ -121,7 +121,7 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
   });
 
-  test("the DC is gone with all that it knew: another one fences it, and the service does not notice", async () => {
+  test("a new DC fences the failed DC without interrupting the service", async () => {
     const { state } = await cluster.waitUntilSettled();
     const dc = state.dc ?? "";
     const other = cluster.nodes.find((node) => node.name !== dc)?.name ?? "";
@@ -141,18 +141,18 @@ await inLab(import.meta.url, () => {
     assert.equal(activeNode(await cluster.waitUntilSettled(), "web"), serving);
   });
 
-  test("a daemon that is asked to stop moves everything away first, and nobody is shot for it", async () => {
+  test("a daemon that shuts down moves its resources away first and is not fenced", async () => {
     const leaving = await servingNode();
     const before = fencedTimes(await cluster.waitUntilSettled(), leaving);
     await cluster.node(leaving).stopDaemon();
     assert.notEqual(watch.holder(), leaving);
-    const picture = await cluster.waitFor("it has left", (seen) => !isMember(seen, leaving));
+    const picture = await cluster.waitFor("the node has left", (seen) => !isMember(seen, leaving));
     assert.equal(fencedTimes(picture, leaving), before);
     cluster.node(leaving).startDaemon();
     await cluster.waitUntilSettled();
   });
 
-  test("through all of this the address never had two holders, and no daemon ended by itself", () => {
+  test("the address was never on two nodes, and no daemon exited unexpectedly", () => {
     assert.deepEqual(watch.sharings, []);
     assert.deepEqual(cluster.unexpectedEnds, []);
     assert.deepEqual(lab().troubles, []);

@@ -1,4 +1,4 @@
-/** `crm cluster crash_test`, in earnest: what it breaks is broken, and what it says of the cluster is what the others saw. */
+/** Runs `crm cluster crash_test` with real faults, and compares its report with the state of the cluster. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { symlinkSync } from "node:fs";
@@ -12,7 +12,7 @@ import { fencedTimes, siteConfiguration } from "../../lab/services/site.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
-/** A daemon that was killed is started again well within that. */
+/** Long enough for a killed daemon to restart. */
 const TOKEN_MS = 5000;
 
 await inLab(import.meta.url, () => {
@@ -22,7 +22,7 @@ await inLab(import.meta.url, () => {
   const crashTest = (node: string, ...options: string[]) =>
     cluster.node(node).command("crm", "cluster", "crash_test", "-f", ...options);
 
-  /** It is looked for where the packages have it. */
+  /** Links the node's configuration to /etc/quorate/quorate.yaml, where crash_test reads it. */
   async function giveConfiguration({ machine, configFile }: LabNode): Promise<void> {
     await giveOwnFiles(machine, lab());
     symlinkSync(configFile, join(machine.disk, "etc/quorate/quorate.yaml"));
@@ -33,7 +33,7 @@ await inLab(import.meta.url, () => {
     };
   }
 
-  test("three nodes, one of which has the majority alone", async () => {
+  test("set-up: three nodes, of which lb1 has a majority of the votes", async () => {
     cluster = await Cluster.start(lab(), { tokenMs: TOKEN_MS, restartMs: 100 });
     await Promise.all(cluster.nodes.map(giveConfiguration));
     await cluster.load(siteConfiguration(lab(), ["lb1", "lb2", "lb3"]));
@@ -41,7 +41,7 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
   });
 
-  test("a daemon that is killed, and started again in time, costs no node its life", async () => {
+  test("a killed daemon that restarts in time is not fenced", async () => {
     const { code, stdout, stderr } = await crashTest("lb2", "--kill-corosync");
     assert.equal(code, 0, stderr);
     assert.match(stdout, /^lb2: rejoined after [\d.]+ s without being fenced\n$/);
@@ -49,7 +49,7 @@ await inLab(import.meta.url, () => {
     assert.equal(fencedTimes(await cluster.waitUntilSettled(), "lb2"), 0);
   });
 
-  test("killed again and again, until somebody ends that", async () => {
+  test("--kill-loop kills the daemon until it is interrupted", async () => {
     const { machine, unexpectedEnds } = cluster.node("lb2");
     const before = unexpectedEnds.length;
     const line = programLine("crm", "cluster", "crash_test", "-f", "--kill-pacemakerd", "--kill-loop");
@@ -58,11 +58,11 @@ await inLab(import.meta.url, () => {
     loop.stderr?.on("data", (text) => {
       said += text;
     });
-    await eventually("it was killed three times", () => {
+    await eventually("the daemon was killed three times", () => {
       assert.equal(loop.exitCode, null, said);
       return unexpectedEnds.length >= before + 3;
     });
-    // As Ctrl-C does.
+    // Simulate Ctrl-C.
     for (const { pid, command } of machine.processes())
       if (command.endsWith("--kill-loop")) process.kill(pid, "SIGINT");
     await once(loop, "close");
@@ -70,21 +70,21 @@ await inLab(import.meta.url, () => {
     assert.equal(fencedTimes(await cluster.waitUntilSettled(), "lb2"), 0);
   });
 
-  test("a node is fenced because somebody wants to see that", async () => {
+  test("--fence-node fences the node", async () => {
     const { code, stdout, stderr } = await crashTest("lb1", "--fence-node", "lb3");
     assert.equal(code, 0, stderr);
     assert.match(stdout, /lb3/);
     assert.equal(fencedTimes(await cluster.waitUntilSettled(), "lb3"), 1);
   });
 
-  test("of a cluster that is split the side without quorum is fenced, and comes back when it is over", async () => {
+  test("in a split brain the partition without quorum is fenced and later rejoins", async () => {
     const { code, stdout, stderr } = await crashTest("lb1", "--split-brain-iptables");
     assert.equal(code, 0, stderr);
     assert.match(stdout, /^lb[23]: fenced by power after [\d.]+ s; lb1 survived\n$/);
     await cluster.waitFor("both are back", (picture) => isMember(picture, "lb2") && isMember(picture, "lb3"));
   });
 
-  test("whoever cuts off a node without quorum loses it", async () => {
+  test("a node that isolates itself without quorum is fenced", async () => {
     await cluster.waitUntilSettled();
     const before = fencedTimes(await cluster.waitUntilSettled(), "lb3");
     const { code } = await crashTest("lb3", "--split-brain-iptables");

@@ -1,4 +1,4 @@
-/** The classic setups of examples/, each from its own files, with real proxies and the failures that their users fear: `npm run example -- NAME`. */
+/** Runs `npm run example -- NAME` for each setup in examples/, with real proxies and injected faults. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";

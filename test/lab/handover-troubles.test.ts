@@ -1,8 +1,8 @@
 /**
- * Moves of an address during which something goes wrong. After each the site is served, no two nodes have had the address, and nothing
- * of the move is left in any kernel.
+ * Moves of an address during which something fails. Afterwards the site must be served, the address must never have
+ * been on two nodes, and no handover rules or addresses may remain.
  *
- * A program that fails or hangs is a mock: a script of its name, earlier in the agents' search path of that one machine.
+ * Failing or hanging programs are mocked by scripts that come earlier in the agents' PATH on one machine.
  */
 import assert from "node:assert/strict";
 import { existsSync, rmSync, writeFileSync } from "node:fs";
@@ -26,7 +26,7 @@ const NFT = "/usr/sbin/nft";
 interface Move {
   readonly source: LabNode;
   readonly target: LabNode;
-  /** They began on the source. */
+  /** Connections that were opened on the source. */
   readonly held: HeldConnections;
 }
 
@@ -41,14 +41,14 @@ await inLab(import.meta.url, () => {
   // Journal entries reach the members in batches, after the status.
   const journalShows = (entry: RegExp) =>
     eventually(`the journal has ${entry}`, async () => entry.test(await cluster.crm("history", "log")));
-  const allEnd = ({ ends }: HeldConnections) => eventually("the clients know", () => ends.length === COUNT);
+  const allEnd = ({ ends }: HeldConnections) => eventually("all connections have ended", () => ends.length === COUNT);
 
   async function moveTo({ name }: LabNode): Promise<void> {
     await cluster.crm("resource", "move", "vip", name);
     await cluster.waitFor(`the address is on ${name}`, (picture) => activeNode(picture, "vip") === name);
   }
 
-  /** Resolves when another daemon of that node is a member. */
+  /** Applies the fault and waits until a new daemon on that node has joined. */
   async function outlive(node: LabNode, end: (node: LabNode) => unknown): Promise<void> {
     const incarnation = async () => {
       return (await cluster.picture())?.state.view?.members.find((each) => each.node === node.name)?.incarnation ?? 0;
@@ -67,17 +67,17 @@ await inLab(import.meta.url, () => {
       assert.ok(target);
       const held = await HeldConnections.open(client, COUNT, 80, [SITE_ADDRESS]);
       await play({ source, target, held }).finally(() => held.close());
-      await cluster.waitFor("the address is somewhere", (picture) => activeNode(picture, "vip") !== undefined);
+      await cluster.waitFor("the address is active", (picture) => activeNode(picture, "vip") !== undefined);
       await client.runOrFail(["ip", "neigh", "flush", "dev", "eth0"]);
       assert.equal(await client.runOrFail(["curl", "-sS", "-m", "30", SITE_ADDRESS]), "here");
       for (const { machine } of cluster.nodes) {
-        await eventually(`nothing is left on ${machine.name}`, () => isTidy(machine));
+        await eventually(`no handover state remains on ${machine.name}`, () => isTidy(machine));
       }
       assert.deepEqual(watch.sharings.splice(0), []);
     });
   }
 
-  test("three nodes with a proxy each", { skip }, async () => {
+  test("set-up: three nodes with a proxy each", { skip }, async () => {
     // Peers wait two tokens for a killed daemon, which must be enough for a restart on a busy machine.
     cluster = await Cluster.start(lab(), { size: 3, tokenMs: 3000, restartMs: 200 });
     client = await lab().startClient("client");
@@ -88,12 +88,12 @@ await inLab(import.meta.url, () => {
     await drainFor(1);
   });
 
-  story("what is still held when drain_timeout is over is closed", async ({ target, held }) => {
+  story("connections that remain after drain_timeout are closed", async ({ target, held }) => {
     await moveTo(target);
     await allEnd(held);
   });
 
-  story("without nft it is a plain move, and the journal says why", async ({ source, target, held }) => {
+  story("without nft the address moves without handover, and the journal says why", async ({ source, target, held }) => {
     await source.machine.runOrFail(["mount", "--bind", "/dev/null", NFT]);
     await moveTo(target);
     await source.machine.runOrFail(["umount", NFT]);
@@ -101,7 +101,7 @@ await inLab(import.meta.url, () => {
     await allEnd(held);
   });
 
-  story("so it is where the new holder's kernel cannot hand packets on", async ({ target, held }) => {
+  story("if the target cannot load its forwarding rules, the address moves without handover", async ({ target, held }) => {
     const mend = await mock(target.machine, "nft", "echo 'Error: Could not process rule' >&2; exit 1");
     await moveTo(target);
     mend();
@@ -109,7 +109,7 @@ await inLab(import.meta.url, () => {
     await allEnd(held);
   });
 
-  story("a holder whose ip fails cannot let go: it is fenced first", async ({ source }) => {
+  story("a holder that cannot remove the address is fenced first", async ({ source }) => {
     await outlive(source, ({ machine }) => mock(machine, "ip", "echo 'Cannot open netlink socket' >&2; exit 1"));
     await journalShows(/stop vip .*Cannot open netlink socket/);
   });
@@ -128,9 +128,9 @@ await inLab(import.meta.url, () => {
     }
   }
 
-  story("connections outlive a crash of all but the proxies on both nodes", async (move) => {
+  story("connections survive a crash of the daemons and drain processes on both nodes", async (move) => {
     const untilItSaysSo = () =>
-      cluster.waitFor("the old holder says how many it has", ({ state }) => {
+      cluster.waitFor("the old holder reports its connection count", ({ state }) => {
         return state.status.nodes[move.source.name]?.attributes["held-connections.vip"] === String(COUNT);
       });
     await drainFor(20);
@@ -155,7 +155,7 @@ function killDaemon(node: LabNode): void {
   node.signalDaemon("SIGKILL");
 }
 
-/** Resolves with what ends it. A power cut does, too. */
+/** Installs a mock and resolves with a function that removes it. A power cut also removes it. */
 async function mock(machine: Machine, program: string, script: string): Promise<() => void> {
   await machine.runOrFail(["mount", "-t", "tmpfs", "tmpfs", MOCKS]);
   const file = machine.pathInside(`${MOCKS}/${program}`);

@@ -1,4 +1,4 @@
-/** Connections through planned moves of their address, and when the node that serves them dies. */
+/** Tests established connections during planned moves of their address, and when the node that serves them dies. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -22,7 +22,7 @@ await inLab(import.meta.url, () => {
   const skip = missing("haproxy");
   let cluster: Cluster;
   let client: Machine;
-  /** Connections that began on the first holder, and on the second one. */
+  /** Connections that were opened on the first and on the second holder. */
   let first: HeldConnections;
   let second: HeldConnections;
 
@@ -35,7 +35,7 @@ await inLab(import.meta.url, () => {
     await cluster.waitFor(`the address is on ${target}`, (picture) => activeNode(picture, "vip") === target);
   }
 
-  test("two nodes with a proxy each, and addresses of both families", { skip }, async () => {
+  test("set-up: two nodes with a proxy each, and an IPv4 and an IPv6 address", { skip }, async () => {
     cluster = await Cluster.start(lab(), { size: 2, twoNode: true });
     client = await lab().startClient("client");
     const machines = [...cluster.nodes.map((node) => node.machine), client];
@@ -45,12 +45,12 @@ await inLab(import.meta.url, () => {
     first = await HeldConnections.open(client, COUNT, 80, HOSTS);
   });
 
-  test("there and back: no request fails, and no connection breaks", { skip }, async (context) => {
+  test("moving the address and moving it back fails no request and breaks no connection", { skip }, async (context) => {
     const loads = HOSTS.map((host) => startLoad({ machine: client, host, port: 80, rate: 100, kept: 0 }));
     const origin = await holder();
     await move();
     second = await HeldConnections.open(client, COUNT, 80, HOSTS);
-    await cluster.waitFor("the old holder says how many it still has", ({ state }) => {
+    await cluster.waitFor("the old holder reports its connection count", ({ state }) => {
       return state.status.nodes[origin]?.attributes["held-connections.vip"] === String(COUNT);
     });
     const { stdout } = await cluster.node(origin).command("crm_mon", "-1A");
@@ -64,7 +64,7 @@ await inLab(import.meta.url, () => {
     assert.deepEqual([...first.ends, ...second.ends], []);
   });
 
-  test("the old holder dies: who was still served by it learns of it, and nobody else is disturbed", {
+  test("when the old holder dies, only the connections that it still served are reset", {
     skip,
   }, async () => {
     const old = other(await holder());
@@ -79,12 +79,12 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
   });
 
-  test("the holder dies: the next one resets its connections, idle ones too", { skip }, async (context) => {
+  test("when the holder dies, the next holder resets its connections, including idle ones", { skip }, async (context) => {
     const lost = await holder();
     const heir = cluster.node(other(lost));
     const watch = lab().watchAddress(SITE_ADDRESS, [heir.machine]);
     const bequest = () => readFileSync(heir.machine.pathInside("/run/quorate/handover-data/vip"), "utf8");
-    await eventually("the other node knows who is connected", () => bequest().trim().split("\n").length === COUNT);
+    await eventually("the other node has the connection list", () => bequest().trim().split("\n").length === COUNT);
     await cluster.node(lost).machine.cutPower();
     await eventually("all are reset", () => first.ends.length === COUNT);
     const taken = watch.holdings.find((each) => each.holder === heir.name)?.atMs ?? monotonicMs();

@@ -1,4 +1,4 @@
-/** Fencing on real parts: Debian's fence_ipmilan against ipmi_sim, one BMC for each node, and the power of a node really goes. */
+/** Fencing with Debian's fence_ipmilan against ipmi_sim. Each node has a BMC that really cuts its power. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { test } from "node:test";
@@ -43,7 +43,7 @@ else
       });
     }
 
-    test("a cluster with a BMC for each node", async () => {
+    test("set-up: a cluster with a BMC for each node", async () => {
       cluster = await Cluster.start(lab());
       for (const node of names) {
         const bmc = new Bmc(lab().addMachine(`bmc-${node}`, "web"), node, lab().powerDirectory);
@@ -56,17 +56,17 @@ else
       );
     });
 
-    test("a node whose daemon hangs is shot by its BMC, and comes back", async () => {
+    test("a node whose daemon hangs is fenced by its BMC and rejoins", async () => {
       const victim = activeNode(await cluster.waitUntilSettled(), "web") ?? "";
       const before = cluster.node(victim).machine.initPid;
       cluster.node(victim).signalDaemon("SIGSTOP");
       await cluster.waitFor(`${victim} is fenced`, (picture) => fencedTimes(picture, victim) === 1);
-      // the agent waits until the machine is on again, so it may be back before its end is confirmed
+      // The agent waits for power-on, so the node may rejoin before fencing is confirmed.
       assert.ok(activeNode(await cluster.waitUntilSettled(), "web"));
-      assert.notEqual(cluster.node(victim).machine.initPid, before, "it is another start of the machine");
+      assert.notEqual(cluster.node(victim).machine.initPid, before, "the machine has rebooted");
     });
 
-    test("crm fence test proves a device, and the proof is remembered", async () => {
+    test("crm fence test verifies a device and records the result", async () => {
       await cluster.waitUntilSettled();
       const { code, stdout, stderr } = await cluster.node("lb1").command("crm", "-y", "fence", "test", "lb3");
       assert.equal(code, 0, stderr);
@@ -78,7 +78,7 @@ else
       assert.match(shown.stdout, /^lb3: bmc-lb3; tested .* by bmc-lb3 \(reboot, run on lb[12]\)\n$/);
     });
 
-    test("stonith_admin lists, asks, tells and turns off and on", async () => {
+    test("stonith_admin lists and queries devices, shows history, and powers a node off and on", async () => {
       await cluster.waitUntilSettled();
       const admin = async (...args: readonly string[]) => {
         const { code, stdout, stderr } = await cluster.node("lb1").command("stonith_admin", ...args);
@@ -103,7 +103,7 @@ else
       await cluster.waitFor("lb2 is back", (picture) => isMember(picture, "lb2"));
     });
 
-    test("a BMC that is gone is found before anybody is shot", async () => {
+    test("crm fence test detects a dead BMC without fencing the node", async () => {
       await cluster.waitUntilSettled();
       await bmcOf("lb3").machine.cutPower();
       const { code, stdout, stderr } = await cluster.node("lb1").command("crm", "-y", "fence", "test", "lb3");
@@ -113,7 +113,7 @@ else
       await bmcOf("lb3").machine.powerOn();
     });
 
-    test("a BMC that takes its time is waited for", async () => {
+    test("fencing waits for a slow BMC", async () => {
       await cluster.waitUntilSettled();
       bmcOf("lb3").delaySeconds = 3;
       const { code, stdout, stderr } = await cluster.node("lb1").command("crm", "-y", "fence", "test", "lb3");
@@ -122,14 +122,14 @@ else
       assert.ok(Number(seconds) >= 3, stdout);
     });
 
-    test("a BMC that lies is found out, and its node ends what it runs", async () => {
+    test("a BMC that falsely reports success is detected, and its node shuts down", async () => {
       await cluster.waitFor("all are members", (picture) => names.every((name) => isMember(picture, name)));
       bmcOf("lb2").lies = true;
       const { code, stderr } = await cluster.node("lb1").command("crm", "-y", "fence", "test", "lb2");
       assert.equal(code, 1, stderr);
       assert.match(stderr, /bmc-lb2 reported success, but lb2 is still running; check the device's parameters/);
       assert.ok(cluster.node("lb2").machine.powered);
-      await eventually("its daemon has ended", () => cluster.node("lb2").unexpectedEnds.length > 0);
+      await eventually("the daemon of lb2 has exited", () => cluster.node("lb2").unexpectedEnds.length > 0);
       assert.deepEqual(cluster.node("lb2").unexpectedEnds, [{ node: "lb2", how: "exit code 100" }]);
     });
   });

@@ -13,7 +13,10 @@ const SLEEPER = fileURLToPath(new URL("./support/sleeper.js", import.meta.url));
 const directory = mkdtempSync(join(tmpdir(), "quorate-isolation-"));
 after(() => rmSync(directory, { recursive: true, force: true }));
 
-/** Every process of that lab has its directory among its arguments, or is an ancestor of one that has. */
+/**
+ * Finds processes by command line. Each process of a lab, or a descendant of it, has the lab's directory as an
+ * argument.
+ */
 function processesNaming(text: string): number[] {
   const pids = readdirSync("/proc").filter((entry) => /^\d+$/.test(entry) && Number(entry) !== process.pid);
   return pids.filter((pid) => commandLine(pid).includes(text)).map(Number);
@@ -23,7 +26,7 @@ function commandLine(pid: string): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "utf8");
   } catch {
-    return ""; // it has ended meanwhile
+    return ""; // the process has exited
   }
 }
 
@@ -33,12 +36,12 @@ async function startLab(name: string): Promise<{ outer: ChildProcess; home: stri
   assert.ok(outer.stdout);
   const [said] = await once(outer.stdout, "data");
   assert.equal(String(said), "ready\n");
-  assert.ok(processesNaming(home).length >= 3, "launcher, driver and the process on the machine are seen");
+  assert.ok(processesNaming(home).length >= 3, "the launcher, the lab and the sleeper are running");
   return { outer, home };
 }
 
 for (const signal of ["SIGKILL", "SIGTERM", "SIGINT", "SIGHUP"] as const) {
-  test(`${signal} to the launcher ends every process of its lab`, { skip: labObstacle() }, async () => {
+  test(`${signal} to the launcher kills every process of its lab`, { skip: labObstacle() }, async () => {
     const { outer, home } = await startLab(signal);
     outer.kill(signal);
     await eventually("no process is left", () => processesNaming(home).length === 0);

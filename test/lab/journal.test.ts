@@ -1,4 +1,4 @@
-/** The journal of real daemons: the same on every node, over their sockets and on their disks, and it tells of stalls. */
+/** The journal of real daemons is identical on every node, both over the socket and on disk, and records stalls. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -31,7 +31,7 @@ await inLab(import.meta.url, () => {
     return JSON.parse(stdout).entries;
   }
 
-  /** Lines without their checksums, sorted: a node that was away wrote what it missed later. */
+  /** Returns the lines without checksums. Sorted, because a node that was down appends missed entries later. */
   function onDisk(node: LabNode): readonly string[] {
     const content = readFileSync(join(node.machine.disk, "state", "journal"), "utf8");
     return [...new Set(content.trimEnd().split("\n"))].map((line) => line.slice(line.indexOf(" ") + 1)).sort();
@@ -44,14 +44,14 @@ await inLab(import.meta.url, () => {
       entries = copies[0] ?? [];
       return copies.every((copy) => JSON.stringify(copy) === JSON.stringify(entries));
     });
-    await eventually("it is on every disk", () => {
+    await eventually("the journal is on every disk", () => {
       const [first = [], ...others] = cluster.nodes.map(onDisk);
       return first.length === entries.length && others.every((other) => other.join("\n") === first.join("\n"));
     });
     return entries;
   }
 
-  test("a daemon that is stopped for one and a half tokens: all nodes know how long, and which token would bear it", async () => {
+  test("a stall of 1.5 tokens is reported on all nodes, with its length and a suggested token", async () => {
     cluster = await Cluster.start(lab(), { tokenMs: TOKEN_MS });
     await cluster.load(stringify({ properties: { "stonith-enabled": false } }));
     const { state } = await cluster.waitUntilSettled();
@@ -75,7 +75,7 @@ await inLab(import.meta.url, () => {
     }
   });
 
-  test("a failover is told in the same words by every node: what triggered it, what was done, how it ended", async () => {
+  test("every node reports the same cause, actions and outcome of a failover", async () => {
     const names = cluster.nodes.map((node) => node.name);
     await cluster.load(siteConfiguration(lab(), names));
     const victim = activeNode(await cluster.waitUntilSettled(), "web") ?? "";
@@ -88,7 +88,7 @@ await inLab(import.meta.url, () => {
     const entries = await sameEverywhere();
     const lost = entries.findLast(({ kind, lost: nodes }) => kind === "view" && (nodes as string[]).includes(victim));
     const decided = entries.find(({ kind, cause }) => kind === "decided" && cause === lost?.id);
-    assert.ok(decided, "the decision names the view that made it wanted");
+    assert.ok(decided, "the transition names the view that caused it");
     const belongs = entries.filter(({ cause }) => cause === decided.id).map(({ kind }) => kind);
     for (const kind of ["ordered", "fencing", "operation", "transition-ended"]) assert.ok(belongs.includes(kind), kind);
     for (const node of cluster.nodes) {
@@ -97,7 +97,7 @@ await inLab(import.meta.url, () => {
     }
   });
 
-  test("after a restart of everything the journal goes on", async () => {
+  test("the journal survives a restart of all nodes", async () => {
     const before = await sameEverywhere();
     for (const { machine } of cluster.nodes) await machine.cutPower();
     for (const { machine } of cluster.nodes) await machine.powerOn();
@@ -110,7 +110,7 @@ await inLab(import.meta.url, () => {
     assert.ok(after.length > before.length);
   });
 
-  test("no daemon ended by itself", () => {
+  test("no daemon exited unexpectedly", () => {
     assert.deepEqual(cluster.unexpectedEnds, []);
     assert.deepEqual(lab().troubles, []);
   });

@@ -21,7 +21,7 @@ const LEASED = stringify({
 await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
 
-  test("without a fence device a leased address leaves a frozen node, and has one holder at any time", async () => {
+  test("without a fence device a leased address leaves a frozen node and is never on two nodes", async () => {
     const cluster = await Cluster.start(lab(), { size: 3 });
     const names = cluster.nodes.map((node) => node.name);
     const watch = lab().watchAddress(
@@ -32,7 +32,7 @@ await inLab(import.meta.url, () => {
     await cluster.load(LEASED);
     const holder = activeNode(await cluster.waitUntilSettled(), "vip") ?? "";
     const { machine } = cluster.node(holder);
-    assert.match(await addresses(machine), /198\.18\.0\.100\/24 .*valid_lft 1sec/s, "the kernel has a lifetime for it");
+    assert.match(await addresses(machine), /198\.18\.0\.100\/24 .*valid_lft 1sec/s, "the address has a kernel lifetime");
 
     cluster.node(holder).signalDaemon("SIGSTOP");
     const taken = (picture: Parameters<typeof activeNode>[0]) =>
@@ -42,7 +42,7 @@ await inLab(import.meta.url, () => {
 
     cluster.node(holder).signalDaemon("SIGCONT");
     await cluster.waitFor(`${holder} is back`, (picture) => isMember(picture, holder));
-    assert.ok(taken(await cluster.waitUntilSettled()), "it stays where it is");
+    assert.ok(taken(await cluster.waitUntilSettled()), "the address does not fail back");
     assert.deepEqual(watch.sharings, []);
   });
 });

@@ -1,4 +1,4 @@
-/** Two links a node, on two switches: what is left of a cluster when one of them fails, in either direction or both. */
+/** Two links per node, on two switches. One link fails in one or both directions. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { stringify } from "yaml";
@@ -13,7 +13,7 @@ import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const TOKEN_MS = 1000;
 
-/** Nothing that depends on an interface: what happens to it is the links' doing. */
+/** Uses no resource that depends on an interface, so that only the cluster links are tested. */
 function configuration(lab: Lab, names: readonly string[]): string {
   const power = { switch: lab.powerDirectory, pcmk_host_list: names.join(" ") };
   return stringify({
@@ -46,7 +46,7 @@ await inLab(import.meta.url, () => {
     });
   }
 
-  /** The longest that the DC needed for a change that every member acknowledges, until `done`. */
+  /** Writes attributes until `done`, and returns the longest time until all members had acknowledged one. */
   async function longestWrite(done: () => boolean): Promise<number> {
     const client = await dc.connect();
     let longest = 0;
@@ -61,7 +61,7 @@ await inLab(import.meta.url, () => {
     return longest;
   }
 
-  /** Hurts links while changes are written without a pause; no view, no resource and no node may be the worse for it. */
+  /** Injects a link fault during continuous writes, and asserts that the view and resources are unaffected. */
   async function unharmed(context: TestContext, hurt: () => Promise<void>, seen: () => Promise<void>): Promise<void> {
     const before = await cluster.waitUntilSettled();
     let done = false;
@@ -77,7 +77,7 @@ await inLab(import.meta.url, () => {
     assert.deepEqual(cluster.unexpectedEnds, []);
   }
 
-  test("a cluster with two links a node", async () => {
+  test("set-up: a cluster with two links per node", async () => {
     cluster = await Cluster.start(lab(), { links: 2, tokenMs: TOKEN_MS });
     const names = cluster.nodes.map((node) => node.name);
     await cluster.waitFor("all are members", (picture) => names.every((name) => isMember(picture, name)));
@@ -90,7 +90,7 @@ await inLab(import.meta.url, () => {
     assert.match(await cluster.crm("corosync", "status", "ring"), /LINK ID 1 udp\n\taddr\t= 198\.18\.1\.\d+/);
   });
 
-  test("the interface of a link goes away at one node, and comes back", async (context) => {
+  test("link 0 of one node goes down and comes back", async (context) => {
     const victim = others[0];
     const cut = () => lab().network.unplug(victim.machine.port(0));
     await unharmed(context, cut, () => waitForFailedLinks(dc, [`0 to ${victim.name}`]));
@@ -106,7 +106,7 @@ await inLab(import.meta.url, () => {
     );
   });
 
-  test("a switch silently drops what the DC says to one node on a link", async (context) => {
+  test("a switch silently drops the DC's packets to one node on one link", async (context) => {
     const [deaf] = others;
     const cut = () => lab().network.block(dc.machine.port(0), deaf.machine.port(0));
     await unharmed(context, cut, async () => {
@@ -120,7 +120,7 @@ await inLab(import.meta.url, () => {
     );
   });
 
-  test("then the other link", async (context) => {
+  test("link 1 of one node goes down and comes back", async (context) => {
     const victim = others[1];
     const cut = () => lab().network.unplug(victim.machine.port(1));
     await unharmed(context, cut, () => waitForFailedLinks(dc, [`1 to ${victim.name}`]));
@@ -136,7 +136,7 @@ await inLab(import.meta.url, () => {
     await victim.stopDaemon();
     await victim.machine.runOrFail(["ip", "address", "flush", "dev", "eth0"]);
     victim.startDaemon();
-    const joined = await cluster.waitFor("it is a member again", (picture) => isMember(picture, victim.name));
+    const joined = await cluster.waitFor("the node has rejoined", (picture) => isMember(picture, victim.name));
     assert.deepEqual(joined.state.status.fencing, []);
     await waitForFailedLinks(dc, [`0 to ${victim.name}`]);
     await victim.machine.runOrFail(["ip", "address", "add", `${victim.machine.address}/24`, "dev", "eth0"]);
@@ -144,7 +144,7 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
   });
 
-  test("a node's address changes while the cluster lives; a daemon that starts later goes by that, not by its file", async (context) => {
+  test("a node's address changes at run time, and overrides its configuration file after a restart", async (context) => {
     const mover = others[0];
     const [first = "", old = ""] = mover.machine.addresses;
     const moved = "198.18.1.99";
@@ -164,7 +164,7 @@ await inLab(import.meta.url, () => {
     mover.startDaemon();
     const { state } = await cluster.waitFor(`${mover.name} is back`, (picture) => isMember(picture, mover.name));
     assert.deepEqual(state.status.fencing, []);
-    // its link 1 is the one that has moved: without it this would be the end of it
+    // With link 0 down, the node stays a member only if the new address on link 1 works.
     const cut = () => lab().network.unplug(mover.machine.port(0));
     await unharmed(context, cut, () => waitForFailedLinks(dc, [`0 to ${mover.name}`]));
     await lab().network.heal();
@@ -173,7 +173,7 @@ await inLab(import.meta.url, () => {
     assert.match((await mover.command("crm", "corosync", "status", "ring")).stdout, /addr\t= 198\.18\.1\.99/);
   });
 
-  test("both links: that is the loss of a node", async () => {
+  test("a node that loses both links is fenced", async () => {
     const victim = others[1];
     assert.deepEqual((await settledState()).status.fencing, []);
     await lab().network.unplug(victim.machine.port(0));

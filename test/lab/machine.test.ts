@@ -8,7 +8,7 @@ import { inLab, openLabForFile } from "./support/in-lab.js";
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
-  test("a machine has a name, an address, processes and a /run of its own", async () => {
+  test("a machine has its own name, address, processes and /run", async () => {
     const machine = lab().addMachine("own", "node");
     await machine.powerOn();
     assert.equal((await machine.runOrFail(["hostname"])).trim(), "own");
@@ -19,7 +19,7 @@ await inLab(import.meta.url, () => {
     assert.ok(!existsSync("/run/mine"));
   });
 
-  test("a power cut ends every process of the machine, and its disk is there again after power on", async () => {
+  test("a power cut kills every process of the machine and preserves its disk", async () => {
     const machine = lab().addMachine("mortal", "node");
     await machine.powerOn();
     machine.spawn(["sh", "-c", "setsid sleep 1000 & setsid sleep 1000 & wait"], "ignore");
@@ -43,8 +43,8 @@ await inLab(import.meta.url, () => {
     const machine = lab().addMachine("frozen", "node");
     await machine.powerOn();
     const entrance = machine.spawn(["sleep", "1000"], "ignore");
-    await eventually("it runs", () => machine.signalByName("sleep", "SIGSTOP") === 2); // init has one too
-    await eventually("it is stopped, and so is the program that entered the machine", () => {
+    await eventually("sleep is running", () => machine.signalByName("sleep", "SIGSTOP") === 2); // init has one too
+    await eventually("sleep and its nsenter parent are stopped", () => {
       return readFileSync(`/proc/${entrance.pid}/stat`, "utf8").split(" ")[2] === "T";
     });
     await machine.cutPower();
@@ -64,7 +64,7 @@ await inLab(import.meta.url, () => {
     assert.equal(other.signalByPidFile("/run/tail.pid", "SIGKILL"), true);
   });
 
-  test("a machine that is off refuses to run anything, and says so", async () => {
+  test("running a command on a powered-off machine throws", async () => {
     const machine = lab().addMachine("off", "node");
     assert.throws(() => machine.run(["true"]), /off is off/);
   });

@@ -31,7 +31,7 @@ await inLab(import.meta.url, () => {
     assert.ok(await reaches(c(), a()));
   });
 
-  test("a partition separates its sides and nobody else, until it is healed", async () => {
+  test("a partition separates only its sides, until it is healed", async () => {
     await lab().network.partition([["a"], ["b"]]);
     assert.deepEqual([await reaches(a(), b()), await reaches(b(), a())], [false, false]);
     assert.deepEqual([await reaches(c(), a()), await reaches(c(), b())], [true, true]);
@@ -46,11 +46,11 @@ await inLab(import.meta.url, () => {
     await a().powerOn();
     assert.match(await a().runOrFail(["ip", "-o", "link", "show", "eth0"]), /NO-CARRIER/);
     await lab().network.heal();
-    // its machine notices the carrier a moment later
+    // The machine detects the carrier a moment later.
     await eventually("b reaches a", () => reaches(b(), a()));
   });
 
-  test("an isolated machine keeps its carrier and reaches nobody", async () => {
+  test("an isolated machine keeps its carrier but cannot reach others", async () => {
     await lab().network.isolate("b");
     assert.match(await b().runOrFail(["ip", "-o", "link", "show", "eth0"]), /LOWER_UP/);
     assert.equal(await reaches(b(), c()), false);
@@ -58,7 +58,7 @@ await inLab(import.meta.url, () => {
     assert.ok(await reaches(b(), c()));
   });
 
-  test("a power cut lets no FIN or RST out: the peer of a dead machine never learns of it", async () => {
+  test("a power cut sends no FIN or RST, so the peer's connection stays established", async () => {
     const echo = 'require("net").createServer((s) => s.pipe(s)).listen(7000, () => console.log("listening"))';
     const greet = `require("net").connect(7000, "${c().address}", function () { this.write("x") })
       .on("data", () => console.log("answered"))`;

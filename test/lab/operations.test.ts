@@ -1,4 +1,4 @@
-/** Operations of real agents of Pacemaker's: Dummy, which can be reloaded, migrated and traced, and ping, which says at each monitor what it reaches. */
+/** Runs Pacemaker's real agents: Dummy for reload, migration and tracing, and ping for node attributes. */
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
   const skip = existsSync(AGENT) ? false : "the package pacemaker-resource-agents is not installed";
 
-  test("a resource is reloaded where it is, restarted where it must be, and migrated without a start", {
+  test("a resource is traced, reloaded in place, restarted when required, and live-migrated", {
     skip,
   }, async () => {
     const cluster = await Cluster.start(lab(), { size: 2, twoNode: true });
@@ -37,7 +37,7 @@ await inLab(import.meta.url, () => {
     assert.equal(await settledOn(), first);
     assert.deepEqual(await calls(first), ["reload-agent", "stop", "start"]);
 
-    await cluster.waitFor("each node says what it reaches", ({ state }) =>
+    await cluster.waitFor("every node has a pingd attribute", ({ state }) =>
       names.every((name) => state.status.nodes[name]?.attributes.pingd !== undefined),
     );
     await cluster.crm("node", "standby", first);
@@ -50,13 +50,13 @@ await inLab(import.meta.url, () => {
     async function settledOn(): Promise<string> {
       await cluster.waitUntilSettled();
       return (
-        (await cluster.waitFor("it runs", (picture) => activeNode(picture, "vm") !== undefined)) && (await place())
+        (await cluster.waitFor("vm is running", (picture) => activeNode(picture, "vm") !== undefined)) && (await place())
       );
     }
     async function place(): Promise<string> {
       return activeNode(await cluster.waitUntilSettled(), "vm") ?? "";
     }
-    /** What the node has done with it, in order; of each kind the last. */
+    /** Returns the latest operation of each kind for vm on the node, in call order, without monitors. */
     async function calls(node: string): Promise<readonly string[]> {
       const { state } = await cluster.waitUntilSettled();
       const records = Object.values(state.status.nodes[node]?.operations ?? {});

@@ -1,4 +1,4 @@
-/** The Debian package: installed with apt, put to work, upgraded, removed, purged; on a machine like this one, and on a fresh one. */
+/** Installs, runs, upgrades, removes and purges the Debian package, on a copy of this host and on a fresh Debian. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -9,9 +9,12 @@ import { makePackage, packageObstacle } from "./support/debian-package.js";
 import { makeFreshDebian } from "./support/fresh-debian.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
-/** Notes what it is asked. Whatever unit it is asked about is active. */
+/** A mock systemctl that logs its arguments and reports every unit as active. */
 const SYSTEMCTL = '#!/bin/sh\necho "$*" >>/run/asked\n';
-/** But for the copies that the system keeps of its accounts (`/etc/shadow-`). apt has its own memory in /var/lib. */
+/**
+ * Excludes backups of the account files, such as `/etc/shadow-`, and does not descend into /var/lib, where apt keeps
+ * state.
+ */
 const FILES = "find /etc /opt /usr ! -name '*-'; ls -d /var/lib/*";
 /** A minimal system has no systemd. */
 const CHECK_UNITS =
@@ -28,7 +31,7 @@ await inLab(import.meta.url, () => {
     await live(lab().addMachine("lb1", "node"), "/");
   });
 
-  test("likewise on a fresh Debian", { skip: skipFresh }, async () => {
+  test("the package also works on a fresh Debian", { skip: skipFresh }, async () => {
     await live(lab().addMachine("fresh1", "node"), process.env.FRESH_DEBIAN ?? "");
   });
 });
@@ -42,9 +45,9 @@ async function live(machine: Machine, likeTree: string): Promise<void> {
   const before = await sh(FILES);
   await sh("apt-get install -qy --no-install-recommends /tmp/quorate.deb");
   assert.match(await sh("crm --version"), /^crm \d+\.\d+\.\d+/);
-  assert.match(await sh("ls /usr/lib/quorate/dist/bundles"), /^crm\.cjs$/m, "commands start fast");
+  assert.match(await sh("ls /usr/lib/quorate/dist/bundles"), /^crm\.cjs$/m, "the command bundles are installed");
   assert.equal(await sh(CHECK_UNITS), "");
-  assert.equal(await runningDaemon(machine), "", "it has no configuration yet");
+  assert.equal(await runningDaemon(machine), "the daemon does not start without a configuration", "it has no configuration yet");
 
   await sh(
     "cat >/etc/quorate/quorate.yaml",
@@ -64,7 +67,7 @@ async function live(machine: Machine, likeTree: string): Promise<void> {
   const asked = (await sh("cat /run/asked; rm -r /run/systemd /usr/local/bin/systemctl")).trim().split("\n");
   assert.ok(asked.includes("kill --kill-whom=main --signal=KILL quorated.service"), asked.join("; "));
   assert.ok(!asked.some((line) => /stop|restart quorated/.test(line)), asked.join("; "));
-  assert.equal(await runningDaemon(machine), daemon, "only systemd ends it, which starts it again");
+  assert.equal(await runningDaemon(machine), daemon, "the upgrade leaves the restart to systemd");
 
   await sh("apt-get remove -qy quorate");
   assert.equal(await runningDaemon(machine), "");
@@ -77,7 +80,7 @@ async function live(machine: Machine, likeTree: string): Promise<void> {
   );
 }
 
-/** What a machine with a tree of its own does not see of this one is handed to it. */
+/** Copies the package through standard input, because the machine has its own root file system. */
 async function bringPackage(machine: Machine): Promise<void> {
   const file = await makePackage();
   await machine.runOrFail(["sh", "-ec", "base64 -d >/tmp/quorate.deb"], { input: readFileSync(file, "base64") });

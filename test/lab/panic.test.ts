@@ -1,4 +1,4 @@
-/** A node that counts as off and is alive: with `fence-reaction=panic` it resets its machine when it learns of that, and comes back. */
+/** With `fence-reaction=panic`, a node that learns that it was declared fenced reboots itself. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { stringify } from "yaml";
@@ -8,7 +8,7 @@ import { inLab, openLabForFile } from "./support/in-lab.js";
 await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
 
-  test("an administrator was wrong when he said that it is off", async () => {
+  test("a running node that an administrator declared down reboots and rejoins", async () => {
     const cluster = await Cluster.start(lab());
     const victim = cluster.node("lb3");
     await cluster.waitFor("lb3 is a member", (picture) => isMember(picture, "lb3"));
@@ -19,7 +19,7 @@ await inLab(import.meta.url, () => {
     await cluster.node("lb1").command("crm", "--yes", "node", "clearstate", "lb3");
     await lab().network.plug(victim.machine.port(0));
     await cluster.waitFor("lb3 is back", (picture) => isMember(picture, "lb3"));
-    assert.notEqual(victim.machine.initPid, initPid, "it is another start of the machine");
+    assert.notEqual(victim.machine.initPid, initPid, "the machine has rebooted");
     assert.deepEqual(victim.unexpectedEnds, []);
   });
 });

@@ -49,7 +49,7 @@ after(() => {
 
 let asked = 0;
 
-/** As fence_lab does it. */
+/** Sends a request the way fence_lab does. */
 async function ask(action: string, plug: string): Promise<string> {
   const unique = `test.${++asked}`;
   const fifo = join(directory, `reply.${unique}`);
@@ -60,14 +60,14 @@ async function ask(action: string, plug: string): Promise<string> {
   return answer;
 }
 
-test("status, list and monitor answer without touching anything", async () => {
+test("status, list and monitor do not change the power", async () => {
   assert.equal(await ask("status", "lb1"), "ok on\n");
   assert.equal(await ask("list", "-"), "ok\nlb1,\nlb2,\n");
   assert.equal(await ask("monitor", "-"), "ok\n");
   assert.deepEqual(lamp.log, []);
 });
 
-test("off and on are answered when they are done", async () => {
+test("off and on reply after they have completed", async () => {
   assert.equal(await ask("off", "lb1"), "ok\n");
   assert.equal(lamp.powered, false);
   assert.equal(await ask("status", "lb1"), "ok off\n");
@@ -75,27 +75,27 @@ test("off and on are answered when they are done", async () => {
   assert.deepEqual(lamp.log.splice(0), ["off", "on"]);
 });
 
-test("a reboot is answered when the machine is off, and it comes back afterwards", async () => {
+test("reboot replies when the machine is off, and powers it on afterwards", async () => {
   assert.equal(await ask("reboot", "lb1"), "ok\n");
-  await eventually("it is on again", () => lamp.powered);
+  await eventually("the machine is on again", () => lamp.powered);
   assert.deepEqual(lamp.log.splice(0), ["off", "on"]);
 });
 
-test("a machine that is told off before a reboot's boot stays off", async () => {
+test("off cancels the pending power-on of a reboot", async () => {
   await ask("reboot", "lb1");
   await ask("off", "lb1");
   await ask("on", "lb1");
   assert.deepEqual(lamp.log.splice(0), ["off", "off", "on"]);
 });
 
-test("what cannot be done is answered with the reason", async () => {
+test("a failed or invalid request gets an error reply with the reason", async () => {
   assert.equal(await ask("off", "lb2"), "error welded shut\n");
   assert.match(await ask("off", "lb9"), /^error no plug lb9, there are lb1, lb2/);
   assert.match(await ask("explode", "lb1"), /^error unknown action explode/);
   assert.equal(lamp.powered, true);
 });
 
-test("fence_lab speaks with it", async () => {
+test("fence_lab controls the switch", async () => {
   const agent = `${PROJECT}/resource-agents/fence_lab`;
   const fence = (...args: string[]) => run([agent, `--switch=${directory}`, ...args]);
   assert.equal((await fence("--action=off", "--plug=lb1")).code, 0);
@@ -107,7 +107,7 @@ test("fence_lab speaks with it", async () => {
   assert.deepEqual(lamp.log.splice(0), ["off", "on"]);
 });
 
-test("a client that dies before it reads, and lines of garbage, stop nobody else", async () => {
+test("a dead client and malformed requests do not block other clients", async () => {
   execFileSync("mkfifo", [join(directory, "reply.dead")]);
   const requests = join(directory, "requests");
   appendFileSync(requests, "dead status lb1\nnever-made status lb1\n../../escape off lb1\n\n\0\xff\n");
@@ -116,7 +116,7 @@ test("a client that dies before it reads, and lines of garbage, stop nobody else
   assert.equal(await ask("status", "lb1"), "ok on\n");
 });
 
-test("the answer to `off` waits until the machine is off", async () => {
+test("the reply to `off` waits until the machine is off", async () => {
   let release: () => void = () => undefined;
   const slow: Outlet = {
     powered: true,
@@ -132,7 +132,7 @@ test("the answer to `off` waits until the machine is off", async () => {
   assert.deepEqual(order, ["ok on\n", "released", "ok\n"]);
 });
 
-test("the requests fifo is for root only: who can write to it can cut power", () => {
+test("only the owner can write to the requests FIFO", () => {
   const mode = execFileSync("stat", ["-c", "%a", join(directory, "requests")], { encoding: "utf8" });
   assert.equal(mode.trim(), "600");
 });

@@ -21,7 +21,7 @@ await inLab(import.meta.url, () => {
   let watch: AddressWatch;
   let web: [WebServer, WebServer];
 
-  test("the prober sees the service from its first answer on", async () => {
+  test("the prober reports the first successful request", async () => {
     web = [await lab().startWebServer("web1"), await lab().startWebServer("web2")];
     const client = await lab().startClient("client");
     await moveAddress("add", web[0].machine);
@@ -34,7 +34,7 @@ await inLab(import.meta.url, () => {
     assert.equal(watch.holder(), "web1");
   });
 
-  test("an outage of known length is measured truthfully", async () => {
+  test("an outage of known length is measured correctly", async () => {
     const servedMs = monotonicMs();
     await prober.firstGood(servedMs, 60_000);
     const fromMs = monotonicMs();
@@ -51,10 +51,10 @@ await inLab(import.meta.url, () => {
     assert.ok(outage.awayMs <= monotonicMs() - servedMs, "the outage lies between two successful requests");
   });
 
-  test("two holders of the address are seen, one after the other is none", async () => {
+  test("the address watch reports simultaneous holders, but not consecutive ones", async () => {
     assert.equal(watch.sharings.length, 0);
     await moveAddress("add", web[1].machine);
-    await eventually("both are seen to hold it", () => watch.sharings.length > 0);
+    await eventually("two holders are reported", () => watch.sharings.length > 0);
     assert.deepEqual(watch.sharings[0]?.holders, ["web1", "web2"]);
     await moveAddress("del", web[0].machine);
     assert.equal(watch.holder(), "web2");

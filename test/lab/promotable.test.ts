@@ -1,4 +1,4 @@
-/** Promotable clones with real agents, ours and Pacemaker's, which call back into the cluster from within their operations. */
+/** Promotable clones with our Stateful agent and Pacemaker's, which both call cluster tools during operations. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { test } from "node:test";
@@ -16,7 +16,7 @@ await inLab(import.meta.url, () => {
 
   for (const agent of [OURS, PACEMAKERS]) {
     const missing = agent === PACEMAKERS && !existsSync("/usr/lib/ocf/resource.d/pacemaker/Stateful");
-    test(`${agent}: one copy is promoted, another when its node dies, and another still when it is told to`, {
+    test(`${agent}: promotes one instance, fails over, follows the promotion score, and demotes`, {
       skip: missing ? "the package pacemaker-resource-agents is not installed" : false,
     }, async () => {
       const cluster = await Cluster.start(lab(), { prefix: agent === OURS ? "lb" : "pm" });
@@ -43,7 +43,7 @@ await inLab(import.meta.url, () => {
   }
 });
 
-/** The agent says with each monitor what its copy is worth, and may take the word back before it was heard: it is said again. */
+/** Raises the node's promotion score. Retries, because each monitor may overwrite it before the scheduler runs. */
 async function preferred(cluster: Cluster, node: string): Promise<void> {
   for (let tries = 1; ; tries++) {
     await cluster.crm("node", "status-attr", node, "set", "master-db", "1000");

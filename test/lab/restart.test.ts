@@ -13,16 +13,16 @@ const COMES_UP_MS = 60_000;
 interface Case {
   readonly what: string;
   readonly tokenMs: number;
-  /** Of the supervisor. */
+  /** The supervisor's restart delay. */
   readonly restartMs: number;
-  /** Of the names of its nodes. */
+  /** The prefix of the node names. */
   readonly prefix: string;
 }
 
 const CASES: readonly Case[] = [
-  // well above what a daemon takes to start on a busy machine
+  // The token is well above a daemon's start-up time on a busy host.
   { what: "within the token", tokenMs: 10_000, restartMs: 100, prefix: "lb" },
-  // the others lose the node each time, and wait for it for a second token
+  // The peers declare the node lost, then wait one more token for it to return.
   { what: "later than the token", tokenMs: 6000, restartMs: 6100, prefix: "web" },
 ];
 
@@ -30,7 +30,7 @@ await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
   for (const { what, prefix, ...settings } of CASES) {
-    test(`a daemon that is killed and started again ${what} rejoins, and nothing else happens`, async (t) => {
+    test(`a killed daemon that restarts ${what} rejoins without affecting the service`, async (t) => {
       const cluster = await Cluster.start(lab(), { ...settings, prefix });
       const watch = new ViewWatch(cluster.nodes);
       const names = cluster.nodes.map((node) => node.name);
@@ -66,7 +66,7 @@ await inLab(import.meta.url, () => {
       assert.ok(killed.has(serving) && killed.size >= 2, `killed: ${[...killed].join(" ")}`);
       assert.equal(cluster.unexpectedEnds.length, 3);
       assert.equal(before.pids.length, 1);
-      assert.deepEqual(webServer(), before.pids, "it is the same process");
+      assert.deepEqual(webServer(), before.pids, "the web server was not restarted");
       assert.deepEqual(ordersFor(["vip", "web"], cluster.nodes), before.orders, "nothing was started or stopped");
       assert.deepEqual([...new Set(addresses.holdings.map((each) => each.holder))], [serving]);
       for (const name of names) assert.equal(fencedTimes(after, name), 0, name);

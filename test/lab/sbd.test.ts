@@ -1,6 +1,6 @@
 /**
- * Poison pill by shared disk, on real parts: Debian's sbd watches the disk on every node, `fence_sbd` writes to it. What a message does is
- * sbd's own doing: it has the kernel of its machine reset it. The disk is a loop device, its watchdog a stand-in (lab/devices/watchdog.ts).
+ * Poison-pill fencing with Debian's sbd on every node and `fence_sbd`. On a message, sbd has the kernel reboot its
+ * machine. The disk is a loop device, and the watchdog is a mock (lab/devices/watchdog.ts).
  */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
@@ -15,7 +15,7 @@ import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const PROGRAMS = { "/usr/sbin/sbd": "sbd", "/usr/sbin/fence_sbd": "fence-agents", "/sbin/losetup": "mount" };
 const missing = Object.entries(PROGRAMS).flatMap(([path, name]) => (existsSync(path) ? [] : [name]));
-/** In sbd's words, written to the disk: of its watchdog, and until a message counts as obeyed. */
+/** sbd's watchdog and msgwait timeouts, which are stored on the disk. */
 const WATCHDOG_S = 5;
 const MSGWAIT_S = 10;
 
@@ -25,16 +25,16 @@ else if (process.getuid?.() !== 0 || !existsSync("/dev/loop-control"))
   test("fencing by shared disk", { skip: "loop devices need root, and a kernel that has them" }, () => undefined);
 else
   await inLab(import.meta.url, () => {
-    // slower than a message counts as obeyed, or the node is back before it counts as fenced
+    // Boot takes longer than msgwait, or the node would rejoin before fencing is confirmed.
     const lab = openLabForFile({ bootDelayMs: MSGWAIT_S * 1000 + 4000 });
     const watchdogs = new Map<string, LabWatchdog>();
     let cluster: Cluster;
     let device = "";
 
-    /** As its service does it: before the daemon that relies on it. */
+    /** Starts sbd before the daemon, as its systemd unit would. */
     async function startSbd(machine: Machine): Promise<void> {
       const watchdog = watchdogs.get(machine.name)?.device ?? "";
-      // -P twice: without Pacemaker; -T: the stand-in cannot be told its timeout; -R: without real-time priority
+      // -P twice: no Pacemaker integration. -T: the mock watchdog has no timeout ioctl. -R: no real-time priority.
       const sbd = `sbd -d ${device} -n ${machine.name} -P -P -w ${watchdog} -T -R watch`;
       const env = { SBD_SYNC_RESOURCE_STARTUP: "no" };
       await machine.runOrFail(["sh", "-c", `${sbd} </dev/null >/dev/null 2>&1`], { env });
@@ -45,7 +45,7 @@ else
       return activeNode(seen, "web") ?? "";
     }
 
-    test("a cluster with sbd on every node, and fence_sbd", async () => {
+    test("set-up: a cluster with sbd on every node and fence_sbd", async () => {
       device = (await lab().addSharedDisk("poison", 4 << 20)).device;
       cluster = await Cluster.start(lab());
       const [first] = cluster.nodes;
@@ -81,7 +81,7 @@ else
       await cluster.waitFor("lb3 is back", (picture) => isMember(picture, "lb3"));
     });
 
-    test("a node whose daemon hangs is fenced through the disk, recovered from, and comes back", async () => {
+    test("a node whose daemon hangs is fenced through the disk, its resource moves, and it rejoins", async () => {
       const victim = await settled();
       const times = fencedTimes(await cluster.waitUntilSettled(), victim);
       cluster.node(victim).signalDaemon("SIGSTOP");
@@ -92,7 +92,7 @@ else
       await settled();
     });
 
-    test("a node that is cut off from the network, not from the disk, is fenced as well", async () => {
+    test("a node that loses the network but not the disk is fenced", async () => {
       const victim = await settled();
       const { machine } = cluster.node(victim);
       const times = fencedTimes(await cluster.waitUntilSettled(), victim);
@@ -103,7 +103,7 @@ else
       await settled();
     });
 
-    test("sbd is killed to see that its watchdog resets the machine", async () => {
+    test("crash_test --kill-sbd makes the watchdog reset the machine", async () => {
       const victim = await settled();
       const { machine } = cluster.node(victim);
       const before = watchdogs.get(victim)?.resets.length ?? 0;
@@ -114,7 +114,7 @@ else
       await cluster.waitFor(`${victim} is back`, (picture) => isMember(picture, victim));
     });
 
-    test("sbd that hangs reads no message: its watchdog resets the machine", async () => {
+    test("the watchdog resets a machine whose sbd hangs", async () => {
       const victim = await settled();
       const { machine } = cluster.node(victim);
       assert.ok(machine.signalByName("sbd", "SIGSTOP") > 0);

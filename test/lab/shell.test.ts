@@ -34,7 +34,7 @@ test("the lab's shell runs commands on its machines, and its power switch works"
   );
 });
 
-test("a word that is no machine is answered with the machines there are", { skip: labObstacle() }, async () => {
+test("an unknown machine name is rejected with a list of the machines", { skip: labObstacle() }, async () => {
   const { code, stderr } = await inShell("on lb9 hostname");
   assert.equal(code, 64);
   assert.match(stderr, /machines: client lb1 lb2 lb3 web1 web2/);

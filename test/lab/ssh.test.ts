@@ -1,6 +1,6 @@
 /**
- * What `crm cluster` does on other nodes, over a real sshd on each: commands, files, and the daemons themselves. Nobody is asked for a
- * password: a node without the key is named, and the others have their turn.
+ * Tests the `crm cluster` commands that reach other nodes, over a real sshd on each. They never prompt for a password:
+ * a node that rejects the key is reported, and the others are still processed.
  */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
@@ -11,7 +11,7 @@ import { giveOwnRoot } from "../../lab/namespaces/root-overlay.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 import { acceptKey, makeKey } from "./support/ssh.js";
 
-/** As packages have them. */
+/** Links the programs to the paths that the package uses. */
 const LINK_PROGRAMS = 'ln -sf "$0/bin/crm.js" /usr/sbin/crm; ln -sf "$0/bin/quorated.js" /usr/sbin/quorated';
 
 const HOME = { env: { HOME: "/root" } };
@@ -21,12 +21,12 @@ const missing = existsSync("/usr/sbin/sshd") ? "" : "not installed: openssh-serv
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
   const nodes: Machine[] = [];
-  const skip = missing || (process.getuid?.() !== 0 && "file systems of their own are for root");
+  const skip = missing || (process.getuid?.() !== 0 && "private root file systems require root");
 
   const on = (name: string) => nodes.find((node) => node.name === name) as Machine;
   const crm = (name: string, ...words: string[]) => on(name).run(["crm", "cluster", ...words], HOME);
 
-  test("three nodes, and a machine beside them; two of them let the first one in", { skip }, async () => {
+  test("set-up: three nodes and a spare machine; lb2 and lb3 accept the key of lb1", { skip }, async () => {
     nodes.push(...["lb1", "lb2", "lb3", "lb4"].map((name) => lab().addMachine(name, "node")));
     for (const node of nodes) node.boot = () => giveOwnRoot(node);
     await Promise.all(nodes.map((node) => node.powerOn()));
@@ -37,21 +37,21 @@ await inLab(import.meta.url, () => {
     for (const name of ["lb2", "lb3"]) await acceptKey(on(name), key);
   });
 
-  test("a host key that nobody has seen is accepted by nobody but the administrator", { skip }, async () => {
+  test("an unknown host key is not accepted automatically", { skip }, async () => {
     const { code, stderr } = await crm("lb1", "run", "hostname", "lb2");
     assert.equal(code, 1);
     assert.match(stderr, /accept the host key, run: ssh -o HostName=[\d.]+ -o HostKeyAlias=lb2 lb2\n/);
     await on("lb1").runOrFail(["sh", "-c", "echo StrictHostKeyChecking accept-new >/root/.ssh/config"]);
   });
 
-  test("a command runs on all, and says how it ended on each", { skip }, async () => {
+  test("run executes a command on all nodes and reports each exit code", { skip }, async () => {
     const { code, stdout, stderr } = await crm("lb1", "run", "hostname; [ $(hostname) != lb3 ]");
     assert.equal(code, 1);
     assert.equal(stdout, "lb1\nlb2\nlb3\n");
     assert.match(stderr, /\[lb1\]\n.*\[lb2\]\n.*\[lb3\]: exit code 1\n/s);
   });
 
-  test("a file is copied as it is, and differences are shown", { skip }, async () => {
+  test("copy preserves content and mode, and diff shows differences", { skip }, async () => {
     await on("lb1").runOrFail(["sh", "-c", "echo one >'/root/a file'; chmod 640 '/root/a file'"]);
     assert.equal((await crm("lb1", "copy", "/root/a file")).code, 0);
     assert.equal(await on("lb3").runOrFail(["stat", "-c", "%a %s", "/root/a file"]), "640 4\n");
@@ -62,7 +62,7 @@ await inLab(import.meta.url, () => {
     assert.match(stdout, /^lb2: identical\n--- lb1:\/root\/a file\n\+\+\+ lb3:\/root\/a file\n@@.*@@\n-one\n\+two\n$/);
   });
 
-  test("an agent is asked on every node", { skip }, async () => {
+  test("maintenance action runs an agent on every node", { skip }, async () => {
     await on("lb1").runOrFail(["crm", "configure", "primitive", "d", "ocf:quorate:Dummy"]);
     const { code, stdout } = await on("lb1").run(["crm", "maintenance", "action", "d", "monitor", "ssh"], HOME);
     assert.equal(code, 7);
@@ -72,7 +72,7 @@ await inLab(import.meta.url, () => {
     );
   });
 
-  test("daemons of others are stopped and started", { skip }, async () => {
+  test("stop and start control the daemons of other nodes", { skip }, async () => {
     const stopped = await crm("lb1", "stop", "lb3");
     assert.equal(stopped.code, 0, stopped.stderr);
     assert.match(stopped.stderr, /lb3: INFO: stopped quorated/);
@@ -82,7 +82,7 @@ await inLab(import.meta.url, () => {
     assert.equal((await crm("lb3", "wait_for_startup")).code, 0);
   });
 
-  test("who does not let anybody in is named, and does not keep the others", { skip }, async () => {
+  test("a node that rejects the key is reported and does not block the others", { skip }, async () => {
     await on("lb2").runOrFail(["rm", "/root/.ssh/authorized_keys"]);
     const { code, stdout, stderr } = await crm("lb1", "run", "hostname");
     assert.equal(code, 1);
@@ -90,7 +90,7 @@ await inLab(import.meta.url, () => {
     assert.match(stderr, /\[lb2\]: exit code 255\n.*Permission denied.*\n.*ssh-copy-id .* lb2\n/);
   });
 
-  test("a machine joins with a token that it asks a member for", { skip }, async () => {
+  test("join -c fetches a token from a member over SSH", { skip }, async () => {
     const [member, machine] = [on("lb1"), on("lb4")];
     await acceptKey(member, await makeKey(machine));
     await machine.runOrFail(["sh", "-c", "echo StrictHostKeyChecking accept-new >/root/.ssh/config"]);

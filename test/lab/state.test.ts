@@ -1,4 +1,4 @@
-/** What the disks of real daemons hold, through loss, damage and a power cut of all. */
+/** Tests the durable state of real daemons after loss, corruption, and a power cut of all nodes. */
 import assert from "node:assert/strict";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -13,7 +13,7 @@ const COMES_UP_MS = 60_000;
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
-  test("each node has the same history again, whatever became of one disk or of the power", async () => {
+  test("all nodes have the same history after a lost disk, a corrupt file and a power cut", async () => {
     const cluster = await Cluster.start(lab());
     await cluster.load("properties:\n  stonith-enabled: false\n");
     const [first, , third] = cluster.nodes as [LabNode, LabNode, LabNode];

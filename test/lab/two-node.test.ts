@@ -8,7 +8,7 @@ import { inLab, openLabForFile } from "./support/in-lab.js";
 await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
 
-  test("of two nodes the one that is left fences the other, serves alone, and takes it back", async () => {
+  test("the survivor of two nodes fences its peer, serves alone, and lets it rejoin", async () => {
     const cluster = await Cluster.start(lab(), { size: 2, twoNode: true, waitForAll: true });
     const machines = cluster.nodes.map((node) => node.machine);
     const names = cluster.nodes.map((node) => node.name);
@@ -28,13 +28,13 @@ await inLab(import.meta.url, () => {
     await cluster.waitFor(`${victim} fenced and replaced`, (picture) => {
       return fencedTimes(picture, victim) === 1 && ![undefined, victim].includes(activeNode(picture, "web"));
     });
-    assert.ok(await prober.firstGood(monotonicMs(), 60_000), "the service answers again");
+    assert.ok(await prober.firstGood(monotonicMs(), 60_000), "the service recovers");
     const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
     assert.ok(outage.failed > 0, JSON.stringify(outage));
 
     const back = await cluster.waitUntilSettled();
     assert.ok(names.every((name) => isMember(back, name)));
-    assert.notEqual(activeNode(back, "web"), victim, "it stays where it is");
+    assert.notEqual(activeNode(back, "web"), victim, "the service does not fail back");
     assert.deepEqual(watch.sharings, []);
     assert.deepEqual(cluster.unexpectedEnds, []);
   });

@@ -1,7 +1,4 @@
-/**
- * Self-fencing by watchdog with real daemons. The device is a stand-in (lab/devices/watchdog.ts); what it resets is the machine, with
- * all that runs on it.
- */
+/** Watchdog self-fencing with real daemons. The mock device (lab/devices/watchdog.ts) resets the whole machine. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { stringify } from "yaml";
@@ -18,7 +15,7 @@ await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 20_000 });
   let cluster: Cluster;
 
-  /** Where `web` runs when it runs nowhere else any more. */
+  /** Waits until `web` runs on a node other than the victim, and returns that node. */
   async function recovered(victim: string): Promise<string> {
     const elsewhere = (node: string | undefined) => node !== undefined && node !== victim;
     const seen = await cluster.waitFor("web runs elsewhere", (picture) => elsewhere(activeNode(picture, "web")));
@@ -27,7 +24,7 @@ await inLab(import.meta.url, () => {
 
   async function settled(): Promise<string> {
     const guarded = await cluster.waitFor(
-      "all are members, guarded, and web runs",
+      "all nodes are members with an armed watchdog, and web runs",
       (picture) =>
         NAMES.every((name) => isMember(picture, name) && picture.state.status.nodes[name]?.watchdogMs === DEVICE_MS) &&
         activeNode(picture, "web") !== undefined,
@@ -35,7 +32,7 @@ await inLab(import.meta.url, () => {
     return activeNode(guarded, "web") ?? "";
   }
 
-  test("every node tells that it is guarded as soon as the cluster counts on it", async () => {
+  test("every node arms its watchdog once stonith-watchdog-timeout is set", async () => {
     cluster = await Cluster.start(lab(), { watchdogMs: DEVICE_MS });
     await cluster.waitFor("a DC", (picture) => NAMES.every((name) => isMember(picture, name)));
     assert.ok(NAMES.every((name) => !cluster.watchdog(name).running));
@@ -47,12 +44,12 @@ await inLab(import.meta.url, () => {
       }),
     );
     await settled();
-    // What a daemon has written this process may still have to read.
+    // This process may not yet have read the daemons' writes.
     await eventually("every watchdog runs", () => NAMES.every((name) => cluster.watchdog(name).running));
     assert.equal(await cluster.crm("fence", "show", "lb1"), "lb1: its 5s watchdog; never tested\n");
   });
 
-  test("a node whose daemon hangs is reset, and recovered from only when that is certain", async () => {
+  test("a node whose daemon hangs is reset, and its resource moves only after the watchdog timeout", async () => {
     const victim = await settled();
     const began = monotonicMs();
     cluster.node(victim).signalDaemon("SIGSTOP");
@@ -65,7 +62,7 @@ await inLab(import.meta.url, () => {
     assert.ok(took > TIMEOUT_MS, `recovered after ${took} ms`);
   });
 
-  test("a node that is cut off stops what it runs and starts anew, or is reset; it is back when it is plugged in", async () => {
+  test("an unplugged node restarts its daemon or is reset, and rejoins when reconnected", async () => {
     const victim = await settled();
     const { machine } = cluster.node(victim);
     const began = monotonicMs();
@@ -74,12 +71,12 @@ await inLab(import.meta.url, () => {
     const took = monotonicMs() - began;
     assert.ok(took > TIMEOUT_MS, `recovered after ${took} ms`);
     const gone = cluster.node(victim).unexpectedEnds.length + cluster.watchdog(victim).resets.length;
-    assert.ok(gone > 0, "neither its daemon nor its machine is another one");
+    assert.ok(gone > 0, "the daemon was not restarted and the machine was not reset");
     await lab().network.plug(machine.port(0));
     await settled();
   });
 
-  test("a daemon that is stopped cleanly stops its watchdog", async () => {
+  test("a clean shutdown disarms the watchdog", async () => {
     await settled();
     const resets = cluster.watchdog("lb3").resets.length;
     await cluster.node("lb3").stopDaemon();

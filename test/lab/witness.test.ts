@@ -10,7 +10,7 @@ import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
-/** Of the last such line of a daemon's log, in milliseconds since 1970. */
+/** Returns the time of the last matching log line, in milliseconds since 1970. */
 function loggedAt(log: string, text: RegExp): number {
   const lines = log.split("\n").filter((line) => line !== "");
   const line = lines.map((each) => JSON.parse(each)).findLast(({ msg }) => text.test(msg));
@@ -39,7 +39,7 @@ await inLab(import.meta.url, () => {
     return members.join() === name && state.quorate === quorate;
   }
 
-  test("two nodes and a witness find each other, and nobody needs two_node", async () => {
+  test("two nodes and a witness form a cluster without two_node", async () => {
     witness = new LabWitness(lab().addMachine("witness", "web"));
     cluster = await Cluster.start(lab(), {
       size: 2,
@@ -54,10 +54,10 @@ await inLab(import.meta.url, () => {
     assert.match(stdout, /State: +Connected\nVotes: +1 of 1/);
   });
 
-  test("the cable between them is cut, without fencing: exactly one of them is quorate, for as long as that lasts", async () => {
+  test("in a partition without fencing, exactly one node stays quorate", async () => {
     await lab().network.partition([["lb1"], ["lb2"]]);
     await eventually(
-      "lb1 goes on alone, lb2 stops",
+      "lb1 is quorate alone and lb2 is not",
       async () => (await isLone("lb1", true)) && (await isLone("lb2", false)),
     );
     for (const until = monotonicMs() + 4000; monotonicMs() < until; await delay(50)) {
@@ -66,7 +66,7 @@ await inLab(import.meta.url, () => {
     assert.match((await stateOf("lb2")).witness?.why ?? "", /lb1\) is preferred/);
   });
 
-  test("the witness is started anew in the split: who has the vote keeps it", async () => {
+  test("the holder keeps the vote when the witness restarts during the partition", async () => {
     await witness.machine.cutPower();
     await witness.machine.powerOn();
     for (const until = monotonicMs() + 6000; monotonicMs() < until; await delay(50)) {
@@ -74,19 +74,19 @@ await inLab(import.meta.url, () => {
     }
   });
 
-  test("the holder is cut off from the witness, too: its lease runs out, and then the other one has the vote", async () => {
+  test("when the holder loses the witness too, the other node gets the vote after the lease expires", async () => {
     await lab().network.partition([["lb1"], ["lb2", "witness"]]);
     await eventually("lb2 has the vote", async () => {
-      // in this order: whoever has lost the vote has lost it before the other one gets it
+      // Read lb2 first: lb1 must have lost the vote before lb2 gets it.
       const [two, one] = [(await stateOf("lb2")).quorate, (await stateOf("lb1")).quorate];
       assert.ok(!(one && two), "both are quorate");
       return two;
     });
     await lab().network.heal();
-    await eventually("together again", async () => (await stateOf("lb1")).quorate && (await stateOf("lb2")).quorate);
+    await eventually("both nodes are quorate", async () => (await stateOf("lb1")).quorate && (await stateOf("lb2")).quorate);
   });
 
-  test("power is cut: the survivor has the vote as soon as its view is installed", async (context) => {
+  test("after a power cut the survivor gets the vote as soon as its view is installed", async (context) => {
     await cluster.load(siteConfiguration(lab(), ["lb1", "lb2"]));
     await cluster.waitUntilSettled();
     const cutAt = monotonicMs();
@@ -103,10 +103,10 @@ await inLab(import.meta.url, () => {
     await cluster.waitFor("lb1 is back", (picture) => isMember(picture, "lb1"));
   });
 
-  test("a split with fencing: the winner has the other one shot, and serves", async () => {
+  test("in a partition with fencing, the winner fences the other node and serves", async () => {
     await cluster.waitUntilSettled();
     await lab().network.partition([["lb1"], ["lb2"]]);
-    const picture = await cluster.waitFor("lb2 was shot and lb1 serves", (picture) => {
+    const picture = await cluster.waitFor("lb2 is fenced and lb1 serves", (picture) => {
       return picture.state.self === "lb1" && fencedTimes(picture, "lb2") >= 1 && activeNode(picture, "web") === "lb1";
     });
     assert.ok(picture.state.quorate);
@@ -115,9 +115,9 @@ await inLab(import.meta.url, () => {
     assert.deepEqual(cluster.unexpectedEnds, []);
   });
 
-  test("without the witness both together go on, and the status says so", async () => {
+  test("both nodes stay quorate without the witness, and the status reports it", async () => {
     await witness.machine.cutPower();
-    await eventually("nobody can ask it", async () => (await stateOf("lb1")).witness?.contact === "silent");
+    await eventually("the witness is unreachable", async () => (await stateOf("lb1")).witness?.contact === "silent");
     assert.ok((await stateOf("lb1")).quorate);
     assert.match(await cluster.status(), /Witness: .* cannot be asked by/);
   });

@@ -1,6 +1,5 @@
 /**
- * What a machine hears of addresses: gratuitous ARP and unsolicited neighbour advertisements, each with the moment at which it arrived.
- * The kernel of that machine tells, by a rule that traces them.
+ * Records the gratuitous ARP and unsolicited neighbour advertisements that a machine receives, using nftables tracing.
  */
 import { createInterface } from "node:readline";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
@@ -18,7 +17,7 @@ export class Announcements {
 
   private constructor(private readonly stopListening: () => void) {}
 
-  /** Resolves when nothing that is announced from now on can be missed. */
+  /** Resolves when tracing is active, so that no later announcement is missed. */
   static async listen(machine: Machine, addresses: readonly string[]): Promise<Announcements> {
     await machine.runOrFail(["nft", "-f", "-"], { input: rules(addresses) });
     const monitor = machine.spawn(["nft", "monitor", "trace"], ["ignore", "pipe", "inherit"]);
@@ -28,7 +27,7 @@ export class Announcements {
       const address = / rule .*saddr (?:ip )?(\S+) .*nftrace set 1/.exec(line)?.[1];
       if (address) announcements.heard.push({ address, atMs: monotonicMs() });
     });
-    await eventually("the kernel traces", async () => traces(await machine.runOrFail(["cat", "/proc/net/netlink"])));
+    await eventually("nft monitor is listening", async () => traces(await machine.runOrFail(["cat", "/proc/net/netlink"])));
     return announcements;
   }
 
@@ -41,7 +40,7 @@ export class Announcements {
   }
 }
 
-/** Somebody there listens to NETLINK_NETFILTER (12), group NFNLGRP_NFTRACE (9). */
+/** True if a socket listens to NETLINK_NETFILTER (12), group NFNLGRP_NFTRACE (9). */
 function traces(sockets: string): boolean {
   const rows = sockets.split("\n").map((line) => line.trim().split(/\s+/));
   return rows.some(

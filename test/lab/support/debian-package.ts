@@ -1,4 +1,4 @@
-/** The project's Debian package, made of what was built last, for machines with a root of their own. */
+/** Builds the Debian package from the latest build, for machines with a private root file system. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,18 +6,18 @@ import { join } from "node:path";
 import { runOrFail } from "../../../lab/common/command.js";
 import { PROJECT } from "../../../lab/common/project.js";
 
-/** Made in seconds: nobody downloads it. */
+/** Fast compression, because the package size does not matter here. */
 const QUICKLY = { DPKG_DEB_COMPRESSOR_TYPE: "gzip", DPKG_DEB_COMPRESSOR_LEVEL: "1" };
 
-/** Why it cannot be installed on machines of the lab; false when it can. */
+/** Returns why the package cannot be installed in the lab, or false if it can. */
 export function packageObstacle(): string | false {
   if (!/^\s*0\s+0\s+4294967295/.test(readFileSync("/proc/self/uid_map", "utf8")))
-    return "packages are installed by root";
+    return "installing packages requires root";
   const nodejs = spawnSync("dpkg-query", ["--show", "nodejs"]);
-  return nodejs.status === 0 ? false : "Node.js is not here as a Debian package";
+  return nodejs.status === 0 ? false : "Node.js is not installed as a Debian package";
 }
 
-/** Its path. Each test file has its own: another one may be installed from while this is made. */
+/** Returns the package's path. Each call uses a new directory, because test files run concurrently. */
 export async function makePackage(): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-package-"));
   process.once("exit", () => rmSync(folder, { recursive: true, force: true }));

@@ -11,7 +11,7 @@ export async function eventually(
   for (const deadline = monotonicMs() + timeoutMs; monotonicMs() < deadline; await delay(5)) {
     if (await condition()) return;
   }
-  throw new Error(`not within ${timeoutMs} ms: ${what}`);
+  throw new Error(`timed out after ${timeoutMs} ms waiting for: ${what}`);
 }
 
 /** Waits until another process has written a complete line to the file. */

@@ -1,18 +1,18 @@
 /**
- * A minimal Debian of its own, made by debootstrap, for machines that shall have nothing that is only on this one. Made outside of the lab, which
- * reaches no mirror.
+ * Creates a minimal Debian with debootstrap, to reveal undeclared dependencies. Must run outside the lab, which cannot
+ * reach a mirror.
  *
- * Debian 12 has no Node.js that is new enough: a package of that name with this machine's own program stands in for it.
+ * Debian 12's Node.js is too old, so a substitute `nodejs` package contains the host's binary.
  */
 import { execFileSync } from "node:child_process";
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** What the package depends on, and what the test asks with. */
+/** The dependencies of the package and of the test. */
 const PACKAGES = ["adduser", "iproute2", "openssl", "procps"];
 
-/** Its path; gone when this process ends. */
+/** Returns the path of the root directory, which is removed when this process exits. */
 export function makeFreshDebian(): string {
   const directory = mkdtempSync(join(tmpdir(), "quorate-debian-"));
   process.once("exit", () => rmSync(directory, { recursive: true, force: true }));

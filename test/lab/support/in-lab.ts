@@ -1,7 +1,6 @@
 /**
- * For the first lines of a lab test: runs the whole file again inside namespaces of its own, on the same output, so
- * that the runner sees its tests as if they ran here. Where namespaces cannot be made there is one skipped test that
- * says why.
+ * Runs the calling test file again inside new namespaces with inherited output, so that the runner sees its tests. If
+ * namespaces are unavailable, reports one skipped test with the reason.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,7 +20,7 @@ export async function inLab(url: string, tests: () => void): Promise<void> {
   process.exitCode = await runEnclosed(fileURLToPath(url), [], { graceMs: 0 });
 }
 
-/** One lab for all tests of the file; its directory is removed with it. */
+/** Opens one lab for all tests of the file, and removes its directory afterwards. */
 export function openLabForFile(settings: Omit<LabSettings, "directory"> = {}): () => Lab {
   let lab: Lab | undefined;
   const directory = mkdtempSync(join(tmpdir(), "quorate-lab-test-"));

@@ -1,4 +1,4 @@
-/** A lab with one machine and a process of a telling name in it, for the test that nothing outlives its lab. */
+/** Starts a lab with one machine and a recognisable process, for the test that no process outlives its lab. */
 import { mkdirSync } from "node:fs";
 import { Lab } from "../../../lab/lab.js";
 import { insideLab, runEnclosed } from "../../../lab/namespaces/isolation.js";

@@ -1,7 +1,7 @@
-/** SSH between machines of the lab with a root of their own: one has a key, others let it in. */
+/** Sets up SSH keys between lab machines that have private root file systems. */
 import type { Machine } from "../../../lab/namespaces/machine.js";
 
-/** What this machine's root has in its shell's start-up file is no part of a fresh system, and may take long. */
+/** Empties .bashrc, because the host's copy may be slow and would not be on a fresh system. */
 const SERVER = `
 umask 077
 mkdir -p /root/.ssh /run/sshd
@@ -16,12 +16,12 @@ ssh-keygen -q -t ed25519 -N "" -f /root/.ssh/id_ed25519 <&-
 cat /root/.ssh/id_ed25519.pub
 `;
 
-/** Of its root; answers with the public half. */
+/** Creates a key for root and returns the public key. */
 export function makeKey(machine: Machine): Promise<string> {
   return machine.runOrFail(["sh", "-ec", KEY]);
 }
 
-/** Starts its sshd, too. */
+/** Authorises the key for root and starts sshd. */
 export async function acceptKey(machine: Machine, key: string): Promise<void> {
   await machine.runOrFail(["sh", "-ec", SERVER], { input: key });
 }

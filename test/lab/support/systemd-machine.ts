@@ -1,4 +1,4 @@
-/** A system bus and the stand-in for systemd, on a machine of the lab: runs inside it, with one unit `web.service` that systemd would restart. */
+/** Runs a system bus and a fake systemd on a lab machine, with one auto-restarting unit, `web.service`. */
 import { mkdirSync } from "node:fs";
 import { FakeSystemd } from "../../unit/agents/systemd/fake-systemd.js";
 import { PrivateBus } from "../../unit/agents/systemd/message-bus.js";

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { test } from "node:test";
 import { familyCpuMs, memoryBytes, trafficOf, usageOf, wakeUps } from "../../../../lab/bench/process-usage.js";
 
-test("memory is what the process itself sees, and processor time grows with work", () => {
+test("resident memory matches process.memoryUsage, and CPU time grows with work", () => {
   const before = usageOf(process.pid);
   const beforeMs = process.cpuUsage().user + process.cpuUsage().system;
   while (process.cpuUsage().user + process.cpuUsage().system < beforeMs + 100_000);
@@ -16,7 +16,7 @@ test("memory is what the process itself sees, and processor time grows with work
   assert.ok(after.mostResidentBytes >= before.residentBytes);
 });
 
-test("the time of children counts when they have ended; who is gone costs nothing", () => {
+test("CPU time includes reaped children, and a missing process reports 0", () => {
   const before = familyCpuMs(process.pid) - usageOf(process.pid).cpuMs;
   execFileSync(process.execPath, ["-e", "while (process.cpuUsage().user < 100000);"]);
   const after = familyCpuMs(process.pid) - usageOf(process.pid).cpuMs;
@@ -39,7 +39,7 @@ test("datagrams are counted", async () => {
   assert.ok(after.receivedDatagrams > before.receivedDatagrams);
 });
 
-test("who has waited has been woken", () => {
+test("each sleep counts as a wake-up", () => {
   const before = wakeUps(process.pid);
   for (let times = 0; times < 5; times++) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
   assert.ok(wakeUps(process.pid) > before);

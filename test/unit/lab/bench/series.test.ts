@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { summarize, tableLines } from "../../../../lab/bench/series.js";
 
-test("the median of an even number of values is between the middle two; nothing of nothing", () => {
+test("summarize handles odd, even and empty lists", () => {
   assert.deepEqual(summarize([5, 1, 9]), { median: 5, min: 1, max: 9 });
   assert.deepEqual(summarize([10, 2, 4, 100]), { median: 7, min: 2, max: 100 });
   assert.deepEqual(summarize([3]), { median: 3, min: 3, max: 3 });
   assert.equal(summarize([]), undefined);
 });
 
-test("a table says what, the summary, the unit and how many, in columns", () => {
+test("a table aligns the label, summary, unit and count in columns", () => {
   const lines = tableLines([
     { what: "token 250 ms", unit: "ms", values: [251.23, 260] },
     { what: "memory", unit: "MiB", values: [63.55] },

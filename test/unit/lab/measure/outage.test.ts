@@ -31,7 +31,7 @@ test("without an outage the gap is the time between two requests", () => {
   });
 });
 
-test("an outage lasts from the last good answer before it to the first one after it", () => {
+test("an outage lasts from the last response before it to the first response after it", () => {
   const results = requests(2000, (at) => (at >= 500 && at < 800 ? failed(at) : good(at)));
   const outage = measureOutage(results, { fromMs: 0, toMs: 2000 });
   assert.equal(outage.failed, 60);
@@ -40,7 +40,7 @@ test("an outage lasts from the last good answer before it to the first one after
   assert.equal(outage.returned, true);
 });
 
-test("requests that are held back but answered are an outage without a failure", () => {
+test("delayed responses count as downtime but not as failures", () => {
   const results = requests(2000, (at) => (at >= 500 && at < 800 ? good(at, 801 - at) : good(at)));
   const outage = measureOutage(results, { fromMs: 0, toMs: 2000 });
   assert.equal(outage.failed, 0);
@@ -48,14 +48,14 @@ test("requests that are held back but answered are an outage without a failure",
   assert.equal(outage.slowestMs, 301);
 });
 
-test("an outage without an end counts up to the end of the window", () => {
+test("an ongoing outage counts up to the end of the window", () => {
   const results = requests(3000, (at) => (at >= 1000 ? failed(at) : good(at)));
   const outage = measureOutage(results, { fromMs: 0, toMs: 3000 });
   assert.equal(outage.returned, false);
   assert.equal(outage.awayMs, 3000 - 996);
 });
 
-test("a prober that was not run itself is late, and says by how much", () => {
+test("a stalled prober reports its delay", () => {
   const results = requests(2000, (at) => (at >= 500 && at < 900 ? { ...good(900), dueMs: at } : good(at)));
   const outage = measureOutage(results, { fromMs: 0, toMs: 2000 });
   assert.equal(outage.proberLateMs, 400);

@@ -27,7 +27,7 @@ function webServer(name: string): Promise<number> {
   return listen(createServer((request, response) => response.end(answer(String(request.headers["x-forwarded-for"])))));
 }
 
-/** A port that nobody listens on. */
+/** Returns a port without a listener. */
 async function deadPort(): Promise<number> {
   const server = createServer();
   const port = await listen(server);
@@ -44,25 +44,25 @@ async function startProxy(...backends: number[]): Promise<string> {
     const up = await fetch(url, { headers: { connection: "close" } }).catch(() => undefined);
     if (up) return url;
   }
-  throw new Error("the proxy does not come up");
+  throw new Error("the proxy did not start");
 }
 
 async function page(url: string): Promise<string> {
   return (await fetch(url, { headers: { connection: "close" } })).text();
 }
 
-test("both web servers are used in turn, and told who asks", async () => {
+test("requests alternate between the servers and carry X-Forwarded-For", async () => {
   const url = await startProxy(await webServer("web1"), await webServer("web2"));
   const pages = [await page(url), await page(url)].sort();
   assert.deepEqual(pages, ["web1 to 127.0.0.1", "web2 to 127.0.0.1"]);
 });
 
-test("a dead web server is passed over", async () => {
+test("a dead web server is skipped", async () => {
   const url = await startProxy(await deadPort(), await webServer("web2"));
   assert.deepEqual([await page(url), await page(url)], ["web2 to 127.0.0.1", "web2 to 127.0.0.1"]);
 });
 
-test("without any web server the answer is 503", async () => {
+test("the proxy returns 503 if no web server is up", async () => {
   const url = await startProxy(await deadPort());
   const response = await fetch(url);
   assert.equal(response.status, 503);

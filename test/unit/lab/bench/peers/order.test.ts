@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readOrder, turnsLeft } from "../../../../../lab/bench/peers/order.js";
 
-test("a word stands for all that begins with it and a dash", () => {
+test("a name also selects all names that extend it after a dash", () => {
   const { letters, contenders } = readOrder(["--only", "A,C", "--stacks", "keepalived,quorate-tuned"]);
   assert.deepEqual([...letters].sort(), ["A", "A-DC", "C"]);
   assert.deepEqual(
@@ -11,13 +11,13 @@ test("a word stands for all that begins with it and a dash", () => {
   );
 });
 
-test("what is unknown is named", () => {
-  assert.throws(() => readOrder(["--only", "A,Z"]), /--only A,Z: there is no Z/);
-  assert.throws(() => readOrder(["--stacks", "heartbeat"]), /there is no heartbeat/);
-  assert.throws(() => readOrder(["--runs", "0"]), /--runs 0/);
+test("invalid values are rejected by name", () => {
+  assert.throws(() => readOrder(["--only", "A,Z"]), /--only .*Unknown name "Z"/);
+  assert.throws(() => readOrder(["--stacks", "heartbeat"]), /Unknown name "heartbeat"/);
+  assert.throws(() => readOrder(["--runs", "0"]), /--runs .*'0' is invalid/);
 });
 
-test("what was played before is not played again", () => {
+test("completed scenarios are not run again", () => {
   const order = readOrder(["--only", "C,A", "--stacks", "quorate-tuned,keepalived-tuned", "--runs", "2"]);
   const before = [
     { contender: "quorate-tuned", run: 1, scenario: "C" },
@@ -30,7 +30,7 @@ test("what was played before is not played again", () => {
   );
 });
 
-test("the long rest is played only when it is named", () => {
+test("the long idle scenario runs only on request", () => {
   assert.ok(!readOrder([]).letters.includes("I"));
   assert.deepEqual(readOrder(["--only", "I"]).letters, ["I"]);
 });

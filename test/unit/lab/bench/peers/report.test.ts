@@ -21,7 +21,7 @@ const ALL: readonly Played[] = [
   { ...played("pacemaker-tuned", 2, {}), trouble: "not recovered within 60 s" },
 ];
 
-test("a stack is compared with Quorate in the same manner; a run that did not recover has no figure, and is told", () => {
+test("a stack is compared with Quorate in the same profile, and failed runs are listed separately", () => {
   const [table] = tablesOf(ALL);
   assert.deepEqual(table?.rows, [
     { contender: "quorate-default", median: 2000, min: 1000, max: 3000, n: 2, ratio: 1 },
@@ -33,7 +33,7 @@ test("a stack is compared with Quorate in the same manner; a run that did not re
   assert.ok(lines.includes("  pacemaker-tuned, run 2: not recovered within 60 s"), lines.join("\n"));
 });
 
-test("there is no ratio to nothing", () => {
+test("there is no ratio if Quorate's median is 0", () => {
   const tables = tablesOf([played("quorate-default", 1, { failed: 0 }), played("pacemaker-default", 1, { failed: 7 })]);
   assert.deepEqual(
     tables[0]?.rows.map(({ ratio }) => ratio),
@@ -47,7 +47,7 @@ test("the timeline shows the run with the median outage, and no stack that never
     course: { lastedMs: 1000, away: [{ fromMs: 0, toMs: away }], shared: [{ fromMs: 500, toMs: 1000 }] },
   }));
   const svg = timelineSvg([...withCourse, ...ALL.slice(-1)], new Map([["A", "cable < 1 m"]]));
-  // 300 of 1000 ms, on 800 points
+  // 300 of 1000 ms, on a width of 800.
   assert.match(svg, /width="240.0" height="13" fill="#c33"/);
   assert.match(svg, /width="400.0" height="5" fill="#e90"/, "two nodes had the address in the second half");
   assert.doesNotMatch(svg, /pacemaker/);

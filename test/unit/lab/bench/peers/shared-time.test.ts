@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sharedSpans } from "../../../../../lab/bench/peers/shared-time.js";
 
-test("the time between looks counts while they follow each other, however long each takes", () => {
+test("consecutive samples merge into one span, and a long gap starts a new one", () => {
   const at = (...times: readonly number[]) => times.map((atMs) => ({ atMs }));
   assert.deepEqual(sharedSpans([]), []);
   assert.deepEqual(sharedSpans(at(100)), [{ fromMs: 50, toMs: 100 }]);
@@ -11,5 +11,5 @@ test("the time between looks counts while they follow each other, however long e
     { fromMs: 50, toMs: 300 },
     { fromMs: 8950, toMs: 9000 },
   ];
-  assert.deepEqual(sharedSpans(at(100, 300, 9000)), apart, "between them one node had it");
+  assert.deepEqual(sharedSpans(at(100, 300, 9000)), apart, "one node held the address in between");
 });
