@@ -8,14 +8,16 @@ import { availableParallelism, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { LabError } from "../common/command.js";
+import { parseOrExit } from "../common/command-line.js";
 import { labToolsMissing } from "../common/tools.js";
 import { Lab } from "../lab.js";
 import { insideLab, labObstacle, onDismissal, runEnclosed } from "../namespaces/isolation.js";
-import { type Bench, type CommonOptions, type Findings, parseOptions, UsageError, usageLines } from "./bench.js";
+import type { Bench, Findings } from "./bench.js";
 import { detection } from "./detection.js";
 import { handover } from "./handover.js";
 import { heartbeat } from "./heartbeat.js";
 import { lease } from "./lease.js";
+import { type BenchOptions, parseOptions } from "./options.js";
 import { proxy } from "./proxy.js";
 import { race } from "./race.js";
 import { resources } from "./resources.js";
@@ -42,20 +44,7 @@ const DIRECTORY = "QUORATE_BENCH_DIRECTORY";
 const GRACE_MS = 5000;
 const DISMISSED = 128 + 15;
 
-interface Order {
-  readonly name: string;
-  readonly bench: Bench;
-  readonly values: Readonly<Record<string, readonly number[]>>;
-  readonly options: CommonOptions;
-}
-
-function readOrder([name = "", ...args]: readonly string[]): Order {
-  const bench = BENCHES[name];
-  if (!bench) throw new UsageError(name ? `no benchmark ${name}` : "which benchmark?");
-  return { name, bench, ...parseOptions(args, bench.settings) };
-}
-
-async function launch({ options }: Order): Promise<number> {
+async function launch(options: BenchOptions): Promise<number> {
   const obstacle = labToolsMissing() ?? labObstacle();
   if (obstacle) {
     console.error(`no lab can be made here: ${obstacle}`);
@@ -69,45 +58,36 @@ async function launch({ options }: Order): Promise<number> {
   return code;
 }
 
-async function measure(order: Order, directory: string): Promise<number> {
+async function measure(options: BenchOptions, directory: string): Promise<number> {
   onDismissal(() => process.exit(DISMISSED));
   const lab = await Lab.open({ directory });
   try {
-    const findings = await order.bench.run(lab, order.values, (line) => console.log(`  ${line}`));
+    const findings = await options.bench.run(lab, options.values, (line) => console.log(`  ${line}`));
     const problems = [...findings.problems, ...lab.troubles.map((trouble) => trouble.message)];
-    report(order, { ...findings, problems });
+    report(options, { ...findings, problems });
     return problems.length === 0 ? 0 : 1;
   } finally {
     await lab.close();
   }
 }
 
-function report({ name, values, options }: Order, { series, problems }: Findings): void {
+function report({ name, values, json }: BenchOptions, { series, problems }: Findings): void {
   const settings = Object.entries(values).map(([option, numbers]) => `${option} ${numbers.join(",")}`);
   console.log([`${name}: ${settings.join(", ")}`, ...tableLines(series)].join("\n"));
   for (const problem of problems) console.error(`FAILED: ${problem}`);
-  if (options.json === undefined) return;
+  if (json === undefined) return;
   const machine = { node: process.version, processors: availableParallelism() };
   const figures = series.map((one) => ({ ...one, ...summarize(one.values) }));
   const text = JSON.stringify({ bench: name, values, machine, series: figures, problems }, undefined, 2);
-  writeFileSync(resolve(options.json), `${text}\n`);
+  writeFileSync(resolve(json), `${text}\n`);
 }
 
-async function main(): Promise<number> {
-  if (["--help", "-h"].includes(process.argv[2] ?? "")) {
-    console.log(usageLines(BENCHES).join("\n"));
-    return 0;
-  }
-  const order = readOrder(process.argv.slice(2));
-  if (!insideLab()) return launch(order);
-  return measure(order, process.env[DIRECTORY] ?? "");
-}
-
-const code = await main().catch((error: unknown) => {
-  if (error instanceof UsageError) console.error([error.message, ...usageLines(BENCHES)].join("\n"));
-  else if (error instanceof LabError) console.error(`FAILED: ${error.message}`);
-  else throw error;
-  return error instanceof UsageError ? 64 : 1;
+const options = parseOrExit((args) => parseOptions(args, BENCHES));
+const running = insideLab() ? measure(options, process.env[DIRECTORY] ?? "") : launch(options);
+const code = await running.catch((error: unknown) => {
+  if (!(error instanceof LabError)) throw error;
+  console.error(`FAILED: ${error.message}`);
+  return 1;
 });
 // Exiting also kills all remaining processes of the lab.
 process.exit(code);

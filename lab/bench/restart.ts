@@ -14,7 +14,7 @@ import type { Lab } from "../lab.js";
 import type { Prober } from "../measure/prober.js";
 import { fencedTimes, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../services/site.js";
 import { defineBench } from "./bench.js";
-import { ordersFor } from "./orders.js";
+import { ordersFor } from "./dispatched-actions.js";
 import { ViewWatch } from "./view-watch.js";
 
 const COMES_UP_MS: Millis = 60_000;

@@ -4,42 +4,39 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { parseArgs } from "node:util";
+import { InvalidArgumentError, Option } from "commander";
 import { LabError } from "../common/command.js";
+import { createCommand, parseOrExit } from "../common/command-line.js";
 import { labToolsMissing } from "../common/tools.js";
 import { Lab } from "../lab.js";
 import { insideLab, labObstacle, onDismissal, runEnclosed } from "../namespaces/isolation.js";
 import { runChaos } from "./run.js";
 
-const USAGE = `usage: npm run chaos -- [--minutes 2] [--seed N] [--keep-logs]
-  --minutes    how long faults are injected
-  --seed       selects the sequence of faults (their timing against the daemons varies); random by default
-  --keep-logs  keep the daemons' logs and history.json after a successful run, too`;
+function parseOptions(args: readonly string[]) {
+  const seed = new Option("--seed <integer>", "selects the sequence of faults; their timing still varies");
+  return createCommand("npm run chaos --", "Inject random faults into a cluster and check that no write is lost.")
+    .option("--minutes <number>", "how long to inject faults", parseMinutes, 2)
+    .addOption(seed.argParser(parseSeed).default(randomInt(2 ** 31), "random"))
+    .option("--keep-logs", "keep the logs and history.json after a successful run", false)
+    .parse(args, { from: "user" })
+    .opts<{ minutes: number; seed: number; keepLogs: boolean }>();
+}
 
-function readOptions() {
-  try {
-    const { values } = parseArgs({
-      options: {
-        minutes: { type: "string" },
-        seed: { type: "string" },
-        "keep-logs": { type: "boolean" },
-        help: { type: "boolean" },
-      },
-    });
-    const [minutes, seed] = [Number(values.minutes ?? 2), Number(values.seed ?? randomInt(2 ** 31))];
-    if (!(minutes > 0 && minutes <= 60)) throw new RangeError("--minutes must be above 0 and at most 60");
-    if (!Number.isSafeInteger(seed)) throw new RangeError("--seed must be an integer");
-    return { ...values, minutes, seed };
-  } catch (error) {
-    console.error(`${(error as Error).message}\n${USAGE}`);
-    return process.exit(64);
-  }
+function parseMinutes(text: string): number {
+  const minutes = Number(text);
+  if (minutes > 0 && minutes <= 60) return minutes;
+  throw new InvalidArgumentError("Expected a number above 0 and at most 60.");
+}
+
+function parseSeed(text: string): number {
+  const seed = Number(text);
+  if (Number.isSafeInteger(seed)) return seed;
+  throw new InvalidArgumentError("Expected an integer.");
 }
 
 async function launch(): Promise<number> {
-  const { minutes, seed, help, "keep-logs": keepLogs } = readOptions();
-  console.log(help ? USAGE : `npm run chaos -- --minutes ${minutes} --seed ${seed}`);
-  if (help) return 0;
+  const { minutes, seed, keepLogs } = parseOrExit(parseOptions);
+  console.log(`npm run chaos -- --minutes ${minutes} --seed ${seed}`);
   const obstacle = labToolsMissing() ?? labObstacle();
   if (obstacle) throw new LabError(`cannot create a lab: ${obstacle}`);
   const directory = mkdtempSync(join(tmpdir(), "quorate-chaos-"));

@@ -8,23 +8,18 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { parseArgs } from "node:util";
 import { LabError } from "../common/command.js";
+import { createCommand, parseOrExit } from "../common/command-line.js";
 import { monotonicMs } from "../common/monotonic.js";
 import { labToolsMissing } from "../common/tools.js";
 import { ms, outageText } from "../measure/outage.js";
 import { insideLab, labObstacle, onDismissal, runEnclosed } from "../namespaces/isolation.js";
+import { Stage } from "./environment.js";
 import { haproxyObstacle } from "./proxy.js";
 import { type DemoReport, stepLines, writeJson } from "./report.js";
 import { Screen } from "./screen.js";
-import { Stage } from "./stage.js";
 import { rememberTerminal } from "./terminal.js";
 import { playTour, problemsOf, type StepReport } from "./tour.js";
-
-const USAGE = `usage: npm run demo -- [--tour] [--json FILE] [--keep-logs]
-  --tour       play all faults and measure them; also without a terminal
-  --json FILE  write the tour's figures
-  --keep-logs  keep the nodes' disks and logs also when all went well`;
 
 const FIRST_SERVED_WITHIN_MS = 60_000;
 const GRACE_MS = 5000;
@@ -36,23 +31,15 @@ interface Options {
   readonly keepLogs: boolean;
 }
 
-function readOptions(): Options | undefined {
-  try {
-    const { values } = parseArgs({
-      options: {
-        tour: { type: "boolean", default: false },
-        json: { type: "string" },
-        "keep-logs": { type: "boolean", default: false },
-        help: { type: "boolean", short: "h", default: false },
-      },
-    });
-    const terminal = process.stdin.isTTY === true && process.stdout.isTTY === true;
-    if (values.help) return undefined;
-    return { tour: values.tour || !terminal, json: values.json, keepLogs: values["keep-logs"] };
-  } catch (error) {
-    console.error((error as Error).message);
-    return undefined;
-  }
+function parseOptions(args: readonly string[]): Options {
+  const options = createCommand("npm run demo --", "Start a three-node cluster on this host and inject faults.")
+    .option("--tour", "run all faults and measure the downtime; the default without a terminal")
+    .option("--json <file>", "write the tour's results as JSON")
+    .option("--keep-logs", "keep the nodes' disks and logs after a successful run", false)
+    .parse(args, { from: "user" })
+    .opts<Options>();
+  const hasTerminal = process.stdin.isTTY === true && process.stdout.isTTY === true;
+  return { ...options, tour: options.tour || !hasTerminal };
 }
 
 /** Checks the prerequisites and runs this script again inside new namespaces. */
@@ -120,11 +107,8 @@ async function show(stage: Stage): Promise<number> {
   return sharings.length > 0 ? 1 : 0;
 }
 
-const options = readOptions();
-if (!options) {
-  console.error(USAGE);
-  process.exitCode = process.argv.includes("--help") ? 0 : 64;
-} else if (insideLab()) {
+const options = parseOrExit(parseOptions);
+if (insideLab()) {
   const { QUORATE_DEMO_DIRECTORY: directory = "", QUORATE_DEMO_LAUNCHED_MS: launchedMs } = process.env;
   const code = await play(options, directory, Number(launchedMs)).catch((error: unknown) => {
     if (!(error instanceof LabError)) throw error;

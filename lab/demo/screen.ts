@@ -14,7 +14,7 @@ import { activeNode } from "../cluster/cluster.js";
 import { LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
 import { outageText } from "../measure/outage.js";
-import { REQUESTS_PER_SECOND, type Stage } from "./stage.js";
+import { REQUESTS_PER_SECOND, type Stage } from "./environment.js";
 
 const REFRESH_MS = 200;
 const HOME = "\u001b[H";

@@ -12,7 +12,7 @@ import { activeNode, isMember } from "../cluster/cluster.js";
 import { LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
 import type { Outage } from "../measure/outage.js";
-import type { Stage } from "./stage.js";
+import type { Stage } from "./environment.js";
 
 export interface StepReport {
   readonly step: string;

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { Bmc } from "../devices/bmc.js";
 import type { Machine } from "../namespaces/machine.js";
 import { serveWithApache } from "./httpd.js";
-import type { Setup } from "./setup.js";
+import type { Setup } from "./site.js";
 import { exampleOf, type Site } from "./site.js";
 import { Statistics } from "./statistics.js";
 

@@ -4,8 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { PROJECT } from "../common/project.js";
 import type { Machine } from "../namespaces/machine.js";
 import { replicate, Session, startDatabase } from "./database.js";
-import type { Setup } from "./setup.js";
-import type { Site } from "./site.js";
+import type { Setup, Site } from "./site.js";
 import { Statistics } from "./statistics.js";
 
 const VIP = "198.18.0.100";

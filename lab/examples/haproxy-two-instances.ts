@@ -6,8 +6,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { ILL_FILE, WebServer } from "../services/web-server.js";
 import { Session, startDatabase } from "./database.js";
-import type { Setup } from "./setup.js";
-import type { Site } from "./site.js";
+import type { Setup, Site } from "./site.js";
 import { Statistics } from "./statistics.js";
 
 const [VIP1, VIP2] = ["198.18.0.100", "198.18.0.101"];

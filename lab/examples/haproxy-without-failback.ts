@@ -2,8 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { NodeName } from "../../src/core/model/names.js";
 import { ILL_FILE } from "../services/web-server.js";
-import type { Setup } from "./setup.js";
-import type { Site } from "./site.js";
+import type { Setup, Site } from "./site.js";
 import { Statistics } from "./statistics.js";
 
 const VIP = "198.18.0.100";

@@ -7,11 +7,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { InvalidArgumentError } from "commander";
 import { LabError } from "../common/command.js";
+import { createCommand, parseOrExit } from "../common/command-line.js";
 import { Lab } from "../lab.js";
 import { insideLab, onDismissal, runEnclosed } from "../namespaces/isolation.js";
-import type { Setup } from "./setup.js";
 import { obstacleTo, playSetup, SETUPS } from "./setups.js";
+import type { Setup } from "./site.js";
 
 const DIRECTORY = "QUORATE_EXAMPLE_DIRECTORY";
 const GRACE_MS = 5000;
@@ -46,12 +48,22 @@ async function play(setup: Setup): Promise<number> {
   }
 }
 
-const setup = SETUPS.find(({ name }) => name === process.argv[2]);
-if (!setup) {
-  const known = SETUPS.map(({ name, title }) => `  ${name.padEnd(28)}${title}`);
-  console.error(["usage: npm run example -- NAME", ...known].join("\n"));
-  process.exit(64);
+function parseSetup(args: readonly string[]): Setup {
+  const list = SETUPS.map(({ name, title }) => `  ${name.padEnd(28)}${title}`);
+  const command = createCommand("npm run example --", "Run one of the setups in examples/ in a lab.")
+    .argument("<name>", "the example to run", findSetup)
+    .addHelpText("after", ["", "Examples:", ...list].join("\n"));
+  if (args.length === 0) command.help({ error: true });
+  return command.parse(args, { from: "user" }).processedArgs[0];
 }
+
+function findSetup(name: string): Setup {
+  const setup = SETUPS.find((each) => each.name === name);
+  if (setup) return setup;
+  throw new InvalidArgumentError(`Expected one of: ${SETUPS.map((each) => each.name).join(", ")}.`);
+}
+
+const setup = parseOrExit(parseSetup);
 if (!insideLab()) process.exit(await launch(setup));
 onDismissal(() => process.exit(DISMISSED));
 process.exit(await play(setup));

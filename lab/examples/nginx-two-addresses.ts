@@ -1,8 +1,7 @@
 /** Active-active nginx: each node is the preferred holder of one address and the backup for the other. */
 import { setTimeout as delay } from "node:timers/promises";
 import { MailServer } from "../services/mail-server.js";
-import type { Setup } from "./setup.js";
-import type { Site } from "./site.js";
+import type { Setup, Site } from "./site.js";
 
 const [VIP1, VIP2] = ["198.18.0.100", "198.18.0.101"];
 /** Seconds for the web servers to boot and for nginx to retry them. */

@@ -8,7 +8,7 @@ import { haproxyMysql } from "./haproxy-mysql.js";
 import { haproxyTwoInstances } from "./haproxy-two-instances.js";
 import { haproxyWithoutFailback } from "./haproxy-without-failback.js";
 import { nginxTwoAddresses } from "./nginx-two-addresses.js";
-import type { Setup } from "./setup.js";
+import type { Setup } from "./site.js";
 import { Site } from "./site.js";
 
 export const SETUPS: readonly Setup[] = [

@@ -62,7 +62,11 @@ await inLab(import.meta.url, () => {
     assert.deepEqual(await play({}), { lb1: 0, lb2: 0, lb3: 0 });
     assert.deepEqual(await daemons(), first);
 
-    assert.deepEqual(await play({ token: "2s" }), { lb1: 2, lb2: 2, lb3: 2 }, "each node rewrites its file and restarts");
+    assert.deepEqual(
+      await play({ token: "2s" }),
+      { lb1: 2, lb2: 2, lb3: 2 },
+      "each node rewrites its file and restarts",
+    );
     const second = await daemons();
     for (const [at, daemon] of second.entries()) assert.notEqual(daemon, first[at]);
     assert.match(

@@ -94,7 +94,10 @@ await inLab(import.meta.url, () => {
     const from = await servingNode();
     await during(async () => {
       await cluster.crm("node", "standby", from);
-      await cluster.waitFor("web runs on another node", (picture) => ![undefined, from].includes(activeNode(picture, "web")));
+      await cluster.waitFor(
+        "web runs on another node",
+        (picture) => ![undefined, from].includes(activeNode(picture, "web")),
+      );
     });
     await cluster.crm("node", "online", from);
     const picture = await cluster.waitUntilSettled();

@@ -79,7 +79,9 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
   });
 
-  test("when the holder dies, the next holder resets its connections, including idle ones", { skip }, async (context) => {
+  test("when the holder dies, the next holder resets its connections, including idle ones", {
+    skip,
+  }, async (context) => {
     const lost = await holder();
     const heir = cluster.node(other(lost));
     const watch = lab().watchAddress(SITE_ADDRESS, [heir.machine]);

@@ -32,7 +32,11 @@ await inLab(import.meta.url, () => {
     await cluster.load(LEASED);
     const holder = activeNode(await cluster.waitUntilSettled(), "vip") ?? "";
     const { machine } = cluster.node(holder);
-    assert.match(await addresses(machine), /198\.18\.0\.100\/24 .*valid_lft 1sec/s, "the address has a kernel lifetime");
+    assert.match(
+      await addresses(machine),
+      /198\.18\.0\.100\/24 .*valid_lft 1sec/s,
+      "the address has a kernel lifetime",
+    );
 
     cluster.node(holder).signalDaemon("SIGSTOP");
     const taken = (picture: Parameters<typeof activeNode>[0]) =>

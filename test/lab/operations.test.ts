@@ -50,7 +50,8 @@ await inLab(import.meta.url, () => {
     async function settledOn(): Promise<string> {
       await cluster.waitUntilSettled();
       return (
-        (await cluster.waitFor("vm is running", (picture) => activeNode(picture, "vm") !== undefined)) && (await place())
+        (await cluster.waitFor("vm is running", (picture) => activeNode(picture, "vm") !== undefined)) &&
+        (await place())
       );
     }
     async function place(): Promise<string> {

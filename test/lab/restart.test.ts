@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ordersFor } from "../../lab/bench/orders.js";
+import { ordersFor } from "../../lab/bench/dispatched-actions.js";
 import { killAndWait, pickVictim } from "../../lab/bench/restart.js";
 import { ViewWatch } from "../../lab/bench/view-watch.js";
 import { activeNode, Cluster } from "../../lab/cluster/cluster.js";

@@ -83,7 +83,10 @@ await inLab(import.meta.url, () => {
       return two;
     });
     await lab().network.heal();
-    await eventually("both nodes are quorate", async () => (await stateOf("lb1")).quorate && (await stateOf("lb2")).quorate);
+    await eventually(
+      "both nodes are quorate",
+      async () => (await stateOf("lb1")).quorate && (await stateOf("lb2")).quorate,
+    );
   });
 
   test("after a power cut the survivor gets the vote as soon as its view is installed", async (context) => {

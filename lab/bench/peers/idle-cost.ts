@@ -12,7 +12,7 @@ import type { Machine } from "../../namespaces/machine.js";
 import { familyCpuMs, memoryBytes, trafficOf, wakeUps } from "../process-usage.js";
 import type { Outcome } from "./outcome.js";
 import { stackProcesses } from "./stack-processes.js";
-import type { Stage } from "./stage.js";
+import type { Stage } from "./testbed.js";
 
 const REST_MS: Millis = 30_000;
 const MIB = 1024 * 1024;

@@ -10,13 +10,13 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { availableParallelism, loadavg, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { parseOrExit } from "../../common/command-line.js";
 import { monotonicMs } from "../../common/monotonic.js";
 import { labToolsMissing } from "../../common/tools.js";
 import { labObstacle, runEnclosed } from "../../namespaces/isolation.js";
-import { UsageError } from "../bench.js";
 import { short } from "../series.js";
 import type { Contender } from "./contenders.js";
-import { type Order, readOrder, turnsLeft, USAGE } from "./order.js";
+import { type Order, readOrder, turnsLeft } from "./options.js";
 import { FIGURES, type Figure, type Outcome } from "./outcome.js";
 import { type Played, reportLines, tablesOf } from "./report.js";
 import { SCENARIOS } from "./scenarios.js";
@@ -89,12 +89,7 @@ function write(played: readonly Played[], out: string): void {
   writeFileSync(join(out, "timeline.svg"), timelineSvg(played, TITLES));
 }
 
-async function main(args: readonly string[]): Promise<number> {
-  if (["--help", "-h"].includes(args[0] ?? "")) {
-    console.log(USAGE);
-    return 0;
-  }
-  const order = readOrder(args);
+async function main(order: Order): Promise<number> {
   const noRoot = process.getuid?.() === 0 ? undefined : "Pacemaker and keepalived need root";
   const obstacle = noRoot ?? labToolsMissing() ?? labObstacle();
   if (obstacle) {
@@ -112,8 +107,4 @@ async function main(args: readonly string[]): Promise<number> {
 for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"] as const) {
   process.once(signal, () => setTimeout(() => process.exit(DISMISSED), GRACE_MS));
 }
-process.exitCode = await main(process.argv.slice(2)).catch((error: unknown) => {
-  if (!(error instanceof UsageError)) throw error;
-  console.error(`${error.message}\n${USAGE}`);
-  return 64;
-});
+process.exitCode = await main(parseOrExit(readOrder));

@@ -12,7 +12,7 @@ import { monotonicMs } from "../../common/monotonic.js";
 import type { Machine } from "../../namespaces/machine.js";
 import type { Outcome } from "./outcome.js";
 import { isClusterManager } from "./stack.js";
-import type { Stage } from "./stage.js";
+import type { Stage } from "./testbed.js";
 
 const COUNT = 200;
 const BOUND_MS: Millis = 300_000;

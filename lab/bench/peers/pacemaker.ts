@@ -11,7 +11,7 @@ import { LabError, runOrFail } from "../../common/command.js";
 import { monotonicMs } from "../../common/monotonic.js";
 import { PROJECT } from "../../common/project.js";
 import type { Machine } from "../../namespaces/machine.js";
-import { keepFilesPrivate } from "../../namespaces/private-files.js";
+import { keepFilesPrivate } from "../../namespaces/system-overlay.js";
 import { dummyLines, type OwnWays, serviceLines, TUNED_TOKEN_MS } from "./service-lines.js";
 import { type ClusterManager, MACHINE_NAMES, type Manner, type StackSettings } from "./stack.js";
 

@@ -9,7 +9,7 @@ import { resourcesStartedAndRecovered } from "./many-resources.js";
 import type { Outcome } from "./outcome.js";
 import { type ClusterManager, isClusterManager } from "./stack.js";
 import { stackProcesses } from "./stack-processes.js";
-import type { Stage } from "./stage.js";
+import type { Stage } from "./testbed.js";
 
 export interface Scenario {
   readonly letter: string;

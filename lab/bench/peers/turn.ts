@@ -11,7 +11,7 @@ import { onDismissal } from "../../namespaces/isolation.js";
 import { CONTENDERS } from "./contenders.js";
 import type { Outcome } from "./outcome.js";
 import { scenarioOf } from "./scenarios.js";
-import { Stage } from "./stage.js";
+import { Stage } from "./testbed.js";
 
 const [directory = "", name, ...letters] = process.argv.slice(2);
 

@@ -12,12 +12,13 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, loadavg, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { parseOrExit } from "../../common/command-line.js";
 import { endOfAll, type Row, timesAsMuch } from "./comparison.js";
 import { type ClusterSize, generateCib } from "./generator.js";
-import { type Order, readOrder, USAGE } from "./order.js";
+import { type Order, readOrder } from "./options.js";
+import { inTurns } from "./rounds.js";
 import { GROWTHS, type Growth, nameOf } from "./sizes.js";
 import { growthLines, HEAD, LEGEND, rowLine, short } from "./table.js";
-import { inTurns } from "./turns.js";
 import { warmSchedule } from "./warm.js";
 
 const OURS = fileURLToPath(new URL("../../../../bin/crm_simulate.js", import.meta.url));
@@ -122,16 +123,7 @@ function versionOf(peer: string): string {
   return execFileSync(peer, ["--version"], { encoding: "utf8" }).split("\n")[0] ?? "";
 }
 
-function readOrSay(args: readonly string[]): Order {
-  try {
-    return readOrder(args);
-  } catch (error) {
-    console.error(`${(error as Error).message}\n${USAGE}`);
-    process.exit(64);
-  }
-}
-
-process.exitCode = await main(readOrSay(process.argv.slice(2))).catch((error: Error) => {
+process.exitCode = await main(parseOrExit(readOrder)).catch((error: Error) => {
   if (error.name !== "AbortError") throw error;
   return DISMISSED;
 });

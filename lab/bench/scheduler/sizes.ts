@@ -1,4 +1,5 @@
 /** The cluster sizes for the comparison and for the growth measurements. */
+import { InvalidArgumentError } from "commander";
 import type { ClusterSize } from "./generator.js";
 
 const CONSTRAINTS = 6;
@@ -22,12 +23,12 @@ function along(what: keyof ClusterSize, values: readonly number[]): Growth {
   return { what, sizes: values.map((value) => ({ ...middle, [what]: value })) };
 }
 
-/** Parses a list such as `16x1000,16x1000x20`. The third number is constraints per ten resources. Throws RangeError. */
+/** Parses a list such as `16x1000,16x1000x20`. The third number is constraints per ten resources. */
 export function readSizes(words: string): readonly ClusterSize[] {
   return words.split(",").map((word) => {
     const [, nodes, resources, constraints] = /^(\d+)x(\d+)(?:x(\d+))?$/.exec(word) ?? [];
     if (!nodes || !resources)
-      throw new RangeError(`Expected NODESxRESOURCES or NODESxRESOURCESxCONSTRAINTS, got "${word}".`);
+      throw new InvalidArgumentError(`Expected NODESxRESOURCES or NODESxRESOURCESxCONSTRAINTS, got "${word}".`);
     return { nodes: Number(nodes), resources: Number(resources), constraints: Number(constraints ?? CONSTRAINTS) };
   });
 }

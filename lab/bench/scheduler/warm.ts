@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
 import { readCib, toSchedulerInput } from "../../../src/formats/cib-xml/reader.js";
 import { summarize } from "../series.js";
-import { TURNS_MS } from "./turns.js";
+import { TURNS_MS } from "./rounds.js";
 
 const FOR_THE_COMPILER = 2;
 

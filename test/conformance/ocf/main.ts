@@ -12,7 +12,7 @@ import { fileURLToPath } from "node:url";
 import { labToolsMissing } from "../../../lab/common/tools.js";
 import { Lab } from "../../../lab/lab.js";
 import { insideLab, labObstacle, onDismissal, runEnclosed } from "../../../lab/namespaces/isolation.js";
-import { keepFilesPrivate } from "../../../lab/namespaces/private-files.js";
+import { keepFilesPrivate } from "../../../lab/namespaces/system-overlay.js";
 import { playAll } from "./lives.js";
 import { agentsOfOthers, examine, type Finding, privateExecutor } from "./survey.js";
 import { surveyLines } from "./table.js";

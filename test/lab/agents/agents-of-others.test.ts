@@ -1,7 +1,7 @@
 /** Agents of Debian's packages, seen by our parser and run by our executor: all can be read, and what they answer is told as it is. */
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
-import { keepFilesPrivate } from "../../../lab/namespaces/private-files.js";
+import { keepFilesPrivate } from "../../../lab/namespaces/system-overlay.js";
 import { readAgentMetadata } from "../../../src/agents/metadata-run.js";
 import { formatAgent } from "../../../src/core/cib/configuration.js";
 import { agentsOfOthers, answerInWords, examine, privateExecutor } from "../../conformance/ocf/survey.js";

@@ -1,7 +1,7 @@
 /** Debian's agents on a real cluster, many at once: they start, are broken and found, recover, survive the death of a node, and stop. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { keepFilesPrivate } from "../../../lab/namespaces/private-files.js";
+import { keepFilesPrivate } from "../../../lab/namespaces/system-overlay.js";
 import { agentsOfOthers } from "../../conformance/ocf/survey.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 import { Play } from "./life-cycle/play.js";

@@ -27,7 +27,9 @@ export class Announcements {
       const address = / rule .*saddr (?:ip )?(\S+) .*nftrace set 1/.exec(line)?.[1];
       if (address) announcements.heard.push({ address, atMs: monotonicMs() });
     });
-    await eventually("nft monitor is listening", async () => traces(await machine.runOrFail(["cat", "/proc/net/netlink"])));
+    await eventually("nft monitor is listening", async () =>
+      traces(await machine.runOrFail(["cat", "/proc/net/netlink"])),
+    );
     return announcements;
   }
 

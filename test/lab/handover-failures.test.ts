@@ -93,21 +93,27 @@ await inLab(import.meta.url, () => {
     await allEnd(held);
   });
 
-  story("without nft the address moves without handover, and the journal says why", async ({ source, target, held }) => {
-    await source.machine.runOrFail(["mount", "--bind", "/dev/null", NFT]);
-    await moveTo(target);
-    await source.machine.runOrFail(["umount", NFT]);
-    await journalShows(/migrate_to vip .*a plain move.*install the package nftables/);
-    await allEnd(held);
-  });
+  story(
+    "without nft the address moves without handover, and the journal says why",
+    async ({ source, target, held }) => {
+      await source.machine.runOrFail(["mount", "--bind", "/dev/null", NFT]);
+      await moveTo(target);
+      await source.machine.runOrFail(["umount", NFT]);
+      await journalShows(/migrate_to vip .*a plain move.*install the package nftables/);
+      await allEnd(held);
+    },
+  );
 
-  story("if the target cannot load its forwarding rules, the address moves without handover", async ({ target, held }) => {
-    const mend = await mock(target.machine, "nft", "echo 'Error: Could not process rule' >&2; exit 1");
-    await moveTo(target);
-    mend();
-    await journalShows(/migrate_from vip .*a plain move.*Could not process rule/);
-    await allEnd(held);
-  });
+  story(
+    "if the target cannot load its forwarding rules, the address moves without handover",
+    async ({ target, held }) => {
+      const mend = await mock(target.machine, "nft", "echo 'Error: Could not process rule' >&2; exit 1");
+      await moveTo(target);
+      mend();
+      await journalShows(/migrate_from vip .*a plain move.*Could not process rule/);
+      await allEnd(held);
+    },
+  );
 
   story("a holder that cannot remove the address is fenced first", async ({ source }) => {
     await outlive(source, ({ machine }) => mock(machine, "ip", "echo 'Cannot open netlink socket' >&2; exit 1"));

@@ -1,10 +1,10 @@
 /** Tests the comparison of two programs' costs, including timeouts and crashes. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Cost } from "../../../../lab/bench/scheduler/command-cost.js";
-import { beyondNode, type Row, timesAsMuch } from "../../../../lab/bench/scheduler/comparison.js";
-import { GROWTHS, power } from "../../../../lab/bench/scheduler/sizes.js";
-import { growthLines, rowLine } from "../../../../lab/bench/scheduler/table.js";
+import type { Cost } from "../../../../../lab/bench/scheduler/command-cost.js";
+import { beyondNode, type Row, timesAsMuch } from "../../../../../lab/bench/scheduler/comparison.js";
+import { GROWTHS, power } from "../../../../../lab/bench/scheduler/sizes.js";
+import { growthLines, rowLine } from "../../../../../lab/bench/scheduler/table.js";
 
 function well(ms: number, mib = 100): Cost {
   return { ms, mib, end: { kind: "well" } };

@@ -16,8 +16,8 @@ import type { Prober } from "../../measure/prober.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { SITE_ADDRESS } from "../../services/site.js";
 import type { WebServer } from "../../services/web-server.js";
+import { sharedSpans } from "./conflict-spans.js";
 import type { Course, Figures } from "./outcome.js";
-import { sharedSpans } from "./shared-time.js";
 import type { Stack } from "./stack.js";
 
 const HELD = 10;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readOrder, turnsLeft } from "../../../../../lab/bench/peers/order.js";
+import { readOrder, turnsLeft } from "../../../../../lab/bench/peers/options.js";
 
 test("a name also selects all names that extend it after a dash", () => {
   const { letters, contenders } = readOrder(["--only", "A,C", "--stacks", "keepalived,quorate-tuned"]);

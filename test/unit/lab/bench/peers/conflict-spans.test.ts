@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sharedSpans } from "../../../../../lab/bench/peers/shared-time.js";
+import { sharedSpans } from "../../../../../lab/bench/peers/conflict-spans.js";
 
 test("consecutive samples merge into one span, and a long gap starts a new one", () => {
   const at = (...times: readonly number[]) => times.map((atMs) => ({ atMs }));

@@ -1,0 +1,69 @@
+/** Parses the command line of the peers benchmark and plans its turns. */
+import { InvalidArgumentError } from "commander";
+import { createCommand, parsePositiveInteger } from "../../common/command-line.js";
+import { CONTENDERS, type Contender, scenariosFor } from "./contenders.js";
+import type { Played } from "./report.js";
+import { SCENARIOS, type Scenario } from "./scenarios.js";
+
+export interface Order {
+  readonly letters: readonly string[];
+  readonly contenders: readonly Contender[];
+  readonly runs: number;
+  readonly out: string | undefined;
+}
+
+export interface Turn {
+  readonly contender: Contender;
+  readonly run: number;
+  /** The scenarios that still have to run. */
+  readonly left: readonly string[];
+}
+
+/** Returns the remaining turns. Every contender completes one run before the next run begins. */
+export function turnsLeft(
+  { runs, contenders, letters }: Omit<Order, "out">,
+  played: readonly Played[],
+): readonly Turn[] {
+  const turns = Array.from({ length: runs }, (_, index) => {
+    return contenders.map((contender) => ({ contender, run: index + 1, left: scenariosLeft(contender, index + 1) }));
+  }).flat();
+  return turns.filter(({ left }) => left.length > 0);
+
+  function scenariosLeft(contender: Contender, run: number): readonly string[] {
+    const before = played.filter((each) => each.contender === contender.name && each.run === run);
+    const isLeft = (letter: string) => !before.some(({ scenario }) => scenario === letter);
+    return scenariosFor(contender, letters).flatMap(({ letter }) => (isLeft(letter) ? letter : []));
+  }
+}
+
+/** Throws CommanderError. */
+export function readOrder(args: readonly string[]): Order {
+  const scenarios = SCENARIOS.map(({ letter, title }) => `  ${letter.padEnd(10)}${title}`).sort();
+  const names = CONTENDERS.map(({ name }) => `  ${name}`);
+  const { only, stacks, runs, out } = createCommand(
+    "npm run bench -- peers",
+    "Compare Quorate, Pacemaker and keepalived.",
+  )
+    .option("--only <letters>", "scenarios to run, such as A,C (default: all except I)", (text) =>
+      select(text, SCENARIOS, ({ letter }) => letter),
+    )
+    .option("--stacks <names>", "stacks to run, such as quorate,keepalived-tuned (default: all)", (text) =>
+      select(text, CONTENDERS, ({ name }) => name),
+    )
+    .option("--runs <count>", "runs per scenario and stack", parsePositiveInteger, 10)
+    .option("--out <directory>", "directory for the results; resumes an earlier run (default: a new directory)")
+    .addHelpText("after", ["", "Scenarios:", ...scenarios, "", "Stacks:", ...names].join("\n"))
+    .parse(args, { from: "user" })
+    .opts<{ only?: readonly Scenario[]; stacks?: readonly Contender[]; runs: number; out?: string }>();
+  const selected = only ?? SCENARIOS.filter(({ onRequest }) => !onRequest);
+  return { letters: selected.map(({ letter }) => letter), contenders: stacks ?? CONTENDERS, runs, out };
+}
+
+/** A word matches a whole name or its prefix before a dash: `A` selects A and A-DC. */
+function select<T>(text: string, all: readonly T[], nameOf: (each: T) => string): readonly T[] {
+  const words = text.split(",");
+  const matches = (word: string, each: T) => nameOf(each) === word || nameOf(each).startsWith(`${word}-`);
+  const unknown = words.find((word) => !all.some((each) => matches(word, each)));
+  if (unknown !== undefined) throw new InvalidArgumentError(`Unknown name "${unknown}".`);
+  return all.filter((each) => words.some((word) => matches(word, each)));
+}
