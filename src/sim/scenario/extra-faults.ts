@@ -81,7 +81,9 @@ function unlessImpossible(step: () => void): void {
 }
 
 function drawFaults<State>({ trace, options }: World<State>, random: Random): readonly PlannedFault[] {
-  const moments = [...new Set(trace.map(({ at }) => at))];
+  // Cause events only annotate others. Ignoring them keeps regression seeds stable when one is added.
+  const events = trace.filter(({ name }) => !name.endsWith(".cause"));
+  const moments = [...new Set(events.map(({ at }) => at))];
   return Array.from({ length: 1 + random.integer(2) }, (_, number) => ({
     number,
     at: random.pick(moments) + random.between(0, random.chance(0.5) ? 10 : 300),
