@@ -5,8 +5,8 @@ import type { NodeName } from "../model/names.js";
 import { newestRevision } from "./context/queries.js";
 import type { NodeState } from "./context/state.js";
 import type { StepContext } from "./context/step-context.js";
-import { holdsLeases } from "./executor/address-leases.js";
-import { isWatchdogArmed, isWatching } from "./fencer/watchdog.js";
+import { usesLeases } from "./executor/address-leases.js";
+import { isWatchdogArmed, watchdogNeedsAcks } from "./fencer/watchdog.js";
 import { advanceHeartbeat } from "./peers/links.js";
 import { worstStall } from "./peers/pause-detection.js";
 import { localPeerInfo } from "./peers/peer-info.js";
@@ -31,5 +31,5 @@ export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): vo
 
 /** Heartbeats are acknowledged only in clusters where a watchdog or an address lease depends on it. */
 export function needsHeartbeatAcks(state: NodeState): boolean {
-  return isWatching(state) || holdsLeases(state);
+  return watchdogNeedsAcks(state) || usesLeases(state);
 }

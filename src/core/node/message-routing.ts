@@ -10,15 +10,15 @@ import { maintainCredentials } from "./config/credentials.js";
 import { handleRevisionNotice, onFinalRevisionWritten, onJointRevisionWritten } from "./config/reconfiguration.js";
 import { replyToClient } from "./context/reply.js";
 import type { StepContext } from "./context/step-context.js";
-import { takeEarlyResults, takeResult } from "./controller/action-results.js";
-import { orderCalls } from "./controller/dispatch.js";
-import { inherit } from "./executor/handover-data.js";
-import { cancel, execute, stopForgotten } from "./executor/operations.js";
+import { handleEarlyResults, handleOperationResult } from "./controller/action-results.js";
+import { sendOperations } from "./controller/dispatch.js";
+import { receiveHandoverData } from "./executor/handover-data.js";
+import { cancelOperation, executeOperation, stopClearedMonitors } from "./executor/operations.js";
 import { runFenceAgent } from "./fencer/agent-runs.js";
-import { driveFencer, orderFence } from "./fencer/dispatch.js";
-import { isFencedHere } from "./fencer/fence-reaction.js";
-import { recallFencing } from "./fencer/history.js";
-import { released, takeGuarded } from "./fencer/watchdog.js";
+import { driveFencer, sendFenceAgentRun } from "./fencer/dispatch.js";
+import { isNewFenceNotification } from "./fencer/fence-reaction.js";
+import { restoreFencingHistory } from "./fencer/history.js";
+import { completeWatchdogRelease, handleWatchdogArmed } from "./fencer/watchdog.js";
 import {
   handleFetchedRevision,
   handleJoinReport,
@@ -36,7 +36,7 @@ import { writeRevision } from "./replication/revision-store.js";
 import type { Continuation } from "./replication/state.js";
 import { onRecoveryAcknowledged, persistRecovery } from "./replication/state-recovery.js";
 import { applyStatusChanges, installSnapshot } from "./replication/status-replica.js";
-import { takeQueued, takeRequest } from "./requests/dispatch.js";
+import { handleDcRequest, handleQueuedRequests } from "./requests/dispatch.js";
 import { relayResponse } from "./requests/forwarding.js";
 import { completeShutdown, exitIfOutdated, prepareShutdown, shutDownAfterFencing } from "./shutdown.js";
 import { driveMembership } from "./view-changes.js";
@@ -51,10 +51,10 @@ export function handleMessage(context: StepContext, from: NodeName, incarnation:
       exitIfOutdated(context, rejectRevision(context, message));
       return;
     case "notify-fenced":
-      if (isFencedHere(context, message.incarnation)) shutDownAfterFencing(context, from);
+      if (isNewFenceNotification(context, message.incarnation)) shutDownAfterFencing(context, from);
       return;
     case "handover-data":
-      inherit(context, message.resource, message.text);
+      receiveHandoverData(context, message.resource, message.text);
       return;
     case "propose":
     case "promise":
@@ -104,7 +104,7 @@ function handleViewMessage(context: StepContext, from: NodeName, message: ViewMe
     case "fetched-journal":
     case "journal-notes":
       handleJournalMessage(context, from, message);
-      if (message.kind === "fetched-journal" && context.state.dc) recallFencing(context, message.entries);
+      if (message.kind === "fetched-journal" && context.state.dc) restoreFencingHistory(context, message.entries);
       return;
     case "response":
       relayResponse(context, message.id, message.response);
@@ -149,7 +149,7 @@ function handleMessageFromDc(context: StepContext, message: MessageFromDc): void
       return;
     case "change-status":
       handleStatusChanges(context, message);
-      stopForgotten(context, message.changes);
+      stopClearedMonitors(context, message.changes);
       acknowledge(context, message, "");
       return;
     case "write-revision":
@@ -159,10 +159,10 @@ function handleMessageFromDc(context: StepContext, message: MessageFromDc): void
       persistRecovery(context, message);
       return;
     case "execute":
-      execute(context, message);
+      executeOperation(context, message);
       return;
     case "cancel":
-      cancel(context, message.resource, message.operation, message.interval);
+      cancelOperation(context, message.resource, message.operation, message.interval);
       return;
     case "execute-fence":
       runFenceAgent(context, message);
@@ -217,7 +217,7 @@ function handleMessageToDc(context: StepContext, from: NodeName, message: Messag
       handleAcknowledgement(context, from, message.number, message.error);
       return;
     case "executed":
-      takeResult(context, from, message.record);
+      handleOperationResult(context, from, message.record);
       return;
     case "executed-fence":
       // An early result is sent again, because the fencer repeats its requests once the view is ready.
@@ -225,7 +225,7 @@ function handleMessageToDc(context: StepContext, from: NodeName, message: Messag
       driveFencer(context, { kind: "agent-finished", correlationId: message.correlationId, result: message.result });
       return;
     case "request":
-      takeRequest(context, { from, id: message.id, author: message.author, request: message.request });
+      handleDcRequest(context, { from, id: message.id, author: message.author, request: message.request });
       return;
     case "unreadable-request":
       rejectRequest(context, from, message);
@@ -234,7 +234,7 @@ function handleMessageToDc(context: StepContext, from: NodeName, message: Messag
       prepareShutdown(context, from);
       return;
     case "watchdog-armed":
-      takeGuarded(context, from, message.watchdogMs);
+      handleWatchdogArmed(context, from, message.watchdogMs);
       return;
     default:
       assertNever(message);
@@ -255,16 +255,16 @@ function onAllAcknowledged(context: StepContext, then: Continuation, error: stri
       onJoinBroadcastAcknowledged(context, error);
       if (context.dc.phase !== "ready") return;
       driveFencer(context, { kind: "changed" });
-      takeEarlyResults(context);
+      handleEarlyResults(context);
       for (const node of context.dc.earlyShutdownRequests) prepareShutdown(context, node);
-      takeQueued(context);
+      handleQueuedRequests(context);
       fetchJournal(context);
       return;
     case "execute":
-      orderCalls(context, then.calls);
+      sendOperations(context, then.calls);
       return;
     case "execute-fence":
-      orderFence(context, then.node, then.correlationId, then.run);
+      sendFenceAgentRun(context, then.node, then.correlationId, then.run);
       return;
     case "reply":
       replyToClient(context, then.to, { kind: "done", message: then.message });
@@ -292,7 +292,7 @@ function onAllAcknowledged(context: StepContext, then: Continuation, error: stri
       onRevisionTransferred(context, then.to, then.version);
       return;
     case "watchdog-released":
-      released(context, then.node);
+      completeWatchdogRelease(context, then.node);
       return;
     case "grant-shutdown":
       context.send([then.node], { kind: "grant-shutdown", view: context.dc.view.id });
@@ -306,6 +306,6 @@ function onAllAcknowledged(context: StepContext, then: Continuation, error: stri
 export function onRevisionWritten(context: StepContext): void {
   // Before the queue, so that a stream of writes cannot starve a key rotation.
   maintainCredentials(context);
-  takeQueued(context);
+  handleQueuedRequests(context);
   syncHistory(context);
 }

@@ -17,12 +17,12 @@ import { StepContext, type TransitionControl } from "./context/step-context.js";
 import { abortTransition, completeAction } from "./controller/abort.js";
 import { dampeningDeadline } from "./controller/attribute-dampening.js";
 import { isDispatchLimitReached } from "./controller/dispatch.js";
-import { decisionDeadline } from "./controller/transition.js";
-import { tendLeases } from "./executor/address-leases.js";
+import { controllerDeadline } from "./controller/transition.js";
+import { updateLeases } from "./executor/address-leases.js";
 import { executionDeadline } from "./executor/operations.js";
-import { leaseEndDeadline } from "./fencer/lease-expiry.js";
-import { graceDeadline, hasEndings } from "./fencer/restart-grace.js";
-import { tendWatchdog } from "./fencer/watchdog.js";
+import { leaseExpiryDeadline } from "./fencer/lease-expiry.js";
+import { graceDeadline, hasPeerExits } from "./fencer/restart-grace.js";
+import { updateWatchdog } from "./fencer/watchdog.js";
 import { newNodeWaitDeadline } from "./join/new-node-wait.js";
 import { noteChanges } from "./journal/local-events.js";
 import { flushJournal, journalQuorumChange } from "./journal/replication.js";
@@ -88,7 +88,7 @@ function canSkipReconcile(context: StepContext, before: NodeState): boolean {
     !context.hasChanged &&
     context.entries.length === 0 &&
     onlyTimestampsChanged(before.membership, state.membership) &&
-    !(state.dc && hasEndings(state))
+    !(state.dc && hasPeerExits(state))
   );
 }
 
@@ -96,8 +96,8 @@ function canSkipReconcile(context: StepContext, before: NodeState): boolean {
 function finishStep(context: StepContext, before: NodeState): void {
   if (isCheckDue(context)) updateExclusions(context);
   reconcile(context);
-  tendWatchdog(context);
-  tendLeases(context);
+  updateWatchdog(context);
+  updateLeases(context);
   if (context.inbox.length > 0) reconcile(context);
   if (hasVisibleChange(before, context.state)) {
     context.emit({ kind: "changed" });
@@ -133,8 +133,8 @@ function dcDeadline(dc: DcState, state: NodeState, steppedAt: number): number {
     replicationDeadline(dc.pendingBroadcasts),
     historySyncDeadline(dc, steppedAt),
     graceDeadline(dc),
-    leaseEndDeadline(state, dc),
-    decisionDeadline(dc, state.fencer, steppedAt),
+    leaseExpiryDeadline(state, dc),
+    controllerDeadline(dc, state.fencer, steppedAt),
     dampeningDeadline(dc),
     reconfigurationDeadline(dc, state.membershipConfig, steppedAt),
     newNodeWaitDeadline(state, dc, steppedAt),

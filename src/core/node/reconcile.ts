@@ -7,8 +7,8 @@ import { applyMembershipConfig, maintainMembershipConfig } from "./config/reconf
 import { isQuorate } from "./context/queries.js";
 import type { StepContext } from "./context/step-context.js";
 import { advanceTransition } from "./controller/transition.js";
-import { tendLeaseEnd } from "./fencer/lease-expiry.js";
-import { tendGrace } from "./fencer/restart-grace.js";
+import { updateLeaseStatus } from "./fencer/lease-expiry.js";
+import { updateGracePeriods } from "./fencer/restart-grace.js";
 import { advanceJoin } from "./join/dc.js";
 import { handleMessage, onRevisionWritten } from "./message-routing.js";
 import { updateQuorum } from "./quorum/quorum-status.js";
@@ -48,8 +48,8 @@ export function reconcile(context: StepContext): void {
       maintainMembershipConfig(context);
       maintainCredentials(context);
       releaseCommittedMembers(context);
-      tendGrace(context);
-      tendLeaseEnd(context);
+      updateGracePeriods(context);
+      updateLeaseStatus(context);
     }
     if (context.state.dc) advanceTransition(context);
     if (context.inbox.length + context.persistedEpochs.length + context.evictions.length > 0) continue;

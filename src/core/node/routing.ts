@@ -14,18 +14,18 @@ import { onKeyGenerated, onWitnessKeyUpdated } from "./config/key-rotation.js";
 import { onNoticedRevisionPersisted, sendRevisionToNonMember } from "./config/reconfiguration.js";
 import { newestRevision } from "./context/queries.js";
 import type { StepContext } from "./context/step-context.js";
-import { dampeningTime } from "./controller/attribute-dampening.js";
-import { decisionTime, takeDecision, takeSchedulerFailure } from "./controller/transition.js";
-import { addressGone } from "./executor/address-leases.js";
-import { repairFinished } from "./executor/address-repair.js";
-import { ranByHand, runByHand } from "./executor/forced-operations.js";
+import { applyDampenedChanges } from "./controller/attribute-dampening.js";
+import { handleControllerTimers, handleSchedulerFailure, handleTransitionPlan } from "./controller/transition.js";
+import { handleAddressLost } from "./executor/address-leases.js";
+import { handleRepairResult } from "./executor/address-repair.js";
+import { handleForcedResult, runForcedOperation } from "./executor/forced-operations.js";
 import { publishHandoverData } from "./executor/handover-data.js";
-import { operationFinished, runDue, triggerMonitor } from "./executor/operations.js";
-import { fenceAgentFinished } from "./fencer/agent-runs.js";
-import { askDevice, deviceAnswered } from "./fencer/device-queries.js";
-import { endIfEmptied, tellFenced } from "./fencer/fence-reaction.js";
-import { connectionClosed, hearAfterEnding } from "./fencer/restart-grace.js";
-import { watchdogOpened } from "./fencer/watchdog.js";
+import { handleOperationFinished, runDueMonitors, triggerMonitor } from "./executor/operations.js";
+import { handleFenceAgentResult } from "./fencer/agent-runs.js";
+import { handleDeviceQueryResult, queryDevice } from "./fencer/device-queries.js";
+import { exitIfStopped, notifyIfFenced } from "./fencer/fence-reaction.js";
+import { checkHeartbeatAfterExit, handleConnectionClosed } from "./fencer/restart-grace.js";
+import { handleWatchdogOpened } from "./fencer/watchdog.js";
 import { needsHeartbeatAcks } from "./heartbeat.js";
 import { noteRefusal } from "./journal/dc-events.js";
 import { onJournalWritten, sendJournalIfDue, writeJournalIfDue } from "./journal/replication.js";
@@ -44,7 +44,7 @@ import { onRevisionPersisted, recordRevisionWrite } from "./replication/revision
 import { onRecoveryPersisted } from "./replication/state-recovery.js";
 import { forwardToDc } from "./requests/forwarding.js";
 import { guardRequest } from "./requests/guard.js";
-import { moveJudged } from "./requests/resources.js";
+import { handleMoveChecked } from "./requests/resources.js";
 import { beginShutdown, exitIfOutdated, grantNextShutdown } from "./shutdown.js";
 import { clusterState } from "./snapshot.js";
 import { driveMembership, updateExclusions } from "./view-changes.js";
@@ -61,7 +61,7 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       handleMessage(context, input.from, input.incarnation, input.message);
       return;
     case "connection-closed":
-      connectionClosed(context, { node: input.peer, incarnation: input.incarnation });
+      handleConnectionClosed(context, { node: input.peer, incarnation: input.incarnation });
       return;
     case "carrier":
       updateCarrier(context, input.lostOn);
@@ -71,22 +71,25 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       return;
     case "operation-finished": {
       const result = maskExitReason(input.result, newestRevision(context.state));
-      if (!ranByHand(context, input.correlationId, result) && !repairFinished(context, input.correlationId, result))
-        operationFinished(context, input.correlationId, result);
-      endIfEmptied(context);
+      if (
+        !handleForcedResult(context, input.correlationId, result) &&
+        !handleRepairResult(context, input.correlationId, result)
+      )
+        handleOperationFinished(context, input.correlationId, result);
+      exitIfStopped(context);
       return;
     }
     case "fence-agent-finished": {
       const result = maskExitReason(input.result, newestRevision(context.state));
-      if (!deviceAnswered(context, input.correlationId, result))
-        fenceAgentFinished(context, input.correlationId, result);
+      if (!handleDeviceQueryResult(context, input.correlationId, result))
+        handleFenceAgentResult(context, input.correlationId, result);
       return;
     }
     case "scheduler-finished":
       if (context.state.dc) handleSchedulerResult(context, input.correlationId, input.result);
       return;
     case "watchdog-opened":
-      watchdogOpened(context, input.error);
+      handleWatchdogOpened(context, input.error);
       return;
     case "witness-query-finished":
       handleWitnessOutcome(context, input.number, input.outcome);
@@ -101,7 +104,7 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       triggerMonitor(context, input.resource);
       return;
     case "address-removed":
-      addressGone(context, input.resource, input.description);
+      handleAddressLost(context, input.resource, input.description);
       return;
     case "handover-data":
       publishHandoverData(context, input.resource, input.text);
@@ -130,12 +133,12 @@ export function handleInput(context: StepContext, input: NodeInput): void {
 
 function handleSchedulerResult(context: StepContext, correlationId: number, result: SchedulerResult): void {
   if (result.kind === "decided") {
-    const isIdle = takeDecision(context, correlationId, result.decision);
+    const isIdle = handleTransitionPlan(context, correlationId, result.decision);
     if (isIdle) grantNextShutdown(context);
-  } else if (result.kind === "move-checked") moveJudged(context, correlationId, result.refusal);
+  } else if (result.kind === "move-checked") handleMoveChecked(context, correlationId, result.refusal);
   else if (context.dc.pendingMoves[correlationId])
-    moveJudged(context, correlationId, { code: "failed", message: describeSchedulerError(result.error) });
-  else takeSchedulerFailure(context, correlationId, result.error);
+    handleMoveChecked(context, correlationId, { code: "failed", message: describeSchedulerError(result.error) });
+  else handleSchedulerFailure(context, correlationId, result.error);
 }
 
 /** Ignores heartbeats from nodes that are not in the membership configuration. */
@@ -146,24 +149,24 @@ function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind:
   recordPeerInfo(context, input.from, input.heartbeat);
   if (input.heartbeat.acks || needsHeartbeatAcks(context.state))
     recordHeartbeatAcks(context, input.from, input.heartbeat);
-  hearAfterEnding(context, input.from, input.heartbeat.incarnation);
+  checkHeartbeatAfterExit(context, input.from, input.heartbeat.incarnation);
   if (observePeer(context, input)) updateExclusions(context);
   driveMembership(context, input);
   extendReservation(context, input.heartbeat.epoch);
   sendRevisionToNonMember(context, input.from, input.heartbeat);
-  tellFenced(context, input.from, input.heartbeat);
+  notifyIfFenced(context, input.from, input.heartbeat);
 }
 
 function handleTimer(context: StepContext): void {
   if (membershipDeadline(context.state.membership) <= context.now.mono) driveMembership(context, { kind: "time" });
-  runDue(context);
+  runDueMonitors(context);
   writeJournalIfDue(context);
   if (context.state.dc) sendJournalIfDue(context);
   if (context.state.dc) expireWrites(context);
   if (context.state.dc?.phase !== "ready") return;
   handleHistorySyncTimer(context);
-  dampeningTime(context);
-  decisionTime(context);
+  applyDampenedChanges(context);
+  handleControllerTimers(context);
 }
 
 function expireWrites(context: StepContext): void {
@@ -226,11 +229,11 @@ function handleClientRequest(context: StepContext, input: Extract<NodeInput, { k
     return;
   }
   if (request.kind === "query-device") {
-    askDevice(context, id, request);
+    queryDevice(context, id, request);
     return;
   }
   if (request.kind === "force-operation") {
-    runByHand(context, id, author, request);
+    runForcedOperation(context, id, author, request);
     return;
   }
   forwardToDc(context, input);

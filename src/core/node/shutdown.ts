@@ -15,10 +15,10 @@ import { tryView } from "../scheduler/checked-view.js";
 import { instanceViews } from "../scheduler/current.js";
 import type { StepContext } from "./context/step-context.js";
 import { abortTransition } from "./controller/abort.js";
-import { scheduleInput } from "./controller/scheduler-input.js";
-import { lookAgainAt } from "./executor/interrupted-migrations.js";
-import { beginToEnd } from "./fencer/fence-reaction.js";
-import { disarm } from "./fencer/watchdog.js";
+import { currentSchedulerInput } from "./controller/scheduler-input.js";
+import { reprobeAndReplicate } from "./executor/interrupted-migrations.js";
+import { reactToOwnFencing } from "./fencer/fence-reaction.js";
+import { disarmWatchdog } from "./fencer/watchdog.js";
 import { recordLocalEvent, writeJournal } from "./journal/replication.js";
 import { leaveSilently } from "./peers/membership.js";
 import { changeStatus } from "./replication/broadcast.js";
@@ -64,7 +64,7 @@ export function prepareShutdown(context: StepContext, node: NodeName): void {
 export function shutDownAfterFencing(context: StepContext, from: NodeName): void {
   leaveView(context);
   leaveSilently(context);
-  beginToEnd(context, from);
+  reactToOwnFencing(context, from);
   writeJournal(context);
 }
 
@@ -73,7 +73,7 @@ export function completeShutdown(context: StepContext): void {
   driveMembership(context, { kind: "leave" });
   writeJournal(context);
   context.trace("info", "node.left", {}, "has taken leave");
-  disarm(context);
+  disarmWatchdog(context);
   const { outdated } = context.state;
   context.emit(
     outdated
@@ -90,7 +90,7 @@ export function grantNextShutdown(context: StepContext): void {
     .filter((name) => isDrained(context, name))
     .sort((a, b) => Number(a === context.self) - Number(b === context.self));
   const migrations = drained.flatMap((node) => unconfirmedAtTarget(status.nodes, node));
-  lookAgainAt(context, migrations);
+  reprobeAndReplicate(context, migrations);
   if (migrations.length > 0) return;
   const [node] = drained.filter((name) => !hasIncomingMigrations(context, name));
   if (node !== undefined) grantShutdown(context, node);
@@ -113,7 +113,7 @@ function hasIncomingMigrations(context: StepContext, node: NodeName): boolean {
  * and the node cannot be fenced. Unmanaged resources may keep running.
  */
 function isDrained(context: StepContext, node: NodeName): boolean {
-  const view = tryView(scheduleInput(context));
+  const view = tryView(currentSchedulerInput(context));
   if (!view) return false;
   const activeInstances = view.resources
     .flatMap(instanceViews)

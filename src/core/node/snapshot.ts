@@ -44,7 +44,7 @@ function describeActivity({ dc }: NodeState): string {
   if (!dc) return "";
   if (dc.phase !== "ready") return "bringing the view together";
   if (dc.transition) return describeTransition(dc.transition);
-  return dc.rescheduleReason ?? dc.schedulerRun?.why ?? "";
+  return dc.rescheduleReason ?? dc.schedulerRun?.reason ?? "";
 }
 
 /** Whether `clusterState` may differ between the two states. Compares references, so it is cheap. */

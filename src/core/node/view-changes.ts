@@ -4,9 +4,9 @@ import type { MembershipEffect, MembershipInput } from "../membership/state.js";
 import type { View } from "../membership/view.js";
 import { assertNever } from "../model/invariant.js";
 import type { StepContext } from "./context/step-context.js";
-import { leaveAnew } from "./executor/handover-data.js";
+import { republishHandoverData } from "./executor/handover-data.js";
 import { retireFencer } from "./fencer/dispatch.js";
-import { forgetEndings } from "./fencer/restart-grace.js";
+import { clearPeerExits } from "./fencer/restart-grace.js";
 import { sendHeartbeat } from "./heartbeat.js";
 import { becomeDc, resignAsDc } from "./join/dc.js";
 import { reportToDc } from "./join/member.js";
@@ -60,12 +60,12 @@ function applyMembershipEffect(context: StepContext, effect: MembershipEffect): 
 
 function enterView(context: StepContext, view: View): void {
   addInFlightRevisions(context);
-  forgetEndings(context, view);
+  clearPeerExits(context, view);
   if (view.id.node === context.self) becomeDc(context, view);
   else retireFencer(context);
   reportToDc(context, view);
   openJournal(context, view);
-  leaveAnew(context);
+  republishHandoverData(context);
   if (context.state.stopping) context.send([view.id.node], { kind: "request-shutdown", view: view.id });
 }
 

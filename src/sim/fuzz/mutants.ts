@@ -117,7 +117,7 @@ function skipsFenceAgent({ state, effects }: Step, now: Now): Step {
 }
 
 function feedsAlways({ state, effects }: Step): Step {
-  if (state.watchdog.device !== "fed") return { state, effects };
+  if (state.watchdog.device !== "armed") return { state, effects };
   return { state, effects: [...effects, { kind: "watchdog", action: "feed" }] };
 }
 

@@ -6,20 +6,20 @@ import { type Cause, cause, traceCause } from "../../model/trace.js";
 import { actionEnded, markAborted } from "../../transition/transition.js";
 import type { StepContext } from "../context/step-context.js";
 import { journalTrigger } from "../journal/dc-events.js";
-import { beginPatience } from "./in-flight-actions.js";
+import { startAbortTimer } from "./in-flight-actions.js";
 import { setControllerState } from "./writer.js";
 
 /**
  * Aborts the current transition, if any, and requests a scheduler run. Call it when the scheduler's input has changed.
  */
 export function abortTransition(context: StepContext, reason: Cause): void {
-  const why = traceCause(context, reason);
-  const walk = context.dc.transition && markAborted(context.dc.transition, why);
-  if (context.dc.transition && context.dc.transition.aborted === undefined) beginPatience(context);
+  const reasonText = traceCause(context, reason);
+  const transition = context.dc.transition && markAborted(context.dc.transition, reasonText);
+  if (context.dc.transition && context.dc.transition.aborted === undefined) startAbortTimer(context);
   if (context.dc.rescheduleReason === undefined) journalTrigger(context);
   setControllerState(context, {
-    rescheduleReason: context.dc.rescheduleReason ?? why,
-    ...(walk ? { transition: walk } : {}),
+    rescheduleReason: context.dc.rescheduleReason ?? reasonText,
+    ...(transition ? { transition } : {}),
   });
 }
 
@@ -36,9 +36,9 @@ export function completeAction(context: StepContext, id: number, succeeded: bool
 export function callKey(
   node: NodeName,
   callId: number,
-  what: { resource: string; operation: string; interval: number },
+  spec: { resource: string; operation: string; interval: number },
 ): string {
-  return `${node}:${callId}:${operationKey(what.resource, what.operation, what.interval)}`;
+  return `${node}:${callId}:${operationKey(spec.resource, spec.operation, spec.interval)}`;
 }
 
 /** Requests the first scheduler run of a view. Unlike an abort, it keeps the view's journal entry as the trigger. */

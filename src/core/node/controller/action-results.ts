@@ -8,30 +8,30 @@ import type { NodeName, ResourceId } from "../../model/names.js";
 import { cause, storedText, type TraceFields } from "../../model/trace.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import type { StepContext } from "../context/step-context.js";
-import { lookAgainAt } from "../executor/interrupted-migrations.js";
+import { reprobeAndReplicate } from "../executor/interrupted-migrations.js";
 import { journalResult } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { abortTransition, callKey, completeAction } from "./abort.js";
-import { countFailure } from "./backoff.js";
+import { recordFailureForBackoff } from "./backoff.js";
 import { failureChanges } from "./fail-counts.js";
-import { endLeftBehind } from "./in-flight-actions.js";
-import { scheduleInput } from "./scheduler-input.js";
+import { completeInFlightAction } from "./in-flight-actions.js";
+import { currentSchedulerInput } from "./scheduler-input.js";
 import { setControllerState } from "./writer.js";
 
 /** Records a result from `node`. An unexpected result aborts the transition. */
-export function takeResult(context: StepContext, node: NodeName, record: OperationRecord): void {
+export function handleOperationResult(context: StepContext, node: NodeName, record: OperationRecord): void {
   if (context.dc.phase !== "ready") {
     setControllerState(context, { earlyResults: [...context.dc.earlyResults, { node, record }] });
     return;
   }
   if (!leavesRecord(record)) {
-    takeNotified(context, node, record);
+    handleNotifyResult(context, node, record);
     return;
   }
   const status = context.state.status.nodes[node];
   const key = operationKey(record.resource, record.operation, record.interval);
   const { configuration } = context.dc.revision;
-  const timeout = isFailedOperation(record) ? failureTimeoutOf(context, record.resource) : 0;
+  const timeout = isFailedOperation(record) ? getFailureTimeout(context, record.resource) : 0;
   const failures = failureChanges(configuration, node, status, record, timeout, context.now.wall);
   // A failed probe has no fail count, so it expires by its own timestamp, which the scheduler compares with the DC's clock.
   const stored =
@@ -40,37 +40,37 @@ export function takeResult(context: StepContext, node: NodeName, record: Operati
 
   const failed = isFailedOperation(record);
   // A probe that finds the resource running, or a degraded result, is not a failure but is still unexpected.
-  const news = failed || record.rc !== record.expectedRc;
+  const unexpected = failed || record.rc !== record.expectedRc;
   const text = `${record.operation} ${record.resource} on ${node}: ${describeResult(record)}`;
-  const level = failed ? "warn" : news ? "info" : "debug";
+  const level = failed ? "warn" : unexpected ? "info" : "debug";
   context.trace(level, "operation.result", resultFields(node, record), text);
   const outcome = record.outcome === "complete" ? `rc=${record.rc}` : record.outcome;
   const result = cause(record.operation, [`${record.resource}@${node}`, outcome], text);
   const { [callKey(node, record.callId, record)]: action, ...calls } = context.dc.calls;
-  journalResult(context, node, record, action !== undefined, news);
+  journalResult(context, node, record, action !== undefined, unexpected);
   if (action === undefined) {
     // The operation is not part of this transition. A stop may have run before an incoming migration arrived.
     if (record.operation === "stop")
-      lookAgainAt(context, arrivedDuringStop(context.state.status.nodes, node, record.resource));
-    lookAgainAt(context, unconfirmedOnCompletion(context.state.status.nodes, record));
-    const goesOn = endLeftBehind(context, callKey(node, record.callId, record), result);
-    if (news || !goesOn) abortTransition(context, result);
+      reprobeAndReplicate(context, arrivedDuringStop(context.state.status.nodes, node, record.resource));
+    reprobeAndReplicate(context, unconfirmedOnCompletion(context.state.status.nodes, record));
+    const transitionContinues = completeInFlightAction(context, callKey(node, record.callId, record), result);
+    if (unexpected || !transitionContinues) abortTransition(context, result);
     return;
   }
   setControllerState(context, { calls });
-  if (failed) countFailure(context, node, record);
+  if (failed) recordFailureForBackoff(context, node, record);
   completeAction(context, action, !failed || isProbe(record));
-  if (news) abortTransition(context, result);
+  if (unexpected) abortTransition(context, result);
 }
 
 /** Returns the resource's failure-timeout; 0 means that failures count until they are cleaned up. */
-function failureTimeoutOf(context: StepContext, id: ResourceId): Millis {
-  const instances = tryView(scheduleInput(context))?.observation.instances;
+function getFailureTimeout(context: StepContext, id: ResourceId): Millis {
+  const instances = tryView(currentSchedulerInput(context))?.observation.instances;
   return instances?.find(({ historyId }) => historyId === id)?.resource.failureTimeout ?? 0;
 }
 
 /** A failed notification is logged but does not block the action that it announces. */
-function takeNotified(context: StepContext, node: NodeName, record: OperationRecord): void {
+function handleNotifyResult(context: StepContext, node: NodeName, record: OperationRecord): void {
   const failed = isFailedOperation(record);
   context.trace(
     failed ? "warn" : "debug",
@@ -81,7 +81,7 @@ function takeNotified(context: StepContext, node: NodeName, record: OperationRec
   const { [callKey(node, record.callId, record)]: action, ...calls } = context.dc.calls;
   if (failed) journalResult(context, node, record, action !== undefined, true);
   if (action === undefined) {
-    endLeftBehind(
+    completeInFlightAction(
       context,
       callKey(node, record.callId, record),
       cause("notify", [`${record.resource}@${node}`], `notify ${record.resource} on ${node}`),
@@ -93,10 +93,10 @@ function takeNotified(context: StepContext, node: NodeName, record: OperationRec
 }
 
 /** Processes the results that arrived during the join phase. */
-export function takeEarlyResults(context: StepContext): void {
+export function handleEarlyResults(context: StepContext): void {
   const { earlyResults } = context.dc;
   setControllerState(context, { earlyResults: [] });
-  for (const { node, record } of earlyResults) takeResult(context, node, record);
+  for (const { node, record } of earlyResults) handleOperationResult(context, node, record);
 }
 
 function describeResult(record: OperationRecord): string {

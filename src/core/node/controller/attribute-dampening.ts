@@ -18,8 +18,8 @@ import { cause } from "../../model/trace.js";
 import type { DcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { reconsider } from "./revalidation.js";
-import type { Dampened, Value } from "./state.js";
+import { requestRevalidation } from "./revalidation.js";
+import type { DampenedAttribute, DampenedValue } from "./state.js";
 import { setControllerState } from "./writer.js";
 
 export interface AttributeChange {
@@ -35,28 +35,32 @@ export function attributeChangeError(
 ): string | undefined {
   const { node, set, remove, delayMs = 0 } = change;
   if (!isValidDuration(delayMs)) return `the delay must be between 0 and ${MAX_DURATION_DAYS} days`;
-  const held = Object.entries(context.dc.dampenedAttributes).flatMap(([name, { says }]) =>
-    says[node] === undefined ? [] : [[name, says[node]]],
+  const delayed = Object.entries(context.dc.dampenedAttributes).flatMap(([name, { values }]) =>
+    values[node] === undefined ? [] : [[name, values[node]]],
   );
-  return attributeError({ ...context.state.status.nodes[node]?.attributes, ...Object.fromEntries(held) }, set, remove);
+  return attributeError(
+    { ...context.state.status.nodes[node]?.attributes, ...Object.fromEntries(delayed) },
+    set,
+    remove,
+  );
 }
 
 /** Delays a change. Setting an attribute to its current value cancels the node's delayed change of it. */
-export function holdBack(context: StepContext, change: AttributeChange, delayMs: number): void {
+export function dampenChange(context: StepContext, change: AttributeChange, delayMs: number): void {
   const before = context.state.status.nodes[change.node]?.attributes ?? {};
   const dampened = { ...context.dc.dampenedAttributes };
-  for (const [name, value] of words(change)) {
-    const held = dampened[name] ?? { until: context.now.mono + delayMs, says: {} };
-    if (value === before[name]) letGo(dampened, change.node, name);
-    else dampened[name] = { ...held, says: { ...held.says, [change.node]: value } };
+  for (const [name, value] of changedValues(change)) {
+    const delayed = dampened[name] ?? { until: context.now.mono + delayMs, values: {} };
+    if (value === before[name]) dropDampenedValue(dampened, change.node, name);
+    else dampened[name] = { ...delayed, values: { ...delayed.values, [change.node]: value } };
   }
   setControllerState(context, { dampenedAttributes: dampened });
 }
 
 /** Drops the delayed values that an immediate change supersedes. */
-export function overtakeHeld(context: StepContext, change: AttributeChange): void {
+export function cancelDampening(context: StepContext, change: AttributeChange): void {
   const dampened = { ...context.dc.dampenedAttributes };
-  for (const [name] of words(change)) letGo(dampened, change.node, name);
+  for (const [name] of changedValues(change)) dropDampenedValue(dampened, change.node, name);
   setControllerState(context, { dampenedAttributes: dampened });
 }
 
@@ -67,33 +71,37 @@ export function dampeningDeadline({ phase, dampenedAttributes }: DcState): numbe
 }
 
 /** Applies the delayed changes whose timer has expired. */
-export function dampeningTime(context: StepContext): void {
-  const all = Object.entries(context.dc.dampenedAttributes);
-  const due = all.filter(([, { until }]) => until <= context.now.mono);
+export function applyDampenedChanges(context: StepContext): void {
+  const entries = Object.entries(context.dc.dampenedAttributes);
+  const due = entries.filter(([, { until }]) => until <= context.now.mono);
   if (due.length === 0) return;
   setControllerState(context, {
-    dampenedAttributes: Object.fromEntries(all.filter(([, { until }]) => until > context.now.mono)),
+    dampenedAttributes: Object.fromEntries(entries.filter(([, { until }]) => until > context.now.mono)),
   });
   // One change per node: applying a change copies all attributes of its node.
   const changes = sortedKeys(context.state.nodeIds).flatMap((node) => {
-    const own = due.flatMap(([name, { says }]) => (Object.hasOwn(says, node) ? [{ name, value: says[node] }] : []));
-    const set = Object.fromEntries(own.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]])));
-    const remove = own.flatMap(({ name, value }) => (value === undefined ? name : []));
-    return own.length === 0 ? [] : [{ kind: "attributes" as const, node, set, remove }];
+    const nodeValues = due.flatMap(([name, { values }]) =>
+      Object.hasOwn(values, node) ? [{ name, value: values[node] }] : [],
+    );
+    const set = Object.fromEntries(
+      nodeValues.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]])),
+    );
+    const remove = nodeValues.flatMap(({ name, value }) => (value === undefined ? name : []));
+    return nodeValues.length === 0 ? [] : [{ kind: "attributes" as const, node, set, remove }];
   });
   changeStatus(context, changes, { kind: "nothing" });
   const nodes = changes.map(({ node }) => node);
-  if (nodes.length > 0) reconsider(context, cause("attributes", [nodes], `attributes of ${nodes.join(" ")}`));
+  if (nodes.length > 0) requestRevalidation(context, cause("attributes", [nodes], `attributes of ${nodes.join(" ")}`));
 }
 
-function words({ set, remove }: AttributeChange): readonly (readonly [string, Value])[] {
+function changedValues({ set, remove }: AttributeChange): readonly (readonly [string, DampenedValue])[] {
   return [...Object.entries(set), ...remove.map((name) => [name, undefined] as const)];
 }
 
-function letGo(dampened: Record<string, Dampened>, node: NodeName, name: string): void {
-  const held = dampened[name];
-  if (!held) return;
-  const { [node]: _said, ...says } = held.says;
-  if (Object.keys(says).length === 0) delete dampened[name];
-  else dampened[name] = { ...held, says };
+function dropDampenedValue(dampened: Record<string, DampenedAttribute>, node: NodeName, name: string): void {
+  const delayed = dampened[name];
+  if (!delayed) return;
+  const { [node]: _dropped, ...values } = delayed.values;
+  if (Object.keys(values).length === 0) delete dampened[name];
+  else dampened[name] = { ...delayed, values };
 }

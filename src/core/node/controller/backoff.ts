@@ -31,17 +31,17 @@ export function retryDelay(retry: number): Millis {
   return Math.min(MAX_DELAY_MS, FIRST_DELAY_MS * 2 ** (retry - 1));
 }
 
-function keyOf(operation: string, resource: string, node: NodeName): string {
+function backoffKey(operation: string, resource: string, node: NodeName): string {
   return `${operation} ${resource} on ${node}`;
 }
 
 /** Counts the failure of an operation that a transition dispatched. */
-export function countFailure(context: StepContext, node: NodeName, record: OperationRecord): void {
+export function recordFailureForBackoff(context: StepContext, node: NodeName, record: OperationRecord): void {
   // A delayed probe would hold up other resources, and a delayed migrate_from would leave this one between two nodes.
   if (isProbe(record) || record.operation === "migrate_from") return;
   // If the first monitor fails, the start or promotion has not worked. Delaying the monitor would only hide that.
   const monitored = record.expectedRc === OcfRc.promoted ? "promote" : "start";
-  const key = keyOf(record.interval > 0 ? monitored : record.operation, record.resource, node);
+  const key = backoffKey(record.interval > 0 ? monitored : record.operation, record.resource, node);
   const { mono } = context.now;
   const recent = Object.entries(context.dc.backoff.operations).filter(([, { retryAt }]) => mono < retryAt + RESET_MS);
   const operations = Object.fromEntries(recent);
@@ -60,7 +60,7 @@ export function countFailure(context: StepContext, node: NodeName, record: Opera
 
 export function isDelayed({ dc, now }: StepContext, action: Action): boolean {
   if (action.kind !== "resource") return false;
-  const entry = dc.backoff.operations[keyOf(action.operation, action.resource, action.node)];
+  const entry = dc.backoff.operations[backoffKey(action.operation, action.resource, action.node)];
   return entry !== undefined && entry.retryAt > now.mono;
 }
 
@@ -68,13 +68,13 @@ export function isDelayed({ dc, now }: StepContext, action: Action): boolean {
  * Aborts a transition that has made progress and now only waits for a retry, because other resources may need a
  * further transition. Never aborts the same graph twice in a row. Call it when no action can start; true if aborted.
  */
-export function endIfOnlyDelayed(context: StepContext, { graph, progress, aborted }: Transition): boolean {
+export function abortIfOnlyDelayed(context: StepContext, { graph, progress, aborted }: Transition): boolean {
   if (aborted !== undefined || progress.anyRunning) return false;
   const progressed = graph.actions.some(({ kind, id }) => kind !== "pseudo" && progress.stateOf(id) === "done");
   const actions = graph.actions.map(describeAction).join();
-  if (context.dc.lastInFlightResult === undefined && (!progressed || actions === context.dc.backoff.lastEnded))
+  if (context.dc.lastInFlightResult === undefined && (!progressed || actions === context.dc.backoff.lastAborted))
     return false;
-  setControllerState(context, { backoff: { ...context.dc.backoff, lastEnded: actions } });
+  setControllerState(context, { backoff: { ...context.dc.backoff, lastAborted: actions } });
   abortTransition(context, cause("only-retries-left", [], "only retries of failed operations remain"));
   return true;
 }

@@ -13,13 +13,13 @@ import { recordsToClear } from "../../transition/clear-history.js";
 import { actionStarted, readyActions, type Transition } from "../../transition/transition.js";
 import { isQuorate } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
-import { fence } from "../fencer/dispatch.js";
+import { dispatchFenceAction } from "../fencer/dispatch.js";
 import { journalDispatchedActions } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { callKey, completeAction } from "./abort.js";
 import { isDelayed } from "./backoff.js";
-import { goOnWith, overtake } from "./in-flight-actions.js";
-import { scheduleInput } from "./scheduler-input.js";
+import { adoptInFlightAction, dropInFlightActions } from "./in-flight-actions.js";
+import { currentSchedulerInput } from "./scheduler-input.js";
 import { setControllerState } from "./writer.js";
 
 /** Bounds the duration of a step. A large transition has thousands of actions that are ready at once. */
@@ -31,48 +31,50 @@ export function isDispatchLimitReached(context: StepContext): boolean {
 }
 
 /** Dispatches the actions whose dependencies are met. Returns false if there were none. */
-export function dispatchReadyActions(context: StepContext, walk: Transition): boolean {
-  const ready = readyActions(walk, (action) => isDelayed(context, action)).slice(
+export function dispatchReadyActions(context: StepContext, transition: Transition): boolean {
+  const ready = readyActions(transition, (action) => isDelayed(context, action)).slice(
     0,
     ACTIONS_PER_STEP - context.dispatched,
   );
   if (ready.length === 0) return false;
   context.dispatched += ready.length;
-  setControllerState(context, { transition: ready.reduce((next, action) => actionStarted(next, action.id), walk) });
+  setControllerState(context, {
+    transition: ready.reduce((next, action) => actionStarted(next, action.id), transition),
+  });
   journalDispatchedActions(context, ready);
-  order(
+  dispatchResourceActions(
     context,
     ready.filter((action) => action.kind === "resource"),
   );
   for (const action of ready) {
     if (action.kind === "pseudo") completeAction(context, action.id, true);
-    if (action.kind === "forget") forget(context, action);
-    if (action.kind === "fence") fence(context, action, scheduleInput(context));
+    if (action.kind === "forget") dispatchClear(context, action);
+    if (action.kind === "fence") dispatchFenceAction(context, action, currentSchedulerInput(context));
   }
   return true;
 }
 
-function order(context: StepContext, ready: readonly ResourceAction[]): void {
-  const actions = ready.filter((action) => !isWithoutLease(context, action));
+function dispatchResourceActions(context: StepContext, ready: readonly ResourceAction[]): void {
+  const actions = ready.filter((action) => !failIfLeaseDenied(context, action));
   const cancels = actions.filter((action) => action.operation === "cancel");
-  for (const action of cancels) orderCancel(context, action);
+  for (const action of cancels) dispatchCancel(context, action);
   const calls = actions
-    .filter((action) => action.operation !== "cancel" && !goOnWith(context, action))
-    .map((action) => ({ action, callId: takeCallId(context, action) }));
-  const harmless = calls.filter(({ action }) => changesNothing(action));
-  const intents = calls.filter(({ action }) => !changesNothing(action));
-  orderCalls(
+    .filter((action) => action.operation !== "cancel" && !adoptInFlightAction(context, action))
+    .map((action) => ({ action, callId: allocateCallId(context, action) }));
+  const readOnly = calls.filter(({ action }) => isReadOnly(action));
+  const mutating = calls.filter(({ action }) => !isReadOnly(action));
+  sendOperations(
     context,
-    harmless.map(({ action, callId }) => ({ action: action.id, callId })),
+    readOnly.map(({ action, callId }) => ({ action: action.id, callId })),
   );
-  if (intents.length === 0) return;
+  if (mutating.length === 0) return;
   changeStatus(
     context,
-    intents.flatMap(({ action, callId }) => [
-      ...endedMonitors(context, action),
-      intentOf(action, callId, context.now.wall),
+    mutating.flatMap(({ action, callId }) => [
+      ...clearCancelledMonitors(context, action),
+      buildPendingRecord(action, callId, context.now.wall),
     ]),
-    { kind: "execute", calls: intents.map(({ action, callId }) => ({ action: action.id, callId })) },
+    { kind: "execute", calls: mutating.map(({ action, callId }) => ({ action: action.id, callId })) },
   );
 }
 
@@ -82,8 +84,9 @@ function order(context: StepContext, ready: readonly ResourceAction[]): void {
  * Without quorum the scheduler does not move a leased address, but it may restart it in place or finish a migration.
  * The failure does not trigger a scheduler run, which could produce the same action again in an endless loop.
  */
-function isWithoutLease(context: StepContext, { id, operation, resource, node, params }: ResourceAction): boolean {
-  if (params.CRM_meta_requires !== "lease" || !ARRIVALS.has(operation) || isQuorate(context.state)) return false;
+function failIfLeaseDenied(context: StepContext, { id, operation, resource, node, params }: ResourceAction): boolean {
+  if (params.CRM_meta_requires !== "lease" || !ACTIVATING_OPERATIONS.has(operation) || isQuorate(context.state))
+    return false;
   context.trace(
     "warn",
     "operation.lease-denied",
@@ -94,9 +97,9 @@ function isWithoutLease(context: StepContext, { id, operation, resource, node, p
   return true;
 }
 
-const ARRIVALS: ReadonlySet<string> = new Set(["start", "migrate_from"]);
+const ACTIVATING_OPERATIONS: ReadonlySet<string> = new Set(["start", "migrate_from"]);
 
-function changesNothing(action: ResourceAction): boolean {
+function isReadOnly(action: ResourceAction): boolean {
   return action.operation === "monitor" || !leavesRecord(action);
 }
 
@@ -105,7 +108,10 @@ function changesNothing(action: ResourceAction): boolean {
  * active. A stop needs no such cleanup: its record implies the cancellation, and the monitor records keep the earlier
  * results.
  */
-function endedMonitors(context: StepContext, { node, resource, operation }: ResourceAction): readonly StatusChange[] {
+function clearCancelledMonitors(
+  context: StepContext,
+  { node, resource, operation }: ResourceAction,
+): readonly StatusChange[] {
   if (operation !== "promote" && operation !== "demote") return [];
   const keys = Object.entries(context.state.status.nodes[node]?.operations ?? {})
     .filter(([key, record]) => record.resource === resource && record.interval > 0 && key !== lastFailureKey(resource))
@@ -113,13 +119,13 @@ function endedMonitors(context: StepContext, { node, resource, operation }: Reso
   return clearingChanges(node, { attributes: [], operations: keys });
 }
 
-function forget(context: StepContext, action: ForgetAction): void {
+function dispatchClear(context: StepContext, action: ForgetAction): void {
   const status = context.state.status.nodes[action.node];
   if (status) changeStatus(context, clearingChanges(action.node, recordsToClear(action, status)), { kind: "nothing" });
   completeAction(context, action.id, true);
 }
 
-function takeCallId(context: StepContext, action: ResourceAction): number {
+function allocateCallId(context: StepContext, action: ResourceAction): number {
   const callId = context.dc.nextCallId ?? firstCallId(context);
   setControllerState(context, {
     nextCallId: callId + 1,
@@ -137,7 +143,7 @@ function firstCallId(context: StepContext): number {
   return highest + 1;
 }
 
-function intentOf(action: ResourceAction, callId: number, now: number): StatusChange {
+function buildPendingRecord(action: ResourceAction, callId: number, now: number): StatusChange {
   const { resource, agent, operation, interval, expectedRc, digest } = action;
   const record: OperationRecord = {
     resource,
@@ -159,7 +165,7 @@ function intentOf(action: ResourceAction, callId: number, now: number): StatusCh
 }
 
 /** Sends operations to their executors. Any that can change a resource must already be pending on every member. */
-export function orderCalls(
+export function sendOperations(
   context: StepContext,
   calls: readonly { readonly action: number; readonly callId: number }[],
 ): void {
@@ -186,10 +192,10 @@ export function orderCalls(
   }
 }
 
-function orderCancel(context: StepContext, action: ResourceAction): void {
+function dispatchCancel(context: StepContext, action: ResourceAction): void {
   const { node, resource, interval } = action;
   const operation = action.params.CRM_meta_name ?? "monitor";
-  overtake(context, action);
+  dropInFlightActions(context, action);
   context.send([node], { kind: "cancel", view: context.dc.view.id, resource, operation, interval });
   const keys = [operationKey(resource, operation, interval)];
   changeStatus(context, [{ kind: "clear-operations", node, keys }], { kind: "nothing" });

@@ -21,33 +21,35 @@ import type { InFlightActions } from "./state.js";
 import { setControllerState } from "./writer.js";
 
 /** How long an aborted transition waits for its running operations. */
-const PATIENCE_MS: Millis = 200;
+const ABORT_WAIT_MS: Millis = 200;
 
-export function beginPatience(context: StepContext): void {
-  setControllerState(context, { abortDeadline: context.now.mono + PATIENCE_MS });
+export function startAbortTimer(context: StepContext): void {
+  setControllerState(context, { abortDeadline: context.now.mono + ABORT_WAIT_MS });
 }
 
-export function patienceDeadline({ transition, abortDeadline }: DcState, steppedAt: number): number {
+export function abortTimerDeadline({ transition, abortDeadline }: DcState, steppedAt: number): number {
   return transition?.aborted !== undefined && abortDeadline > steppedAt ? abortDeadline : Number.POSITIVE_INFINITY;
 }
 
 /** True if an aborted transition must still wait for this running action. */
-export function isWaitedFor({ dc, now }: StepContext, action: Action): boolean {
+export function mustWaitFor({ dc, now }: StepContext, action: Action): boolean {
   if (action.kind === "fence") return false;
   if (now.mono < dc.abortDeadline || action.kind !== "resource" || action.operation.startsWith("migrate_")) return true;
   return Object.values(dc.pendingBroadcasts).some(({ then }) => then.kind === "execute");
 }
 
 /** Moves the running operations of a finished transition to `inFlightActions`. */
-export function leaveBehind(context: StepContext, walk: Transition): void {
-  const running = new Map(runningActions(walk).flatMap((each) => (each.kind === "resource" ? [[each.id, each]] : [])));
-  const left = Object.entries(context.dc.calls).flatMap(([call, id]) => {
+export function trackInFlightActions(context: StepContext, transition: Transition): void {
+  const running = new Map(
+    runningActions(transition).flatMap((each) => (each.kind === "resource" ? [[each.id, each]] : [])),
+  );
+  const inFlight = Object.entries(context.dc.calls).flatMap(([call, id]) => {
     const action = running.get(id);
     return action ? [[call, action] as const] : [];
   });
   setControllerState(context, {
     calls: {},
-    inFlightActions: { ...context.dc.inFlightActions, ...Object.fromEntries(left) },
+    inFlightActions: { ...context.dc.inFlightActions, ...Object.fromEntries(inFlight) },
   });
 }
 
@@ -55,28 +57,28 @@ export function leaveBehind(context: StepContext, walk: Transition): void {
  * Attaches `action` to an identical operation that is already running, and returns true. Otherwise the caller
  * dispatches the action, which supersedes the resource's in-flight operations on that node.
  */
-export function goOnWith(context: StepContext, action: ResourceAction): boolean {
-  const found = Object.entries(context.dc.inFlightActions).find(([, left]) => isSame(left, action));
+export function adoptInFlightAction(context: StepContext, action: ResourceAction): boolean {
+  const found = Object.entries(context.dc.inFlightActions).find(([, inFlight]) => isSameAction(inFlight, action));
   if (!found) {
-    overtake(context, action);
+    dropInFlightActions(context, action);
     return false;
   }
   const [call] = found;
   setControllerState(context, {
     calls: { ...context.dc.calls, [call]: action.id },
-    inFlightActions: without(context.dc.inFlightActions, call),
+    inFlightActions: withoutCall(context.dc.inFlightActions, call),
   });
   return true;
 }
 
 /** Stops tracking the resource's in-flight operations on the node: a cancelled operation may never report a result. */
-export function overtake(context: StepContext, { node, resource }: ResourceAction): void {
+export function dropInFlightActions(context: StepContext, { node, resource }: ResourceAction): void {
   const all = Object.entries(context.dc.inFlightActions);
-  const others = all.filter(([, left]) => left.node !== node || left.resource !== resource);
+  const others = all.filter(([, inFlight]) => inFlight.node !== node || inFlight.resource !== resource);
   if (others.length < all.length) setControllerState(context, { inFlightActions: Object.fromEntries(others) });
 }
 
-function isSame(a: ResourceAction, b: ResourceAction): boolean {
+function isSameAction(a: ResourceAction, b: ResourceAction): boolean {
   return (
     a.node === b.node &&
     a.resource === b.resource &&
@@ -90,17 +92,17 @@ function isSame(a: ResourceAction, b: ResourceAction): boolean {
  * Handles the result of an in-flight operation. Returns true if the current transition can continue, in which case the
  * scheduler runs again when it ends.
  */
-export function endLeftBehind(context: StepContext, call: string, result: Cause): boolean {
+export function completeInFlightAction(context: StepContext, call: string, result: Cause): boolean {
   const { inFlightActions, transition } = context.dc;
   if (!Object.hasOwn(inFlightActions, call)) return false;
   setControllerState(context, {
-    inFlightActions: without(inFlightActions, call),
+    inFlightActions: withoutCall(inFlightActions, call),
     lastInFlightResult: transition && traceCause(context, result),
   });
   return transition !== undefined;
 }
 
-function without(all: InFlightActions, call: string): InFlightActions {
+function withoutCall(all: InFlightActions, call: string): InFlightActions {
   const { [call]: _ended, ...others } = all;
   return others;
 }

@@ -20,58 +20,64 @@ import type { Revalidation } from "./state.js";
 import { setControllerState } from "./writer.js";
 
 /** Requests a revalidation after an attribute change, or an ordinary scheduler run if no transition is active. */
-export function reconsider(context: StepContext, why: Cause): void {
+export function requestRevalidation(context: StepContext, reason: Cause): void {
   const { transition, rescheduleReason, revalidation: before } = context.dc;
-  if (!transition || rescheduleReason !== undefined) abortTransition(context, why);
-  else if (before) setControllerState(context, { revalidation: { ...before, again: before.ticket !== undefined } });
+  if (!transition || rescheduleReason !== undefined) abortTransition(context, reason);
+  else if (before)
+    setControllerState(context, { revalidation: { ...before, stale: before.correlationId !== undefined } });
   else
     setControllerState(context, {
-      revalidation: { why, trigger: lastEntryId(context), ticket: undefined, again: false },
+      revalidation: { reason, trigger: lastEntryId(context), correlationId: undefined, stale: false },
     });
 }
 
 /** Starts the scheduler job of a requested revalidation. The status must already contain the change. */
-export function askAgain(context: StepContext): void {
+export function startRevalidation(context: StepContext): void {
   const { revalidation, lastSchedulerInput } = context.dc;
-  if (!revalidation || revalidation.ticket !== undefined || !lastSchedulerInput) return;
-  const ticket = context.allocateCorrelationId();
-  setControllerState(context, { revalidation: { ...revalidation, ticket } });
+  if (!revalidation || revalidation.correlationId !== undefined || !lastSchedulerInput) return;
+  const correlationId = context.allocateCorrelationId();
+  setControllerState(context, { revalidation: { ...revalidation, correlationId } });
   context.emit({
     kind: "run-scheduler",
-    correlationId: ticket,
-    job: { kind: "decide", input: asKnownNow(lastSchedulerInput, context.state.status) },
+    correlationId,
+    job: { kind: "decide", input: withCurrentAttributes(lastSchedulerInput, context.state.status) },
   });
 }
 
-function asKnownNow(basis: TableFacts, { nodes }: ClusterStatus): TableFacts {
-  const rows = Object.entries(basis.status.nodes).map(([name, row]) => {
-    return [name, { ...row, attributes: nodes[name]?.attributes ?? row.attributes }];
+function withCurrentAttributes(input: TableFacts, { nodes }: ClusterStatus): TableFacts {
+  const entries = Object.entries(input.status.nodes).map(([name, nodeStatus]) => {
+    return [name, { ...nodeStatus, attributes: nodes[name]?.attributes ?? nodeStatus.attributes }];
   });
-  return { ...basis, status: { ...basis.status, nodes: Object.fromEntries(rows) } };
+  return { ...input, status: { ...input.status, nodes: Object.fromEntries(entries) } };
 }
 
 /** Returns false if the job was not a revalidation. `plan` is undefined if the scheduler failed. */
-export function takeSecondThought(context: StepContext, ticket: number, decision: TransitionPlan | undefined): boolean {
+export function handleRevalidationResult(
+  context: StepContext,
+  correlationId: number,
+  plan: TransitionPlan | undefined,
+): boolean {
   const { revalidation, transition } = context.dc;
-  if (revalidation?.ticket !== ticket) return false;
-  const holds = transition !== undefined && JSON.stringify(decision?.graph) === JSON.stringify(transition.graph);
+  if (revalidation?.correlationId !== correlationId) return false;
+  const unchanged = transition !== undefined && JSON.stringify(plan?.graph) === JSON.stringify(transition.graph);
   setControllerState(context, {
-    revalidation: holds && revalidation.again ? { ...revalidation, ticket: undefined, again: false } : undefined,
+    revalidation:
+      unchanged && revalidation.stale ? { ...revalidation, correlationId: undefined, stale: false } : undefined,
   });
-  if (!holds) wantAnyway(context, revalidation);
+  if (!unchanged) abortForRevalidation(context, revalidation);
   return true;
 }
 
-function wantAnyway(context: StepContext, { why, trigger }: Revalidation): void {
+function abortForRevalidation(context: StepContext, { reason, trigger }: Revalidation): void {
   const isFirst = context.dc.rescheduleReason === undefined;
-  abortTransition(context, why);
+  abortTransition(context, reason);
   if (isFirst && trigger) setTransitionTrigger(context, trigger);
 }
 
 /** Replaces an unfinished revalidation with an ordinary scheduler run when the transition ends. */
-export function endSecondThought(context: StepContext): void {
+export function cancelRevalidation(context: StepContext): void {
   const { revalidation } = context.dc;
   if (!revalidation) return;
   setControllerState(context, { revalidation: undefined });
-  wantAnyway(context, revalidation);
+  abortForRevalidation(context, revalidation);
 }

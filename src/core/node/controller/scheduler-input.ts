@@ -9,12 +9,12 @@ import { isQuorate } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { findUncommittedMembers } from "../quorum/uncommitted-members.js";
 
-const ABSENT: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.notInstalled];
+const INACTIVE_CODES: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.notInstalled];
 
-export function scheduleInput(context: StepContext): TableFacts {
+export function currentSchedulerInput(context: StepContext): TableFacts {
   return {
     configuration: withSecretValues(context.dc.revision),
-    status: withoutForgettable(context),
+    status: withUncommittedInStandby(context),
     nodeIds: context.state.nodeIds,
     quorate: isQuorate(context.state),
     ...leasesSeen(context.state.status, context.state.membershipConfig),
@@ -27,18 +27,18 @@ export function scheduleInput(context: StepContext): TableFacts {
  * A node whose membership is not committed is probed, but scheduled as if in standby. A node that already runs
  * resources is exempt: a DC that knew its membership to be committed placed them there.
  */
-function withoutForgettable(context: StepContext): ClusterStatus {
+function withUncommittedInStandby(context: StepContext): ClusterStatus {
   const { status } = context.state;
-  const passedOver = findUncommittedMembers(context).flatMap((node) => {
-    const row = status.nodes[node];
-    if (row?.state !== "member" || !runsNothing(row)) return [];
-    return [[node, { ...row, attributes: { ...row.attributes, standby: "on" } }] as const];
+  const standby = findUncommittedMembers(context).flatMap((node) => {
+    const nodeStatus = status.nodes[node];
+    if (nodeStatus?.state !== "member" || !runsNothing(nodeStatus)) return [];
+    return [[node, { ...nodeStatus, attributes: { ...nodeStatus.attributes, standby: "on" } }] as const];
   });
-  if (passedOver.length === 0) return status;
-  return { ...status, nodes: { ...status.nodes, ...Object.fromEntries(passedOver) } };
+  if (standby.length === 0) return status;
+  return { ...status, nodes: { ...status.nodes, ...Object.fromEntries(standby) } };
 }
 
 /** True if the node's only records are probes that found nothing. */
 function runsNothing({ operations }: NodeStatus): boolean {
-  return Object.values(operations).every((record) => isProbe(record) && ABSENT.includes(record.rc));
+  return Object.values(operations).every((record) => isProbe(record) && INACTIVE_CODES.includes(record.rc));
 }

@@ -21,7 +21,7 @@ export interface ControllerDcSlice {
   /** Why the scheduler must run again; undefined if it need not. */
   readonly rescheduleReason: string | undefined;
   /** The scheduler run whose result is outstanding. */
-  readonly schedulerRun: { readonly ticket: number; readonly why: string } | undefined;
+  readonly schedulerRun: { readonly correlationId: number; readonly reason: string } | undefined;
   /** The input of the last scheduler run. */
   readonly lastSchedulerInput: TableFacts | undefined;
   readonly revalidation: Revalidation | undefined;
@@ -42,7 +42,7 @@ export interface ControllerDcSlice {
   /** Operation results received before the view was ready. */
   readonly earlyResults: readonly { readonly node: NodeName; readonly record: OperationRecord }[];
   /** Delayed attribute changes, by attribute name. */
-  readonly dampenedAttributes: Readonly<Record<string, Dampened>>;
+  readonly dampenedAttributes: Readonly<Record<string, DampenedAttribute>>;
 }
 
 export function initialControllerDcState(now: Now): ControllerDcSlice {
@@ -72,28 +72,28 @@ export interface Backoff {
   /** By `backoffKey`. `retryAt` is monotonic time. */
   readonly operations: Readonly<Record<string, { readonly failures: number; readonly retryAt: number }>>;
   /** The actions of the last transition that `abortIfOnlyDelayed` aborted. */
-  readonly lastEnded: string;
+  readonly lastAborted: string;
 }
 
-export const NO_BACKOFF: Backoff = { operations: {}, lastEnded: "" };
+export const NO_BACKOFF: Backoff = { operations: {}, lastAborted: "" };
 
 export interface Revalidation {
-  readonly why: Cause;
+  readonly reason: Cause;
   /** The journal entry of the attribute change. */
   readonly trigger: EntryId | undefined;
   /** Identifies the scheduler job; undefined until the job is started. */
-  readonly ticket: number | undefined;
+  readonly correlationId: number | undefined;
   /** True if attributes have changed again since the job started. */
-  readonly again: boolean;
+  readonly stale: boolean;
 }
 
 export type InFlightActions = Readonly<Record<string, ResourceAction>>;
 
 /** Undefined means that the attribute is deleted. */
-export type Value = string | undefined;
+export type DampenedValue = string | undefined;
 
-export interface Dampened {
+export interface DampenedAttribute {
   /** Monotonic time at which the values are applied. */
   readonly until: number;
-  readonly says: Readonly<Record<NodeName, Value>>;
+  readonly values: Readonly<Record<NodeName, DampenedValue>>;
 }

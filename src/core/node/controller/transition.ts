@@ -35,96 +35,105 @@ import { appendEntry } from "../journal/replication.js";
 import { recordUncommittedMembers } from "../quorum/uncommitted-members.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { abortTransition } from "./abort.js";
-import { backoffDeadline, endIfOnlyDelayed, retryDelay } from "./backoff.js";
+import { abortIfOnlyDelayed, backoffDeadline, retryDelay } from "./backoff.js";
 import { dispatchReadyActions, isDispatchLimitReached } from "./dispatch.js";
-import { isWaitedFor, leaveBehind, patienceDeadline } from "./in-flight-actions.js";
-import { askAgain, endSecondThought, takeSecondThought } from "./revalidation.js";
-import { scheduleInput } from "./scheduler-input.js";
+import { abortTimerDeadline, mustWaitFor, trackInFlightActions } from "./in-flight-actions.js";
+import { cancelRevalidation, handleRevalidationResult, startRevalidation } from "./revalidation.js";
+import { currentSchedulerInput } from "./scheduler-input.js";
 import { setControllerState } from "./writer.js";
 
 /** A larger change of the offset between wall clock and monotonic clock means that the clock was set. */
-const CLOCK_SET_MS = 5000;
+const CLOCK_JUMP_MS = 5000;
 
 /** Dispatches ready actions, ends a finished transition and starts the next scheduler run, until all must wait. */
 export function advanceTransition(context: StepContext): void {
   while (context.state.dc?.phase === "ready" && !isDispatchLimitReached(context)) {
-    askAgain(context);
-    const walk = context.dc.transition;
-    if (walk && !canFinish(context, walk)) {
-      if (!dispatchReadyActions(context, walk) && !endIfOnlyDelayed(context, walk)) return;
-    } else if (walk) {
-      finish(context, walk);
+    startRevalidation(context);
+    const transition = context.dc.transition;
+    if (transition && !canFinish(context, transition)) {
+      if (!dispatchReadyActions(context, transition) && !abortIfOnlyDelayed(context, transition)) return;
+    } else if (transition) {
+      finishTransition(context, transition);
     } else if (context.dc.rescheduleReason !== undefined && context.dc.schedulerRun === undefined) {
-      decide(context, context.dc.rescheduleReason);
+      startSchedulerRun(context, context.dc.rescheduleReason);
     } else {
       return;
     }
   }
 }
 
-function canFinish(context: StepContext, walk: Transition): boolean {
-  if (walk.aborted === undefined) return isFinished(walk);
-  return !anyReady(walk) && !runningActions(walk).some((action) => isWaitedFor(context, action));
+function canFinish(context: StepContext, transition: Transition): boolean {
+  if (transition.aborted === undefined) return isFinished(transition);
+  return !anyReady(transition) && !runningActions(transition).some((action) => mustWaitFor(context, action));
 }
 
-function finish(context: StepContext, walk: Transition): void {
-  const how = isComplete(walk)
+function finishTransition(context: StepContext, transition: Transition): void {
+  const description = isComplete(transition)
     ? "complete"
-    : walk.aborted === undefined
+    : transition.aborted === undefined
       ? "ended with failures"
-      : `stopped: ${walk.aborted}`;
-  const outcome = isComplete(walk) ? "complete" : walk.aborted === undefined ? "failed" : "aborted";
-  const abortCause = outcome === "aborted" ? storedText(walk.aborted ?? "") : undefined;
-  context.trace("info", `transition.${outcome}`, { id: walk.id, cause: abortCause }, `${walk.id} ${how}`);
-  journalTransitionEnd(context, walk, walk.aborted);
-  endSecondThought(context);
-  leaveBehind(context, walk);
-  const acted = walk.graph.actions.some((action) => action.kind !== "pseudo");
-  const done =
-    isComplete(walk) && acted
+      : `stopped: ${transition.aborted}`;
+  const outcome = isComplete(transition) ? "complete" : transition.aborted === undefined ? "failed" : "aborted";
+  const abortCause = outcome === "aborted" ? storedText(transition.aborted ?? "") : undefined;
+  context.trace(
+    "info",
+    `transition.${outcome}`,
+    { id: transition.id, cause: abortCause },
+    `${transition.id} ${description}`,
+  );
+  journalTransitionEnd(context, transition, transition.aborted);
+  cancelRevalidation(context);
+  trackInFlightActions(context, transition);
+  const acted = transition.graph.actions.some((action) => action.kind !== "pseudo");
+  const completionReason =
+    isComplete(transition) && acted
       ? traceCause(context, cause("transition-complete", [], "the transition is complete"))
       : undefined;
   setControllerState(context, {
     transition: undefined,
-    rescheduleReason: context.dc.rescheduleReason ?? context.dc.lastInFlightResult ?? done,
+    rescheduleReason: context.dc.rescheduleReason ?? context.dc.lastInFlightResult ?? completionReason,
     lastInFlightResult: undefined,
   });
 }
 
-function decide(context: StepContext, why: string): void {
+function startSchedulerRun(context: StepContext, reason: string): void {
   setControllerState(context, { rescheduleReason: undefined });
   recordUncommittedMembers(context);
-  const input = scheduleInput(context);
-  const patience = waitsForNodes(context, input);
-  if (patience > 0) {
-    setControllerState(context, { recheckAt: context.now.mono + patience });
+  const input = currentSchedulerInput(context);
+  const waitMs = remainingDeadtime(context, input);
+  if (waitMs > 0) {
+    setControllerState(context, { recheckAt: context.now.mono + waitMs });
     return;
   }
-  const ticket = context.allocateCorrelationId();
+  const correlationId = context.allocateCorrelationId();
   setControllerState(context, {
-    schedulerRun: { ticket, why },
+    schedulerRun: { correlationId, reason },
     lastSchedulerInput: input,
     clockOffset: clockOffset(context),
   });
-  context.emit({ kind: "run-scheduler", correlationId: ticket, job: { kind: "decide", input } });
+  context.emit({ kind: "run-scheduler", correlationId: correlationId, job: { kind: "decide", input } });
 }
 
 /**
  * Starts the transition of a scheduler result, unless the input has changed since the run began.
  * Returns true if the result shows that the cluster is idle.
  */
-export function takeDecision(context: StepContext, ticket: number, decision: TransitionPlan): boolean {
-  if (takeSecondThought(context, ticket, decision)) return false;
+export function handleTransitionPlan(context: StepContext, correlationId: number, plan: TransitionPlan): boolean {
+  if (handleRevalidationResult(context, correlationId, plan)) return false;
   const { schedulerRun, rescheduleReason } = context.dc;
-  if (schedulerRun?.ticket !== ticket) return false;
+  if (schedulerRun?.correlationId !== correlationId) return false;
   setControllerState(context, { schedulerRun: undefined, schedulerFailures: 0 });
-  reportSchedulerError(context, decision.error);
-  return rescheduleReason === undefined && follow(context, decision, schedulerRun.why);
+  reportSchedulerError(context, plan.error);
+  return rescheduleReason === undefined && startTransition(context, plan, schedulerRun.reason);
 }
 
 /** Leaves all resources as they are. The scheduler runs again after the next change, or after a backoff. */
-export function takeSchedulerFailure(context: StepContext, ticket: number, error: string): void {
-  if (takeSecondThought(context, ticket, undefined) || context.dc.schedulerRun?.ticket !== ticket) return;
+export function handleSchedulerFailure(context: StepContext, correlationId: number, error: string): void {
+  if (
+    handleRevalidationResult(context, correlationId, undefined) ||
+    context.dc.schedulerRun?.correlationId !== correlationId
+  )
+    return;
   const schedulerFailures = context.dc.schedulerFailures + 1;
   setControllerState(context, {
     schedulerRun: undefined,
@@ -148,16 +157,16 @@ function reportSchedulerError(context: StepContext, error: string | undefined): 
   );
 }
 
-function follow(context: StepContext, decision: TransitionPlan, why: string): boolean {
-  const targets = decision.graph.actions.flatMap((action) => (action.kind === "fence" ? [action.node] : []));
+function startTransition(context: StepContext, plan: TransitionPlan, reason: string): boolean {
+  const targets = plan.graph.actions.flatMap((action) => (action.kind === "fence" ? [action.node] : []));
   driveFencer(context, { kind: "scheduled", targets });
-  setControllerState(context, { recheckAt: context.now.mono + recheckDelay(context, decision) });
-  logNewWarnings(context, decision);
-  if (decision.graph.actions.length === 0) return !clearOneShotRequests(context);
-  const walk = beginTransition(context.dc.nextTransitionId, decision.graph);
-  setControllerState(context, { transition: walk, nextTransitionId: walk.id + 1 });
-  announce(context, walk, decision, why);
-  journalTransitionStart(context, walk, decision, why);
+  setControllerState(context, { recheckAt: context.now.mono + recheckDelay(context, plan) });
+  logNewWarnings(context, plan);
+  if (plan.graph.actions.length === 0) return !clearOneShotRequests(context);
+  const transition = beginTransition(context.dc.nextTransitionId, plan.graph);
+  setControllerState(context, { transition, nextTransitionId: transition.id + 1 });
+  logTransitionStart(context, transition, plan, reason);
+  journalTransitionStart(context, transition, plan, reason);
   return false;
 }
 
@@ -179,39 +188,44 @@ function logNewWarnings(context: StepContext, { warnings }: TransitionPlan): voi
  * Returns the remaining dc-deadtime in ms, or at most 0 if there is no need to wait. After a full cluster start, slow
  * nodes get this long to join before they are fenced and resources that they might be running are started elsewhere.
  */
-function waitsForNodes(context: StepContext, { configuration, status, quorate, now }: TableFacts): number {
+function remainingDeadtime(context: StepContext, { configuration, status, quorate, now }: TableFacts): number {
   const unseen = Object.values(status.nodes).some((node) => node.state === "unseen");
   const until = context.state.startedAt + clusterProperty(configuration, "dc-deadtime");
   const mayRecover = quorate || clusterOptions(configuration, now)["no-quorum-policy"] === "ignore";
   return unseen && mayRecover ? until - context.now.mono : 0;
 }
 
-function announce(context: StepContext, walk: Transition, decision: TransitionPlan, why: string): void {
-  const clears = decision.graph.actions.filter((action) => action.kind === "forget");
-  const forgets = clears.map(describeAction);
+function logTransitionStart(context: StepContext, transition: Transition, plan: TransitionPlan, reason: string): void {
+  const clears = plan.graph.actions.filter((action) => action.kind === "forget");
+  const clearDescriptions = clears.map(describeAction);
   const actions = [
-    ...decision.summary.map(changeCode),
+    ...plan.summary.map(changeCode),
     ...clears.map(({ what, resource, node }) => `clear-${what}:${resource}@${node}`),
   ];
-  const changes = [...decision.summary.map(describeLine), ...forgets].join("; ") || "look and watch";
+  const changes = [...plan.summary.map(formatSummaryLine), ...clearDescriptions].join("; ") || "look and watch";
   context.trace(
     "info",
     "transition.started",
-    { id: walk.id, cause: storedText(why), actions },
-    `${walk.id} begins (${why}): ${changes}`,
+    { id: transition.id, cause: storedText(reason), actions },
+    `${transition.id} begins (${reason}): ${changes}`,
   );
-  for (const line of decision.summary) {
+  for (const line of plan.summary) {
     const because = line.because.join("; ");
     const fields = { action: changeCode(line), because: line.causes };
     if (because)
-      context.trace("info", "transition.reason", fields, `${walk.id}: ${describeLine(line)} because ${because}`);
+      context.trace(
+        "info",
+        "transition.reason",
+        fields,
+        `${transition.id}: ${formatSummaryLine(line)} because ${because}`,
+      );
   }
 }
 
 /** Changes that do not move the resource, so that only one node is named. */
 const IN_PLACE: readonly Change[] = ["promote", "demote", "reload"];
 
-function describeLine(line: SummaryLine): string {
+function formatSummaryLine(line: SummaryLine): string {
   const from = line.from === undefined ? "" : ` from ${line.from}`;
   const to = line.to === undefined ? "" : ` to ${line.to}`;
   if (IN_PLACE.includes(line.change) && line.to === line.from) return `${line.change} ${line.subject} on ${line.to}`;
@@ -228,14 +242,14 @@ function clearOneShotRequests(context: StepContext): boolean {
   return true;
 }
 
-export function decisionDeadline(dc: DcState, fencer: FencerState, steppedAt: number): number {
+export function controllerDeadline(dc: DcState, fencer: FencerState, steppedAt: number): number {
   if (dc.phase !== "ready") return Number.POSITIVE_INFINITY;
-  const patience = patienceDeadline(dc, steppedAt);
+  const abortDeadline = abortTimerDeadline(dc, steppedAt);
   return Math.min(
     dc.recheckAt,
     fencerDeadline(fencer),
     nextRetryTime(fencer, steppedAt),
-    patience,
+    abortDeadline,
     backoffDeadline(dc, steppedAt),
   );
 }
@@ -248,10 +262,10 @@ function clockOffset({ now }: StepContext): number {
 }
 
 /** Handles the DC's timers: fencing timeouts and retries, clock changes and the recheck timer. */
-export function decisionTime(context: StepContext): void {
+export function handleControllerTimers(context: StepContext): void {
   const { mono } = context.now;
   if (fencerDeadline(context.state.fencer) <= mono) driveFencer(context, { kind: "time" });
-  if (Math.abs(clockOffset(context) - context.dc.clockOffset) > CLOCK_SET_MS) {
+  if (Math.abs(clockOffset(context) - context.dc.clockOffset) > CLOCK_JUMP_MS) {
     setControllerState(context, { clockOffset: clockOffset(context) });
     abortTransition(context, cause("clock-changed", [], "the clock of the DC was set"));
   }

@@ -19,42 +19,42 @@ import { newestRevision } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { membershipLeaseStart, quorateUntil } from "../quorum/membership-lease.js";
-import { repair } from "./address-repair.js";
+import { repairAddress } from "./address-repair.js";
 import { stopMonitors } from "./operations.js";
 import type { LeaseState } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
-const RENEWALS = 5;
+const RENEWALS_PER_TOKEN = 5;
 
-export function holdsLeases({ leases }: Pick<NodeState, "leases">): boolean {
+export function usesLeases({ leases }: Pick<NodeState, "leases">): boolean {
   return leases.leased.length > 0;
 }
 
 /** Renews, releases or restores each leased address. Called after every step. */
-export function tendLeases(context: StepContext): void {
-  followRevision(context);
-  if (!holdsLeases(context.state)) return;
+export function updateLeases(context: StepContext): void {
+  refreshLeasedResources(context);
+  if (!usesLeases(context.state)) return;
   const until = mayHoldUntil(context);
-  for (const resource of context.state.leases.leased) tend(context, resource, until);
+  for (const resource of context.state.leases.leased) updateLease(context, resource, until);
 }
 
-function followRevision(context: StepContext): void {
+function refreshLeasedResources(context: StepContext): void {
   const revision = newestRevision(context.state);
   const { twoNode } = context.state.membershipConfig.quorum;
-  if (context.state.leases.of === revision) return;
-  set(context, { of: revision, leased: twoNode ? [] : leasedIn(context, revision) });
+  if (context.state.leases.revision === revision) return;
+  setLeaseState(context, { revision, leased: twoNode ? [] : findLeasedResources(context, revision) });
   for (const resource of Object.keys(context.state.leases.held)) {
-    if (!context.state.leases.leased.includes(resource)) keepForGood(context, resource);
+    if (!context.state.leases.leased.includes(resource)) makePermanent(context, resource);
   }
 }
 
-function keepForGood(context: StepContext, resource: ResourceId): void {
-  forget(context, resource);
+function makePermanent(context: StepContext, resource: ResourceId): void {
+  clearLease(context, resource);
   context.emit({ kind: "lease", resource, seconds: Number.POSITIVE_INFINITY });
 }
 
 /** Asks the scheduler, because `requires` can be inherited from a group or from the resource defaults. */
-function leasedIn(context: StepContext, { configuration }: Revision): readonly ResourceId[] {
+function findLeasedResources(context: StepContext, { configuration }: Revision): readonly ResourceId[] {
   if (!JSON.stringify(configuration).includes('"lease"')) return [];
   const { status, nodeIds } = context.state;
   const view = tryView({
@@ -76,35 +76,36 @@ function mayHoldUntil(context: StepContext): number {
   return Math.min(membershipLeaseStart(context, view) + leaseMs(context.state.settings.tokenMs), quorateUntil(context));
 }
 
-function tend(context: StepContext, resource: ResourceId, until: number): void {
+function updateLease(context: StepContext, resource: ResourceId, until: number): void {
   const { execution, leases, settings } = context.state;
   const { mono } = context.now;
   const held = leases.held[resource];
   if (!execution.active[resource]) {
-    if (held || leases.lapsed.includes(resource)) forget(context, resource);
+    if (held || leases.expired.includes(resource)) clearLease(context, resource);
     return;
   }
   const seconds = lifetimeUntil(until, mono);
   if (seconds > 0) {
-    if (leases.lapsed.includes(resource)) putBack(context, resource);
-    else if (!held || mono - held.renewedAt >= settings.tokenMs / RENEWALS) renew(context, resource, seconds);
+    if (leases.expired.includes(resource)) restoreAddress(context, resource);
+    else if (!held || mono - held.renewedAt >= settings.tokenMs / RENEWALS_PER_TOKEN)
+      renewLease(context, resource, seconds);
   } else if (held && held.endsAt <= mono) {
-    giveUp(context, resource);
+    expireLease(context, resource);
   }
 }
 
-function renew(context: StepContext, resource: ResourceId, seconds: number): void {
+function renewLease(context: StepContext, resource: ResourceId, seconds: number): void {
   const { mono } = context.now;
   const { held } = context.state.leases;
-  set(context, { held: { ...held, [resource]: { renewedAt: mono, endsAt: mono + 1000 * seconds } } });
+  setLeaseState(context, { held: { ...held, [resource]: { renewedAt: mono, endsAt: mono + 1000 * seconds } } });
   context.emit({ kind: "lease", resource, seconds });
 }
 
 /** The kernel should have removed the address already, but a delayed renewal may have added it again. */
-function giveUp(context: StepContext, resource: ResourceId): void {
-  const { lapsed } = context.state.leases;
-  forget(context, resource);
-  set(context, { lapsed: [...lapsed, resource] });
+function expireLease(context: StepContext, resource: ResourceId): void {
+  const { expired } = context.state.leases;
+  clearLease(context, resource);
+  setLeaseState(context, { expired: [...expired, resource] });
   context.emit({ kind: "lease", resource, seconds: 0 });
   context.trace(
     "warn",
@@ -115,46 +116,54 @@ function giveUp(context: StepContext, resource: ResourceId): void {
 }
 
 /** This node stayed in its view, so the address is still assigned to it. */
-function putBack(context: StepContext, resource: ResourceId): void {
-  forget(context, resource);
-  repair(context, resource, traceCause(context, cause("lease-expired", [], "its lease had run out")));
+function restoreAddress(context: StepContext, resource: ResourceId): void {
+  clearLease(context, resource);
+  repairAddress(context, resource, traceCause(context, cause("lease-expired", [], "its lease had run out")));
 }
 
-function forget(context: StepContext, resource: ResourceId): void {
-  const { held, lapsed } = context.state.leases;
-  const { [resource]: _over, ...others } = held;
-  set(context, { held: others, lapsed: lapsed.filter((each) => each !== resource) });
+function clearLease(context: StepContext, resource: ResourceId): void {
+  const { held, expired } = context.state.leases;
+  const { [resource]: _cleared, ...others } = held;
+  setLeaseState(context, { held: others, expired: expired.filter((each) => each !== resource) });
 }
 
 /** Marks the address as expired and returns true if it has no valid lease. It must not be restored without one. */
-function noteRunOut(context: StepContext, resource: ResourceId): boolean {
-  const { leased, lapsed } = context.state.leases;
+function expireIfUnleased(context: StepContext, resource: ResourceId): boolean {
+  const { leased, expired } = context.state.leases;
   if (!leased.includes(resource) || lifetimeUntil(mayHoldUntil(context), context.now.mono) > 0) return false;
-  if (!lapsed.includes(resource)) giveUp(context, resource);
+  if (!expired.includes(resource)) expireLease(context, resource);
   return true;
 }
 
 /** Removes the records of expired addresses from a join report, so that the new DC probes them. */
-export function withoutRunOut(context: StepContext, operations: NodeStatus["operations"]): NodeStatus["operations"] {
-  const over = context.state.leases.lapsed;
-  if (over.length === 0) return operations;
-  for (const resource of over) {
+export function dropExpiredAddresses(
+  context: StepContext,
+  operations: NodeStatus["operations"],
+): NodeStatus["operations"] {
+  const expired = context.state.leases.expired;
+  if (expired.length === 0) return operations;
+  for (const resource of expired) {
     stopMonitors(context, resource);
-    forget(context, resource);
+    clearLease(context, resource);
   }
   const { active, ...execution } = context.state.execution;
-  const kept = Object.entries(active).filter(([resource]) => !over.includes(resource));
+  const kept = Object.entries(active).filter(([resource]) => !expired.includes(resource));
   setExecutorState(context, { execution: { ...execution, active: Object.fromEntries(kept) } });
-  return Object.fromEntries(Object.entries(operations).filter(([, { resource }]) => !over.includes(resource)));
+  return Object.fromEntries(Object.entries(operations).filter(([, { resource }]) => !expired.includes(resource)));
 }
 
-function set(context: StepContext, changes: Partial<LeaseState>): void {
+function setLeaseState(context: StepContext, changes: Partial<LeaseState>): void {
   setExecutorState(context, { leases: { ...context.state.leases, ...changes } });
 }
 
 /** Handles the removal of an address from its interface. `description` names the address and the interface. */
-export function addressGone(context: StepContext, resource: ResourceId, what: string): void {
-  if (noteRunOut(context, resource)) return;
-  context.trace("warn", "operation.address-lost", { resource, cause: storedText(what) }, `${resource}: ${what}`);
-  repair(context, resource, what);
+export function handleAddressLost(context: StepContext, resource: ResourceId, description: string): void {
+  if (expireIfUnleased(context, resource)) return;
+  context.trace(
+    "warn",
+    "operation.address-lost",
+    { resource, cause: storedText(description) },
+    `${resource}: ${description}`,
+  );
+  repairAddress(context, resource, description);
 }

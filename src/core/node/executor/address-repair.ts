@@ -22,98 +22,112 @@ import { instanceViews } from "../../scheduler/current.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { recordLocalEvent } from "../journal/replication.js";
-import { start, triggerMonitor } from "./operations.js";
+import { startCall, triggerMonitor } from "./operations.js";
 import type { Call } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
-const MOST = 5;
+const MAX_REPAIRS = 5;
 const WINDOW_MS = 60_000;
 
 /** Starts a repair if that is allowed. Otherwise journals the reason and runs the monitor. */
-export function repair(context: StepContext, resource: ResourceId, what: string): void {
+export function repairAddress(context: StepContext, resource: ResourceId, description: string): void {
   const spec = context.state.execution.active[resource];
-  if (!spec || isUnderWay(context, resource) || isToBeStopped(context, resource)) return;
+  if (!spec || hasOperationInFlight(context, resource) || isStopPending(context, resource)) return;
   // An expired lease is known without a monitor, and nothing else would restore the address.
   if (!isMonitored(context, resource) && !context.state.leases.leased.includes(resource)) return;
-  const why = whyNot(context, resource);
-  if (why === undefined) {
-    remember(context, resource);
-    const since = context.now.mono;
-    start(context, {
+  const blocker = findRepairBlocker(context, resource);
+  if (blocker === undefined) {
+    recordRepair(context, resource);
+    const startedAt = context.now.mono;
+    startCall(context, {
       callId: 0,
       spec: { ...spec, operation: "start", interval: 0 },
       expectedRc: OcfRc.ok,
       digest: "",
-      repeats: false,
-      repair: { what, since },
+      isRepeat: false,
+      repair: { description, startedAt },
     });
     return;
   }
-  recordLocalEvent(context, { kind: "repair", resource, what, how: "left", why: traceCause(context, why), tookMs: 0 });
+  recordLocalEvent(context, {
+    kind: "repair",
+    resource,
+    what: description,
+    how: "left",
+    why: traceCause(context, blocker),
+    tookMs: 0,
+  });
   triggerMonitor(context, resource);
 }
 
 /** Returns false if the finished operation was not a repair. */
-export function repairFinished(context: StepContext, ticket: number, result: OperationResult): boolean {
+export function handleRepairResult(context: StepContext, correlationId: number, result: OperationResult): boolean {
   const { execution } = context.state;
-  const { [ticket]: call, ...calls } = execution.calls;
+  const { [correlationId]: call, ...calls } = execution.calls;
   if (!call?.repair) return false;
   setExecutorState(context, { execution: { ...execution, calls } });
-  const { what, since } = call.repair;
+  const { description, startedAt } = call.repair;
   const { resource } = call.spec;
-  const how = result.kind === "exited" && result.rc === OcfRc.ok ? "repaired" : "failed";
-  const why = how === "repaired" ? "" : result.exitReason || `exit code ${result.rc}`;
-  recordLocalEvent(context, { kind: "repair", resource, what, how, why, tookMs: Math.round(context.now.mono - since) });
+  const outcome = result.kind === "exited" && result.rc === OcfRc.ok ? "repaired" : "failed";
+  const error = outcome === "repaired" ? "" : result.exitReason || `exit code ${result.rc}`;
+  recordLocalEvent(context, {
+    kind: "repair",
+    resource,
+    what: description,
+    how: outcome,
+    why: error,
+    tookMs: Math.round(context.now.mono - startedAt),
+  });
   context.trace(
     "warn",
     "operation.address-repair",
-    { resource, result: how, rc: result.rc },
-    `${resource}: ${how}${why && `: ${why}`}`,
+    { resource, result: outcome, rc: result.rc },
+    `${resource}: ${outcome}${error && `: ${error}`}`,
   );
   triggerMonitor(context, resource);
   return true;
 }
 
 /** A running stop must not be undone, and a running start or repair restores the address anyway. */
-function isUnderWay(context: StepContext, resource: ResourceId): boolean {
-  const isIt = ({ spec }: Call) => spec.resource === resource && spec.interval === 0;
-  return Object.values(context.state.execution.calls).some(isIt);
+function hasOperationInFlight(context: StepContext, resource: ResourceId): boolean {
+  const isOneOff = ({ spec }: Call) => spec.resource === resource && spec.interval === 0;
+  return Object.values(context.state.execution.calls).some(isOneOff);
 }
 
 /** The DC is about to dispatch a stop. A repair that finished after it would leave the resource active unnoticed. */
-function isToBeStopped({ state, self }: StepContext, resource: ResourceId): boolean {
+function isStopPending({ state, self }: StepContext, resource: ResourceId): boolean {
   return state.status.nodes[self]?.operations[operationKey(resource, "stop", 0)]?.outcome === "pending";
 }
 
 /** Without a monitor, a repair that did not work would go unnoticed. */
 function isMonitored(context: StepContext, resource: ResourceId): boolean {
-  return monitorsOf(context, resource).length > 0;
+  return getMonitors(context, resource).length > 0;
 }
 
-function monitorsOf(context: StepContext, resource: ResourceId): readonly Call[] {
+function getMonitors(context: StepContext, resource: ResourceId): readonly Call[] {
   const calls = Object.values(context.state.execution.recurring).map(({ call }) => call);
   return calls.filter(({ spec }) => spec.resource === resource);
 }
 
-function whyNot(context: StepContext, resource: ResourceId): Cause | undefined {
+function findRepairBlocker(context: StepContext, resource: ResourceId): Cause | undefined {
   if (context.state.fenced || !actingView(context.state.membership))
     return cause("no-view", [], "this node does not act in a view");
   if (isPromoted(context, resource))
     return cause("promoted", [], "it is promoted, which a start would not make it again");
   if (hasFailed(context, resource)) return cause("monitor-failed", [], "its monitor has failed already");
   if (!isManaged(context, resource)) return cause("unmanaged", [], "the cluster does not manage it");
-  if (recentRepairs(context, resource).length >= MOST)
-    return cause("repair-limit", [MOST], `it was put back ${MOST} times within a minute`);
+  if (recentRepairs(context, resource).length >= MAX_REPAIRS)
+    return cause("repair-limit", [MAX_REPAIRS], `it was put back ${MAX_REPAIRS} times within a minute`);
   return undefined;
 }
 
 function isPromoted(context: StepContext, resource: ResourceId): boolean {
-  return monitorsOf(context, resource).some(({ expectedRc }) => expectedRc === OcfRc.promoted);
+  return getMonitors(context, resource).some(({ expectedRc }) => expectedRc === OcfRc.promoted);
 }
 
 function hasFailed(context: StepContext, resource: ResourceId): boolean {
   const records = context.state.status.nodes[context.self]?.operations ?? {};
-  return monitorsOf(context, resource).some(({ spec, expectedRc }) => {
+  return getMonitors(context, resource).some(({ spec, expectedRc }) => {
     const record = records[operationKey(resource, spec.operation, spec.interval)];
     return record?.outcome !== "pending" && record?.rc !== expectedRc;
   });
@@ -123,11 +137,11 @@ function hasFailed(context: StepContext, resource: ResourceId): boolean {
 function isManaged(context: StepContext, resource: ResourceId): boolean {
   const { status, nodeIds } = context.state;
   const { configuration } = newestRevision(context.state);
-  const now = tryView({ configuration, status, nodeIds, quorate: isQuorate(context.state), now: context.now.wall });
-  const here = now?.resources
+  const view = tryView({ configuration, status, nodeIds, quorate: isQuorate(context.state), now: context.now.wall });
+  const instance = view?.resources
     .flatMap(instanceViews)
     .find(({ historyId, on }) => historyId === resource && on.some(({ node }) => node === context.self));
-  return here?.managed === true && !here.blocked;
+  return instance?.managed === true && !instance.blocked;
 }
 
 function recentRepairs(context: StepContext, resource: ResourceId): readonly number[] {
@@ -135,7 +149,7 @@ function recentRepairs(context: StepContext, resource: ResourceId): readonly num
   return (context.state.execution.repairs[resource] ?? []).filter((at) => at > since);
 }
 
-function remember(context: StepContext, resource: ResourceId): void {
+function recordRepair(context: StepContext, resource: ResourceId): void {
   const { execution } = context.state;
   const repairs = { ...execution.repairs, [resource]: [...recentRepairs(context, resource), context.now.mono] };
   setExecutorState(context, { execution: { ...execution, repairs } });

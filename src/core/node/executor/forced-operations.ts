@@ -16,40 +16,45 @@ import type { StepContext } from "../context/step-context.js";
 import { noteCommand, summariseCommand } from "../journal/dc-events.js";
 import { setExecutorState } from "./writer.js";
 
-type Asked = Extract<Request, { kind: "force-operation" }>;
+type ForceRequest = Extract<Request, { kind: "force-operation" }>;
 
-const LOOKING = ["monitor", "validate-all", "meta-data"];
+const READ_ONLY_OPERATIONS = ["monitor", "validate-all", "meta-data"];
 
-export function runByHand(context: StepContext, id: number, author: string, asked: Asked): void {
+export function runForcedOperation(context: StepContext, id: number, author: string, request: ForceRequest): void {
   const { configuration } = newestRevision(context.state);
-  const primitive = allResources(configuration).find((each) => each.id === asked.resource);
+  const primitive = allResources(configuration).find((each) => each.id === request.resource);
   if (primitive?.kind !== "primitive") {
     const message = primitive
-      ? `${asked.resource} is a ${primitive.kind}: name one of its primitives`
-      : noResource(asked);
+      ? `${request.resource} is a ${primitive.kind}: name one of its primitives`
+      : notFoundMessage(request);
     context.reply(id, { kind: "refused", code: primitive ? "invalid" : "no-such-object", message });
     return;
   }
-  if (!LOOKING.includes(asked.operation)) noteCommand(context, author, summariseCommand(asked));
-  const ticket = context.allocateCorrelationId();
-  setExecutorState(context, { forcedOperations: { ...context.state.forcedOperations, [ticket]: id } });
+  if (!READ_ONLY_OPERATIONS.includes(request.operation)) noteCommand(context, author, summariseCommand(request));
+  const correlationId = context.allocateCorrelationId();
+  setExecutorState(context, { forcedOperations: { ...context.state.forcedOperations, [correlationId]: id } });
   const { params } = plainOptions(primitive, configuration);
-  context.emit({ kind: "run-operation", correlationId: ticket, operation: specOf(context, primitive, params, asked) });
+  context.emit({
+    kind: "run-operation",
+    correlationId: correlationId,
+    operation: buildOperationSpec(context, primitive, params, request),
+  });
 }
 
-function noResource({ resource }: Asked): string {
+function notFoundMessage({ resource }: ForceRequest): string {
   return `Resource '${resource}' not found`;
 }
 
 /** An active resource keeps the parameters that it was started with. */
-function specOf(
+function buildOperationSpec(
   context: StepContext,
   primitive: Primitive,
   params: OperationSpec["params"],
-  asked: Asked,
+  request: ForceRequest,
 ): OperationSpec {
-  const { operation, level } = asked;
-  const timeoutMs = asked.timeoutMs ?? timeoutOf(newestRevision(context.state).configuration, primitive, operation);
+  const { operation, level } = request;
+  const timeoutMs =
+    request.timeoutMs ?? getOperationTimeout(newestRevision(context.state).configuration, primitive, operation);
   const active = context.state.execution.active[primitive.id];
   const meta = { CRM_meta_timeout: String(timeoutMs), CRM_meta_on_node: context.self };
   return {
@@ -62,14 +67,22 @@ function specOf(
   };
 }
 
-function timeoutOf({ opDefaults, opDefaultSets }: Configuration, { operations }: Primitive, name: string): number {
-  const own = operations.find((each) => each.name === name)?.options;
-  return readOption(OPERATION_OPTIONS, { ...plainValues(opDefaults, opDefaultSets), ...own }, "timeout");
+function getOperationTimeout(
+  { opDefaults, opDefaultSets }: Configuration,
+  { operations }: Primitive,
+  name: string,
+): number {
+  const options = operations.find((each) => each.name === name)?.options;
+  return readOption(OPERATION_OPTIONS, { ...plainValues(opDefaults, opDefaultSets), ...options }, "timeout");
 }
 
 /** Replies to the client. Returns false if the finished operation was not a forced one. */
-export function ranByHand(context: StepContext, ticket: number, { kind, rc, exitReason }: OperationResult): boolean {
-  const { [ticket]: id, ...others } = context.state.forcedOperations;
+export function handleForcedResult(
+  context: StepContext,
+  correlationId: number,
+  { kind, rc, exitReason }: OperationResult,
+): boolean {
+  const { [correlationId]: id, ...others } = context.state.forcedOperations;
   if (id === undefined) return false;
   setExecutorState(context, { forcedOperations: others });
   context.reply(id, { kind: "operation", timedOut: kind === "timed-out", rc, reason: exitReason });

@@ -11,22 +11,22 @@ import { setExecutorState } from "./writer.js";
 
 export function publishHandoverData(context: StepContext, resource: ResourceId, text: string): void {
   setExecutorState(context, { handoverData: { ...context.state.handoverData, [resource]: text } });
-  tellOthers(context, resource, text);
+  sendToPeers(context, resource, text);
 }
 
 /** Sends this node's data again after a view change, for the members that have just joined. */
-export function leaveAnew(context: StepContext): void {
-  for (const [resource, text] of Object.entries(context.state.handoverData)) tellOthers(context, resource, text);
+export function republishHandoverData(context: StepContext): void {
+  for (const [resource, text] of Object.entries(context.state.handoverData)) sendToPeers(context, resource, text);
 }
 
 /** Stores data from another node. That node ran the resource last, so this node stops publishing its own data. */
-export function inherit(context: StepContext, resource: ResourceId, text: string): void {
-  const { [resource]: _mine, ...bequests } = context.state.handoverData;
-  setExecutorState(context, { handoverData: bequests });
+export function receiveHandoverData(context: StepContext, resource: ResourceId, text: string): void {
+  const { [resource]: _superseded, ...remaining } = context.state.handoverData;
+  setExecutorState(context, { handoverData: remaining });
   context.emit({ kind: "handover-data", resource, text });
 }
 
-function tellOthers(context: StepContext, resource: ResourceId, text: string): void {
+function sendToPeers(context: StepContext, resource: ResourceId, text: string): void {
   const others = memberNames(context.state.membership.view).filter((node) => node !== context.self);
   context.send(others, { kind: "handover-data", resource, text });
 }

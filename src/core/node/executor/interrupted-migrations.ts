@@ -8,19 +8,19 @@ import type { StepContext } from "../context/step-context.js";
 import { changeStatus } from "../replication/broadcast.js";
 
 /** Like `reprobeMigrationTargets`, but also replicates the changes. */
-export function lookAgainAt(context: StepContext, arrivals: readonly UnconfirmedMigration[]): void {
-  if (arrivals.length > 0) changeStatus(context, reprobeMigrationTargets(context, arrivals), { kind: "nothing" });
+export function reprobeAndReplicate(context: StepContext, migrations: readonly UnconfirmedMigration[]): void {
+  if (migrations.length > 0) changeStatus(context, reprobeMigrationTargets(context, migrations), { kind: "nothing" });
 }
 
 /** Aborts the transition, which could start a second instance. The caller must replicate the returned changes. */
 export function reprobeMigrationTargets(
   context: StepContext,
-  arrivals: readonly UnconfirmedMigration[],
+  migrations: readonly UnconfirmedMigration[],
 ): readonly StatusChange[] {
-  const nodes = sortedNames(new Set(arrivals.map(({ node }) => node)));
+  const nodes = sortedNames(new Set(migrations.map(({ node }) => node)));
   if (nodes.length > 0)
     context.abortTransition(
       cause("migration-uncertain", [nodes], `${nodes.join(" and ")} may have got what was migrating`),
     );
-  return arrivals.flatMap(reprobeChanges);
+  return migrations.flatMap(reprobeChanges);
 }

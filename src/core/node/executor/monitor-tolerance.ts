@@ -13,11 +13,11 @@ import { OPERATION_OPTIONS } from "../../cib/options/registry.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { type Cause, cause } from "../../model/trace.js";
 import type { OperationResult } from "../../protocol/host-io.js";
-import type { Misses } from "./state.js";
+import type { MonitorFailures } from "./state.js";
 
-export const NO_MISSES: Misses = { fails: 0, timeouts: 0 };
+export const NO_MONITOR_FAILURES: MonitorFailures = { fails: 0, timeouts: 0 };
 
-const ANSWERS: ReadonlySet<ExitCode> = new Set([
+const DEFINITE_CODES: ReadonlySet<ExitCode> = new Set([
   ...[OcfRc.ok, OcfRc.notRunning, OcfRc.promoted],
   ...[OcfRc.degraded, OcfRc.degradedPromoted],
 ]);
@@ -28,22 +28,22 @@ const ANSWERS: ReadonlySet<ExitCode> = new Set([
  */
 export function withTolerance(
   result: OperationResult,
-  before: Misses,
+  before: MonitorFailures,
   params: Values,
   expectedRc: ExitCode,
-): { readonly result: OperationResult; readonly misses: Misses; readonly tolerated?: Cause } {
-  const kind = missOf(result);
-  if (!kind) return { result, misses: NO_MISSES };
-  const misses = { ...before, [kind]: before[kind] + 1 };
+): { readonly result: OperationResult; readonly failures: MonitorFailures; readonly tolerated?: Cause } {
+  const kind = classifyFailure(result);
+  if (!kind) return { result, failures: NO_MONITOR_FAILURES };
+  const failures = { ...before, [kind]: before[kind] + 1 };
   const limit = readOption(OPERATION_OPTIONS, { [kind]: params[`CRM_meta_${kind}`] ?? "" }, kind);
-  if (!(misses[kind] < limit)) return { result, misses };
+  if (!(failures[kind] < limit)) return { result, failures };
   const rc = expectedRc === OcfRc.promoted ? OcfRc.degradedPromoted : OcfRc.degraded;
-  const exitReason = `${misses[kind]} of ${limit} ${kind} in a row: ${result.exitReason || `exit code ${result.rc}`}`;
-  const tolerated = cause("tolerated", [kind, `${misses[kind]}/${limit}`], exitReason);
-  return { result: { ...result, kind: "exited", rc, exitReason }, misses, tolerated };
+  const exitReason = `${failures[kind]} of ${limit} ${kind} in a row: ${result.exitReason || `exit code ${result.rc}`}`;
+  const tolerated = cause("tolerated", [kind, `${failures[kind]}/${limit}`], exitReason);
+  return { result: { ...result, kind: "exited", rc, exitReason }, failures, tolerated };
 }
 
-function missOf({ kind, rc }: OperationResult): keyof Misses | undefined {
+function classifyFailure({ kind, rc }: OperationResult): keyof MonitorFailures | undefined {
   if (kind === "timed-out") return "timeouts";
-  return kind === "exited" && !ANSWERS.has(rc) ? "fails" : undefined;
+  return kind === "exited" && !DEFINITE_CODES.has(rc) ? "fails" : undefined;
 }

@@ -22,45 +22,51 @@ import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { alertOnOperation } from "../journal/alerts.js";
 import { recordOwnResult } from "../replication/status-replica.js";
-import { NO_MISSES, withTolerance } from "./monitor-tolerance.js";
-import type { Call, ExecutionState, Recurring } from "./state.js";
+import { NO_MONITOR_FAILURES, withTolerance } from "./monitor-tolerance.js";
+import type { Call, ExecutionState, RecurringOperation } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
 /** Operations that change the resource's role or location, after which its monitors would get unexpected results. */
-const ENDING_MONITORS: ReadonlySet<string> = new Set([
+const CANCELS_MONITORS: ReadonlySet<string> = new Set([
   ...["start", "stop", "promote", "demote"],
   ...["migrate_to", "migrate_from"],
 ]);
 /** Operations whose success shows that the resource is active. */
-const SHOWING: readonly string[] = ["start", "migrate_from", "monitor", "promote", "demote", "reload-agent"];
+const PROVES_ACTIVE: readonly string[] = ["start", "migrate_from", "monitor", "promote", "demote", "reload-agent"];
 /** Operations after which the resource runs with the operation's parameters. */
-const BEGINNING: readonly string[] = ["start", "migrate_from", "reload-agent"];
+const APPLIES_PARAMS: readonly string[] = ["start", "migrate_from", "reload-agent"];
 /** Operations that use the parameters of the active resource, even if the configuration has changed since. */
-const ENDING: readonly string[] = ["stop", "demote"];
+const USES_ACTIVE_PARAMS: readonly string[] = ["stop", "demote"];
 /** Exit codes that mean that the resource is active. */
-const RUNNING: readonly ExitCode[] = [OcfRc.ok, OcfRc.promoted, OcfRc.degraded, OcfRc.degradedPromoted];
+const ACTIVE_CODES: readonly ExitCode[] = [OcfRc.ok, OcfRc.promoted, OcfRc.degraded, OcfRc.degradedPromoted];
 
 /** Starts an operation that the DC has dispatched. */
-export function execute(context: StepContext, order: Extract<PeerMessage, { kind: "execute" }>): void {
-  const { callId, expectedRc, digest } = order;
-  const spec = asItRuns(context, order.operation);
-  if (ENDING_MONITORS.has(spec.operation)) stopMonitors(context, spec.resource);
-  const call: Call = { callId, spec, expectedRc, digest, repeats: false };
+export function executeOperation(context: StepContext, message: Extract<PeerMessage, { kind: "execute" }>): void {
+  const { callId, expectedRc, digest } = message;
+  const spec = withActiveParams(context, message.operation);
+  if (CANCELS_MONITORS.has(spec.operation)) stopMonitors(context, spec.resource);
+  const call: Call = { callId, spec, expectedRc, digest, isRepeat: false };
   if (spec.interval > 0)
-    setRecurring(context, keyOf(spec), { call, due: context.now.mono, running: true, again: false, misses: NO_MISSES });
-  start(context, call);
+    setRecurring(context, specKey(spec), {
+      call,
+      due: context.now.mono,
+      running: true,
+      rerun: false,
+      failures: NO_MONITOR_FAILURES,
+    });
+  startCall(context, call);
 }
 
 /**
  * Stop and demote use the parameters that the resource was started with. For example, after a change of address the
  * stop must remove the old one, and a deleted resource has no configured parameters at all.
  */
-function asItRuns({ state }: StepContext, spec: OperationSpec): OperationSpec {
+function withActiveParams({ state }: StepContext, spec: OperationSpec): OperationSpec {
   const active = state.execution.active[spec.resource];
-  if (!active || !ENDING.includes(spec.operation)) return spec;
+  if (!active || !USES_ACTIVE_PARAMS.includes(spec.operation)) return spec;
   const isMeta = ([name]: readonly [string, string]) => name.startsWith("CRM_meta_");
-  const own = Object.entries(active.params).filter((param) => !isMeta(param));
-  return { ...spec, params: Object.fromEntries([...own, ...Object.entries(spec.params).filter(isMeta)]) };
+  const instanceParams = Object.entries(active.params).filter((param) => !isMeta(param));
+  return { ...spec, params: Object.fromEntries([...instanceParams, ...Object.entries(spec.params).filter(isMeta)]) };
 }
 
 export function highestCallId({ calls, recurring }: ExecutionState): number {
@@ -77,39 +83,39 @@ export function stopMonitors(context: StepContext, resource: ResourceId): void {
   setCalls(context, Object.fromEntries(calls));
 }
 
-export function cancel(context: StepContext, resource: ResourceId, operation: string, interval: number): void {
+export function cancelOperation(context: StepContext, resource: ResourceId, operation: string, interval: number): void {
   stopRecurring(context, operationKey(resource, operation, interval));
 }
 
 /** Stops all resources at once, without involving a DC. If a resource is starting, its stop runs after the start. */
-export function stopEverything(context: StepContext): void {
+export function stopAllResources(context: StepContext): void {
   dropRecurring(context, () => true);
   const { active, calls } = context.state.execution;
-  const underWay = Object.values(calls).map(({ spec }) => [spec.resource, spec] as const);
-  const specs = Object.values({ ...Object.fromEntries(underWay), ...active });
+  const inFlight = Object.values(calls).map(({ spec }) => [spec.resource, spec] as const);
+  const specs = Object.values({ ...Object.fromEntries(inFlight), ...active });
   for (const spec of specs) {
-    start(context, {
+    startCall(context, {
       callId: 0,
       spec: { ...spec, operation: "stop", interval: 0 },
       expectedRc: 0,
       digest: "",
-      repeats: false,
+      isRepeat: false,
     });
   }
 }
 
-export function isEmptied(context: StepContext): boolean {
+export function hasNoRunningOperations(context: StepContext): boolean {
   return Object.keys(context.state.execution.calls).length === 0;
 }
 
 function stopRecurring(context: StepContext, key: string): void {
-  dropRecurring(context, (recurring) => keyOf(recurring.call.spec) === key);
+  dropRecurring(context, (recurring) => specKey(recurring.call.spec) === key);
 }
 
-export function start(context: StepContext, call: Call): void {
-  const ticket = context.allocateCorrelationId();
-  setCalls(context, { ...context.state.execution.calls, [ticket]: call });
-  context.emit({ kind: "run-operation", correlationId: ticket, operation: withTrace(context, call.spec) });
+export function startCall(context: StepContext, call: Call): void {
+  const correlationId = context.allocateCorrelationId();
+  setCalls(context, { ...context.state.execution.calls, [correlationId]: call });
+  context.emit({ kind: "run-operation", correlationId: correlationId, operation: withTrace(context, call.spec) });
 }
 
 /** Looks up agent tracing for every run, so that a change also applies to monitors that are already recurring. */
@@ -120,50 +126,55 @@ function withTrace(context: StepContext, spec: OperationSpec): OperationRun {
   return trace ? { ...spec, trace: { ...trace, hidden: secretNames(configuration, resource) } } : spec;
 }
 
-export function operationFinished(context: StepContext, ticket: number, result: OperationResult): void {
-  const { [ticket]: call, ...calls } = context.state.execution.calls;
+export function handleOperationFinished(context: StepContext, correlationId: number, result: OperationResult): void {
+  const { [correlationId]: call, ...calls } = context.state.execution.calls;
   if (!call) return;
   setCalls(context, calls);
-  const isAway = call.repeats && isMomentarilyAway(context, call.spec.resource);
-  if (!isAway) noteActive(context, call.spec, result);
+  const restoring = call.isRepeat && isBeingRestored(context, call.spec.resource);
+  if (!restoring) trackActive(context, call.spec, result);
   if (context.state.fenced) return;
-  const key = keyOf(call.spec);
+  const key = specKey(call.spec);
   const recurring = context.state.execution.recurring[key];
   const current = recurring?.call.callId === call.callId;
-  if (call.repeats && !current) return; // The monitor was cancelled while it ran.
+  if (call.isRepeat && !current) return; // The monitor was cancelled while it ran.
   const before = context.state.status.nodes[context.self]?.operations[key];
-  const judged = withTolerance(result, recurring?.misses ?? NO_MISSES, call.spec.params, call.expectedRc);
-  if (recurring && judged.tolerated) traceCause(context, judged.tolerated);
-  const record = recordOf(context, call, recurring ? judged.result : result, before);
-  if (!call.repeats || !(isAway || sameResult(before, record))) report(context, key, record, !call.repeats);
-  if (recurring && current) rearm(context, key, { ...recurring, misses: judged.misses });
+  const evaluated = withTolerance(
+    result,
+    recurring?.failures ?? NO_MONITOR_FAILURES,
+    call.spec.params,
+    call.expectedRc,
+  );
+  if (recurring && evaluated.tolerated) traceCause(context, evaluated.tolerated);
+  const record = buildRecord(context, call, recurring ? evaluated.result : result, before);
+  if (!call.isRepeat || !(restoring || sameResult(before, record))) reportResult(context, key, record, !call.isRepeat);
+  if (recurring && current) scheduleNextRun(context, key, { ...recurring, failures: evaluated.failures });
 }
 
 /**
  * True if the resource's address is being restored, or will be. A monitor would only report the known absence, so its
  * result is ignored; the next run shows whether the repair worked.
  */
-function isMomentarilyAway({ state }: StepContext, resource: ResourceId): boolean {
-  if (state.leases.lapsed.includes(resource)) return true;
+function isBeingRestored({ state }: StepContext, resource: ResourceId): boolean {
+  if (state.leases.expired.includes(resource)) return true;
   return Object.values(state.execution.calls).some(({ spec, repair }) => repair && spec.resource === resource);
 }
 
 /** Tracks which resources may be active here, and with which parameters they were started or found. */
-function noteActive(context: StepContext, spec: OperationSpec, { kind, rc }: OperationResult): void {
+function trackActive(context: StepContext, spec: OperationSpec, { kind, rc }: OperationResult): void {
   const { execution } = context.state;
   const { [spec.resource]: known, ...others } = execution.active;
-  const runs = RUNNING.includes(rc) && kind === "exited" && SHOWING.includes(spec.operation);
-  const ended = kind === "exited" && (spec.operation === "stop" ? rc === OcfRc.ok : rc === OcfRc.notRunning);
+  const isActive = ACTIVE_CODES.includes(rc) && kind === "exited" && PROVES_ACTIVE.includes(spec.operation);
+  const isStopped = kind === "exited" && (spec.operation === "stop" ? rc === OcfRc.ok : rc === OcfRc.notRunning);
   // After a failed stop or a failed start, the resource may be active.
-  const wasBegun = ["start", "migrate_from"].includes(spec.operation) && rc !== OcfRc.notInstalled;
-  const mayRun = !ended && (spec.operation === "stop" || wasBegun);
-  if (ended && known) setExecutorState(context, { execution: { ...execution, active: others } });
-  const begins = runs && BEGINNING.includes(spec.operation);
-  if (begins || ((runs || mayRun) && !known))
+  const startAttempted = ["start", "migrate_from"].includes(spec.operation) && rc !== OcfRc.notInstalled;
+  const mayBeActive = !isStopped && (spec.operation === "stop" || startAttempted);
+  if (isStopped && known) setExecutorState(context, { execution: { ...execution, active: others } });
+  const paramsApplied = isActive && APPLIES_PARAMS.includes(spec.operation);
+  if (paramsApplied || ((isActive || mayBeActive) && !known))
     setExecutorState(context, { execution: { ...execution, active: { ...others, [spec.resource]: spec } } });
 }
 
-function recordOf(
+function buildRecord(
   context: StepContext,
   call: Call,
   result: OperationResult,
@@ -184,7 +195,7 @@ function recordOf(
     execMs: result.execMs,
     queueMs: result.queueMs,
     digest: call.digest,
-    ...restartFacts(spec, result),
+    ...restartDigestFields(spec, result),
     ...migrationEndpoints(spec),
   };
   const unchanged = before?.callId === call.callId && sameResult(before, record);
@@ -192,7 +203,7 @@ function recordOf(
 }
 
 /** Recurring operations need no restart digest, because any parameter change restarts them. */
-function restartFacts(
+function restartDigestFields(
   { interval, params }: OperationSpec,
   { restartNames }: OperationResult,
 ): Pick<OperationRecord, "restartDigest" | "restartNames"> {
@@ -203,7 +214,7 @@ function sameResult(a: OperationRecord | undefined, b: OperationRecord): boolean
   return a?.outcome === b.outcome && a.rc === b.rc && a.callId === b.callId;
 }
 
-function report(context: StepContext, key: string, record: OperationRecord, first: boolean): void {
+function reportResult(context: StepContext, key: string, record: OperationRecord, first: boolean): void {
   if (leavesRecord(record)) recordOwnResult(context, key, record);
   alertOnOperation(context, record, first);
   const view = actingView(context.state.membership);
@@ -217,38 +228,42 @@ function report(context: StepContext, key: string, record: OperationRecord, firs
 export function ownOperations(context: StepContext): NodeStatus["operations"] {
   const known = context.state.status.nodes[context.self]?.operations ?? {};
   const entries = Object.entries(known).flatMap(([key, record]) => {
-    const last = isOnlyMeant(context, record) ? beforeIntent(context, key, record) : record;
+    const last = isUndispatched(context, record) ? findSupersededRecord(context, key, record) : record;
     return last ? [[key, last] as const] : [];
   });
   return Object.fromEntries(entries);
 }
 
-function isOnlyMeant(context: StepContext, { outcome, callId }: OperationRecord): boolean {
+function isUndispatched(context: StepContext, { outcome, callId }: OperationRecord): boolean {
   return outcome === "pending" && !Object.values(context.state.execution.calls).some((call) => call.callId === callId);
 }
 
-function beforeIntent(context: StepContext, key: string, intent: OperationRecord): OperationRecord | undefined {
+function findSupersededRecord(
+  context: StepContext,
+  key: string,
+  pending: OperationRecord,
+): OperationRecord | undefined {
   const { calls } = context.state.execution;
-  const underWay = Object.values(calls).filter((call) => keyOf(call.spec) === key);
-  const callId = Math.max(...underWay.map((call) => call.callId));
-  return underWay.length > 0 ? { ...intent, callId } : context.state.supersededResults[key];
+  const inFlight = Object.values(calls).filter((call) => specKey(call.spec) === key);
+  const callId = Math.max(...inFlight.map((call) => call.callId));
+  return inFlight.length > 0 ? { ...pending, callId } : context.state.supersededResults[key];
 }
 
 /** Schedules the next run a whole number of intervals after the first, so that a slow run does not shift later ones. */
-function rearm(context: StepContext, key: string, recurring: Recurring): void {
+function scheduleNextRun(context: StepContext, key: string, recurring: RecurringOperation): void {
   const { interval } = recurring.call.spec;
   const behind = Math.max(0, context.now.mono - recurring.due);
-  const due = recurring.again ? context.now.mono : recurring.due + (Math.floor(behind / interval) + 1) * interval;
-  const call = { ...recurring.call, repeats: true };
-  setRecurring(context, key, { ...recurring, call, due, running: false, again: false });
-  runDue(context);
+  const due = recurring.rerun ? context.now.mono : recurring.due + (Math.floor(behind / interval) + 1) * interval;
+  const call = { ...recurring.call, isRepeat: true };
+  setRecurring(context, key, { ...recurring, call, due, running: false, rerun: false });
+  runDueMonitors(context);
 }
 
-export function runDue(context: StepContext): void {
+export function runDueMonitors(context: StepContext): void {
   for (const [key, recurring] of Object.entries(context.state.execution.recurring)) {
     if (recurring.running || recurring.due > context.now.mono) continue;
     setRecurring(context, key, { ...recurring, running: true });
-    start(context, recurring.call);
+    startCall(context, recurring.call);
   }
 }
 
@@ -256,28 +271,28 @@ export function runDue(context: StepContext): void {
 export function triggerMonitor(context: StepContext, resource: ResourceId): void {
   for (const [key, recurring] of Object.entries(context.state.execution.recurring)) {
     if (recurring.call.spec.resource !== resource) continue;
-    const next = recurring.running ? { ...recurring, again: true } : { ...recurring, due: context.now.mono };
+    const next = recurring.running ? { ...recurring, rerun: true } : { ...recurring, due: context.now.mono };
     setRecurring(context, key, next);
   }
-  runDue(context);
+  runDueMonitors(context);
 }
 
 /** Monotonic time at which the next recurring operation is due. Called after every step, so it avoids allocation. */
 export function executionDeadline({ recurring }: ExecutionState): number {
   let deadline = Number.POSITIVE_INFINITY;
   for (const key in recurring) {
-    const one = recurring[key];
-    if (one && !one.running && one.due < deadline) deadline = one.due;
+    const monitor = recurring[key];
+    if (monitor && !monitor.running && monitor.due < deadline) deadline = monitor.due;
   }
   return deadline;
 }
 
-function dropRecurring(context: StepContext, which: (recurring: Recurring) => boolean): void {
-  const kept = Object.entries(context.state.execution.recurring).filter(([, recurring]) => !which(recurring));
+function dropRecurring(context: StepContext, predicate: (recurring: RecurringOperation) => boolean): void {
+  const kept = Object.entries(context.state.execution.recurring).filter(([, recurring]) => !predicate(recurring));
   setExecutorState(context, { execution: { ...context.state.execution, recurring: Object.fromEntries(kept) } });
 }
 
-function setRecurring(context: StepContext, key: string, recurring: Recurring): void {
+function setRecurring(context: StepContext, key: string, recurring: RecurringOperation): void {
   const all = { ...context.state.execution.recurring, [key]: recurring };
   setExecutorState(context, { execution: { ...context.state.execution, recurring: all } });
 }
@@ -286,7 +301,7 @@ function setCalls(context: StepContext, calls: Readonly<Record<number, Call>>): 
   setExecutorState(context, { execution: { ...context.state.execution, calls } });
 }
 
-function keyOf(spec: OperationSpec): string {
+function specKey(spec: OperationSpec): string {
   return operationKey(spec.resource, spec.operation, spec.interval);
 }
 
@@ -294,7 +309,7 @@ function keyOf(spec: OperationSpec): string {
  * Cancels the monitors whose records are cleared. The DC dispatches them again; results of the old monitor would have a
  * lower call ID than the new probe and count as outdated.
  */
-export function stopForgotten(context: StepContext, changes: readonly StatusChange[]): void {
+export function stopClearedMonitors(context: StepContext, changes: readonly StatusChange[]): void {
   for (const change of changes) {
     if (change.kind !== "clear-operations" || change.node !== context.self) continue;
     for (const key of change.keys) stopRecurring(context, key);

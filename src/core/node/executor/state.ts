@@ -18,7 +18,7 @@ export interface ExecutionState {
   /** The resources that may be active here, each with the operation that holds its parameters. */
   readonly active: Readonly<Record<ResourceId, OperationSpec>>;
   /** By operation key. */
-  readonly recurring: Readonly<Record<string, Recurring>>;
+  readonly recurring: Readonly<Record<string, RecurringOperation>>;
   /** Monotonic times of each resource's recent address repairs, oldest first. */
   readonly repairs: Readonly<Record<ResourceId, readonly number[]>>;
 }
@@ -30,22 +30,22 @@ export interface Call {
   readonly expectedRc: number;
   readonly digest: string;
   /** True for the second and later runs of a recurring operation, which report only a changed result. */
-  readonly repeats: boolean;
+  readonly isRepeat: boolean;
   /** Set if this is an address repair and not an operation of the DC. `startedAt` is monotonic time. */
-  readonly repair?: { readonly what: string; readonly since: number };
+  readonly repair?: { readonly description: string; readonly startedAt: number };
 }
 
-export interface Recurring {
+export interface RecurringOperation {
   readonly call: Call;
   readonly due: number;
   readonly running: boolean;
   /** True if the monitor was triggered while it was running, and must run again as soon as it ends. */
-  readonly again: boolean;
-  readonly misses: Misses;
+  readonly rerun: boolean;
+  readonly failures: MonitorFailures;
 }
 
 /** Consecutive errors and timeouts of a recurring monitor. */
-export interface Misses {
+export interface MonitorFailures {
   readonly fails: number;
   readonly timeouts: number;
 }
@@ -53,11 +53,11 @@ export interface Misses {
 export interface LeaseState {
   /** The resources with `requires=lease` in `revision`. */
   readonly leased: readonly ResourceId[];
-  readonly of: Revision | undefined;
+  readonly revision: Revision | undefined;
   /** The leases that this node holds, with the monotonic times of their last renewal and their expiry. */
   readonly held: Readonly<Record<ResourceId, { readonly renewedAt: number; readonly endsAt: number }>>;
   /** Addresses that expired while assigned to this node. They are restored when it regains its membership lease. */
-  readonly lapsed: readonly ResourceId[];
+  readonly expired: readonly ResourceId[];
 }
 
 /** The data written by this node's agents, unless another node has published newer data for the resource. */
@@ -66,6 +66,6 @@ type HandoverData = Readonly<Record<ResourceId, string>>;
 export const INITIAL_EXECUTOR_STATE: ExecutorSlice = {
   execution: { calls: {}, active: {}, recurring: {}, repairs: {} },
   forcedOperations: {},
-  leases: { leased: [], of: undefined, held: {}, lapsed: [] },
+  leases: { leased: [], revision: undefined, held: {}, expired: [] },
   handoverData: {},
 };

@@ -12,45 +12,46 @@ import { setFencerState } from "./writer.js";
 const KEPT_FENCE_RESULTS = 100;
 
 /** Starts the agent. A repeated request gets the result of the first run. */
-export function runFenceAgent(context: StepContext, order: Extract<PeerMessage, { kind: "execute-fence" }>): void {
-  const dc = dcOf(context);
+export function runFenceAgent(context: StepContext, message: Extract<PeerMessage, { kind: "execute-fence" }>): void {
+  const dc = findDc(context);
   if (!dc) return;
-  const mine = Object.entries(context.state.fenceRuns).filter(
-    ([, run]) => !run.result || (sameMember(run.dc, dc) && run.ticket > order.correlationId - KEPT_FENCE_RESULTS),
+  const retained = Object.entries(context.state.fenceRuns).filter(
+    ([, run]) =>
+      !run.result || (sameMember(run.dc, dc) && run.correlationId > message.correlationId - KEPT_FENCE_RESULTS),
   );
-  const known = mine.find(([, run]) => sameMember(run.dc, dc) && run.ticket === order.correlationId)?.[1];
+  const known = retained.find(([, run]) => sameMember(run.dc, dc) && run.correlationId === message.correlationId)?.[1];
   if (known) {
     deliverFenceResult(context, known);
     return;
   }
-  const ticket = context.allocateCorrelationId();
+  const correlationId = context.allocateCorrelationId();
   setFencerState(context, {
-    fenceRuns: { ...Object.fromEntries(mine), [ticket]: { dc, ticket: order.correlationId } },
+    fenceRuns: { ...Object.fromEntries(retained), [correlationId]: { dc, correlationId: message.correlationId } },
   });
-  context.emit({ kind: "run-fence-agent", correlationId: ticket, run: order.run });
+  context.emit({ kind: "run-fence-agent", correlationId: correlationId, run: message.run });
 }
 
-export function fenceAgentFinished(context: StepContext, ticket: number, result: FenceAgentResult): void {
-  const run = context.state.fenceRuns[ticket];
+export function handleFenceAgentResult(context: StepContext, correlationId: number, result: FenceAgentResult): void {
+  const run = context.state.fenceRuns[correlationId];
   if (!run) return;
   const done = { ...run, result };
-  setFencerState(context, { fenceRuns: { ...context.state.fenceRuns, [ticket]: done } });
+  setFencerState(context, { fenceRuns: { ...context.state.fenceRuns, [correlationId]: done } });
   deliverFenceResult(context, done);
 }
 
 /** During a view change the result is kept until the DC repeats its request. */
-function deliverFenceResult(context: StepContext, { dc, ticket, result }: FenceRun): void {
+function deliverFenceResult(context: StepContext, { dc, correlationId, result }: FenceRun): void {
   const view = actingView(context.state.membership);
-  const present = dcOf(context);
-  if (!view || !result || !present || !sameMember(present, dc)) return;
-  context.send([dc.node], { kind: "executed-fence", view: view.id, correlationId: ticket, result });
+  const currentDc = findDc(context);
+  if (!view || !result || !currentDc || !sameMember(currentDc, dc)) return;
+  context.send([dc.node], { kind: "executed-fence", view: view.id, correlationId, result });
 }
 
 function sameMember(a: Member, b: Member): boolean {
   return a.node === b.node && a.incarnation === b.incarnation;
 }
 
-function dcOf(context: StepContext): Member | undefined {
+function findDc(context: StepContext): Member | undefined {
   const view = actingView(context.state.membership);
   return view?.members.find((member) => member.node === view.id.node);
 }

@@ -11,43 +11,47 @@ import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { setFencerState } from "./writer.js";
 
-type Asked = Extract<Request, { kind: "query-device" }>;
+type DeviceQueryRequest = Extract<Request, { kind: "query-device" }>;
 
-export function askDevice(context: StepContext, id: number, { device: name, query: question, node }: Asked): void {
+export function queryDevice(context: StepContext, id: number, { device: name, query, node }: DeviceQueryRequest): void {
   const configuration = withSecretValues(newestRevision(context.state));
   const device = fenceDevices(configuration).find((each) => each.id === name);
   if (!device) {
     context.reply(id, { kind: "refused", code: "no-such-object", message: `there is no fence device '${name}'` });
     return;
   }
-  if (question === "status" && node === undefined) {
+  if (query === "status" && node === undefined) {
     context.reply(id, { kind: "refused", code: "invalid", message: "status of which node?" });
     return;
   }
-  const ticket = context.allocateCorrelationId();
-  setFencerState(context, { deviceQueries: { ...context.state.deviceQueries, [ticket]: { id, question } } });
-  const about = node === undefined ? undefined : { node, port: devicePort(device, node) };
+  const correlationId = context.allocateCorrelationId();
+  setFencerState(context, { deviceQueries: { ...context.state.deviceQueries, [correlationId]: { id, query } } });
+  const target = node === undefined ? undefined : { node, port: devicePort(device, node) };
   context.emit({
     kind: "run-fence-agent",
-    correlationId: ticket,
-    run: buildAgentSpec(device, question, configuration, about),
+    correlationId,
+    run: buildAgentSpec(device, query, configuration, target),
   });
 }
 
 /** Replies to the client. Returns false if the finished agent run was not a device query. */
-export function deviceAnswered(context: StepContext, ticket: number, result: FenceAgentResult): boolean {
-  const { [ticket]: asked, ...others } = context.state.deviceQueries;
-  if (!asked) return false;
+export function handleDeviceQueryResult(
+  context: StepContext,
+  correlationId: number,
+  result: FenceAgentResult,
+): boolean {
+  const { [correlationId]: pending, ...others } = context.state.deviceQueries;
+  if (!pending) return false;
   setFencerState(context, { deviceQueries: others });
-  context.reply(asked.id, responseTo(asked.question, result));
+  context.reply(pending.id, buildResponse(pending.query, result));
   return true;
 }
 
-function responseTo(question: Asked["query"], result: FenceAgentResult): Response {
-  if (!isValidAnswer(question === "status" ? "status" : "list", result)) {
+function buildResponse(query: DeviceQueryRequest["query"], result: FenceAgentResult): Response {
+  if (!isValidAnswer(query === "status" ? "status" : "list", result)) {
     return { kind: "refused", code: "failed", message: result.exitReason || `exit code ${result.rc}` };
   }
   const power = result.rc === 0 ? "on" : "off";
   const messages = { monitor: "", list: result.output.trim(), status: power };
-  return { kind: "done", message: messages[question] };
+  return { kind: "done", message: messages[query] };
 }

@@ -28,19 +28,20 @@ import { changeStatus } from "../replication/broadcast.js";
 import { fenceDelays } from "./race-delay.js";
 import { setFencerState } from "./writer.js";
 
-export function fence(context: StepContext, action: FenceAction, schedulerInput: TableFacts): void {
-  if (action.node === context.self && isLastOne(context)) {
+export function dispatchFenceAction(context: StepContext, action: FenceAction, schedulerInput: TableFacts): void {
+  if (action.node === context.self && isLastUnfencedMember(context)) {
     context.trace("warn", "fencing.no-peer-left", {}, `nobody is left to fence ${context.self}: it stops what it runs`);
     context.completeAction(action.id, false);
     return;
   }
   const incarnation = context.state.status.nodes[action.node]?.incarnation ?? 0;
   const { node: target, reason } = action;
-  const what: FencingAction = action.action === "on" ? "on" : (wishedAction(context, target) ?? action.action);
+  const fencingAction: FencingAction =
+    action.action === "on" ? "on" : (findRequestedAction(context, target) ?? action.action);
   const request = {
     target,
     incarnation,
-    action: what,
+    action: fencingAction,
     reason,
     origin: `quorated@${context.self}`,
     delays: fenceDelays(context, action, schedulerInput),
@@ -48,13 +49,13 @@ export function fence(context: StepContext, action: FenceAction, schedulerInput:
   driveFencer(context, { kind: "request", request });
 }
 
-function wishedAction(context: StepContext, node: NodeName): "reboot" | "off" | undefined {
-  const wish = context.state.status.oneShotRequests.find((each) => each.kind === "fence" && each.node === node);
-  return wish?.kind === "fence" ? wish.action : undefined;
+function findRequestedAction(context: StepContext, node: NodeName): "reboot" | "off" | undefined {
+  const request = context.state.status.oneShotRequests.find((each) => each.kind === "fence" && each.node === node);
+  return request?.kind === "fence" ? request.action : undefined;
 }
 
 /** True if all other members are fenced. The view may still list them. */
-function isLastOne(context: StepContext): boolean {
+function isLastUnfencedMember(context: StepContext): boolean {
   const others = memberNames(context.dc.view).filter((node) => node !== context.self);
   return others.every((node) => context.state.status.nodes[node]?.state === "fenced");
 }
@@ -63,7 +64,7 @@ function isLastOne(context: StepContext): boolean {
 export function driveFencer(context: StepContext, input: FencerInput): void {
   const { revision, view } = context.dc;
   const others = memberNames(view).filter((node) => node !== context.self);
-  const world: FencerEnvironment = {
+  const environment: FencerEnvironment = {
     configuration: withSecretValues(revision),
     status: context.state.status,
     members: [context.self, ...others],
@@ -71,17 +72,17 @@ export function driveFencer(context: StepContext, input: FencerInput): void {
     twoNode: context.state.membershipConfig.quorum.twoNode,
     quorateSince: context.dc.quorateSince,
   };
-  const { state, effects } = stepFencer(context.state.fencer, input, world, context.now);
+  const { state, effects } = stepFencer(context.state.fencer, input, environment, context.now);
   setFencerState(context, { fencer: state });
-  for (const effect of effects) carryOut(context, effect);
+  for (const effect of effects) applyFencerEffect(context, effect);
 }
 
-function carryOut(context: StepContext, effect: FencerEffect): void {
+function applyFencerEffect(context: StepContext, effect: FencerEffect): void {
   switch (effect.kind) {
     case "run": {
-      const { node, correlationId: ticket, run } = effect;
-      if (isHarmless(run)) orderFence(context, node, ticket, run);
-      else changeStatus(context, [], { kind: "execute-fence", node, correlationId: ticket, run });
+      const { node, correlationId, run } = effect;
+      if (isReadOnly(run)) sendFenceAgentRun(context, node, correlationId, run);
+      else changeStatus(context, [], { kind: "execute-fence", node, correlationId: correlationId, run });
       return;
     }
     case "record":
@@ -98,14 +99,14 @@ function carryOut(context: StepContext, effect: FencerEffect): void {
       context.emit(effect);
       return;
     case "ended":
-      fencingEnded(context, effect);
+      handleFencingEnded(context, effect);
       return;
     default:
       assertNever(effect);
   }
 }
 
-function isHarmless({ action }: FenceAgentSpec): boolean {
+function isReadOnly({ action }: FenceAgentSpec): boolean {
   return action !== "reboot" && action !== "off" && action !== "on";
 }
 
@@ -113,39 +114,46 @@ function isHarmless({ action }: FenceAgentSpec): boolean {
  * Tells `node` to run a fence agent, unless the fencer has abandoned the run. For a power action, every member must
  * already have the pending record, so that the next DC knows about it.
  */
-export function orderFence(context: StepContext, node: NodeName, ticket: number, run: FenceAgentSpec): void {
-  const wanted = Object.values(context.state.fencer.attempts).some(
-    ({ phase }) => phase.kind === "running" && phase.correlationId === ticket,
+export function sendFenceAgentRun(
+  context: StepContext,
+  node: NodeName,
+  correlationId: number,
+  run: FenceAgentSpec,
+): void {
+  const stillNeeded = Object.values(context.state.fencer.attempts).some(
+    ({ phase }) => phase.kind === "running" && phase.correlationId === correlationId,
   );
-  if (wanted) context.send([node], { kind: "execute-fence", view: context.dc.view.id, correlationId: ticket, run });
+  if (stillNeeded)
+    context.send([node], { kind: "execute-fence", view: context.dc.view.id, correlationId: correlationId, run });
 }
 
 /**
  * A fence action can outlast the target's reboot, because its devices are switched on again one by one. If the node
  * rejoins and is lost again in that time, the action does not prove that the new incarnation is down.
  */
-function fencingEnded(context: StepContext, end: Extract<FencerEffect, { kind: "ended" }>): void {
+function handleFencingEnded(context: StepContext, end: Extract<FencerEffect, { kind: "ended" }>): void {
   const { target, incarnation } = end.request;
   if (end.request.action === "on") {
-    unfencingEnded(context, end);
+    handleUnfencingEnded(context, end);
     return;
   }
-  const outlived = context.state.status.nodes[target] && context.state.status.nodes[target].incarnation !== incarnation;
+  const restartedSince =
+    context.state.status.nodes[target] && context.state.status.nodes[target].incarnation !== incarnation;
   if (end.succeeded) markFenced(context, target, incarnation);
   const action =
-    context.dc.transition && runningActions(context.dc.transition).find((a: Action) => isShotAt(a, target));
-  if (action) context.completeAction(action.id, end.succeeded && !outlived);
-  if (action && outlived)
+    context.dc.transition && runningActions(context.dc.transition).find((a: Action) => isFencingOf(a, target));
+  if (action) context.completeAction(action.id, end.succeeded && !restartedSince);
+  if (action && restartedSince)
     context.abortTransition(cause("rejoined-after-fencing", [target], `${target} came back after it was shot`));
   if (!action && end.succeeded) context.abortTransition(cause("fenced", [target], `${target} is fenced`));
 }
 
-function isShotAt(action: Action, target: NodeName): boolean {
+function isFencingOf(action: Action, target: NodeName): boolean {
   return action.kind === "fence" && action.node === target && action.action !== "on";
 }
 
 /** Records successful unfencing in the node's attributes, so that it is not repeated until the node restarts. */
-function unfencingEnded(
+function handleUnfencingEnded(
   context: StepContext,
   { request: { target }, succeeded }: Extract<FencerEffect, { kind: "ended" }>,
 ): void {
@@ -165,14 +173,14 @@ function isUnfencing(action: Action): action is FenceAction {
 /** Marks one incarnation of a node as fenced. A daemon that started on the node later is not affected. */
 export function markFenced(context: StepContext, node: NodeName, incarnation: number): void {
   const known = context.state.status.nodes[node];
-  const wishes = context.state.status.oneShotRequests.filter(
-    (wish: OneShotRequest) => wish.kind !== "fence" || wish.node !== node,
+  const remaining = context.state.status.oneShotRequests.filter(
+    (request: OneShotRequest) => request.kind !== "fence" || request.node !== node,
   );
-  const changes: StatusChange[] = [{ kind: "one-shot-requests", oneShotRequests: wishes }];
+  const changes: StatusChange[] = [{ kind: "one-shot-requests", oneShotRequests: remaining }];
   if (!known || known.incarnation === incarnation) {
     context.evictions.push({ node, incarnation });
-    const { awaited: _awaited, watchdogMs: _watchdog, ...row } = known ?? NEW_NODE_STATUS;
-    const status: NodeStatus = { ...row, state: "fenced", attributes: {}, operations: {} };
+    const { awaited: _awaited, watchdogMs: _watchdog, ...previous } = known ?? NEW_NODE_STATUS;
+    const status: NodeStatus = { ...previous, state: "fenced", attributes: {}, operations: {} };
     changes.push({ kind: "node", node, status });
     if (known)
       changes.push(...reprobeMigrationTargets(context, unconfirmedFromSource(context.state.status.nodes, known)));

@@ -26,27 +26,27 @@ import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
-import { isEmptied, stopEverything } from "../executor/operations.js";
+import { hasNoRunningOperations, stopAllResources } from "../executor/operations.js";
 import { journalFencing } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { setFencerState } from "./writer.js";
 
 /** Interval between notifications, in token timeouts. */
-const TELL_AGAIN = 2;
+const NOTIFY_INTERVAL_TOKENS = 2;
 
 /** Called for a heartbeat from `node`. Notifies the sender if its incarnation is recorded as fenced. */
-export function tellFenced(context: StepContext, node: NodeName, { incarnation }: Heartbeat): void {
+export function notifyIfFenced(context: StepContext, node: NodeName, { incarnation }: Heartbeat): void {
   const { status, settings, fencedButAlive, membership } = context.state;
-  const row = status.nodes[node];
-  if (row?.state !== "fenced" || row.incarnation !== incarnation || !isQuorate(context.state)) return;
+  const nodeStatus = status.nodes[node];
+  if (nodeStatus?.state !== "fenced" || nodeStatus.incarnation !== incarnation || !isQuorate(context.state)) return;
   if (memberNames(actingView(membership)).includes(node)) return;
   const known = fencedButAlive[node];
-  const heard =
-    known?.incarnation === incarnation ? known : { incarnation, tellAt: context.now.mono + settings.tokenMs };
-  const due = heard.tellAt <= context.now.mono;
-  if (known === heard && !due) return;
-  const tellAt = due ? context.now.mono + TELL_AGAIN * settings.tokenMs : heard.tellAt;
-  setFencerState(context, { fencedButAlive: { ...fencedButAlive, [node]: { incarnation, tellAt } } });
+  const entry =
+    known?.incarnation === incarnation ? known : { incarnation, notifyAt: context.now.mono + settings.tokenMs };
+  const due = entry.notifyAt <= context.now.mono;
+  if (known === entry && !due) return;
+  const notifyAt = due ? context.now.mono + NOTIFY_INTERVAL_TOKENS * settings.tokenMs : entry.notifyAt;
+  setFencerState(context, { fencedButAlive: { ...fencedButAlive, [node]: { incarnation, notifyAt } } });
   if (!due) return;
   context.trace(
     "error",
@@ -55,31 +55,31 @@ export function tellFenced(context: StepContext, node: NodeName, { incarnation }
     `${node} counts as fenced and is alive: it is told to stop everything`,
   );
   context.send([node], { kind: "notify-fenced", incarnation });
-  if (context.state.dc) noteLie(context, node);
+  if (context.state.dc) recordFalseSuccess(context, node);
 }
 
 /** Changes the fencing record from succeeded to failed, to show that the device is unreliable. */
-function noteLie(context: StepContext, node: NodeName): void {
+function recordFalseSuccess(context: StepContext, node: NodeName): void {
   const record = context.state.status.fencing.findLast(({ target, action }) => target === node && action !== "on");
   if (record?.state !== "succeeded") return;
-  const who = record.device === "" ? record.origin : record.device;
-  const belief = who === WATCHDOG ? "its watchdog was to have reset it" : `${who} said that it is off`;
-  const lie: FencingRecord = {
+  const source = record.device === "" ? record.origin : record.device;
+  const claim = source === WATCHDOG ? "its watchdog was to have reset it" : `${source} said that it is off`;
+  const corrected: FencingRecord = {
     ...record,
     state: "failed",
-    reason: traceCause(context, cause("target-alive", [who], `${node} is alive, though ${belief}`)),
+    reason: traceCause(context, cause("target-alive", [source], `${node} is alive, though ${claim}`)),
   };
-  journalFencing(context, lie);
-  changeStatus(context, [{ kind: "fencing", record: lie }], { kind: "nothing" });
+  journalFencing(context, corrected);
+  changeStatus(context, [{ kind: "fencing", record: corrected }], { kind: "nothing" });
 }
 
 /** True if a fencing notification is new and addresses this incarnation. */
-export function isFencedHere(context: StepContext, incarnation: number): boolean {
+export function isNewFenceNotification(context: StepContext, incarnation: number): boolean {
   return incarnation === context.state.settings.incarnation && !context.state.fenced;
 }
 
 /** Applies fence-reaction after `from` has reported that this node was fenced. */
-export function beginToEnd(context: StepContext, from: NodeName): void {
+export function reactToOwnFencing(context: StepContext, from: NodeName): void {
   setFencerState(context, { fenced: true });
   context.trace(
     "error",
@@ -87,9 +87,9 @@ export function beginToEnd(context: StepContext, from: NodeName): void {
     { by: from },
     `${from} says that this node was fenced: it stops everything, and ends`,
   );
-  if (reactsByPanic(newestRevision(context.state).configuration)) panic(context);
-  stopEverything(context);
-  endIfEmptied(context);
+  if (isPanicConfigured(newestRevision(context.state).configuration)) panic(context);
+  stopAllResources(context);
+  exitIfStopped(context);
 }
 
 function panic(context: StepContext): void {
@@ -99,15 +99,15 @@ function panic(context: StepContext): void {
 
 const NO_REBOOT = "fence-reaction is panic, but quorate.yaml does not say how this machine is reset (reboot)";
 
-function reactsByPanic(configuration: Configuration): boolean {
+function isPanicConfigured(configuration: Configuration): boolean {
   return clusterProperty(configuration, "fence-reaction") === "panic";
 }
 
 /**
  * Returns an error if `configuration` enables panic and the DC has no reboot command. Other nodes cannot be checked.
  */
-export function panicObstacle(context: StepContext, configuration: Configuration): string | undefined {
-  const isNew = reactsByPanic(configuration) && !reactsByPanic(context.dc.revision.configuration);
+export function panicConfigError(context: StepContext, configuration: Configuration): string | undefined {
+  const isNew = isPanicConfigured(configuration) && !isPanicConfigured(context.dc.revision.configuration);
   if (!isNew || context.state.settings.canReboot) return undefined;
   return `fence-reaction: panic needs \`reboot\` in quorate.yaml on every node, such as \`reboot: systemctl reboot --force --force\`; ${context.self} has none`;
 }
@@ -116,7 +116,7 @@ export function panicObstacle(context: StepContext, configuration: Configuration
  * True if a resource may be active here without this node's knowledge: it may have migrated here, or its records may
  * have been cleared for a new probe.
  */
-function mayRunUnknown({ state, self }: StepContext): boolean {
+function mayRunUnknownResources({ state, self }: StepContext): boolean {
   const known = Object.values(state.status.nodes[self]?.operations ?? {}).map(({ resource }) => resource);
   const isKnown = ({ id, agent }: Primitive) =>
     agent?.class === "stonith" || known.some((resource) => resource === id || resource.startsWith(`${id}:`));
@@ -128,12 +128,12 @@ function mayRunUnknown({ state, self }: StepContext): boolean {
 }
 
 /** Exits once this node is fenced and all its stops have finished. */
-export function endIfEmptied(context: StepContext): void {
-  if (!context.state.fenced || !isEmptied(context)) return;
+export function exitIfStopped(context: StepContext): void {
+  if (!context.state.fenced || !hasNoRunningOperations(context)) return;
   const others = sortedKeys(context.state.nodeIds).filter((node) => node !== context.self);
   // Announce a clean departure only if no resource can be active. Otherwise the peers must rely on their timeouts.
-  const runs = Object.keys(context.state.execution.active).length > 0 || mayRunUnknown(context);
-  if (!runs) context.send(others, { kind: "leave" });
+  const mayBeActive = Object.keys(context.state.execution.active).length > 0 || mayRunUnknownResources(context);
+  if (!mayBeActive) context.send(others, { kind: "leave" });
   context.emit({
     kind: "exit",
     code: "fenced",

@@ -16,34 +16,34 @@ import { changeStatus } from "../replication/broadcast.js";
  * Merges the fencing records of the members' statuses (newest first) and of the journal. Returns them oldest first.
  * Pending records are marked as failed, except those in `inFlightIds`, which the current DC is still executing.
  */
-export function mergedFencing(
-  tables: readonly ClusterStatus[],
+export function mergeFencingHistory(
+  statuses: readonly ClusterStatus[],
   entries: readonly JournalEntry[],
-  underWay: readonly string[],
+  inFlightIds: readonly string[],
 ): readonly FencingRecord[] {
   const known = new Map<string, FencingRecord>();
-  for (const record of [...tables.flatMap(({ fencing }) => fencing), ...newestFirst(entries)]) {
+  for (const record of [...statuses.flatMap(({ fencing }) => fencing), ...newestFirst(entries)]) {
     const other = known.get(record.id);
-    if (!other || saysMore(record, other)) known.set(record.id, record);
+    if (!other || supersedes(record, other)) known.set(record.id, record);
   }
   const inOrder = [...known.values()].sort((a, b) => a.time - b.time || (a.id < b.id ? -1 : 1));
   return inOrder
     .slice(-MAX_FENCING_RECORDS)
-    .map((record) => (underWay.includes(record.id) ? record : closeOrphaned(record)));
+    .map((record) => (inFlightIds.includes(record.id) ? record : closeOrphaned(record)));
 }
 
 /** A finished record supersedes a pending one, and a cleaned-up record (`seen`) supersedes one that is not. */
-function saysMore(record: FencingRecord, other: FencingRecord): boolean {
+function supersedes(record: FencingRecord, other: FencingRecord): boolean {
   if (record.state === "pending") return false;
   return other.state === "pending" || (record.seen === true && other.seen !== true);
 }
 
 /** Adds missing fencing records to the status after the DC has received journal entries that it lacked. */
-export function recallFencing(context: StepContext, entries: readonly JournalEntry[]): void {
+export function restoreFencingHistory(context: StepContext, entries: readonly JournalEntry[]): void {
   if (context.dc.phase !== "ready") return;
   const { fencing } = context.state.status;
   const oldest = fencing.length < MAX_FENCING_RECORDS ? Number.NEGATIVE_INFINITY : (fencing[0]?.time ?? 0);
-  const missing = mergedFencing([], entries, []).filter(
+  const missing = mergeFencingHistory([], entries, []).filter(
     ({ id, time }) => time > oldest && !fencing.some((record) => record.id === id),
   );
   changeStatus(

@@ -16,7 +16,7 @@ import { cause } from "../../model/trace.js";
 import type { LastSeen } from "../../protocol/peer-messages.js";
 import type { DcState, NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
-import { holdsLeases } from "../executor/address-leases.js";
+import { usesLeases } from "../executor/address-leases.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { setFencerDcState } from "./writer.js";
 
@@ -27,65 +27,65 @@ const DRIFT_MS = 100;
  * Returns the age of each peer's last heartbeat, for the join report. A daemon does not know which heartbeats its
  * predecessor acknowledged, so it assumes that it received one from every peer at its own start.
  */
-export function lastHeard({ state, now }: StepContext): readonly LastSeen[] {
-  if (!holdsLeases(state)) return [];
+export function lastSeenReports({ state, now }: StepContext): readonly LastSeen[] {
+  if (!usesLeases(state)) return [];
   const { membership, startedAt } = state;
   return membership.roster.others.map((node) => {
-    const heardAt = Math.max(startedAt, membership.lastHeartbeatAt[membership.roster.ranks[node] ?? -1] ?? startedAt);
-    return { node, agoMs: Math.max(0, Math.floor(now.mono - heardAt)) };
+    const seenAt = Math.max(startedAt, membership.lastHeartbeatAt[membership.roster.ranks[node] ?? -1] ?? startedAt);
+    return { node, agoMs: Math.max(0, Math.floor(now.mono - seenAt)) };
   });
 }
 
-export function takeLastHeard(context: StepContext, reports: readonly LastSeen[]): void {
+export function mergeLastSeenReports(context: StepContext, reports: readonly LastSeen[]): void {
   if (reports.length === 0) return;
-  const heardAt = { ...context.dc.lastHeartbeatAt };
+  const seenAt = { ...context.dc.lastHeartbeatAt };
   for (const { node, agoMs } of reports) {
-    heardAt[node] = Math.max(heardAt[node] ?? Number.NEGATIVE_INFINITY, context.now.mono - agoMs);
+    seenAt[node] = Math.max(seenAt[node] ?? Number.NEGATIVE_INFINITY, context.now.mono - agoMs);
   }
-  setFencerDcState(context, { lastHeartbeatAt: heardAt });
+  setFencerDcState(context, { lastHeartbeatAt: seenAt });
 }
 
 /** Publishes changes of the lease status. Called after every step of a DC whose view is ready. */
-export function tendLeaseEnd(context: StepContext): void {
+export function updateLeaseStatus(context: StepContext): void {
   const before = context.state.status.leases;
-  const word = judge(context);
-  if (before?.over === word?.over && before?.until === word?.until) return;
-  changeStatus(context, [{ kind: "leases", ...(word ? { status: word } : {}) }], { kind: "nothing" });
-  if (!word?.over) return;
-  const nodes = outsiders(context.state, context.dc);
+  const leaseStatus = computeLeaseStatus(context);
+  if (before?.over === leaseStatus?.over && before?.until === leaseStatus?.until) return;
+  changeStatus(context, [{ kind: "leases", ...(leaseStatus ? { status: leaseStatus } : {}) }], { kind: "nothing" });
+  if (!leaseStatus?.over) return;
+  const nodes = absentNodes(context.state, context.dc);
   context.abortTransition(cause("leases-expired", [nodes], `the leases of ${nodes.join(" and ")} have run out`));
 }
 
 /** Returns undefined if no node outside the view can hold a lease. */
-function judge({ state, dc, now }: StepContext): LeaseStatus | undefined {
-  const end = leaseEnd(state, dc);
+function computeLeaseStatus({ state, dc, now }: StepContext): LeaseStatus | undefined {
+  const end = leaseExpiryTime(state, dc);
   if (end === Number.NEGATIVE_INFINITY) return undefined;
   const over = end <= now.mono && dc.quorateSince !== undefined;
   const until = Math.round(now.wall + end - now.mono);
-  const said = state.status.leases?.until;
-  return { over, until: said !== undefined && Math.abs(said - until) < DRIFT_MS ? said : until };
+  const published = state.status.leases?.until;
+  return { over, until: published !== undefined && Math.abs(published - until) < DRIFT_MS ? published : until };
 }
 
 /** Monotonic time at which the leases expire; Infinity if the DC is not waiting for that. */
-export function leaseEndDeadline(state: NodeState, dc: DcState): number {
+export function leaseExpiryDeadline(state: NodeState, dc: DcState): number {
   const isAwaited = state.status.leases?.over === false && dc.quorateSince !== undefined && dc.phase === "ready";
-  return isAwaited ? leaseEnd(state, dc) : Number.POSITIVE_INFINITY;
+  return isAwaited ? leaseExpiryTime(state, dc) : Number.POSITIVE_INFINITY;
 }
 
 /**
  * Returns the monotonic time by which every absent node has certainly lost its leases. For a node without a reported
  * heartbeat, such as one added since the join, the time counts from the installation of the view.
  */
-function leaseEnd(state: NodeState, dc: DcState): number {
-  if (!holdsLeases(state)) return Number.NEGATIVE_INFINITY;
-  const ends = outsiders(state, dc).map((node) =>
+function leaseExpiryTime(state: NodeState, dc: DcState): number {
+  if (!usesLeases(state)) return Number.NEGATIVE_INFINITY;
+  const ends = absentNodes(state, dc).map((node) =>
     leaseExpiredAt(dc.lastHeartbeatAt[node] ?? dc.installedAt, state.settings.tokenMs),
   );
   return Math.max(...ends);
 }
 
 /** Returns the nodes that are neither members nor known to be down. */
-function outsiders({ status }: NodeState, { view }: DcState): readonly NodeName[] {
+function absentNodes({ status }: NodeState, { view }: DcState): readonly NodeName[] {
   return sortedKeys(status.nodes).filter((node) => {
     const isOff = ["fenced", "left"].includes(status.nodes[node]?.state ?? "unseen");
     return !isOff && !view.members.some((member) => member.node === node);

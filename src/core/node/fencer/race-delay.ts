@@ -21,49 +21,52 @@ import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 
 /** How many of the latest fencing actions are used to estimate the duration of the next. */
-const SHOTS = 10;
+const DURATION_SAMPLES = 10;
 
 export function fenceDelays(
   context: StepContext,
   { node: target, action, delayMs = 0 }: FenceAction,
   schedulerInput: TableFacts,
 ): readonly FencingDelay[] {
-  const asked = delayMs > 0 ? [{ ms: delayMs, code: "priority-fencing-delay", reason: "priority-fencing-delay" }] : [];
-  return action === "on" || !mayShootBack(context, target)
-    ? asked
-    : [...asked, ...inRace(context, target, schedulerInput)];
+  const priorityDelays =
+    delayMs > 0 ? [{ ms: delayMs, code: "priority-fencing-delay", reason: "priority-fencing-delay" }] : [];
+  return action === "on" || !canFenceEachOther(context, target)
+    ? priorityDelays
+    : [...priorityDelays, ...raceDelays(context, target, schedulerInput)];
 }
 
 /** True if the target is the other partition of a two-node cluster in which both partitions may fence. */
-function mayShootBack(context: StepContext, target: NodeName): boolean {
+function canFenceEachOther(context: StepContext, target: NodeName): boolean {
   const { membershipConfig } = context.state;
   if (Object.keys(membershipConfig.nodes).length !== 2 || memberNames(context.dc.view).includes(target)) return false;
   const noQuorumPolicy = clusterProperty(context.dc.revision.configuration, "no-quorum-policy");
   return membershipConfig.quorum.twoNode || noQuorumPolicy === "ignore";
 }
 
-function inRace(context: StepContext, target: NodeName, schedulerInput: TableFacts): readonly FencingDelay[] {
+function raceDelays(context: StepContext, target: NodeName, schedulerInput: TableFacts): readonly FencingDelay[] {
   const { configuration } = context.dc.revision;
   const view = tryView(schedulerInput);
   return raceDelay({
-    own: racer(context, view, context.self),
-    other: racer(context, view, target),
+    own: buildRaceNode(context, view, context.self),
+    other: buildRaceNode(context, view, target),
     noCarrier: hasNoCarrier(context.state),
     delayConfigured: hasDelays(configuration, [context.self, target]),
     tokenMs: context.state.settings.tokenMs,
-    lastFencingMs: longestShot(context.state.status.fencing),
+    lastFencingMs: longestRecentFencing(context.state.status.fencing),
     timeoutMs: stonithTimeout(configuration),
   });
 }
 
 /** Both nodes compute the same value, because they share the history from before the split. */
-function longestShot(history: readonly FencingRecord[]): Millis | undefined {
-  const times = history.flatMap(({ tookMs }) => tookMs ?? []).slice(-SHOTS);
+function longestRecentFencing(history: readonly FencingRecord[]): Millis | undefined {
+  const times = history.flatMap(({ tookMs }) => tookMs ?? []).slice(-DURATION_SAMPLES);
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
-function racer(context: StepContext, view: ClusterView | undefined, node: NodeName): RaceNode {
-  const running = (view?.resources ?? []).flatMap(instanceViews).filter((one) => one.agent.class !== "stonith");
+function buildRaceNode(context: StepContext, view: ClusterView | undefined, node: NodeName): RaceNode {
+  const running = (view?.resources ?? [])
+    .flatMap(instanceViews)
+    .filter((instance) => instance.agent.class !== "stonith");
   return {
     id: context.state.nodeIds[node] ?? 0,
     priority: view ? nodePriority(view.observation, view.settings.nodesByName.get(node)?.index ?? -1) : 0,

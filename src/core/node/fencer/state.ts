@@ -15,14 +15,14 @@ export interface FencerSlice {
   /** Fence agents that are running here or have run for the current DC, by this node's correlation ID. */
   readonly fenceRuns: Readonly<Record<number, FenceRun>>;
   /** Fence agents that are running for a local client, by correlation ID. */
-  readonly deviceQueries: Readonly<Record<number, DeviceQuestion>>;
+  readonly deviceQueries: Readonly<Record<number, PendingDeviceQuery>>;
   readonly watchdog: WatchdogState;
   /** Fenced nodes that still send heartbeats, and when to notify each next (fence-reaction.ts). */
-  readonly fencedButAlive: Readonly<Record<NodeName, { readonly incarnation: number; readonly tellAt: number }>>;
+  readonly fencedButAlive: Readonly<Record<NodeName, { readonly incarnation: number; readonly notifyAt: number }>>;
   /** True once this node has learnt that it was fenced. It then stops its resources and exits. */
   readonly fenced: boolean;
   /** Peer daemons that are known to have exited. */
-  readonly peerExits: Endings;
+  readonly peerExits: PeerExits;
 }
 
 export interface FencerDcSlice {
@@ -50,40 +50,40 @@ export const INITIAL_FENCER_DC_STATE: FencerDcSlice = { lastHeartbeatAt: {}, gra
 export interface FenceRun {
   readonly dc: Member;
   /** The correlation ID of the DC's request. */
-  readonly ticket: number;
+  readonly correlationId: number;
   readonly result?: FenceAgentResult;
 }
 
-interface DeviceQuestion {
+interface PendingDeviceQuery {
   /** The ID of the client's request. */
   readonly id: number;
-  readonly question: "monitor" | "list" | "status";
+  readonly query: "monitor" | "list" | "status";
 }
 
 export interface WatchdogState {
   /** `stonith-watchdog-timeout` in `revision`. */
   readonly timeoutMs: Millis;
-  readonly of: Revision | undefined;
-  readonly device: "closed" | "opening" | "fed" | "broken";
+  readonly revision: Revision | undefined;
+  readonly device: "closed" | "opening" | "armed" | "failed";
   readonly fedAt: number;
-  /** Monotonic time at which the device could last be fed. */
-  readonly wantedAt: number;
+  /** Monotonic time at which this node last held its membership lease. */
+  readonly leaseHeldAt: number;
   /** Monotonic time at which this node last told the DC that its watchdog is armed. */
-  readonly toldAt: number;
+  readonly reportedAt: number;
   /** The problem that was last logged, so that it is logged once. */
-  readonly complaint: string;
+  readonly lastError: string;
   /** True once this node has seen the first step of its release (watchdog.ts). */
   readonly releasing: boolean;
 }
 
 const NO_WATCHDOG: WatchdogState = {
   timeoutMs: 0,
-  of: undefined,
+  revision: undefined,
   device: "closed",
   fedAt: Number.NEGATIVE_INFINITY,
-  wantedAt: Number.NEGATIVE_INFINITY,
-  toldAt: Number.NEGATIVE_INFINITY,
-  complaint: "",
+  leaseHeldAt: Number.NEGATIVE_INFINITY,
+  reportedAt: Number.NEGATIVE_INFINITY,
+  lastError: "",
   releasing: false,
 };
 
@@ -94,7 +94,7 @@ export interface PeerExit {
   /** Start of the grace period: the time of this exit, or of an earlier one if the node has not rejoined since. */
   readonly since: number;
   /** The incarnation of a newer daemon on that node from which a heartbeat has arrived. */
-  readonly back?: number;
+  readonly newIncarnation?: number;
 }
 
-type Endings = Readonly<Record<NodeName, PeerExit>>;
+type PeerExits = Readonly<Record<NodeName, PeerExit>>;

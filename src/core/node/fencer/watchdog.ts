@@ -22,97 +22,99 @@ import { OcfRc } from "../../model/ocf.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
-import { isEmptied } from "../executor/operations.js";
+import { hasNoRunningOperations } from "../executor/operations.js";
 import { isQuorumConfirmedByDc, membershipLeaseStart } from "../quorum/membership-lease.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
 import type { WatchdogState } from "./state.js";
 import { setFencerState } from "./writer.js";
 
-const FEEDINGS = 5;
+const FEEDS_PER_TIMEOUT = 5;
 /** Fraction of the device timeout after which a node without a lease and without resources restarts its daemon. */
-const GIVES_UP = 0.5;
+const RESTART_FRACTION = 0.5;
 
 // --- Membership lease ---
 
 /** True if heartbeats must carry acknowledgements: watchdog fencing is on, or this node or a peer is still armed. */
-export function isWatching({ watchdog, heartbeatAcks }: Pick<NodeState, "watchdog" | "heartbeatAcks">): boolean {
+export function watchdogNeedsAcks({ watchdog, heartbeatAcks }: Pick<NodeState, "watchdog" | "heartbeatAcks">): boolean {
   const { timeoutMs, device } = watchdog;
-  return timeoutMs > 0 || device === "fed" || Object.values(heartbeatAcks.peers).some(({ watchdogArmed: fed }) => fed);
+  return (
+    timeoutMs > 0 || device === "armed" || Object.values(heartbeatAcks.peers).some(({ watchdogArmed: fed }) => fed)
+  );
 }
 
 /** True if every member acknowledges this node and the view is quorate, or if no other node can rely on its reset. */
-function isWanted(context: StepContext): boolean {
+function mayFeed(context: StepContext): boolean {
   const view = actingView(context.state.membership);
   if (
     view === undefined ||
     membershipLeaseStart(context, view) < context.now.mono - watchdogLeaseMs(context.state.settings.tokenMs)
   )
     return false;
-  return isQuorumConfirmedByDc(context, view) || isLeftAlone(context, view);
+  return isQuorumConfirmedByDc(context, view) || haveAllOthersLeft(context, view);
 }
 
 /**
  * True if all nodes outside the view have left cleanly, so that none of them relies on this node's watchdog. This node
  * must also run no resources, so that no harm is done if one of them has not really left.
  */
-function isLeftAlone(context: StepContext, view: View): boolean {
+function haveAllOthersLeft(context: StepContext, view: View): boolean {
   const members = memberNames(view);
   const others = Object.entries(context.state.status.nodes).filter(([node]) => !members.includes(node));
-  return others.every(([, { state }]) => state === "left") && isIdle(context);
+  return others.every(([, { state }]) => state === "left") && runsNoResources(context);
 }
 
 // --- The device ---
 
 /** Opens, feeds or releases the device as needed. Called after every step. */
-export function tendWatchdog(context: StepContext): void {
-  followTimeout(context);
+export function updateWatchdog(context: StepContext): void {
+  refreshTimeout(context);
   releaseMembers(context);
-  followRelease(context);
+  disarmIfReleased(context);
   const { watchdog, settings, stopping, fenced } = context.state;
   if (!settings.watchdog || fenced) return;
-  if (watchdog.device === "fed") keepFed(context, settings.watchdog.timeoutMs);
+  if (watchdog.device === "armed") feedIfAllowed(context, settings.watchdog.timeoutMs);
   else if (
     watchdog.device === "closed" &&
     watchdog.timeoutMs > 0 &&
     !stopping &&
     isQuorate(context.state) &&
-    isWanted(context)
+    mayFeed(context)
   ) {
-    open(context, settings.watchdog.timeoutMs);
+    openDevice(context, settings.watchdog.timeoutMs);
   }
 }
 
-function followTimeout(context: StepContext): void {
+function refreshTimeout(context: StepContext): void {
   const revision = newestRevision(context.state);
-  if (context.state.watchdog.of !== revision) {
+  if (context.state.watchdog.revision !== revision) {
     const { tokenMs, watchdog } = context.state.settings;
     const timeoutMs = watchdogTimeout(revision.configuration, watchdog?.timeoutMs ?? 0, tokenMs);
-    set(context, { of: revision, timeoutMs, complaint: "" });
+    setWatchdogState(context, { revision, timeoutMs, lastError: "" });
   }
 }
 
-function open(context: StepContext, deviceMs: Millis): void {
+function openDevice(context: StepContext, deviceMs: Millis): void {
   const { watchdog, settings, membershipConfig } = context.state;
   const { twoNode } = membershipConfig.quorum;
-  const why = checkWatchdogTiming({ deviceMs, tokenMs: settings.tokenMs, timeoutMs: watchdog.timeoutMs, twoNode });
-  if (why === undefined) {
-    set(context, { device: "opening" });
+  const problem = checkWatchdogTiming({ deviceMs, tokenMs: settings.tokenMs, timeoutMs: watchdog.timeoutMs, twoNode });
+  if (problem === undefined) {
+    setWatchdogState(context, { device: "opening" });
     context.emit({ kind: "watchdog", action: "open" });
-  } else if (why.text !== watchdog.complaint) {
-    set(context, { complaint: why.text });
+  } else if (problem.text !== watchdog.lastError) {
+    setWatchdogState(context, { lastError: problem.text });
     context.trace(
       "error",
       "fencing.watchdog-unusable",
-      { cause: why },
-      `the watchdog is not used, so nobody will count on it: ${why.text}`,
+      { cause: problem },
+      `the watchdog is not used, so nobody will count on it: ${problem.text}`,
     );
   }
 }
 
-export function watchdogOpened(context: StepContext, error: string | undefined): void {
+export function handleWatchdogOpened(context: StepContext, error: string | undefined): void {
   if (error !== undefined) {
-    set(context, { device: "broken" });
+    setWatchdogState(context, { device: "failed" });
     context.trace(
       "error",
       "fencing.watchdog-open-failed",
@@ -122,83 +124,84 @@ export function watchdogOpened(context: StepContext, error: string | undefined):
     return;
   }
   const { mono } = context.now;
-  set(context, { device: "fed", fedAt: mono, wantedAt: mono });
+  setWatchdogState(context, { device: "armed", fedAt: mono, leaseHeldAt: mono });
   context.trace("info", "fencing.watchdog-armed", {}, "guarded by its watchdog from now on");
 }
 
-function keepFed(context: StepContext, timeoutMs: Millis): void {
+function feedIfAllowed(context: StepContext, timeoutMs: Millis): void {
   const { watchdog } = context.state;
   const { mono } = context.now;
-  if (!isWanted(context)) {
-    if (mono - watchdog.wantedAt >= GIVES_UP * timeoutMs) giveUp(context);
+  if (!mayFeed(context)) {
+    if (mono - watchdog.leaseHeldAt >= RESTART_FRACTION * timeoutMs) handleLeaseLost(context);
     return;
   }
-  set(context, { wantedAt: mono, complaint: "" });
-  if (mono - watchdog.fedAt >= timeoutMs / FEEDINGS) {
-    set(context, { fedAt: mono });
+  setWatchdogState(context, { leaseHeldAt: mono, lastError: "" });
+  if (mono - watchdog.fedAt >= timeoutMs / FEEDS_PER_TIMEOUT) {
+    setWatchdogState(context, { fedAt: mono });
     context.emit({ kind: "watchdog", action: "feed" });
   }
-  tellGuarded(context, timeoutMs);
+  reportArmed(context, timeoutMs);
 }
 
-function giveUp(context: StepContext): void {
-  if (isIdle(context)) {
-    disarm(context);
+function handleLeaseLost(context: StepContext): void {
+  if (runsNoResources(context)) {
+    disarmWatchdog(context);
     context.emit({
       kind: "exit",
       code: "membership-lease-lost",
       reason: "nobody vouches for this node, and nothing runs on it: it starts anew, unguarded",
     });
-  } else if (context.state.watchdog.complaint === "") {
-    const complaint = "nobody vouches for this node: it is not fed, and its watchdog is about to reset it";
-    set(context, { complaint });
-    context.trace("error", "fencing.watchdog-starved", {}, complaint);
+  } else if (context.state.watchdog.lastError === "") {
+    const lastError = "nobody vouches for this node: it is not fed, and its watchdog is about to reset it";
+    setWatchdogState(context, { lastError });
+    context.trace("error", "fencing.watchdog-starved", {}, lastError);
   }
 }
 
 /** Tells the DC that the watchdog is armed, once per token timeout until the status shows it. */
-function tellGuarded(context: StepContext, watchdogMs: Millis): void {
+function reportArmed(context: StepContext, watchdogMs: Millis): void {
   const { watchdog, settings, status, membership } = context.state;
   const view = actingView(membership);
   const known = status.nodes[context.self]?.watchdogMs === watchdogMs;
-  if (!view || known || watchdog.timeoutMs === 0 || context.now.mono - watchdog.toldAt < settings.tokenMs) return;
-  set(context, { toldAt: context.now.mono });
+  if (!view || known || watchdog.timeoutMs === 0 || context.now.mono - watchdog.reportedAt < settings.tokenMs) return;
+  setWatchdogState(context, { reportedAt: context.now.mono });
   context.send([view.id.node], { kind: "watchdog-armed", view: view.id, watchdogMs });
 }
 
 /** Disarms the device after the second step of a release, which shows that every member has seen the first. */
-function followRelease(context: StepContext): void {
+function disarmIfReleased(context: StepContext): void {
   const { watchdog, status } = context.state;
-  if (watchdog.device !== "fed") return;
-  const word = status.nodes[context.self]?.watchdogMs;
-  if (watchdog.releasing && word === undefined && watchdog.timeoutMs === 0) {
-    set(context, { device: "closed", releasing: false });
+  if (watchdog.device !== "armed") return;
+  const recordedMs = status.nodes[context.self]?.watchdogMs;
+  if (watchdog.releasing && recordedMs === undefined && watchdog.timeoutMs === 0) {
+    setWatchdogState(context, { device: "closed", releasing: false });
     context.emit({ kind: "watchdog", action: "disarm" });
     context.trace("info", "fencing.watchdog-disarmed", {}, "nobody counts on its watchdog any more: it is stopped");
-  } else if (watchdog.releasing !== (word === RELEASED)) set(context, { releasing: word === RELEASED });
+  } else if (watchdog.releasing !== (recordedMs === RELEASED))
+    setWatchdogState(context, { releasing: recordedMs === RELEASED });
 }
 
 export function isWatchdogArmed({ watchdog }: Pick<NodeState, "watchdog">): boolean {
-  return watchdog.device === "fed";
+  return watchdog.device === "armed";
 }
 
 /** Returns the watchdog fields of the join report. */
-export function ownWatchdog(state: NodeState): { readonly watchdogMs?: Millis } {
+export function watchdogReport(state: NodeState): { readonly watchdogMs?: Millis } {
   return isWatchdogArmed(state) && state.settings.watchdog ? { watchdogMs: state.settings.watchdog.timeoutMs } : {};
 }
 
 /** Disarms the device before the daemon exits, so that the machine is not reset. */
-export function disarm(context: StepContext): void {
+export function disarmWatchdog(context: StepContext): void {
   if (!context.state.settings.watchdog) return;
-  set(context, { device: "closed" });
-  context.emit({ kind: "watchdog", action: "disarm", ...(isIdle(context) ? { empty: true as const } : {}) });
+  setWatchdogState(context, { device: "closed" });
+  context.emit({ kind: "watchdog", action: "disarm", ...(runsNoResources(context) ? { empty: true as const } : {}) });
 }
 
 /** True if no earlier daemon left a resource running here, and every resource since was stopped or found inactive. */
-function isIdle(context: StepContext): boolean {
+function runsNoResources(context: StepContext): boolean {
   if (!context.state.settings.watchdog?.emptyAtStart) return false;
-  const runs = Object.values(context.state.execution.active).some(({ agent }) => agent.class !== "stonith");
-  if (!isEmptied(context) || runs) return false;
+  const anyActive = Object.values(context.state.execution.active).some(({ agent }) => agent.class !== "stonith");
+  if (!hasNoRunningOperations(context) || anyActive) return false;
   const last = new Map<ResourceId, OperationRecord>();
   for (const record of Object.values(context.state.status.nodes[context.self]?.operations ?? {})) {
     if (record.interval > 0 || record.agent.class === "stonith") continue;
@@ -213,7 +216,7 @@ function isIdle(context: StepContext): boolean {
 // --- On the DC ---
 
 /** Records in the status that a member's watchdog is armed, and its device timeout. */
-export function takeGuarded(context: StepContext, node: NodeName, watchdogMs: Millis): void {
+export function handleWatchdogArmed(context: StepContext, node: NodeName, watchdogMs: Millis): void {
   if (context.dc.phase !== "ready" || context.state.status.nodes[node]?.watchdogMs === watchdogMs) return;
   if (!usesWatchdogFencing(context.dc.revision.configuration)) return;
   changeStatus(context, [{ kind: "watchdog", node, watchdogMs }], { kind: "nothing" });
@@ -226,10 +229,10 @@ function releaseMembers(context: StepContext): void {
   const { dc, watchdog, status } = context.state;
   if (dc?.phase !== "ready" || watchdog.timeoutMs > 0 || !isQuorate(context.state)) return;
   const members = memberNames(dc.view);
-  const guarded = members.filter((node) => (status.nodes[node]?.watchdogMs ?? RELEASED) !== RELEASED);
-  if (guarded.length === 0 || usesWatchdogFencing(dc.revision.configuration)) return;
+  const armed = members.filter((node) => (status.nodes[node]?.watchdogMs ?? RELEASED) !== RELEASED);
+  if (armed.length === 0 || usesWatchdogFencing(dc.revision.configuration)) return;
   if (!members.every((node) => hasOnDisk(context, node, dc.revision.version))) return;
-  for (const node of guarded)
+  for (const node of armed)
     changeStatus(context, [{ kind: "watchdog", node, watchdogMs: RELEASED }], { kind: "watchdog-released", node });
 }
 
@@ -237,10 +240,10 @@ function releaseMembers(context: StepContext): void {
  * Takes the second step of a release, after all members have acknowledged the first. If watchdog fencing has been
  * turned on again in the meantime, the node stays armed.
  */
-export function released(context: StepContext, node: NodeName): void {
-  const row = context.state.status.nodes[node];
-  if (row?.watchdogMs !== RELEASED || usesWatchdogFencing(context.dc.revision.configuration)) return;
-  const { watchdogMs: _released, ...status } = row;
+export function completeWatchdogRelease(context: StepContext, node: NodeName): void {
+  const nodeStatus = context.state.status.nodes[node];
+  if (nodeStatus?.watchdogMs !== RELEASED || usesWatchdogFencing(context.dc.revision.configuration)) return;
+  const { watchdogMs: _released, ...status } = nodeStatus;
   changeStatus(context, [{ kind: "node", node, status }], { kind: "nothing" });
 }
 
@@ -248,7 +251,7 @@ export function released(context: StepContext, node: NodeName): void {
  * Returns an error if `configuration` sets a stonith-watchdog-timeout that the devices cannot meet. Only the DC's own
  * device and those that have been armed are checked; the DC does not know the others.
  */
-export function watchdogObstacle(context: StepContext, configuration: Configuration): string | undefined {
+export function watchdogConfigError(context: StepContext, configuration: Configuration): string | undefined {
   const { settings, membershipConfig, status } = context.state;
   const { tokenMs, watchdog } = settings;
   const known = Object.values(status.nodes).flatMap(({ watchdogMs }) => watchdogMs ?? []);
@@ -259,6 +262,6 @@ export function watchdogObstacle(context: StepContext, configuration: Configurat
   return checkWatchdogTiming({ deviceMs, tokenMs, timeoutMs, twoNode: membershipConfig.quorum.twoNode })?.text;
 }
 
-function set(context: StepContext, changes: Partial<WatchdogState>): void {
+function setWatchdogState(context: StepContext, changes: Partial<WatchdogState>): void {
   setFencerState(context, { watchdog: { ...context.state.watchdog, ...changes } });
 }

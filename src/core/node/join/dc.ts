@@ -33,9 +33,9 @@ import { effectiveMembershipConfig, newestRevision } from "../context/queries.js
 import { initialDcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { requestFirstSchedulerRun } from "../controller/abort.js";
-import { mergedFencing } from "../fencer/history.js";
-import { takeLastHeard } from "../fencer/lease-expiry.js";
-import { takeEndingReports, withGrace } from "../fencer/restart-grace.js";
+import { mergeFencingHistory } from "../fencer/history.js";
+import { mergeLastSeenReports } from "../fencer/lease-expiry.js";
+import { mergePeerExitReports, startGracePeriods } from "../fencer/restart-grace.js";
 import { computeQuorumStatus, markQuorate } from "../quorum/quorum-status.js";
 import { awaitsWitness } from "../quorum/witness-client.js";
 import { changeStatus, replicate } from "../replication/broadcast.js";
@@ -67,8 +67,8 @@ export function handleJoinReport(context: StepContext, from: NodeName, report: M
   setJoinDcState(context, { reports: { ...context.dc.reports, [from]: report } });
   initMemberStore(context, from, report);
   logMemberDamage(context, from, report);
-  takeEndingReports(context, report.peerExits);
-  takeLastHeard(context, report.lastSeen);
+  mergePeerExitReports(context, report.peerExits);
+  mergeLastSeenReports(context, report.lastSeen);
 }
 
 /** Stores a revision that the DC has fetched from a member. */
@@ -196,8 +196,8 @@ function mergeReplicas(
   replicas: readonly ClusterStatus[],
 ): ClusterStatus {
   return {
-    nodes: withGrace(context, distrustStaleDownStates(context, nodes)),
-    fencing: mergedFencing(replicas, context.state.journal.entries, ownAttempts(context)),
+    nodes: startGracePeriods(context, distrustStaleDownStates(context, nodes)),
+    fencing: mergeFencingHistory(replicas, context.state.journal.entries, ownAttempts(context)),
     oneShotRequests: (replicas[0] ?? EMPTY_STATUS).oneShotRequests,
     ...(replicas[0]?.requestIds && { requestIds: replicas[0].requestIds }),
   };

@@ -6,11 +6,11 @@ import type { View } from "../../membership/view.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
 import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
-import { withoutRunOut } from "../executor/address-leases.js";
+import { dropExpiredAddresses } from "../executor/address-leases.js";
 import { highestCallId, ownOperations } from "../executor/operations.js";
-import { lastHeard } from "../fencer/lease-expiry.js";
-import { endingReports } from "../fencer/restart-grace.js";
-import { ownWatchdog } from "../fencer/watchdog.js";
+import { lastSeenReports } from "../fencer/lease-expiry.js";
+import { peerExitReports } from "../fencer/restart-grace.js";
+import { watchdogReport } from "../fencer/watchdog.js";
 import { versionsOnDisk } from "../replication/revision-store.js";
 import { setOwnStatus } from "../replication/status-replica.js";
 
@@ -24,8 +24,8 @@ export function reportToDc(context: StepContext, view: View): void {
     damage: context.state.storageDamage,
     nodeStatus: own,
     highestCallId: highestCallId(context.state.execution),
-    peerExits: endingReports(context.state, context.now.mono),
-    lastSeen: lastHeard(context),
+    peerExits: peerExitReports(context.state, context.now.mono),
+    lastSeen: lastSeenReports(context),
     incomingMigrations: incomingMigrations(context.self, context.state.status.nodes),
     ...(context.state.statusView ? { statusView: context.state.statusView } : {}),
     statusNumber: context.state.statusSequence,
@@ -40,9 +40,9 @@ function ownStatus(context: StepContext, view: View): NodeStatus {
     incarnation: context.state.settings.incarnation,
     epoch: view.id.epoch,
     wasQuorate: context.state.statusView !== undefined,
-    ...ownWatchdog(context.state),
+    ...watchdogReport(context.state),
     attributes: known.attributes,
     ...(known.requestIds && { requestIds: known.requestIds }),
-    operations: withoutRunOut(context, ownOperations(context)),
+    operations: dropExpiredAddresses(context, ownOperations(context)),
   };
 }

@@ -12,14 +12,14 @@ import type { NodeStatus } from "../../cib/status.js";
 import type { NodeName } from "../../model/names.js";
 import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
-import { scheduleInput } from "../controller/scheduler-input.js";
+import { currentSchedulerInput } from "../controller/scheduler-input.js";
 
 type NodeStatuses = Readonly<Record<NodeName, NodeStatus>>;
 
 export function distrustStaleDownStates(context: StepContext, nodes: NodeStatuses): NodeStatuses {
   const noQuorumPolicy = clusterProperty(newestRevision(context.state).configuration, "no-quorum-policy");
   const hasUnreachableNodes = Object.values(nodes).some(({ state }) => state === "lost" || state === "unseen");
-  if (noQuorumPolicy !== "ignore" || !hasUnreachableNodes || scheduleInput(context).quorate) return nodes;
+  if (noQuorumPolicy !== "ignore" || !hasUnreachableNodes || currentSchedulerInput(context).quorate) return nodes;
   return Object.fromEntries(Object.entries(nodes).map(([node, status]) => [node, markLostIfDown(status)]));
 }
 

@@ -181,7 +181,7 @@ export function checkProgress(context: StepContext): Exclusions | undefined {
     ),
     ...makeFaults("unresponsive", unresponsive),
     ...warned.filter((fault, at) => isLocalFault(fault) && at === warned.findIndex(({ kind }) => kind === fault.kind)),
-    ...makeFaults("lease", leases.lapsed),
+    ...makeFaults("lease", leases.expired),
     ...makeFaults(
       "storage",
       includesVersion(context.state.unwrittenVersions, newestRevision(context.state).version) ? [""] : NONE,

@@ -6,25 +6,28 @@ import { cause } from "../../model/trace.js";
 import type { Client, Request } from "../../protocol/client-api.js";
 import { replyToClient } from "../context/reply.js";
 import type { StepContext } from "../context/step-context.js";
-import { holdBack, overtakeHeld } from "../controller/attribute-dampening.js";
-import { reconsider } from "../controller/revalidation.js";
+import { cancelDampening, dampenChange } from "../controller/attribute-dampening.js";
+import { requestRevalidation } from "../controller/revalidation.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { isNode, noNode } from "./common.js";
+import { isNode, nodeNotFound } from "./common.js";
 import { recordRequest } from "./deduplication.js";
 
 /**
  * Returns true if the request needs neither a journal entry nor a scheduler run: it repeats the current values, as
  * agents do at every monitor, or it has a delay and was passed to dampening.
  */
-export function isNoNews(context: StepContext, request: Extract<Request, { kind: "set-status-attributes" }>): boolean {
+export function absorbAttributeUpdate(
+  context: StepContext,
+  request: Extract<Request, { kind: "set-status-attributes" }>,
+): boolean {
   const { node, set, remove, delayMs } = request;
   const attributes = context.state.status.nodes[node]?.attributes;
   if (!attributes || !isNode(context, node)) return false;
   if (delayMs) {
-    holdBack(context, request, delayMs);
+    dampenChange(context, request, delayMs);
     return true;
   }
-  overtakeHeld(context, request);
+  cancelDampening(context, request);
   return (
     Object.entries(set).every(([name, value]) => Object.hasOwn(attributes, name) && attributes[name] === value) &&
     remove.every((name) => !Object.hasOwn(attributes, name))
@@ -37,13 +40,13 @@ export function setAttributes(
   request: Extract<Request, { kind: "set-status-attributes" }>,
 ): Refusal | undefined {
   const { node, set, remove } = request;
-  if (!isNode(context, node)) return noNode(node);
+  if (!isNode(context, node)) return nodeNotFound(node);
   changeStatus(context, [{ kind: "attributes", node, set, remove }, ...recordRequest(request)], {
     kind: "reply",
     to: client,
     message: "",
   });
-  reconsider(context, cause("attributes", [node], `attributes of ${node}`));
+  requestRevalidation(context, cause("attributes", [node], `attributes of ${node}`));
   return undefined;
 }
 

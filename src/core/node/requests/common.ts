@@ -29,10 +29,10 @@ export function isNode(context: StepContext, name: string): boolean {
   return Object.hasOwn(context.state.nodeIds, name);
 }
 
-export function noResource(id: ResourceId): Refusal {
+export function resourceNotFound(id: ResourceId): Refusal {
   return { code: "no-such-object", message: `Resource '${id}' not found` };
 }
 
-export function noNode(node: NodeName): Refusal {
+export function nodeNotFound(node: NodeName): Refusal {
   return { code: "no-such-object", message: `Node "${node}" is not a cluster node` };
 }

@@ -10,8 +10,8 @@ import type { Refusal } from "../../model/refusal.js";
 import type { QueuedRequest, Request } from "../../protocol/client-api.js";
 import { confirmCurrentRevision, findWriteObstacle, proposeRevision, validateRevision } from "../config/commit.js";
 import type { StepContext } from "../context/step-context.js";
-import { panicObstacle } from "../fencer/fence-reaction.js";
-import { watchdogObstacle } from "../fencer/watchdog.js";
+import { panicConfigError } from "../fencer/fence-reaction.js";
+import { watchdogConfigError } from "../fencer/watchdog.js";
 import { findFeatureObstacle } from "../peers/compatibility.js";
 import { clientOf } from "./common.js";
 
@@ -25,7 +25,7 @@ export function replaceConfiguration(
     const message = `the configuration has changed since: it was ${formatVersion(request.base)} and is ${formatVersion(version)}; load it again`;
     return { code: "conflict", message };
   }
-  return write(context, queued, request.configuration, request.comment, "");
+  return writeConfiguration(context, queued, request.configuration, request.comment, "");
 }
 
 export function editConfiguration(
@@ -38,7 +38,7 @@ export function editConfiguration(
   if (edited.kind === "refused") return { code: edited.code, message: edited.message };
   if (edited.configuration === context.dc.revision.configuration)
     return confirmCurrentRevision(context, clientOf(queued), edited.message);
-  return write(context, queued, edited.configuration, request.comment, edited.message);
+  return writeConfiguration(context, queued, edited.configuration, request.comment, edited.message);
 }
 
 export function updateSecret(
@@ -48,10 +48,10 @@ export function updateSecret(
 ): Refusal | undefined {
   const changed = changeSecret(context.dc.revision, request);
   if (changed.kind === "refused") return { code: changed.code, message: changed.message };
-  return write(context, queued, changed.configuration, request.comment, changed.message, changed.secrets);
+  return writeConfiguration(context, queued, changed.configuration, request.comment, changed.message, changed.secrets);
 }
 
-function write(
+function writeConfiguration(
   context: StepContext,
   queued: QueuedRequest,
   configuration: Configuration,
@@ -59,8 +59,8 @@ function write(
   message: string,
   secrets = context.dc.revision.secrets,
 ): Refusal | undefined {
-  const obstacle = findWriteObstacle(context);
-  if (obstacle) return { code: "no-quorum", message: `${obstacle}: the configuration cannot be changed now` };
+  const blocker = findWriteObstacle(context);
+  if (blocker) return { code: "no-quorum", message: `${blocker}: the configuration cannot be changed now` };
   const nodeCount = Object.keys(context.state.nodeIds).length;
   const [exceeded] = limitIssues(withSecretValues({ configuration, ...(secrets && { secrets }) }), nodeCount);
   if (exceeded) return { code: "invalid", message: exceeded.message };
@@ -71,8 +71,8 @@ function write(
     const message = `${missing} is a secret that this cluster does not have: write its value, then \`crm resource secret RSC stash\``;
     return { code: "invalid", message };
   }
-  const unreliable = watchdogObstacle(context, configuration) ?? panicObstacle(context, configuration);
-  if (unreliable) return { code: "invalid", message: unreliable };
+  const fencingError = watchdogConfigError(context, configuration) ?? panicConfigError(context, configuration);
+  if (fencingError) return { code: "invalid", message: fencingError };
   const { layout, layoutBefore } = context.dc.revision;
   const to = clientOf(queued);
   const draft = {

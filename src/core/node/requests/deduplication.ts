@@ -21,21 +21,21 @@ export function findEarlierAttempt(context: StepContext, request: Request): "non
   if (!request.attempt?.retrySince) return "none";
   const { id, retrySince } = request.attempt;
   if (REQUEST_CLASSES[request.kind] !== "revision") {
-    const { status: table } = context.state;
-    const status = request.kind === "set-status-attributes" ? table.nodes[request.node] : table;
+    const { status: clusterStatus } = context.state;
+    const status = request.kind === "set-status-attributes" ? clusterStatus.nodes[request.node] : clusterStatus;
     return status?.requestIds?.includes(id) ? "applied" : "none";
   }
   const chain = revisionChain(context.state.revisions, context.dc.revision);
   const index = chain.findIndex(({ requestId }) => requestId === id);
   const found = chain[index];
-  if (found) return resultOf(found, chain.slice(0, index));
+  if (found) return revisionOutcome(found, chain.slice(0, index));
   const firstMissing = chain.at(-1)?.parent ?? NO_REVISION.version;
   if (compareVersions(firstMissing, retrySince) <= 0) return "none";
   return { code: "outcome-unknown", message: "the DC's history does not reach back to the first attempt" };
 }
 
 /** `later` holds the descendants of the revision, newest first. */
-function resultOf(revision: Revision, later: readonly Revision[]): "applied" | Refusal {
+function revisionOutcome(revision: Revision, later: readonly Revision[]): "applied" | Refusal {
   const reverted: Refusal = { code: "failed", message: `revision ${formatVersion(revision.version)} was reverted` };
   if (later.at(-1)?.revertsParent) return reverted;
   if (!revision.layoutBefore) return "applied";

@@ -15,17 +15,17 @@ import { cancelWaitForAll, changeMembership } from "../config/reconfiguration.js
 import type { StepContext } from "../context/step-context.js";
 import { attributeChangeError } from "../controller/attribute-dampening.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { confirmAttributes, isNoNews, setAttributes } from "./attributes.js";
+import { absorbAttributeUpdate, confirmAttributes, setAttributes } from "./attributes.js";
 import { clientOf, refuse, runJournaled } from "./common.js";
 import { editConfiguration, replaceConfiguration, updateSecret } from "./configuration.js";
 import { findEarlierAttempt, isValidRead } from "./deduplication.js";
-import { confirmOff, fenceNode, tidyFencing } from "./fencing.js";
+import { clearFencingHistory, confirmFenced, fenceNode } from "./fencing.js";
 import { guardRequest } from "./guard.js";
 import { clearResourceHistory, failResource, type MoveRequest, moveResource, restartResource } from "./resources.js";
 import { setRequestsDcState } from "./writer.js";
 
 /** Handles a request from a client on any node, or queues it until the DC is ready for it. */
-export function takeRequest(context: StepContext, queued: QueuedRequest): void {
+export function handleDcRequest(context: StepContext, queued: QueuedRequest): void {
   const busy = context.dc.phase !== "ready" || (context.dc.writing && writesConfiguration(queued.request));
   if (busy) {
     setRequestsDcState(context, { queue: [...context.dc.queue, queued] });
@@ -44,10 +44,10 @@ function beginRequest(context: StepContext, queued: QueuedRequest): void {
     refuse(context, client, earlier === "applied" ? confirmApplied(context, client, request) : earlier);
   else if (invalid) refuse(context, client, { code: "invalid", message: invalid });
   else if (request.kind === "confirm-configuration") refuse(context, client, confirmRead(context, client, request));
-  else if (request.kind === "set-status-attributes" && isNoNews(context, request))
+  else if (request.kind === "set-status-attributes" && absorbAttributeUpdate(context, request))
     confirmAttributes(context, client, request.node);
   else if (request.kind === "move") moveResource(context, queued, request);
-  else runJournaled(context, queued, () => carryOut(context, queued, request));
+  else runJournaled(context, queued, () => executeRequest(context, queued, request));
 }
 
 function confirmApplied(context: StepContext, client: Client, request: Request): Refusal | undefined {
@@ -66,11 +66,11 @@ function confirmRead(context: StepContext, client: Client, request: ConfirmReque
 }
 
 /** Handles the requests that were waiting for the join or for a revision write. */
-export function takeQueued(context: StepContext): void {
+export function handleQueuedRequests(context: StepContext): void {
   while (context.dc.phase === "ready" && context.dc.queue.length > 0 && !context.dc.writing) {
     const [first, ...queue] = context.dc.queue;
     setRequestsDcState(context, { queue });
-    if (first) takeRequest(context, first);
+    if (first) handleDcRequest(context, first);
   }
 }
 
@@ -79,7 +79,7 @@ function writesConfiguration(request: Request): boolean {
 }
 
 /** Returns an error if the request is refused. Otherwise the handler replies when the request is complete. */
-function carryOut(
+function executeRequest(
   context: StepContext,
   queued: QueuedRequest,
   request: Exclude<Request, MoveRequest | ConfirmRequest>,
@@ -109,9 +109,9 @@ function carryOut(
     case "fence":
       return fenceNode(context, queued, request);
     case "clear-fencing-history":
-      return tidyFencing(context, client, request.node);
+      return clearFencingHistory(context, client, request.node);
     case "confirm-fenced":
-      return confirmOff(context, client, request.node, queued.author);
+      return confirmFenced(context, client, request.node, queued.author);
     case "set-status-attributes":
       return setAttributes(context, client, request);
     case "change-membership":

@@ -12,7 +12,7 @@ import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
 import { clearFencingBackoff, driveFencer, markFenced } from "../fencer/dispatch.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { clientOf, isNode, noNode } from "./common.js";
+import { clientOf, isNode, nodeNotFound } from "./common.js";
 import { addOneShotRequest } from "./one-shot.js";
 
 /**
@@ -24,25 +24,34 @@ export function fenceNode(
   queued: QueuedRequest,
   { node, action }: Extract<Request, { kind: "fence" }>,
 ): Refusal | undefined {
-  if (!isNode(context, node)) return noNode(node);
+  if (!isNode(context, node)) return nodeNotFound(node);
   clearFencingBackoff(context, node);
   if (action === "on") return unfence(context, queued, node);
-  const wish: OneShotRequest = { kind: "fence", node, ...(action && { action }) };
-  addOneShotRequest(context, clientOf(queued), wish, `${node} will be ${action === "off" ? "turned off" : "fenced"}`);
+  const oneShot: OneShotRequest = { kind: "fence", node, ...(action && { action }) };
+  addOneShotRequest(
+    context,
+    clientOf(queued),
+    oneShot,
+    `${node} will be ${action === "off" ? "turned off" : "fenced"}`,
+  );
   return undefined;
 }
 
 function unfence(context: StepContext, queued: QueuedRequest, target: NodeName): Refusal | undefined {
   const incarnation = context.state.status.nodes[target]?.incarnation ?? 0;
-  const asked = { target, incarnation, action: "on", reason: `${queued.author} asked for it` } as const;
-  driveFencer(context, { kind: "request", request: { ...asked, origin: `${queued.author}@${queued.from}` } });
+  const request = { target, incarnation, action: "on", reason: `${queued.author} asked for it` } as const;
+  driveFencer(context, { kind: "request", request: { ...request, origin: `${queued.author}@${queued.from}` } });
   replyToClient(context, clientOf(queued), { kind: "done", message: `${target} will be turned on` });
   return undefined;
 }
 
 /** Hides finished records but keeps them: recovery, or the check that a device works, may depend on them. */
-export function tidyFencing(context: StepContext, client: Client, node: NodeName | undefined): Refusal | undefined {
-  if (node !== undefined && !isNode(context, node)) return noNode(node);
+export function clearFencingHistory(
+  context: StepContext,
+  client: Client,
+  node: NodeName | undefined,
+): Refusal | undefined {
+  if (node !== undefined && !isNode(context, node)) return nodeNotFound(node);
   const ended = visibleFencingHistory(context.state.status).filter(
     ({ state, target }) => state !== "pending" && (node === undefined || target === node),
   );
@@ -53,9 +62,14 @@ export function tidyFencing(context: StepContext, client: Client, node: NodeName
 }
 
 /** Marks a node as fenced because an administrator confirms that it is down. */
-export function confirmOff(context: StepContext, client: Client, node: NodeName, author: string): Refusal | undefined {
+export function confirmFenced(
+  context: StepContext,
+  client: Client,
+  node: NodeName,
+  author: string,
+): Refusal | undefined {
   const status = context.state.status.nodes[node];
-  if (!status || !isNode(context, node)) return noNode(node);
+  if (!status || !isNode(context, node)) return nodeNotFound(node);
   if (memberNames(context.dc.view).includes(node)) {
     return { code: "unsafe", message: `${node} is a member of the cluster right now: it is not off` };
   }

@@ -12,24 +12,24 @@ import { changeStatus } from "../replication/broadcast.js";
 export function addOneShotRequest(
   context: StepContext,
   client: Client,
-  wish: OneShotRequest,
+  request: OneShotRequest,
   message: string,
-  also: readonly StatusChange[] = [],
+  extraChanges: readonly StatusChange[] = [],
 ): void {
-  const others = context.state.status.oneShotRequests.filter((other) => !concernsTheSame(other, wish));
-  changeStatus(context, [{ kind: "one-shot-requests", oneShotRequests: [...others, wish] }, ...also], {
+  const others = context.state.status.oneShotRequests.filter((other) => !hasSameTarget(other, request));
+  changeStatus(context, [{ kind: "one-shot-requests", oneShotRequests: [...others, request] }, ...extraChanges], {
     kind: "reply",
     to: client,
     message,
   });
-  const subject = wish.kind === "fence" ? wish.node : wish.resource;
+  const subject = request.kind === "fence" ? request.node : request.resource;
   abortTransition(
     context,
-    cause(`${wish.kind}-requested`, [subject, wish.kind === "move" ? wish.to : undefined], message),
+    cause(`${request.kind}-requested`, [subject, request.kind === "move" ? request.to : undefined], message),
   );
 }
 
-function concernsTheSame(a: OneShotRequest, b: OneShotRequest): boolean {
+function hasSameTarget(a: OneShotRequest, b: OneShotRequest): boolean {
   if (a.kind !== b.kind) return false;
   return a.kind === "fence" ? b.kind === "fence" && a.node === b.node : b.kind !== "fence" && a.resource === b.resource;
 }

@@ -16,11 +16,11 @@ import type { ResourceView } from "../../scheduler/view.js";
 import { failCountAttributes } from "../../transition/clear-history.js";
 import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
-import { takeResult } from "../controller/action-results.js";
+import { handleOperationResult } from "../controller/action-results.js";
 import { clearOperationBackoff } from "../controller/backoff.js";
-import { scheduleInput } from "../controller/scheduler-input.js";
+import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { clientOf, isNode, noNode, noResource, runJournaled } from "./common.js";
+import { clientOf, isNode, nodeNotFound, resourceNotFound, runJournaled } from "./common.js";
 import { recordRequest } from "./deduplication.js";
 import { addOneShotRequest } from "./one-shot.js";
 import { setRequestsDcState } from "./writer.js";
@@ -29,28 +29,28 @@ export type MoveRequest = Extract<Request, { kind: "move" }>;
 
 /** Starts a scheduler job that checks whether the move would have a lasting effect. `handleMoveChecked` continues. */
 export function moveResource(context: StepContext, queued: QueuedRequest, request: MoveRequest): void {
-  const wish = moveWish(context, request);
-  if (wish.kind === "refused") {
-    runJournaled(context, queued, () => wish);
+  const move = resolveMove(context, request);
+  if (move.kind === "refused") {
+    runJournaled(context, queued, () => move);
     return;
   }
-  const ticket = context.allocateCorrelationId();
-  setRequestsDcState(context, { pendingMoves: { ...context.dc.pendingMoves, [ticket]: { queued, wish } } });
+  const correlationId = context.allocateCorrelationId();
+  setRequestsDcState(context, { pendingMoves: { ...context.dc.pendingMoves, [correlationId]: { queued, move } } });
   context.emit({
     kind: "run-scheduler",
-    correlationId: ticket,
-    job: { kind: "check-move", input: scheduleInput(context), move: wish },
+    correlationId,
+    job: { kind: "check-move", input: currentSchedulerInput(context), move: move },
   });
 }
 
-function moveWish(context: StepContext, request: MoveRequest): Move | ({ readonly kind: "refused" } & Refusal) {
+function resolveMove(context: StepContext, request: MoveRequest): Move | ({ readonly kind: "refused" } & Refusal) {
   const { to, from } = request;
-  const top = topLevel(context, request.resource);
-  if (!top) return { kind: "refused", ...noResource(request.resource) };
+  const top = findTopLevel(context, request.resource);
+  if (!top) return { kind: "refused", ...resourceNotFound(request.resource) };
   const node = to ?? from;
-  if (node === undefined || !isNode(context, node)) return { kind: "refused", ...noNode(node ?? "") };
-  const places = placesOf(top);
-  if (to !== undefined && places.length === 1 && places[0] === to) {
+  if (node === undefined || !isNode(context, node)) return { kind: "refused", ...nodeNotFound(node ?? "") };
+  const activeNodes = placesOf(top);
+  if (to !== undefined && activeNodes.length === 1 && activeNodes[0] === to) {
     return { kind: "refused", code: "already-exists", message: `${request.resource} is already on ${to}` };
   }
   return {
@@ -62,24 +62,24 @@ function moveWish(context: StepContext, request: MoveRequest): Move | ({ readonl
 }
 
 /** Accepts or refuses a move request when its check has finished. */
-export function moveJudged(context: StepContext, ticket: number, refusal: Refusal | undefined): void {
-  const { [ticket]: asked, ...moves } = context.dc.pendingMoves;
-  if (!asked) return;
+export function handleMoveChecked(context: StepContext, correlationId: number, refusal: Refusal | undefined): void {
+  const { [correlationId]: pending, ...moves } = context.dc.pendingMoves;
+  if (!pending) return;
   setRequestsDcState(context, { pendingMoves: moves });
-  const { queued, wish } = asked;
+  const { queued, move } = pending;
   runJournaled(context, queued, () => {
-    if (!refusal) addOneShotRequest(context, clientOf(queued), wish, moveWords(wish), recordRequest(queued.request));
+    if (!refusal) addOneShotRequest(context, clientOf(queued), move, describeMove(move), recordRequest(queued.request));
     return refusal;
   });
 }
 
-function moveWords({ resource, to, from }: Move): string {
+function describeMove({ resource, to, from }: Move): string {
   return `${resource} moves ${to === undefined ? `away from ${from}` : `to ${to}`}`;
 }
 
 export function restartResource(context: StepContext, client: Client, id: ResourceId): Refusal | undefined {
   const known = allResources(context.dc.revision.configuration).some((resource) => resource.id === id);
-  if (!known) return noResource(id);
+  if (!known) return resourceNotFound(id);
   const nodes = sortedKeys(context.state.status.nodes);
   const after = Object.fromEntries(nodes.map((node) => [node, lastCallId(context.state.status.nodes[node])]));
   addOneShotRequest(context, client, { kind: "restart", resource: id, after }, `${id} restarts`);
@@ -96,12 +96,14 @@ export function clearResourceHistory(
   request: Extract<Request, { kind: "cleanup" | "refresh" }>,
 ): Refusal | undefined {
   const { resource, node } = request;
-  if (node !== undefined && !isNode(context, node)) return noNode(node);
+  if (node !== undefined && !isNode(context, node)) return nodeNotFound(node);
   const ids = resource === undefined ? undefined : historyIds(context, resource);
-  if (resource !== undefined && ids?.length === 0) return noResource(resource);
+  if (resource !== undefined && ids?.length === 0) return resourceNotFound(resource);
   const nodes = node === undefined ? sortedKeys(context.state.status.nodes) : [node];
   const operation = request.kind === "cleanup" ? request.operation : undefined;
-  const changes = nodes.flatMap((name) => forgetOn(context, name, ids, request.kind === "refresh", operation));
+  const changes = nodes.flatMap((name) =>
+    historyClearingChanges(context, name, ids, request.kind === "refresh", operation),
+  );
   const message = `${resource ?? "all resources"} on ${node ?? "all nodes"}`;
   changeStatus(context, changes, { kind: "reply", to: client, message: `Cleaned up ${message}` });
   clearOperationBackoff(context);
@@ -109,7 +111,7 @@ export function clearResourceHistory(
   return undefined;
 }
 
-function forgetOn(
+function historyClearingChanges(
   context: StepContext,
   node: NodeName,
   ids: readonly ResourceId[] | undefined,
@@ -118,7 +120,7 @@ function forgetOn(
 ): readonly StatusChange[] {
   const status = context.state.status.nodes[node];
   if (!status) return [];
-  const concerned = (id: ResourceId) => ids === undefined || ids.includes(id);
+  const isSelected = (id: ResourceId) => ids === undefined || ids.includes(id);
   const records = Object.entries(status.operations).filter(([, record]) => record.outcome !== "pending");
   const failed = new Set(
     records
@@ -126,9 +128,9 @@ function forgetOn(
       .map(([, record]) => record.resource),
   );
   const keys = records
-    .filter(([, record]) => concerned(record.resource) && (all || failed.has(record.resource)))
+    .filter(([, record]) => isSelected(record.resource) && (all || failed.has(record.resource)))
     .map(([key]) => key);
-  const attributes = failCountAttributes(status.attributes, concerned, operation);
+  const attributes = failCountAttributes(status.attributes, isSelected, operation);
   return clearingChanges(node, { attributes, operations: keys });
 }
 
@@ -138,38 +140,38 @@ export function failResource(
   queued: QueuedRequest,
   { resource, node }: Extract<Request, { kind: "fail" }>,
 ): Refusal | undefined {
-  if (!isNode(context, node)) return noNode(node);
+  if (!isNode(context, node)) return nodeNotFound(node);
   const ids = historyIds(context, resource);
-  if (ids.length === 0) return noResource(resource);
-  const here = checkedView(scheduleInput(context))
+  if (ids.length === 0) return resourceNotFound(resource);
+  const instances = checkedView(currentSchedulerInput(context))
     .resources.flatMap(instanceViews)
-    .filter(({ historyId, on }) => ids.includes(historyId) && on.some((place) => place.node === node));
+    .filter(({ historyId, on }) => ids.includes(historyId) && on.some((active) => active.node === node));
   const monitor = Object.values(context.state.status.nodes[node]?.operations ?? {}).find(
-    ({ resource: id, interval }) => interval > 0 && here.some(({ historyId }) => historyId === id),
+    ({ resource: id, interval }) => interval > 0 && instances.some(({ historyId }) => historyId === id),
   );
   if (!monitor)
     return { code: "no-such-object", message: `${resource} is not active on ${node}, or nothing monitors it there` };
   const exitReason = traceCause(context, cause("failed-by", [queued.author], `${queued.author} says so`));
-  takeResult(context, node, { ...monitor, rc: OcfRc.error, exitReason, lastRcChange: context.now.wall });
+  handleOperationResult(context, node, { ...monitor, rc: OcfRc.error, exitReason, lastRcChange: context.now.wall });
   const message = `${monitor.resource} on ${node} counts as failed`;
   changeStatus(context, [], { kind: "reply", to: clientOf(queued), message });
   return undefined;
 }
 
 /** Returns the resource that is placed as a unit: the enclosing group or clone, or else the resource itself. */
-function topLevel(context: StepContext, id: ResourceId): ResourceView | undefined {
+function findTopLevel(context: StepContext, id: ResourceId): ResourceView | undefined {
   const { configuration } = context.dc.revision;
   const top = configuration.resources.find((resource) =>
-    allResources({ ...configuration, resources: [resource] }).some((part) => part.id === id),
+    allResources({ ...configuration, resources: [resource] }).some((child) => child.id === id),
   );
-  return checkedView(scheduleInput(context)).resources.find((resource) => resource.id === top?.id);
+  return checkedView(currentSchedulerInput(context)).resources.find((resource) => resource.id === top?.id);
 }
 
 /** Returns the IDs under which the status records operations of a resource and its children, including orphans. */
 function historyIds(context: StepContext, id: ResourceId): readonly ResourceId[] {
-  const views = checkedView(scheduleInput(context)).resources;
+  const views = checkedView(currentSchedulerInput(context)).resources;
   const whole = views.find((view) => view.id === id);
   const instances = (whole ? [whole] : views).flatMap(instanceViews);
-  const wanted = whole ? instances : instances.filter((instance) => instance.id === id || instance.historyId === id);
-  return wanted.map((instance) => instance.historyId);
+  const selected = whole ? instances : instances.filter((instance) => instance.id === id || instance.historyId === id);
+  return selected.map((instance) => instance.historyId);
 }

@@ -12,7 +12,7 @@ export interface RequestsDcSlice {
   /** Requests that wait for the join or for a revision write to finish. */
   readonly queue: readonly QueuedRequest[];
   /** Move requests that the scheduler is checking, by correlation ID. */
-  readonly pendingMoves: Readonly<Record<number, { readonly queued: QueuedRequest; readonly wish: Move }>>;
+  readonly pendingMoves: Readonly<Record<number, { readonly queued: QueuedRequest; readonly move: Move }>>;
 }
 
 export const INITIAL_REQUESTS_STATE: RequestsSlice = { forwardedRequests: [] };

@@ -26,41 +26,51 @@ function record(callId: number, outcome: OperationRecord["outcome"]): OperationR
   return { resource: "db", agent: AGENT, operation: "start", interval: 0, callId, outcome, ...result };
 }
 
-function turnWith(known: OperationRecord, running: readonly number[], overtaken: Record<string, OperationRecord> = {}) {
+function contextWith(
+  known: OperationRecord,
+  running: readonly number[],
+  superseded: Record<string, OperationRecord> = {},
+) {
   const context = beginStep(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
   const spec = { resource: "db", agent: AGENT, operation: "start", interval: 0, timeoutMs: 20_000, params: {} };
   const calls = Object.fromEntries(
-    running.map((callId) => [callId, { callId, spec, expectedRc: 0, digest: "", repeats: false }]),
+    running.map((callId) => [callId, { callId, spec, expectedRc: 0, digest: "", isRepeat: false }]),
   );
-  const row = { state: "member" as const, incarnation: 1, epoch: 1, attributes: {}, operations: { [START]: known } };
+  const nodeStatus = {
+    state: "member" as const,
+    incarnation: 1,
+    epoch: 1,
+    attributes: {},
+    operations: { [START]: known },
+  };
   setReplicationState(context, {
-    status: { ...context.state.status, nodes: { lb1: row } },
-    supersededResults: overtaken,
+    status: { ...context.state.status, nodes: { lb1: nodeStatus } },
+    supersededResults: superseded,
   });
   setExecutorState(context, { execution: { calls, active: {}, recurring: {}, repairs: {} } });
   return context;
 }
 
 test("a running operation is reported as pending", () => {
-  assert.equal(ownOperations(turnWith(record(15, "pending"), [15]))[START]?.callId, 15);
+  assert.equal(ownOperations(contextWith(record(15, "pending"), [15]))[START]?.callId, 15);
 });
 
 test("an undispatched operation that superseded nothing is omitted", () => {
-  assert.deepEqual(ownOperations(turnWith(record(17, "pending"), [])), {});
+  assert.deepEqual(ownOperations(contextWith(record(17, "pending"), [])), {});
 });
 
 test("an undispatched operation is replaced by the earlier call that is still running", () => {
-  const own = ownOperations(turnWith(record(17, "pending"), [15, 16]))[START];
+  const own = ownOperations(contextWith(record(17, "pending"), [15, 16]))[START];
   assert.deepEqual([own?.callId, own?.outcome], [16, "pending"]);
 });
 
 test("an undispatched operation is replaced by the earlier call that has finished since", () => {
-  const own = ownOperations(turnWith(record(17, "pending"), [], { [START]: record(15, "complete") }))[START];
+  const own = ownOperations(contextWith(record(17, "pending"), [], { [START]: record(15, "complete") }))[START];
   assert.deepEqual([own?.callId, own?.outcome], [15, "complete"]);
 });
 
 test("an undispatched operation is replaced by the latest finished call, not an older one", () => {
-  const context = turnWith(record(15, "complete"), [], { [START]: record(3, "complete") });
+  const context = contextWith(record(15, "complete"), [], { [START]: record(3, "complete") });
   applyStatusChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(17, "pending") }]);
   applyStatusChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(18, "pending") }]);
   assert.equal(context.state.status.nodes.lb1?.operations[START]?.callId, 18);
@@ -68,7 +78,7 @@ test("an undispatched operation is replaced by the latest finished call, not an 
 });
 
 test("a cleared record is not restored", () => {
-  const context = turnWith(record(15, "complete"), [], { [START]: record(3, "complete") });
+  const context = contextWith(record(15, "complete"), [], { [START]: record(3, "complete") });
   applyStatusChanges(context, [{ kind: "clear-operations", node: "lb1", keys: [START] }]);
   applyStatusChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(17, "pending") }]);
   assert.deepEqual(ownOperations(context), {});

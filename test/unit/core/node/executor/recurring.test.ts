@@ -5,10 +5,10 @@ import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js
 import type { NodeState } from "../../../../../src/core/node/context/state.js";
 import { StepContext } from "../../../../../src/core/node/context/step-context.js";
 import {
-  execute,
+  executeOperation,
   executionDeadline,
-  operationFinished,
-  runDue,
+  handleOperationFinished,
+  runDueMonitors,
 } from "../../../../../src/core/node/executor/operations.js";
 import { beginStep, createNode } from "../../../../../src/core/node/node.js";
 import type { OperationResult } from "../../../../../src/core/protocol/host-io.js";
@@ -29,13 +29,13 @@ const MONITOR = {
   timeoutMs: 60_000,
   params: {},
 };
-const RUNS: OperationResult = { kind: "exited", rc: 0, exitReason: "", execMs: 0, queueMs: 0 };
+const OK: OperationResult = { kind: "exited", rc: 0, exitReason: "", execMs: 0, queueMs: 0 };
 
 /** A node with a manual clock that records when operations start. */
 class Node {
   private state: NodeState = createNode(SETTINGS, { epoch: 0, revisions: [] }, { mono: 0, wall: 0 }).state;
-  private ticket = 0;
-  readonly began: number[] = [];
+  private correlationId = 0;
+  readonly startTimes: number[] = [];
 
   at(ms: number, act: (context: StepContext) => void): void {
     const context = beginStep(this.state, { mono: ms, wall: ms });
@@ -43,13 +43,13 @@ class Node {
     this.state = context.state;
     for (const effect of context.effects) {
       if (effect.kind !== "run-operation") continue;
-      this.began.push(ms);
-      this.ticket = effect.correlationId;
+      this.startTimes.push(ms);
+      this.correlationId = effect.correlationId;
     }
   }
 
-  ends(ms: number): void {
-    this.at(ms, (context) => operationFinished(context, this.ticket, RUNS));
+  finishAt(ms: number): void {
+    this.at(ms, (context) => handleOperationFinished(context, this.correlationId, OK));
   }
 
   get due(): number {
@@ -57,31 +57,31 @@ class Node {
   }
 }
 
-function monitored(): Node {
+function nodeWithMonitor(): Node {
   const node = new Node();
   const view = { epoch: 1, node: "lb1", incarnation: 1 };
   node.at(500, (context) =>
-    execute(context, { kind: "execute", view, callId: 1, operation: MONITOR, expectedRc: 0, digest: "" }),
+    executeOperation(context, { kind: "execute", view, callId: 1, operation: MONITOR, expectedRc: 0, digest: "" }),
   );
   return node;
 }
 
 test("late or slow runs do not shift the schedule", () => {
-  const node = monitored();
-  node.ends(700);
+  const node = nodeWithMonitor();
+  node.finishAt(700);
   for (const late of [0, 300, 4000]) {
     const { due } = node;
-    node.at(due + late, runDue);
-    node.ends(due + late + 2000);
+    node.at(due + late, runDueMonitors);
+    node.finishAt(due + late + 2000);
   }
-  assert.deepEqual(node.began, [500, 10_500, 20_800, 34_500]);
+  assert.deepEqual(node.startTimes, [500, 10_500, 20_800, 34_500]);
   assert.equal(node.due, 40_500);
 });
 
 test("a run that exceeds its interval does not overlap with the next, and missed runs are skipped", () => {
-  const node = monitored();
-  for (const ms of [10_500, 20_500, 30_500]) node.at(ms, runDue);
-  assert.deepEqual([node.began, node.due], [[500], Number.POSITIVE_INFINITY]);
-  node.ends(35_000);
-  assert.deepEqual([node.began, node.due], [[500], 40_500]);
+  const node = nodeWithMonitor();
+  for (const ms of [10_500, 20_500, 30_500]) node.at(ms, runDueMonitors);
+  assert.deepEqual([node.startTimes, node.due], [[500], Number.POSITIVE_INFINITY]);
+  node.finishAt(35_000);
+  assert.deepEqual([node.startTimes, node.due], [[500], 40_500]);
 });

@@ -5,8 +5,8 @@ import { EMPTY_CONFIGURATION, type Values } from "../../../../../src/core/cib/co
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { OcfRc } from "../../../../../src/core/model/ocf.js";
 import { newestRevision } from "../../../../../src/core/node/context/queries.js";
-import { operationFinished, start } from "../../../../../src/core/node/executor/operations.js";
-import { beginToEnd } from "../../../../../src/core/node/fencer/fence-reaction.js";
+import { handleOperationFinished, startCall } from "../../../../../src/core/node/executor/operations.js";
+import { reactToOwnFencing } from "../../../../../src/core/node/fencer/fence-reaction.js";
 import { beginStep, createNode } from "../../../../../src/core/node/node.js";
 import { setReplicationState } from "../../../../../src/core/node/replication/writer.js";
 
@@ -25,7 +25,7 @@ function reaction(properties: Values, canReboot: boolean): readonly string[] {
   const context = beginStep(createNode(settings, { epoch: 0, revisions: [] }, NOW).state, NOW);
   const configuration = { ...EMPTY_CONFIGURATION, properties };
   setReplicationState(context, { revisions: [{ ...newestRevision(context.state), configuration }] });
-  beginToEnd(context, "lb2");
+  reactToOwnFencing(context, "lb2");
   return context.effects.flatMap((effect) => (effect.kind === "trace" ? [] : [effect.kind]));
 }
 
@@ -34,11 +34,11 @@ test("a resource whose start failed is stopped, because it may be active", () =>
     const context = beginStep(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
     const agent = { class: "ocf", provider: "heartbeat", type: "Dummy" } as const;
     const spec = { resource: "vip", agent, operation: "start", interval: 0, timeoutMs: 20_000, params: {} };
-    start(context, { callId: 1, spec, expectedRc: 0, digest: "", repeats: false });
-    const begun = context.effects.find((effect) => effect.kind === "run-operation");
+    startCall(context, { callId: 1, spec, expectedRc: 0, digest: "", isRepeat: false });
+    const started = context.effects.find((effect) => effect.kind === "run-operation");
     const result = { kind: "exited", rc, exitReason: "", execMs: 1, queueMs: 0 } as const;
-    operationFinished(context, begun?.correlationId ?? 0, result);
-    beginToEnd(context, "lb2");
+    handleOperationFinished(context, started?.correlationId ?? 0, result);
+    reactToOwnFencing(context, "lb2");
     return context.effects.flatMap((effect) => (effect.kind === "run-operation" ? effect.operation.operation : []));
   };
   assert.deepEqual(stops(OcfRc.error), ["start", "stop"]);
