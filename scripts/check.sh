@@ -7,6 +7,8 @@ scripts/setup.sh --check
 
 npm run --silent compile
 npx --no-install biome ci --colors=off --reporter=summary .
+npm run --silent check:imports
+npm run --silent check:unused
 scripts/generate.sh --check
 if command -v shellcheck >/dev/null 2>&1; then
   git ls-files resource-agents alert-agents scripts .ci/run | while read -r file; do

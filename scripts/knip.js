@@ -12,6 +12,11 @@ export default {
     "src/sim/fuzz/seed-worker.ts",
     "lab/programs/*.ts",
     "test/**/*.test.ts",
+    "test/every-file.ts",
   ],
   project: ["{src,lab,test}/**/*.ts", "scripts/*.{js,cjs}"],
+  // Used by dependency-cruiser and by generate.sh.
+  ignoreDependencies: ["@swc/core", "protobufjs-cli"],
+  // The programs that we spawn come from the system, not from npm.
+  exclude: ["binaries"],
 };
