@@ -1,5 +1,5 @@
 /**
- * A lab: a network, its machines and their power switch. It runs inside the namespaces that `runEnclosed` creates, so
+ * A lab: a network, its machines and their power switch. It runs inside the namespaces that `runIsolated` creates, so
  * nothing outlives the program.
  *
  * Addresses are in 198.18.0.0/24 (the benchmarking range): cluster nodes from .11, web servers from .21, clients from
@@ -24,7 +24,7 @@ export const SUBNET = "198.18.0";
 const SUBNETS = [SUBNET, "198.18.1", "198.18.2", "198.18.3"];
 
 const FIRST_HOST = { node: 11, web: 21, client: 51, floating: 100 } as const;
-export type Kind = keyof typeof FIRST_HOST;
+export type AddressKind = keyof typeof FIRST_HOST;
 
 export interface LabSettings {
   /** The directory for disks, logs and the power switch. Kept when the lab closes. */
@@ -34,11 +34,11 @@ export interface LabSettings {
 
 export class Lab {
   /** Errors from background tasks, oldest first. */
-  readonly troubles: Error[] = [];
+  readonly errors: Error[] = [];
   readonly powerSwitch: PowerSwitch;
   private readonly machines = new Map<string, Machine>();
   private readonly closers: (() => Promise<void> | void)[] = [];
-  private readonly used: Record<Kind, number> = { node: 0, web: 0, client: 0, floating: 0 };
+  private readonly used: Record<AddressKind, number> = { node: 0, web: 0, client: 0, floating: 0 };
 
   private constructor(
     readonly network: LabNetwork,
@@ -47,13 +47,13 @@ export class Lab {
     this.powerSwitch = new PowerSwitch({
       directory: this.powerDirectory,
       plugs: this.machines,
-      onTrouble: (trouble) => this.troubles.push(trouble),
+      onError: (error) => this.errors.push(error),
       ...(settings.bootDelayMs !== undefined && { bootDelayMs: settings.bootDelayMs }),
     });
   }
 
   static async open(settings: LabSettings): Promise<Lab> {
-    if (!insideLab()) throw new LabError("a lab needs its own namespaces: start the program with runEnclosed");
+    if (!insideLab()) throw new LabError("a lab needs its own namespaces: start the program with runIsolated");
     mkdirSync(settings.directory, { recursive: true });
     return new Lab(await LabNetwork.create(), settings);
   }
@@ -63,34 +63,34 @@ export class Lab {
     return join(this.settings.directory, "power");
   }
 
-  nextAddress(kind: Kind): string {
+  nextAddress(kind: AddressKind): string {
     return `${SUBNET}.${FIRST_HOST[kind] + this.used[kind]++}`;
   }
 
   /** Adds a machine that is powered off. `links` is the number of interfaces (1 to 4), each on its own switch. */
-  addMachine(name: string, kind: Kind, links = 1): Machine {
+  addMachine(name: string, kind: AddressKind, links = 1): Machine {
     if (this.machines.has(name)) throw new LabError(`machine ${name} already exists`);
     const disk = join(this.settings.directory, name);
     const host = FIRST_HOST[kind] + this.used[kind]++;
     const addresses = SUBNETS.slice(0, links).map((subnet) => `${subnet}.${host}`);
     const { bootDelayMs } = this.settings;
-    const onTrouble = (trouble: Error) => this.troubles.push(trouble);
-    const settings = { name, addresses, disk, onTrouble, ...(bootDelayMs !== undefined && { bootDelayMs }) };
+    const onError = (error: Error) => this.errors.push(error);
+    const settings = { name, addresses, disk, onError, ...(bootDelayMs !== undefined && { bootDelayMs }) };
     const machine = new Machine(this.network, settings);
     this.machines.set(name, machine);
     return machine;
   }
 
   addWatchdog(machine: Machine, timeoutMs: Millis): LabWatchdog {
-    const onTrouble = (trouble: Error) => this.troubles.push(trouble);
-    const watchdog = new LabWatchdog(machine, { timeoutMs, bootDelayMs: this.settings.bootDelayMs ?? 1000, onTrouble });
+    const onError = (error: Error) => this.errors.push(error);
+    const watchdog = new LabWatchdog(machine, { timeoutMs, bootDelayMs: this.settings.bootDelayMs ?? 1000, onError });
     this.closers.push(() => watchdog.close());
     return watchdog;
   }
 
   /** The disk is removed when the lab closes. */
   async addSharedDisk(name: string, bytes: number): Promise<SharedDisk> {
-    const disk = await SharedDisk.make(join(this.settings.directory, name), bytes);
+    const disk = await SharedDisk.create(join(this.settings.directory, name), bytes);
     this.closers.push(() => disk.close());
     return disk;
   }

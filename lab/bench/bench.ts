@@ -3,35 +3,35 @@ import type { Lab } from "../lab.js";
 import type { Series } from "./series.js";
 
 export interface Setting {
-  readonly about: string;
-  readonly byDefault: readonly number[];
-  readonly least: number;
-  readonly most: number;
+  readonly description: string;
+  readonly defaults: readonly number[];
+  readonly min: number;
+  readonly max: number;
 }
 
 export type Settings = Readonly<Record<string, Setting>>;
 export type Values<S extends Settings> = { readonly [Name in keyof S]: readonly number[] };
 
-export interface Findings {
+export interface BenchResult {
   readonly series: readonly Series[];
   /** Failed checks, one line each. */
   readonly problems: readonly string[];
 }
 
 export interface Bench {
-  readonly about: string;
+  readonly description: string;
   readonly settings: Settings;
-  run(lab: Lab, values: Readonly<Record<string, readonly number[]>>, say: Say): Promise<Findings>;
+  run(lab: Lab, values: Readonly<Record<string, readonly number[]>>, log: Log): Promise<BenchResult>;
 }
 
 /** Prints one line of progress. */
-export type Say = (line: string) => void;
+export type Log = (line: string) => void;
 
 /** Types the `values` argument of `run` by the names of the settings. */
 export function defineBench<S extends Settings>(
-  about: string,
+  description: string,
   settings: S,
-  run: (lab: Lab, values: Values<S>, say: Say) => Promise<Findings>,
+  run: (lab: Lab, values: Values<S>, log: Log) => Promise<BenchResult>,
 ): Bench {
-  return { about, settings, run: (lab, values, say) => run(lab, values as Values<S>, say) };
+  return { description, settings, run: (lab, values, log) => run(lab, values as Values<S>, log) };
 }

@@ -8,7 +8,7 @@ import { readFileSync } from "node:fs";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 import type { LabNode } from "../cluster/node.js";
 
-export interface LoggedOrder {
+export interface DispatchedAction {
   /** The DC that dispatched the action. */
   readonly node: NodeName;
   /** The log message. */
@@ -16,10 +16,13 @@ export interface LoggedOrder {
 }
 
 /** Returns the actions grouped by node, oldest first within each node. */
-export function ordersFor(resources: readonly ResourceId[], nodes: readonly LabNode[]): readonly LoggedOrder[] {
-  const order = new RegExp(`"msg":"(orders (?:start|stop) (?:${resources.join("|")}) on [^"]*)"`);
+export function readDispatchedActions(
+  resources: readonly ResourceId[],
+  nodes: readonly LabNode[],
+): readonly DispatchedAction[] {
+  const pattern = new RegExp(`"msg":"(orders (?:start|stop) (?:${resources.join("|")}) on [^"]*)"`);
   return nodes.flatMap(({ name, logFile }) => {
     const lines = readFileSync(logFile, "utf8").split("\n");
-    return lines.flatMap((line) => order.exec(line)?.[1] ?? []).map((text) => ({ node: name, text }));
+    return lines.flatMap((line) => pattern.exec(line)?.[1] ?? []).map((text) => ({ node: name, text }));
   });
 }

@@ -12,42 +12,42 @@ import { proxiedSite } from "../services/proxied-site.js";
 import { SITE_ADDRESS } from "../services/site.js";
 import { defineBench } from "./bench.js";
 
-const COMES_UP_MS: Millis = 60_000;
+const TIMEOUT_MS: Millis = 60_000;
 const BETWEEN_MOVES_MS: Millis = 1500;
 const QUIET_MS: Millis = 5000;
 
 export const handover = defineBench(
   "planned moves of an address under load: failed requests, broken connections, added latency",
   {
-    moves: { about: "number of moves", byDefault: [10], least: 1, most: 1000 },
-    rate: { about: "new connections per second, one request each", byDefault: [1000], least: 1, most: 20_000 },
-    held: { about: "number of long-lived connections", byDefault: [100], least: 1, most: 10_000 },
+    moves: { description: "number of moves", defaults: [10], min: 1, max: 1000 },
+    rate: { description: "new connections per second, one request each", defaults: [1000], min: 1, max: 20_000 },
+    held: { description: "number of long-lived connections", defaults: [100], min: 1, max: 10_000 },
   },
-  async (lab, { moves: [moves = 0], rate: [rate = 0], held: [count = 0] }, say) => {
+  async (lab, { moves: [moves = 0], rate: [rate = 0], held: [count = 0] }, log) => {
     const cluster = await Cluster.start(lab, { size: 2, twoNode: true });
     const machine = await lab.startClient("client");
     const names = cluster.nodes.map(({ name }) => name);
     await cluster.load(proxiedSite(lab, names, SITE_ADDRESS));
-    let holder = activeNode(await cluster.waitUntilSettled(COMES_UP_MS), "vip");
-    const load = { machine, host: SITE_ADDRESS, port: 80, rate, kept: 0 };
+    let holder = activeNode(await cluster.waitUntilSettled(TIMEOUT_MS), "vip");
+    const load = { machine, host: SITE_ADDRESS, port: 80, rate, keepAlive: 0 };
 
     const endQuiet = startLoad(load);
     await delay(QUIET_MS);
     const quiet = await endQuiet();
-    say(`without moves: slowest request ${Math.round(quiet.worstMs)} ms`);
+    log(`without moves: slowest request ${Math.round(quiet.worstMs)} ms`);
 
     const held = await HeldConnections.open(machine, count, 80, [SITE_ADDRESS]);
     const endLoad = startLoad(load);
-    const took: Millis[] = [];
+    const durations: Millis[] = [];
     for (let move = 1; move <= moves; move++) {
       await delay(BETWEEN_MOVES_MS);
       const target = names.find((name) => name !== holder) ?? "";
       const fromMs = monotonicMs();
       await cluster.crm("resource", "move", "vip", target);
-      await cluster.waitFor(`vip is on ${target}`, (picture) => activeNode(picture, "vip") === target, COMES_UP_MS);
-      took.push(monotonicMs() - fromMs);
+      await cluster.waitFor(`vip is on ${target}`, (model) => activeNode(model, "vip") === target, TIMEOUT_MS);
+      durations.push(monotonicMs() - fromMs);
       holder = target;
-      say(`move ${move} of ${moves}, to ${target}: ${held.ends.length} of ${count} held connections broken`);
+      log(`move ${move} of ${moves}, to ${target}: ${held.ends.length} of ${count} held connections broken`);
     }
     await delay(BETWEEN_MOVES_MS);
     const result = await endLoad();
@@ -56,15 +56,15 @@ export const handover = defineBench(
     const { sent, failed, firstError, seconds } = result;
     const problems = [
       ...(failed > 0 ? [`${failed} of ${sent} requests failed: ${firstError}`] : []),
-      ...(held.ends.length > 0 ? [`${held.ends.length} of ${count} connections broke: ${held.ends[0]?.how}`] : []),
+      ...(held.ends.length > 0 ? [`${held.ends.length} of ${count} connections broke: ${held.ends[0]?.reason}`] : []),
     ];
     const series = [
-      { what: `requests at ${Math.round(sent / seconds)}/s: failed`, unit: `of ${sent}`, values: [failed] },
-      { what: "held connections: broken", unit: `of ${count}`, values: [held.ends.length] },
-      { what: "slowest request without moves", unit: "ms", values: [quiet.worstMs] },
-      { what: "slowest request with moves", unit: "ms", values: [result.worstMs] },
-      { what: "slowest response on a held connection", unit: "ms", values: [slowestHeld] },
-      { what: "duration of a move", unit: "ms", values: took },
+      { label: `requests at ${Math.round(sent / seconds)}/s: failed`, unit: `of ${sent}`, values: [failed] },
+      { label: "held connections: broken", unit: `of ${count}`, values: [held.ends.length] },
+      { label: "slowest request without moves", unit: "ms", values: [quiet.worstMs] },
+      { label: "slowest request with moves", unit: "ms", values: [result.worstMs] },
+      { label: "slowest response on a held connection", unit: "ms", values: [slowestHeld] },
+      { label: "duration of a move", unit: "ms", values: durations },
     ];
     return { series, problems };
   },

@@ -24,11 +24,11 @@ const AFTERMATH_MS = 2000;
 export const heartbeat = defineBench(
   `worst heartbeat delay with a large configuration, many revisions and a flooded socket (goal: ${GOAL_MS} ms)`,
   {
-    resources: { about: "running Dummy resources", byDefault: [300], least: 1, most: 2000 },
-    revisions: { about: "configuration changes", byDefault: [500], least: 2, most: 5000 },
-    token: { about: "token timeout in ms", byDefault: [1000], least: 100, most: 60_000 },
+    resources: { description: "running Dummy resources", defaults: [300], min: 1, max: 2000 },
+    revisions: { description: "configuration changes", defaults: [500], min: 2, max: 5000 },
+    token: { description: "token timeout in ms", defaults: [1000], min: 100, max: 60_000 },
   },
-  async (lab, { resources: [resources = 0], revisions: [revisions = 0], token: [tokenMs] }, say) => {
+  async (lab, { resources: [resources = 0], revisions: [revisions = 0], token: [tokenMs] }, log) => {
     process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ""} --import=${PROBE}`;
     const cluster = await Cluster.start(lab, { size: 3, tokenMs });
     const dc = cluster.node((await cluster.waitUntilSettled()).state.self);
@@ -38,14 +38,14 @@ export const heartbeat = defineBench(
       ["pipe", "pipe", "inherit"],
     );
     const series: Series[] = [];
-    const measure = async (what: string, work: () => Promise<void>) => {
+    const measure = async (label: string, work: () => Promise<void>) => {
       const since = Date.now();
       await work();
       await cluster.waitUntilSettled(TIMEOUT_MS);
       await delay(AFTERMATH_MS);
       const values = cluster.nodes.map((node) => worstDelay(node, since));
-      say(`${what}: ${values.join(", ")} ms in ${Math.round((Date.now() - since) / 1000)} s`);
-      series.push({ what: `${what}, worst per node`, unit: "ms", values });
+      log(`${label}: ${values.join(", ")} ms in ${Math.round((Date.now() - since) / 1000)} s`);
+      series.push({ label: `${label}, worst per node`, unit: "ms", values });
     };
     const names = cluster.nodes.map(({ name }) => name);
     const missed = Math.min(revisions, HISTORY_LIMIT);
@@ -61,12 +61,14 @@ export const heartbeat = defineBench(
     flood.stdin?.end();
     const floodBytes = Number(flood.stdout && (await text(flood.stdout)));
     const problems = [
-      ...series.filter(({ values }) => Math.max(...values) >= GOAL_MS).map(({ what }) => `${what}: over ${GOAL_MS} ms`),
-      ...cluster.unexpectedEnds.map(({ node, how }) => `the daemon of ${node} exited: ${how}`),
+      ...series
+        .filter(({ values }) => Math.max(...values) >= GOAL_MS)
+        .map(({ label }) => `${label}: over ${GOAL_MS} ms`),
+      ...cluster.unexpectedExits.map(({ node, reason }) => `the daemon of ${node} exited: ${reason}`),
       ...(floodBytes > 0 ? [] : ["the flooding client received nothing"]),
     ];
     return {
-      series: [...series, { what: "sent to the flooding client", unit: "MB", values: [floodBytes / 1e6] }],
+      series: [...series, { label: "sent to the flooding client", unit: "MB", values: [floodBytes / 1e6] }],
       problems,
     };
   },
@@ -84,12 +86,12 @@ async function writeRevisions(node: LabNode, count: number): Promise<void> {
 
 async function awaitSameHistory(source: LabNode, target: LabNode): Promise<void> {
   for (const deadline = Date.now() + TIMEOUT_MS; Date.now() < deadline; await delay(1000)) {
-    if ((await versionsOn(source)) === (await versionsOn(target))) return;
+    if ((await readVersions(source)) === (await readVersions(target))) return;
   }
   throw new LabError(`${target.name} did not catch up on the history`);
 }
 
-async function versionsOn(node: LabNode): Promise<string> {
+async function readVersions(node: LabNode): Promise<string> {
   const client = await node.connect();
   const response = await client.request({ kind: "get-history" }).finally(() => client.close());
   if (response.kind !== "history") throw new LabError(`cannot read the history of ${node.name}`);

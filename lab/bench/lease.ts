@@ -15,27 +15,27 @@ import type { Machine } from "../namespaces/machine.js";
 import { leasedSite, SITE_ADDRESS, SITE_PORT } from "../services/site.js";
 import { defineBench } from "./bench.js";
 
-const COMES_UP_MS: Millis = 60_000;
+const TIMEOUT_MS: Millis = 60_000;
 
-interface Trouble {
-  readonly what: string;
+interface Fault {
+  readonly label: string;
   begin(lab: Lab, holder: LabNode): Promise<void>;
   end(lab: Lab, holder: LabNode): Promise<void>;
 }
 
-const TROUBLES: readonly Trouble[] = [
+const FAULTS: readonly Fault[] = [
   {
-    what: "power cut",
+    label: "power cut",
     begin: (_, { machine }) => machine.cutPower(),
     end: (_, { machine }) => machine.powerOn(),
   },
   {
-    what: "daemon frozen",
+    label: "daemon frozen",
     begin: async (_, holder) => void holder.signalDaemon("SIGSTOP"),
     end: async (_, holder) => void holder.signalDaemon("SIGCONT"),
   },
   {
-    what: "cable unplugged",
+    label: "cable unplugged",
     begin: ({ network }, { machine }) => network.unplug(machine.port(0)),
     end: ({ network }, { machine }) => network.plug(machine.port(0)),
   },
@@ -44,27 +44,27 @@ const TROUBLES: readonly Trouble[] = [
 export const lease = defineBench(
   "failover of a leased address without a fence device: downtime, and never two holders",
   {
-    nodes: { about: "2 with a witness, or 3", byDefault: [3], least: 2, most: 3 },
-    repetitions: { about: "repetitions of each fault", byDefault: [10], least: 1, most: 1000 },
-    token: { about: "token timeout in ms", byDefault: [1000], least: 200, most: 60_000 },
+    nodes: { description: "2 with a witness, or 3", defaults: [3], min: 2, max: 3 },
+    repetitions: { description: "repetitions of each fault", defaults: [10], min: 1, max: 1000 },
+    token: { description: "token timeout in ms", defaults: [1000], min: 200, max: 60_000 },
   },
-  async (lab, { nodes: [size = 3], repetitions: [repetitions = 0], token: [tokenMs = 1000] }, say) => {
+  async (lab, { nodes: [size = 3], repetitions: [repetitions = 0], token: [tokenMs = 1000] }, log) => {
     const cluster = await start(lab, size, tokenMs);
     const prober = lab.startProber({ machine: await lab.startClient("client"), host: SITE_ADDRESS, port: SITE_PORT });
     await cluster.load(leasedSite());
-    await prober.firstGood(0, COMES_UP_MS);
+    await prober.firstSuccess(0, TIMEOUT_MS);
     const machines = cluster.nodes.map(({ machine }) => machine);
     const watch = lab.watchAddress(SITE_ADDRESS, machines);
-    const series = TROUBLES.map(({ what }) => ({ what: `${what}, downtime`, unit: "ms", values: [] as Millis[] }));
+    const series = FAULTS.map(({ label }) => ({ label: `${label}, downtime`, unit: "ms", values: [] as Millis[] }));
     for (let turn = 1; turn <= repetitions; turn++) {
-      for (const [at, trouble] of TROUBLES.entries()) {
-        series[at]?.values.push(await play(lab, cluster, prober, trouble));
+      for (const [at, fault] of FAULTS.entries()) {
+        series[at]?.values.push(await runFault(lab, cluster, prober, fault));
       }
-      say(`${turn} of ${repetitions}: ${watch.sharings.length} samples found two holders`);
-      await forgetFalls(machines);
-      await prober.firstGood(monotonicMs(), COMES_UP_MS);
+      log(`${turn} of ${repetitions}: ${watch.conflicts.length} samples found two holders`);
+      await resetFlapDamping(machines);
+      await prober.firstSuccess(monotonicMs(), TIMEOUT_MS);
     }
-    const problems = watch.sharings.map(({ holders }) => `${holders.join(" and ")} had the address at once`);
+    const problems = watch.conflicts.map(({ holders }) => `${holders.join(" and ")} had the address at once`);
     return { series, problems };
   },
 );
@@ -80,13 +80,13 @@ async function start(lab: Lab, size: number, tokenMs: Millis): Promise<Cluster> 
 }
 
 /** Reboots all nodes to reset flap damping (core/membership/flap-damping.ts), which would delay each rejoin further. */
-async function forgetFalls(machines: readonly Machine[]): Promise<void> {
+async function resetFlapDamping(machines: readonly Machine[]): Promise<void> {
   await Promise.all(machines.map((machine) => machine.cutPower()));
   await Promise.all(machines.map((machine) => machine.powerOn()));
 }
 
-async function play(lab: Lab, cluster: Cluster, prober: Prober, { begin, end }: Trouble): Promise<Millis> {
-  const holder = cluster.node(activeNode(await cluster.waitUntilSettled(COMES_UP_MS), "vip") ?? "");
+async function runFault(lab: Lab, cluster: Cluster, prober: Prober, { begin, end }: Fault): Promise<Millis> {
+  const holder = cluster.node(activeNode(await cluster.waitUntilSettled(TIMEOUT_MS), "vip") ?? "");
   // Inject the fault at a random phase of the lease renewals and heartbeats.
   await delay(Math.random() * 1000);
   const fromMs = monotonicMs();
@@ -94,10 +94,10 @@ async function play(lab: Lab, cluster: Cluster, prober: Prober, { begin, end }: 
   const isServedElsewhere = (node: string | undefined) => node !== undefined && node !== holder.name;
   await cluster.waitFor(
     `a node other than ${holder.name} serves`,
-    (picture) => isServedElsewhere(activeNode(picture, "web")),
-    COMES_UP_MS,
+    (model) => isServedElsewhere(activeNode(model, "web")),
+    TIMEOUT_MS,
   );
-  const { awayMs } = await prober.measure({ fromMs, toMs: monotonicMs() });
+  const { downtimeMs } = await prober.measure({ fromMs, toMs: monotonicMs() });
   await end(lab, holder);
-  return awayMs;
+  return downtimeMs;
 }

@@ -11,8 +11,8 @@ import { LabError } from "../common/command.js";
 import { parseOrExit } from "../common/command-line.js";
 import { labToolsMissing } from "../common/tools.js";
 import { Lab } from "../lab.js";
-import { insideLab, labObstacle, onDismissal, runEnclosed } from "../namespaces/isolation.js";
-import type { Bench, Findings } from "./bench.js";
+import { insideLab, onShutdownRequest, runIsolated, whyLabUnavailable } from "../namespaces/isolation.js";
+import type { Bench, BenchResult } from "./bench.js";
 import { detection } from "./detection.js";
 import { handover } from "./handover.js";
 import { heartbeat } from "./heartbeat.js";
@@ -23,7 +23,7 @@ import { race } from "./race.js";
 import { resources } from "./resources.js";
 import { restart } from "./restart.js";
 import { secondOutage } from "./second-outage.js";
-import { summarize, tableLines } from "./series.js";
+import { formatTable, summarize } from "./series.js";
 import { soak } from "./soak.js";
 import { tools } from "./tools.js";
 
@@ -42,28 +42,28 @@ const BENCHES: Readonly<Record<string, Bench>> = {
 };
 const DIRECTORY = "QUORATE_BENCH_DIRECTORY";
 const GRACE_MS = 5000;
-const DISMISSED = 128 + 15;
+const EXIT_TERMINATED = 128 + 15;
 
 async function launch(options: BenchOptions): Promise<number> {
-  const obstacle = labToolsMissing() ?? labObstacle();
-  if (obstacle) {
-    console.error(`no lab can be made here: ${obstacle}`);
+  const reason = labToolsMissing() ?? whyLabUnavailable();
+  if (reason) {
+    console.error(`no lab can be made here: ${reason}`);
     return 1;
   }
   const directory = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   const env = { [DIRECTORY]: directory };
-  const code = await runEnclosed(fileURLToPath(import.meta.url), process.argv.slice(2), { env, graceMs: GRACE_MS });
+  const code = await runIsolated(fileURLToPath(import.meta.url), process.argv.slice(2), { env, graceMs: GRACE_MS });
   if (code === 0 && !options.keepLogs) rmSync(directory, { recursive: true, force: true });
   else console.log(`logs: ${directory}`);
   return code;
 }
 
 async function measure(options: BenchOptions, directory: string): Promise<number> {
-  onDismissal(() => process.exit(DISMISSED));
+  onShutdownRequest(() => process.exit(EXIT_TERMINATED));
   const lab = await Lab.open({ directory });
   try {
     const findings = await options.bench.run(lab, options.values, (line) => console.log(`  ${line}`));
-    const problems = [...findings.problems, ...lab.troubles.map((trouble) => trouble.message)];
+    const problems = [...findings.problems, ...lab.errors.map((error) => error.message)];
     report(options, { ...findings, problems });
     return problems.length === 0 ? 0 : 1;
   } finally {
@@ -71,9 +71,9 @@ async function measure(options: BenchOptions, directory: string): Promise<number
   }
 }
 
-function report({ name, values, json }: BenchOptions, { series, problems }: Findings): void {
+function report({ name, values, json }: BenchOptions, { series, problems }: BenchResult): void {
   const settings = Object.entries(values).map(([option, numbers]) => `${option} ${numbers.join(",")}`);
-  console.log([`${name}: ${settings.join(", ")}`, ...tableLines(series)].join("\n"));
+  console.log([`${name}: ${settings.join(", ")}`, ...formatTable(series)].join("\n"));
   for (const problem of problems) console.error(`FAILED: ${problem}`);
   if (json === undefined) return;
   const machine = { node: process.version, processors: availableParallelism() };

@@ -32,12 +32,12 @@ export function parseOptions(args: readonly string[], benches: Readonly<Record<s
 }
 
 function addBench(program: Command, name: string, bench: Bench): Command {
-  const command = program.command(name).description(bench.about);
+  const command = program.command(name).description(bench.description);
   for (const [option, setting] of Object.entries(bench.settings)) {
     command.addOption(
-      new Option(`--${option} <numbers>`, setting.about)
+      new Option(`--${option} <numbers>`, setting.description)
         .argParser((text) => parseNumbers(text, setting))
-        .default(setting.byDefault, setting.byDefault.join(",")),
+        .default(setting.defaults, setting.defaults.join(",")),
     );
   }
   return command
@@ -48,7 +48,7 @@ function addBench(program: Command, name: string, bench: Bench): Command {
 function parseNumbers(text: string, setting: Setting): readonly number[] {
   return text.split(",").map((word) => {
     const value = Number(word);
-    if (word !== "" && value >= setting.least && value <= setting.most) return value;
-    throw new InvalidArgumentError(`Expected comma-separated numbers from ${setting.least} to ${setting.most}.`);
+    if (word !== "" && value >= setting.min && value <= setting.max) return value;
+    throw new InvalidArgumentError(`Expected comma-separated numbers from ${setting.min} to ${setting.max}.`);
   });
 }

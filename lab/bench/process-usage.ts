@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 
 export interface Usage {
   readonly residentBytes: number;
-  readonly mostResidentBytes: number;
+  readonly peakResidentBytes: number;
   /** User and system time of all threads since the process started. */
   readonly cpuMs: number;
 }
@@ -11,26 +11,26 @@ export interface Usage {
 /** /proc counts CPU time in units of USER_HZ, which is 100 on current Linux. */
 const TICK_MS = 10;
 
-export function usageOf(pid: number): Usage {
+export function readUsage(pid: number): Usage {
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
   // Fields 14 and 15: utime and stime.
   const [user, system] = statFields(pid)?.slice(11, 13) ?? [];
   return {
     residentBytes: kibibytes(status, "VmRSS"),
-    mostResidentBytes: kibibytes(status, "VmHWM"),
+    peakResidentBytes: kibibytes(status, "VmHWM"),
     cpuMs: (Number(user) + Number(system)) * TICK_MS,
   };
 }
 
 /** Returns the user and system time of a process and its reaped children, or 0 if it has exited. */
-export function familyCpuMs(pid: number): number {
+export function cpuMsWithChildren(pid: number): number {
   const counters = statFields(pid)?.slice(11, 15) ?? [];
   return counters.reduce((all, each) => all + Number(each) * TICK_MS, 0);
 }
 
 /** Returns the memory of a process, or 0 if it has exited. `Rss` counts shared pages fully, `Pss` proportionally. */
 export function memoryBytes(pid: number, measure: "Rss" | "Pss"): number {
-  const text = readIfThere(`/proc/${pid}/smaps_rollup`);
+  const text = readIfExists(`/proc/${pid}/smaps_rollup`);
   return text === undefined ? 0 : kibibytes(text, measure);
 }
 
@@ -38,19 +38,19 @@ export function memoryBytes(pid: number, measure: "Rss" | "Pss"): number {
 export function wakeUps(pid: number): number {
   const threads = unlessGone(() => readdirSync(`/proc/${pid}/task`)) ?? [];
   return threads.reduce((all, thread) => {
-    const status = readIfThere(`/proc/${pid}/task/${thread}/status`) ?? "";
+    const status = readIfExists(`/proc/${pid}/task/${thread}/status`) ?? "";
     return all + Number(/^voluntary_ctxt_switches:\s*(\d+)$/m.exec(status)?.[1] ?? 0);
   }, 0);
 }
 
 /** Returns the fields from the third on. The second, the name in parentheses, may contain spaces. */
 function statFields(pid: number): readonly string[] | undefined {
-  return readIfThere(`/proc/${pid}/stat`)
+  return readIfExists(`/proc/${pid}/stat`)
     ?.replace(/^.*\) /s, "")
     .split(" ");
 }
 
-function readIfThere(file: string): string | undefined {
+function readIfExists(file: string): string | undefined {
   return unlessGone(() => readFileSync(file, "utf8"));
 }
 
@@ -78,7 +78,7 @@ export interface Traffic {
 }
 
 /** Reads the counters of the process's network namespace. Bytes and packets are those of eth0, including headers. */
-export function trafficOf(pid: number): Traffic {
+export function readTraffic(pid: number): Traffic {
   const eth0 = /^\s*eth0:(.*)$/m.exec(readFileSync(`/proc/${pid}/net/dev`, "utf8"))?.[1] ?? "";
   const [receivedBytes = 0, , , , , , , , sentBytes = 0, sentPackets = 0] = eth0.trim().split(/\s+/).map(Number);
   const [names = "", numbers = ""] = readFileSync(`/proc/${pid}/net/snmp`, "utf8")

@@ -17,16 +17,16 @@ import type { Lab } from "../lab.js";
 import { defineBench } from "./bench.js";
 import type { Series } from "./series.js";
 
-const COMES_UP_MS: Millis = 120_000;
+const TIMEOUT_MS: Millis = 120_000;
 
 export const resources = defineBench(
   "many resources: time to start after a commit, and to recover after fencing",
   {
-    resources: { about: "Dummy resources", byDefault: [50, 200], least: 1, most: 2000 },
-    repetitions: { about: "power cuts per resource count", byDefault: [2], least: 1, most: 50 },
-    token: { about: "token timeout in ms", byDefault: [1000], least: 50, most: 60_000 },
+    resources: { description: "Dummy resources", defaults: [50, 200], min: 1, max: 2000 },
+    repetitions: { description: "power cuts per resource count", defaults: [2], min: 1, max: 50 },
+    token: { description: "token timeout in ms", defaults: [1000], min: 50, max: 60_000 },
   },
-  async (lab, { resources: counts, repetitions: [repetitions = 0], token: [tokenMs] }, say) => {
+  async (lab, { resources: counts, repetitions: [repetitions = 0], token: [tokenMs] }, log) => {
     const series: Series[] = [];
     const problems: string[] = [];
     for (const count of counts) {
@@ -37,15 +37,15 @@ export const resources = defineBench(
       for (let turn = 0; turn < repetitions; turn++) {
         started.push(await trial.startAll());
         recovered.push(await trial.loseNode(turn));
-        say(`${count} resources, ${turn + 1} of ${repetitions}: ${started.at(-1)} ms, ${recovered.at(-1)} ms`);
+        log(`${count} resources, ${turn + 1} of ${repetitions}: ${started.at(-1)} ms, ${recovered.at(-1)} ms`);
       }
       series.push(
-        { what: `${count}: commit to all started`, unit: "ms", values: started },
-        { what: `${count}: fencing confirmed to all recovered`, unit: "ms", values: recovered },
-        { what: `${count}: overhead per operation`, unit: "ms", values: trial.overheads },
+        { label: `${count}: commit to all started`, unit: "ms", values: started },
+        { label: `${count}: fencing confirmed to all recovered`, unit: "ms", values: recovered },
+        { label: `${count}: overhead per operation`, unit: "ms", values: trial.overheads },
       );
       problems.push(
-        ...cluster.unexpectedEnds.map(({ node, how }) => `the daemon of ${node} exited unexpectedly: ${how}`),
+        ...cluster.unexpectedExits.map(({ node, reason }) => `the daemon of ${node} exited unexpectedly: ${reason}`),
       );
       await Promise.all(cluster.nodes.map((node) => node.machine.cutPower()));
     }
@@ -68,17 +68,17 @@ class Trial {
 
   /** Removes and re-adds the resources. Waits for all nodes first, because changes are refused during a join. */
   async startAll(): Promise<Millis> {
-    const areBack = (picture: StatusModel) => this.names.every((name) => isMember(picture, name));
-    await this.cluster.waitFor("all nodes are members", areBack, COMES_UP_MS);
-    await this.cluster.waitUntilSettled(COMES_UP_MS);
+    const areBack = (model: StatusModel) => this.names.every((name) => isMember(model, name));
+    await this.cluster.waitFor("all nodes are members", areBack, TIMEOUT_MS);
+    await this.cluster.waitUntilSettled(TIMEOUT_MS);
     await this.cluster.load(dummyResources(this.lab, this.names, 0));
-    await this.cluster.waitUntilSettled(COMES_UP_MS);
+    await this.cluster.waitUntilSettled(TIMEOUT_MS);
     const since = Date.now();
     await this.cluster.load(dummyResources(this.lab, this.names, this.count));
-    await this.allRun();
+    await this.waitUntilAllRun();
     const entries = await this.journal(since);
-    this.overheads.push(...overheadsIn(entries));
-    const committed = timeOf(entries, ({ kind }) => kind === "revision");
+    this.overheads.push(...operationOverheads(entries));
+    const committed = findEventTime(entries, ({ kind }) => kind === "revision");
     return (await this.lastStart(committed)) - committed;
   }
 
@@ -88,18 +88,18 @@ class Trial {
     await this.cluster.node(victim).machine.cutPower();
     await this.cluster.waitFor(`${victim} is fenced`, ({ state }) => {
       // Ignore fencing actions of earlier repetitions.
-      const shots = state.status.fencing.filter(({ target, time }) => target === victim && time >= since);
-      return shots.some(({ state: how }) => how === "succeeded");
+      const records = state.status.fencing.filter(({ target, time }) => target === victim && time >= since);
+      return records.some((record) => record.state === "succeeded");
     });
-    await this.allRun();
-    const isShot = (event: JournalEntry["event"]) => event.kind === "fencing" && event.record.state === "succeeded";
-    const shot = timeOf(await this.journal(since), isShot);
-    return (await this.lastStart(shot)) - shot;
+    await this.waitUntilAllRun();
+    const isFenced = (event: JournalEntry["event"]) => event.kind === "fencing" && event.record.state === "succeeded";
+    const fencedAt = findEventTime(await this.journal(since), isFenced);
+    return (await this.lastStart(fencedAt)) - fencedAt;
   }
 
   /** Returns the wall-clock time of the last start. All lab machines share one clock. */
   private async lastStart(since: number): Promise<number> {
-    const { state } = await this.cluster.waitUntilSettled(COMES_UP_MS);
+    const { state } = await this.cluster.waitUntilSettled(TIMEOUT_MS);
     const records = Object.values(state.status.nodes).flatMap(({ operations }) => Object.values(operations));
     const starts = records.filter(({ resource, operation }) => operation === "start" && resource.startsWith("d"));
     const last = Math.max(...starts.map(({ lastRcChange }) => lastRcChange));
@@ -107,16 +107,16 @@ class Trial {
     return last;
   }
 
-  private async allRun(): Promise<void> {
-    const runs = (picture: StatusModel) => dummyIds(this.count).every((id) => activeNode(picture, id) !== undefined);
-    await this.cluster.waitFor("all resources are started", runs, COMES_UP_MS);
-    await this.cluster.waitUntilSettled(COMES_UP_MS);
+  private async waitUntilAllRun(): Promise<void> {
+    const runs = (model: StatusModel) => dummyIds(this.count).every((id) => activeNode(model, id) !== undefined);
+    await this.cluster.waitFor("all resources are started", runs, TIMEOUT_MS);
+    await this.cluster.waitUntilSettled(TIMEOUT_MS);
   }
 
   /** Reads the DC's journal. */
   private async journal(since: number): Promise<readonly JournalEntry[]> {
-    const { state } = await this.cluster.waitUntilSettled(COMES_UP_MS);
-    for (const end = monotonicMs() + COMES_UP_MS; monotonicMs() < end; ) {
+    const { state } = await this.cluster.waitUntilSettled(TIMEOUT_MS);
+    for (const end = monotonicMs() + TIMEOUT_MS; monotonicMs() < end; ) {
       // Retry, because a busy DC may not respond in time.
       const entries = await this.cluster.node(state.dc ?? "").journal(since);
       if (entries) return entries;
@@ -125,19 +125,19 @@ class Trial {
   }
 }
 
-function overheadsIn(entries: readonly JournalEntry[]): readonly Millis[] {
-  const ordered = new Map<string, Millis>();
+function operationOverheads(entries: readonly JournalEntry[]): readonly Millis[] {
+  const dispatchedAt = new Map<string, Millis>();
   return entries.flatMap(({ event, time }) => {
     if (event.kind === "ordered")
-      for (const { resource, operation } of event.actions) ordered.set(`${resource} ${operation}`, time);
+      for (const { resource, operation } of event.actions) dispatchedAt.set(`${resource} ${operation}`, time);
     if (event.kind !== "operation" || event.operation !== "start") return [];
-    const from = ordered.get(`${event.resource} start`);
+    const from = dispatchedAt.get(`${event.resource} start`);
     return from === undefined ? [] : [time - from - event.execMs];
   });
 }
 
-function timeOf(entries: readonly JournalEntry[], isIt: (event: JournalEntry["event"]) => boolean): Millis {
-  const found = entries.findLast(({ event }) => isIt(event));
+function findEventTime(entries: readonly JournalEntry[], matches: (event: JournalEntry["event"]) => boolean): Millis {
+  const found = entries.findLast(({ event }) => matches(event));
   if (!found) throw new LabError("the event that starts the measurement is missing from the journal");
   return found.time;
 }

@@ -12,47 +12,47 @@ import { activeNode, Cluster } from "../cluster/cluster.js";
 import { monotonicMs } from "../common/monotonic.js";
 import type { Lab } from "../lab.js";
 import type { Prober } from "../measure/prober.js";
-import { fencedTimes, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../services/site.js";
+import { fenceCount, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../services/site.js";
 import { defineBench } from "./bench.js";
-import { ordersFor } from "./dispatched-actions.js";
+import { readDispatchedActions } from "./dispatched-actions.js";
 import { ViewWatch } from "./view-watch.js";
 
-const COMES_UP_MS: Millis = 60_000;
+const TIMEOUT_MS: Millis = 60_000;
 const SERVICE = ["vip", "web"] as const;
 
 export const restart = defineBench(
   "a daemon is killed and restarted by its supervisor without affecting the service",
   {
-    repetitions: { about: "kills", byDefault: [30], least: 1, most: 1000 },
-    token: { about: "token timeout in ms", byDefault: [1000], least: 50, most: 60_000 },
-    delay: { about: "the supervisor's restart delay in ms", byDefault: [100], least: 0, most: 60_000 },
-    nodes: { about: "cluster size", byDefault: [3], least: 2, most: 9 },
+    repetitions: { description: "kills", defaults: [30], min: 1, max: 1000 },
+    token: { description: "token timeout in ms", defaults: [1000], min: 50, max: 60_000 },
+    delay: { description: "the supervisor's restart delay in ms", defaults: [100], min: 0, max: 60_000 },
+    nodes: { description: "cluster size", defaults: [3], min: 2, max: 9 },
   },
-  async (lab, { repetitions: [repetitions = 0], token: [tokenMs], delay: [restartMs], nodes: [size] }, say) => {
+  async (lab, { repetitions: [repetitions = 0], token: [tokenMs], delay: [restartMs], nodes: [size] }, log) => {
     const cluster = await Cluster.start(lab, { size, tokenMs, restartMs });
     const watch = new ViewWatch(cluster.nodes);
     const prober = await serve(lab, cluster, watch);
-    const before = await cluster.waitUntilSettled(COMES_UP_MS);
-    const orders = ordersFor(SERVICE, cluster.nodes).length;
+    const before = await cluster.waitUntilSettled(TIMEOUT_MS);
+    const actionCount = readDispatchedActions(SERVICE, cluster.nodes).length;
     const fromMs = monotonicMs();
     const times: Millis[] = [];
     for (let turn = 0; turn < repetitions; turn++) {
-      const victim = pickVictim(await cluster.waitUntilSettled(COMES_UP_MS), turn);
+      const victim = pickVictim(await cluster.waitUntilSettled(TIMEOUT_MS), turn);
       times.push(await killAndWait(cluster, watch, victim));
-      say(`${turn + 1} of ${repetitions}: ${victim} is back after ${Math.round(times.at(-1) ?? 0)} ms`);
+      log(`${turn + 1} of ${repetitions}: ${victim} is back after ${Math.round(times.at(-1) ?? 0)} ms`);
     }
-    const after = await cluster.waitUntilSettled(COMES_UP_MS);
+    const after = await cluster.waitUntilSettled(TIMEOUT_MS);
     const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
     await watch.close();
     return {
       series: [
-        { what: "kill to the new view everywhere", unit: "ms", values: times },
-        { what: "failed requests", unit: `of ${outage.requests}`, values: [outage.failed] },
-        { what: "longest gap between responses", unit: "ms", values: [outage.awayMs] },
+        { label: "kill to the new view everywhere", unit: "ms", values: times },
+        { label: "failed requests", unit: `of ${outage.requests}`, values: [outage.failed] },
+        { label: "longest gap between responses", unit: "ms", values: [outage.downtimeMs] },
       ],
       problems: [
-        ...(ordersFor(SERVICE, cluster.nodes).length > orders ? orderLines(cluster) : []),
-        ...shots(before, after),
+        ...(readDispatchedActions(SERVICE, cluster.nodes).length > actionCount ? formatActions(cluster) : []),
+        ...fencingProblems(before, after),
         ...(outage.failed > 0 ? [`${outage.failed} requests failed: ${outage.firstError}`] : []),
       ],
     };
@@ -63,17 +63,17 @@ async function serve(lab: Lab, cluster: Cluster, watch: ViewWatch): Promise<Prob
   const client = await lab.startClient("client");
   const prober = lab.startProber({ machine: client, host: SITE_ADDRESS, port: SITE_PORT });
   const names = cluster.nodes.map((node) => node.name);
-  await watch.waitForAll(COMES_UP_MS);
+  await watch.waitForAll(TIMEOUT_MS);
   await cluster.load(siteConfiguration(lab, names));
-  await prober.firstGood(0, COMES_UP_MS);
+  await prober.firstSuccess(0, TIMEOUT_MS);
   return prober;
 }
 
 /** Rotates between the active node, the DC and another node. */
-export function pickVictim(picture: StatusModel, turn: number): NodeName {
-  const names = Object.keys(picture.state.layout.nodes);
-  const serving = activeNode(picture, "web") ?? "";
-  const { dc = "" } = picture.state;
+export function pickVictim(model: StatusModel, turn: number): NodeName {
+  const names = Object.keys(model.state.layout.nodes);
+  const serving = activeNode(model, "web") ?? "";
+  const { dc = "" } = model.state;
   const others = names.filter((name) => name !== serving && name !== dc);
   return [serving, dc, others[turn % others.length] ?? dc][turn % 3] ?? dc;
 }
@@ -81,23 +81,23 @@ export function pickVictim(picture: StatusModel, turn: number): NodeName {
 /** Kills the daemon and returns the time until all nodes share a view that includes its replacement. */
 export async function killAndWait(cluster: Cluster, watch: ViewWatch, victim: NodeName): Promise<Millis> {
   const names = cluster.nodes.map((node) => node.name);
-  const incarnation = () => watch.of(victim)?.members.find((member) => member.node === victim)?.incarnation;
+  const incarnation = () => watch.latest(victim)?.members.find((member) => member.node === victim)?.incarnation;
   const before = incarnation();
   const fromMs = monotonicMs();
   cluster.node(victim).signalDaemon("SIGKILL");
   const isBack = () => incarnation() !== before && watch.agree(names);
-  await watch.waitFor(`${victim} has rejoined`, isBack, COMES_UP_MS);
-  return Math.max(...names.map((name) => watch.of(name)?.atMs ?? 0)) - fromMs;
+  await watch.waitFor(`${victim} has rejoined`, isBack, TIMEOUT_MS);
+  return Math.max(...names.map((name) => watch.latest(name)?.atMs ?? 0)) - fromMs;
 }
 
-function orderLines(cluster: Cluster): readonly string[] {
-  const lines = ordersFor(SERVICE, cluster.nodes).map(({ node, text }) => `  ${node} ${text}`);
+function formatActions(cluster: Cluster): readonly string[] {
+  const lines = readDispatchedActions(SERVICE, cluster.nodes).map(({ node, text }) => `  ${node} ${text}`);
   return ["resources were started or stopped after the initial start:", ...lines];
 }
 
-function shots(before: StatusModel, after: StatusModel): readonly string[] {
+function fencingProblems(before: StatusModel, after: StatusModel): readonly string[] {
   return Object.keys(after.state.layout.nodes).flatMap((node) => {
-    const times = fencedTimes(after, node) - fencedTimes(before, node);
+    const times = fenceCount(after, node) - fenceCount(before, node);
     return times > 0 ? [`${node} was fenced ${times} times`] : [];
   });
 }

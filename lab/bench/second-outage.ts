@@ -25,16 +25,16 @@ export const secondOutage = defineBench(
   "power cuts at a short token: does the service fail a second time?",
   {
     cases: {
-      about: CASES.map(({ name }, index) => `${index + 1}: ${name}`).join("; "),
-      byDefault: [1, 2, 3],
-      least: 1,
-      most: CASES.length,
+      description: CASES.map(({ name }, index) => `${index + 1}: ${name}`).join("; "),
+      defaults: [1, 2, 3],
+      min: 1,
+      max: CASES.length,
     },
-    repetitions: { about: "power cuts per case", byDefault: [10], least: 1, most: 1000 },
-    watch: { about: "seconds after each recovery", byDefault: [10], least: 1, most: 300 },
-    token: { about: "token timeout in ms", byDefault: [200], least: 100, most: 60_000 },
+    repetitions: { description: "power cuts per case", defaults: [10], min: 1, max: 1000 },
+    watch: { description: "seconds after each recovery", defaults: [10], min: 1, max: 300 },
+    token: { description: "token timeout in ms", defaults: [200], min: 100, max: 60_000 },
   },
-  async (lab, { cases, repetitions: [repetitions = 0], watch: [seconds = 0], token: [tokenMs] }, say) => {
+  async (lab, { cases, repetitions: [repetitions = 0], watch: [seconds = 0], token: [tokenMs] }, log) => {
     const cluster = await Cluster.start(lab, { size: 3, tokenMs });
     const names = cluster.nodes.map(({ name }) => name);
     const prober = lab.startProber({ machine: await lab.startClient("client"), host: SITE_ADDRESS, port: SITE_PORT });
@@ -48,14 +48,14 @@ export const secondOutage = defineBench(
       for (let run = 1; run <= repetitions; run++) {
         const holder = await rebootAll(cluster, prober);
         const victim = cutsHolder ? holder : (names.filter((node) => node !== holder)[run % 2] ?? "");
-        const { awayMs, outage } = await cutAndWatch(cluster, prober, victim, seconds * 1000);
-        gaps.push(awayMs);
+        const { downtimeMs, outage } = await cutAndWatch(cluster, prober, victim, seconds * 1000);
+        gaps.push(downtimeMs);
         if (outage) problems.push(`${name}, run ${run}: ${outage}`);
-        say(`${name}, ${run} of ${repetitions}: ${outage ?? "no second outage"}`);
+        log(`${name}, ${run} of ${repetitions}: ${outage ?? "no second outage"}`);
       }
       series.push(
-        { what: `${name}: longest gap`, unit: "ms", values: gaps },
-        { what: `${name}: second outages`, unit: "runs", values: [problems.length - problemsBefore] },
+        { label: `${name}: longest gap`, unit: "ms", values: gaps },
+        { label: `${name}: second outages`, unit: "runs", values: [problems.length - problemsBefore] },
       );
     }
     return { series, problems };
@@ -66,7 +66,7 @@ export const secondOutage = defineBench(
 async function rebootAll(cluster: Cluster, prober: Prober): Promise<string> {
   await Promise.all(cluster.nodes.map(({ machine }) => machine.cutPower()));
   await Promise.all(cluster.nodes.map(({ machine }) => machine.powerOn()));
-  await prober.firstGood(monotonicMs(), TIMEOUT_MS);
+  await prober.firstSuccess(monotonicMs(), TIMEOUT_MS);
   await delay(1000 + Math.random() * 1000);
   return activeNode(await cluster.waitUntilSettled(TIMEOUT_MS), "vip") ?? "";
 }
@@ -77,14 +77,14 @@ async function cutAndWatch(cluster: Cluster, prober: Prober, victim: string, wat
   const watch = new AddressWatch(SITE_ADDRESS, survivors, WATCH_PERIOD_MS);
   const cutAt = monotonicMs();
   await machine.cutPower();
-  const recovered = await prober.firstGood(monotonicMs(), TIMEOUT_MS);
+  const recovered = await prober.firstSuccess(monotonicMs(), TIMEOUT_MS);
   if (!recovered) throw new LabError(`the service did not recover from the loss of ${victim}`);
   const toMs = recovered.endedMs + watchMs;
   const { failed } = await prober.measure({ fromMs: recovered.endedMs, toMs });
   watch.stop();
   if (!machine.powered) await machine.powerOn();
-  const [holding, next] = watch.holdings;
+  const [holding, next] = watch.holderChanges;
   const dropped = next && `${holding?.holder} dropped the address ${Math.round(next.atMs - cutAt)} ms after the cut`;
   const outage = dropped ?? (failed > 0 ? `${failed} requests failed after the recovery` : undefined);
-  return { awayMs: prober.measureSoFar({ fromMs: cutAt, toMs }).awayMs, outage };
+  return { downtimeMs: prober.measureSoFar({ fromMs: cutAt, toMs }).downtimeMs, outage };
 }

@@ -1,7 +1,7 @@
 /** Series of measurements, their summaries, and a table of them. Pure. */
 
 export interface Series {
-  readonly what: string;
+  readonly label: string;
   /** For example `ms`. */
   readonly unit: string;
   readonly values: readonly number[];
@@ -23,12 +23,12 @@ export function summarize(values: readonly number[]): Summary | undefined {
 }
 
 /** Formats a header and one aligned line per series. */
-export function tableLines(all: readonly Series[]): readonly string[] {
+export function formatTable(all: readonly Series[]): readonly string[] {
   const head = ["", "median", "min", "max", "", "n"];
-  const rows = all.map(({ what, unit, values }) => {
+  const rows = all.map(({ label, unit, values }) => {
     const summary = summarize(values);
-    const numbers = summary ? [summary.median, summary.min, summary.max].map(short) : ["-", "-", "-"];
-    return [what, ...numbers, unit, String(values.length)];
+    const numbers = summary ? [summary.median, summary.min, summary.max].map(formatNumber) : ["-", "-", "-"];
+    return [label, ...numbers, unit, String(values.length)];
   });
   const widths = head.map((_, column) => Math.max(...[head, ...rows].map((row) => (row[column] ?? "").length)));
   return [head, ...rows].map((row) =>
@@ -46,7 +46,7 @@ function pad(cell: string, column: number, widths: readonly number[]): string {
 }
 
 /** Rounds to about three significant digits. */
-export function short(value: number): string {
+export function formatNumber(value: number): string {
   const digits = Math.abs(value) >= 100 ? 0 : Math.abs(value) >= 10 ? 1 : 2;
   return value.toFixed(digits);
 }

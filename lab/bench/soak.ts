@@ -10,41 +10,41 @@ import type { Millis } from "../../src/core/model/duration.js";
 import { Cluster } from "../cluster/cluster.js";
 import type { LabNode } from "../cluster/node.js";
 import { defineBench } from "./bench.js";
-import { type Traffic, trafficOf, type Usage, usageOf } from "./process-usage.js";
+import { readTraffic, readUsage, type Traffic, type Usage } from "./process-usage.js";
 import type { Series } from "./series.js";
 import { ViewWatch } from "./view-watch.js";
 
 const BUSY_LOOP = fileURLToPath(new URL("../programs/busy-loop.js", import.meta.url));
-const COMES_UP_MS: Millis = 180_000;
-const CALMS_DOWN_MS: Millis = 3000;
+const TIMEOUT_MS: Millis = 180_000;
+const WARM_UP_MS: Millis = 3000;
 const MINUTE_MS: Millis = 60_000;
 
 export const soak = defineBench(
   "many daemons on busy CPUs: view stability and resource usage",
   {
-    nodes: { about: "cluster size", byDefault: [32], least: 2, most: 40 },
-    minutes: { about: "duration after the cluster has formed", byDefault: [10], least: 0.1, most: 600 },
-    token: { about: "token timeout in ms", byDefault: [1000], least: 50, most: 60_000 },
-    load: { about: "number of busy loops", byDefault: [2], least: 0, most: 256 },
+    nodes: { description: "cluster size", defaults: [32], min: 2, max: 40 },
+    minutes: { description: "duration after the cluster has formed", defaults: [10], min: 0.1, max: 600 },
+    token: { description: "token timeout in ms", defaults: [1000], min: 50, max: 60_000 },
+    load: { description: "number of busy loops", defaults: [2], min: 0, max: 256 },
   },
-  async (lab, { nodes: [size = 32], minutes: [minutes = 10], token: [tokenMs = 1000], load: [load = 2] }, say) => {
+  async (lab, { nodes: [size = 32], minutes: [minutes = 10], token: [tokenMs = 1000], load: [load = 2] }, log) => {
     const cluster = await Cluster.start(lab, { size, tokenMs });
     const watch = new ViewWatch(cluster.nodes);
-    await watch.waitForAll(COMES_UP_MS);
-    await delay(CALMS_DOWN_MS);
+    await watch.waitForAll(TIMEOUT_MS);
+    await delay(WARM_UP_MS);
     const loops = startLoops(load, minutes);
     const before = watch.installations.length;
     const first = cluster.nodes.map(sample);
-    await wait(minutes * MINUTE_MS, () => say(`${watch.installations.length - before} view changes so far`));
+    await wait(minutes * MINUTE_MS, () => log(`${watch.installations.length - before} view changes so far`));
     const last = cluster.nodes.map(sample);
     for (const loop of loops) loop.kill();
     const changes = watch.installations.slice(before);
     await watch.close();
     return {
-      series: seriesOf(first, last),
+      series: toSeries(first, last),
       problems: [
         ...changes.map(({ node, view, members }) => `${node} installed view ${view} of ${members.length} members`),
-        ...cluster.unexpectedEnds.map(({ node, how }) => `the daemon of ${node} exited unexpectedly: ${how}`),
+        ...cluster.unexpectedExits.map(({ node, reason }) => `the daemon of ${node} exited unexpectedly: ${reason}`),
       ],
     };
   },
@@ -71,17 +71,17 @@ interface Sample extends Usage, Traffic {
 function sample(node: LabNode): Sample {
   const { pid } = node.daemonProcess();
   const children = node.machine.processes().filter(({ parentPid }) => parentPid === pid);
-  const usages = [pid, ...children.map((child) => child.pid)].map(usageOf);
+  const usages = [pid, ...children.map((child) => child.pid)].map(readUsage);
   const sum = (field: keyof Usage) => usages.reduce((total, usage) => total + usage[field], 0);
   const usage = {
     residentBytes: sum("residentBytes"),
-    mostResidentBytes: sum("mostResidentBytes"),
+    peakResidentBytes: sum("peakResidentBytes"),
     cpuMs: sum("cpuMs"),
   };
-  return { atMs: performance.now(), ...usage, ...trafficOf(pid) };
+  return { atMs: performance.now(), ...usage, ...readTraffic(pid) };
 }
 
-function seriesOf(first: readonly Sample[], last: readonly Sample[]): readonly Series[] {
+function toSeries(first: readonly Sample[], last: readonly Sample[]): readonly Series[] {
   const atEnd = (pick: (one: Sample) => number) => last.map(pick);
   const perSecond = (pick: (one: Sample) => number) =>
     last.map((end, index) => {
@@ -90,12 +90,12 @@ function seriesOf(first: readonly Sample[], last: readonly Sample[]): readonly S
     });
   const mebibytes = (bytes: number) => bytes / 2 ** 20;
   return [
-    { what: "memory (RSS)", unit: "MiB", values: atEnd((one) => mebibytes(one.residentBytes)) },
-    { what: "peak memory", unit: "MiB", values: atEnd((one) => mebibytes(one.mostResidentBytes)) },
-    { what: "CPU", unit: "% of a core", values: perSecond((one) => one.cpuMs / 10) },
-    { what: "sent", unit: "kB/s", values: perSecond((one) => one.sentBytes / 1000) },
-    { what: "received", unit: "kB/s", values: perSecond((one) => one.receivedBytes / 1000) },
-    { what: "datagrams sent", unit: "/s", values: perSecond((one) => one.sentDatagrams) },
-    { what: "datagrams received", unit: "/s", values: perSecond((one) => one.receivedDatagrams) },
+    { label: "memory (RSS)", unit: "MiB", values: atEnd((one) => mebibytes(one.residentBytes)) },
+    { label: "peak memory", unit: "MiB", values: atEnd((one) => mebibytes(one.peakResidentBytes)) },
+    { label: "CPU", unit: "% of a core", values: perSecond((one) => one.cpuMs / 10) },
+    { label: "sent", unit: "kB/s", values: perSecond((one) => one.sentBytes / 1000) },
+    { label: "received", unit: "kB/s", values: perSecond((one) => one.receivedBytes / 1000) },
+    { label: "datagrams sent", unit: "/s", values: perSecond((one) => one.sentDatagrams) },
+    { label: "datagrams received", unit: "/s", values: perSecond((one) => one.receivedDatagrams) },
   ];
 }

@@ -9,20 +9,20 @@ import type { Millis } from "../../src/core/model/duration.js";
 import { Cluster } from "../cluster/cluster.js";
 import { LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
-import { programLine } from "../common/project.js";
+import { programArgv } from "../common/project.js";
 import type { Lab } from "../lab.js";
 import type { Machine } from "../namespaces/machine.js";
 import { SITE_ADDRESS } from "../services/site.js";
-import { defineBench, type Say } from "./bench.js";
+import { defineBench, type Log } from "./bench.js";
 import { Pacemaker } from "./peers/pacemaker.js";
 import { serviceLines } from "./peers/service-lines.js";
 import type { StackSettings } from "./peers/stack.js";
-import { familyCpuMs } from "./process-usage.js";
+import { cpuMsWithChildren } from "./process-usage.js";
 import type { Series } from "./series.js";
 
 /** The address of the Quorate cluster. The Pacemaker cluster uses SITE_ADDRESS. */
 const OWN_ADDRESS = "198.18.0.101";
-const COMES_UP_MS: Millis = 60_000;
+const TIMEOUT_MS: Millis = 60_000;
 /** Time for the live screen to load and draw its first frame. */
 const DRAWN_MS: Millis = 5000;
 const HAPROXY = `defaults
@@ -37,8 +37,8 @@ backend servers
   server web1 198.18.0.21:80
 `;
 
-interface Typed {
-  readonly what: string;
+interface TimedCommand {
+  readonly label: string;
   readonly machine: Machine;
   readonly argv: readonly string[];
 }
@@ -46,40 +46,40 @@ interface Typed {
 export const tools = defineBench(
   "run time of `crm status`, and CPU usage of the idle live screen",
   {
-    runs: { about: "runs per command", byDefault: [20], least: 1, most: 1000 },
-    idle: { about: "seconds to measure the live screen", byDefault: [60], least: 1, most: 3600 },
+    runs: { description: "runs per command", defaults: [20], min: 1, max: 1000 },
+    idle: { description: "seconds to measure the live screen", defaults: [60], min: 1, max: 3600 },
   },
-  async (lab, { runs: [runs = 0], idle: [idleS = 0] }, say) => {
+  async (lab, { runs: [runs = 0], idle: [idleS = 0] }, log) => {
     const haproxyFile = join(lab.settings.directory, "haproxy.cfg");
     writeFileSync(haproxyFile, HAPROXY);
-    const settings = { lab, manner: "unfenced", haproxyFile } as const;
+    const settings = { lab, profile: "unfenced", haproxyFile } as const;
     // Start Pacemaker first, because only machines created later share its overlay mounts.
-    const peer = await startPacemaker(settings, say);
+    const peer = await startPacemaker(settings, log);
     const own = await startQuorate(lab, settings);
-    const commands: readonly Typed[] = [
-      { what: "crm status", machine: own, argv: programLine("crm", "status") },
-      { what: "crm_mon -1", machine: own, argv: programLine("crm_mon", "-1") },
-      { what: "Node.js start-up", machine: own, argv: [process.execPath, "-e", "0"] },
+    const commands: readonly TimedCommand[] = [
+      { label: "crm status", machine: own, argv: programArgv("crm", "status") },
+      { label: "crm_mon -1", machine: own, argv: programArgv("crm_mon", "-1") },
+      { label: "Node.js start-up", machine: own, argv: [process.execPath, "-e", "0"] },
       ...(peer
         ? [
-            { what: "Pacemaker's crm_mon -1", machine: peer, argv: ["/usr/sbin/crm_mon", "-1"] },
-            { what: "crmsh's crm status", machine: peer, argv: ["/usr/sbin/crm", "status"] },
+            { label: "Pacemaker's crm_mon -1", machine: peer, argv: ["/usr/sbin/crm_mon", "-1"] },
+            { label: "crmsh's crm status", machine: peer, argv: ["/usr/sbin/crm", "status"] },
           ]
         : []),
     ];
-    const screens: readonly Typed[] = [
-      { what: "live crm_mon, idle", machine: own, argv: programLine("crm_mon") },
-      ...(peer ? [{ what: "Pacemaker's live crm_mon, idle", machine: peer, argv: ["/usr/sbin/crm_mon"] }] : []),
+    const screens: readonly TimedCommand[] = [
+      { label: "live crm_mon, idle", machine: own, argv: programArgv("crm_mon") },
+      ...(peer ? [{ label: "Pacemaker's live crm_mon, idle", machine: peer, argv: ["/usr/sbin/crm_mon"] }] : []),
     ];
-    const times = await inTurns(commands, runs);
-    say(`measuring the live screen for ${idleS} s`);
+    const times = await timeCommands(commands, runs);
+    log(`measuring the live screen for ${idleS} s`);
     return { series: [...times, ...(await Promise.all(screens.map((each) => idleCost(each, idleS))))], problems: [] };
   },
 );
 
-async function startPacemaker(settings: StackSettings, say: Say): Promise<Machine | undefined> {
+async function startPacemaker(settings: StackSettings, log: Log): Promise<Machine | undefined> {
   if (process.getuid?.() !== 0 || !existsSync("/usr/sbin/pacemakerd") || !existsSync("/usr/sbin/crm")) {
-    say("skipping Pacemaker and crmsh: they must be installed, and the benchmark must run as root");
+    log("skipping Pacemaker and crmsh: they must be installed, and the benchmark must run as root");
     return undefined;
   }
   const pacemaker = new Pacemaker(settings);
@@ -93,16 +93,16 @@ async function startQuorate(lab: Lab, settings: StackSettings): Promise<Machine>
   const own = {
     addressAgent: "ocf:quorate:vip",
     unfencedAddress: "meta requires=lease",
-    unfencedRest: "meta requires=quorum",
+    unfencedOthers: "meta requires=quorum",
   };
   await cluster.load(serviceLines(settings, own).join("\n").replace(SITE_ADDRESS, OWN_ADDRESS), "service.crm");
-  await cluster.waitUntilSettled(COMES_UP_MS);
+  await cluster.waitUntilSettled(TIMEOUT_MS);
   return cluster.node("q1").machine;
 }
 
 /** Alternates the commands, so that background load affects them equally. */
-async function inTurns(commands: readonly Typed[], runs: number): Promise<readonly Series[]> {
-  const series = commands.map(({ what }) => ({ what, unit: "ms", values: [] as Millis[] }));
+async function timeCommands(commands: readonly TimedCommand[], runs: number): Promise<readonly Series[]> {
+  const series = commands.map(({ label }) => ({ label, unit: "ms", values: [] as Millis[] }));
   for (let turn = 0; turn < runs; turn++) {
     for (const [index, { machine, argv }] of commands.entries()) {
       const began = monotonicMs();
@@ -113,7 +113,7 @@ async function inTurns(commands: readonly Typed[], runs: number): Promise<readon
   return series;
 }
 
-async function idleCost({ what, machine, argv }: Typed, seconds: number): Promise<Series> {
+async function idleCost({ label, machine, argv }: TimedCommand, seconds: number): Promise<Series> {
   // `script` provides a pseudo-terminal.
   const line = `stty columns 100 rows 40; exec ${argv.join(" ")}`;
   const terminal = machine.spawn(["script", "-qfec", line, "/dev/null"], ["pipe", "ignore", "ignore"], {
@@ -122,9 +122,9 @@ async function idleCost({ what, machine, argv }: Typed, seconds: number): Promis
   await delay(DRAWN_MS);
   const [screen] = machine.processes().filter(({ command }) => command === argv.join(" "));
   if (!screen) throw new LabError(`${argv.join(" ")} has exited`);
-  const [beganMs, before] = [monotonicMs(), familyCpuMs(screen.pid)];
+  const [beganMs, before] = [monotonicMs(), cpuMsWithChildren(screen.pid)];
   await delay(seconds * 1000);
-  const share = (familyCpuMs(screen.pid) - before) / (monotonicMs() - beganMs);
+  const share = (cpuMsWithChildren(screen.pid) - before) / (monotonicMs() - beganMs);
   terminal.kill();
-  return { what, unit: "% of a core", values: [100 * share] };
+  return { label, unit: "% of a core", values: [100 * share] };
 }

@@ -36,24 +36,24 @@ export class ViewWatch {
   }
 
   /** Returns the node's latest installation. */
-  of(node: NodeName): Installation | undefined {
+  latest(node: NodeName): Installation | undefined {
     return this.last.get(node);
   }
 
   /** True if these nodes share a view that has no other members. */
   agree(nodes: readonly NodeName[]): boolean {
-    const views = new Set(nodes.map((node) => this.of(node)?.view));
-    return views.size === 1 && nodes.every((node) => this.of(node)?.members.length === nodes.length);
+    const views = new Set(nodes.map((node) => this.latest(node)?.view));
+    return views.size === 1 && nodes.every((node) => this.latest(node)?.members.length === nodes.length);
   }
 
   /** Polls `condition`. On timeout, rejects with the current views. */
-  async waitFor(what: string, condition: () => boolean, timeoutMs: Millis): Promise<void> {
+  async waitFor(label: string, condition: () => boolean, timeoutMs: Millis): Promise<void> {
     for (const deadline = monotonicMs() + timeoutMs; monotonicMs() < deadline; await delay(POLL_MS)) {
       if (condition()) return;
     }
-    const views = this.nodes.map(({ name }) => `${name} ${this.of(name)?.view ?? "none"}`);
+    const views = this.nodes.map(({ name }) => `${name} ${this.latest(name)?.view ?? "none"}`);
     throw new LabError(
-      `timed out after ${formatDuration(timeoutMs)} waiting for: ${what}; last views: ${views.join(", ")}`,
+      `timed out after ${formatDuration(timeoutMs)} waiting for: ${label}; last views: ${views.join(", ")}`,
     );
   }
 
@@ -83,11 +83,11 @@ export class ViewWatch {
     this.clients.set(name, client);
     for await (const { view } of client.watch()) {
       if (this.closed) return client.close();
-      if (view) this.note(name, view);
+      if (view) this.record(name, view);
     }
   }
 
-  private note(node: NodeName, { id, members }: View): void {
+  private record(node: NodeName, { id, members }: View): void {
     const view = formatViewId(id);
     if (this.last.get(node)?.view === view) return;
     const installation = { node, atMs: monotonicMs(), view, members };

@@ -34,9 +34,9 @@ export interface History {
 export function checkHistory({ writes, activities, finalValues }: History): readonly string[] {
   const byKey = new Map<string, readonly Write[]>();
   for (const write of writes) byKey.set(write.key, [...(byKey.get(write.key) ?? []), write]);
-  const copies = Object.values(finalValues);
+  const replicas = Object.values(finalValues);
   const problems = [...byKey].flatMap(([key, own]) => {
-    const values = [...new Set(copies.map((copy) => copy[key]))];
+    const values = [...new Set(replicas.map((replica) => replica[key]))];
     return values.length > 1 ? [`divergence: the nodes disagree about ${key}`] : checkKey(key, own, values[0]);
   });
   if (!writes.some(({ outcome }) => outcome === "committed")) problems.push("no evidence: no write was committed");

@@ -9,7 +9,7 @@ import { LabError } from "../common/command.js";
 import { createCommand, parseOrExit } from "../common/command-line.js";
 import { labToolsMissing } from "../common/tools.js";
 import { Lab } from "../lab.js";
-import { insideLab, labObstacle, onDismissal, runEnclosed } from "../namespaces/isolation.js";
+import { insideLab, onShutdownRequest, runIsolated, whyLabUnavailable } from "../namespaces/isolation.js";
 import { runChaos } from "./run.js";
 
 function parseOptions(args: readonly string[]) {
@@ -37,10 +37,10 @@ function parseSeed(text: string): number {
 async function launch(): Promise<number> {
   const { minutes, seed, keepLogs } = parseOrExit(parseOptions);
   console.log(`npm run chaos -- --minutes ${minutes} --seed ${seed}`);
-  const obstacle = labToolsMissing() ?? labObstacle();
-  if (obstacle) throw new LabError(`cannot create a lab: ${obstacle}`);
+  const reason = labToolsMissing() ?? whyLabUnavailable();
+  if (reason) throw new LabError(`cannot create a lab: ${reason}`);
   const directory = mkdtempSync(join(tmpdir(), "quorate-chaos-"));
-  const code = await runEnclosed(fileURLToPath(import.meta.url), [directory, `${minutes}`, `${seed}`], {
+  const code = await runIsolated(fileURLToPath(import.meta.url), [directory, `${minutes}`, `${seed}`], {
     graceMs: 5000,
   });
   if (code !== 0 || keepLogs) console.log(`logs: ${directory}`);
@@ -49,7 +49,7 @@ async function launch(): Promise<number> {
 }
 
 async function runInside([directory = "", minutes, seed]: readonly string[]): Promise<number> {
-  onDismissal(() => process.exit(130));
+  onShutdownRequest(() => process.exit(130));
   const problems = await runChaos(await Lab.open({ directory }), Number(minutes), Number(seed));
   for (const problem of problems) console.error(`FAILED: ${problem}`);
   if (problems.length > 0) return 1;

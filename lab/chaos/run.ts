@@ -41,16 +41,16 @@ export async function runChaos(lab: Lab, minutes: number, seed: number): Promise
 
   const history: History = { writes: writes.flat(), activities: await activities, finalValues };
   writeFileSync(join(lab.settings.directory, "history.json"), JSON.stringify(history, undefined, 1));
-  const count = (wanted: Outcome) => history.writes.filter(({ outcome }) => outcome === wanted).length;
+  const count = (expected: Outcome) => history.writes.filter(({ outcome }) => outcome === expected).length;
   console.log(`${faults} faults, ${history.activities.length} resource starts`);
   console.log(
     `writes: ${count("committed")} committed, ${count("not-applied")} not applied, ${count("unknown")} unknown`,
   );
-  const crashes = cluster.unexpectedEnds.filter(({ how }) => !/SIGKILL| (137|75)$/.test(how));
+  const crashes = cluster.unexpectedExits.filter(({ reason }) => !/SIGKILL| (137|75)$/.test(reason));
   return [
     ...checkHistory(history),
-    ...crashes.map(({ node, how }) => `crash: the daemon of ${node} exited with ${how}`),
-    ...lab.troubles.map(({ message }) => `lab: ${message}`),
+    ...crashes.map(({ node, reason }) => `crash: the daemon of ${node} exited with ${reason}`),
+    ...lab.errors.map(({ message }) => `lab: ${message}`),
   ];
 }
 
@@ -64,7 +64,7 @@ function configuration(lab: Lab, nodes: readonly LabNode[]): string {
 }
 
 async function settle(cluster: Cluster): Promise<void> {
-  await cluster.waitFor("all resources run", (picture) => RESOURCES.every((id) => activeNode(picture, id)), SETTLE_MS);
+  await cluster.waitFor("all resources run", (model) => RESOURCES.every((id) => activeNode(model, id)), SETTLE_MS);
   await cluster.waitUntilSettled(SETTLE_MS);
 }
 

@@ -34,8 +34,8 @@ export const libraryClient: Client = async (node, { key, value }) => {
 
 /** Runs `crm` on the node and reads its exit code. A power cut kills it, which leaves the outcome unknown. */
 export const commandClient: Client = async (node, { key, value }) => {
-  const words = value === undefined ? ["delete", key] : ["set", key, value];
-  const { code, stderr } = await node.command("crm", "node", "attribute", KEY_OWNER, ...words);
+  const args = value === undefined ? ["delete", key] : ["set", key, value];
+  const { code, stderr } = await node.command("crm", "node", "attribute", KEY_OWNER, ...args);
   const failure = code === OUTCOME_UNKNOWN || code > KILLED ? "unknown" : "not-applied";
   return { outcome: code === 0 ? "committed" : failure, message: `exit code ${code}: ${stderr.trim()}` };
 };

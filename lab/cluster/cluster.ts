@@ -19,7 +19,7 @@ import { monotonicMs } from "../common/monotonic.js";
 import type { Program } from "../common/project.js";
 import type { LabWatchdog } from "../devices/watchdog.js";
 import type { Lab } from "../lab.js";
-import { type DaemonEnd, LabNode } from "./node.js";
+import { type DaemonExit, LabNode } from "./node.js";
 
 export interface ClusterSettings {
   /** The number of nodes; default 3. */
@@ -42,7 +42,7 @@ export interface ClusterSettings {
   readonly restartMs?: Millis;
 }
 
-const PATIENCE_MS: Millis = 60_000;
+const TIMEOUT_MS: Millis = 60_000;
 const POLL_MS: Millis = 20;
 
 export class Cluster {
@@ -99,8 +99,8 @@ export class Cluster {
   async crm(...args: readonly string[]): Promise<string> {
     const { node, result } = await this.onAnyNode("crm", args);
     if (result.code === 0) return result.stdout;
-    const words = (result.stderr || result.stdout).trim();
-    throw new LabError(`crm ${args.join(" ")} on ${node.name}: exit code ${result.code}: ${words}`);
+    const output = (result.stderr || result.stdout).trim();
+    throw new LabError(`crm ${args.join(" ")} on ${node.name}: exit code ${result.code}: ${output}`);
   }
 
   /** Returns the output of `crm_mon -1`. */
@@ -110,27 +110,27 @@ export class Cluster {
   }
 
   /** Returns the DC's status, or undefined if there is no DC with quorum. */
-  async picture(): Promise<StatusModel | undefined> {
-    const decider = decidingState(await this.states());
-    return decider && takePicture(decider, Date.now());
+  async dcStatus(): Promise<StatusModel | undefined> {
+    const dcState = findDcState(await this.states());
+    return dcState && takePicture(dcState, Date.now());
   }
 
   /** Returns the DC's status, or else that of any responding node. For display only. */
-  async anyPicture(): Promise<StatusModel | undefined> {
+  async anyStatus(): Promise<StatusModel | undefined> {
     const states = await this.states();
-    const best = decidingState(states) ?? states[0];
+    const best = findDcState(states) ?? states[0];
     return best && takePicture(best, Date.now());
   }
 
   /** Polls until the condition holds for the DC's status. On timeout, rejects with the last status seen. */
   async waitFor(
     what: string,
-    condition: (picture: StatusModel) => boolean,
-    timeoutMs = PATIENCE_MS,
+    condition: (model: StatusModel) => boolean,
+    timeoutMs = TIMEOUT_MS,
   ): Promise<StatusModel> {
     let last: StatusModel | undefined;
     for (const deadline = monotonicMs() + timeoutMs; monotonicMs() < deadline; await delay(POLL_MS)) {
-      last = (await this.picture()) ?? last;
+      last = (await this.dcStatus()) ?? last;
       if (last && condition(last)) return last;
     }
     throw new LabError(
@@ -139,12 +139,12 @@ export class Cluster {
   }
 
   /** Waits until all nodes are members, no resource is failed or pending, and the DC is idle. */
-  waitUntilSettled(timeoutMs: Millis = PATIENCE_MS): Promise<StatusModel> {
+  waitUntilSettled(timeoutMs: Millis = TIMEOUT_MS): Promise<StatusModel> {
     return this.waitFor("all nodes are members and the cluster is idle", isSettled, timeoutMs);
   }
 
-  get unexpectedEnds(): readonly DaemonEnd[] {
-    return this.nodes.flatMap((node) => node.unexpectedEnds);
+  get unexpectedExits(): readonly DaemonExit[] {
+    return this.nodes.flatMap((node) => node.unexpectedExits);
   }
 
   private async states(): Promise<readonly ClusterState[]> {
@@ -164,45 +164,47 @@ export class Cluster {
 }
 
 /** Picks the DC with the newest view, because a DC that was just cut off does not know that yet. */
-function decidingState(states: readonly ClusterState[]): ClusterState | undefined {
-  const deciders = states.filter((state) => state.quorate && state.dc === state.self);
-  return deciders.sort((a, b) => (b.view?.id.epoch ?? 0) - (a.view?.id.epoch ?? 0))[0];
+function findDcState(states: readonly ClusterState[]): ClusterState | undefined {
+  const dcs = states.filter((state) => state.quorate && state.dc === state.self);
+  return dcs.sort((a, b) => (b.view?.id.epoch ?? 0) - (a.view?.id.epoch ?? 0))[0];
 }
 
 /** Returns the node if the primitive is active on exactly one and is not pending, failed or unclean there. */
-export function activeNode(picture: StatusModel, primitive: string): NodeName | undefined {
-  const [on, ...more] = instancesIn(picture).find((each) => each.id === primitive)?.on ?? [];
+export function activeNode(model: StatusModel, primitive: string): NodeName | undefined {
+  const [on, ...more] = instancesIn(model).find((each) => each.id === primitive)?.on ?? [];
   if (!on || more.length > 0) return undefined;
   return on.pending || on.failed || on.unclean ? undefined : on.node;
 }
 
-export function isMember(picture: StatusModel, node: NodeName): boolean {
-  return picture.state.status.nodes[node]?.state === "member";
+export function isMember(model: StatusModel, node: NodeName): boolean {
+  return model.state.status.nodes[node]?.state === "member";
 }
 
-export function isIdle(picture: StatusModel): boolean {
-  return picture.state.activity === "";
+export function isIdle(model: StatusModel): boolean {
+  return model.state.activity === "";
 }
 
-function isSettled(picture: StatusModel): boolean {
-  const allMembers = Object.keys(picture.state.layout.nodes).every((node) => isMember(picture, node));
-  const calm = instancesIn(picture).every((each) => !each.pending && each.on.every((on) => !on.pending && !on.failed));
-  return allMembers && calm && isIdle(picture);
+function isSettled(model: StatusModel): boolean {
+  const allMembers = Object.keys(model.state.layout.nodes).every((node) => isMember(model, node));
+  const stable = instancesIn(model).every((each) => !each.pending && each.on.every((on) => !on.pending && !on.failed));
+  return allMembers && stable && isIdle(model);
 }
 
-function instancesIn(picture: StatusModel): readonly InstanceView[] {
-  return picture.view.resources.flatMap(instanceViews);
+function instancesIn(model: StatusModel): readonly InstanceView[] {
+  return model.view.resources.flatMap(instanceViews);
 }
 
-function summary(picture: StatusModel | undefined): string {
-  if (!picture) return "no DC in a quorate partition";
-  const nodes = picture.view.nodes.map((node) => `${node.name} ${node.words}`);
-  const resources = instancesIn(picture).map((each) => {
-    const places = each.on.map((on) => `${on.node}${on.pending ? ` ${on.pending}` : ""}${on.failed ? " FAILED" : ""}`);
-    return `${each.id} on ${places.join(" and ") || "no node"}`;
+function summary(model: StatusModel | undefined): string {
+  if (!model) return "no DC in a quorate partition";
+  const nodes = model.view.nodes.map((node) => `${node.name} ${node.words}`);
+  const resources = instancesIn(model).map((each) => {
+    const placements = each.on.map(
+      (on) => `${on.node}${on.pending ? ` ${on.pending}` : ""}${on.failed ? " FAILED" : ""}`,
+    );
+    return `${each.id} on ${placements.join(" and ") || "no node"}`;
   });
-  const activity = picture.state.activity || "idle";
-  return [...nodes, ...resources, `DC ${picture.state.dc}: ${activity}`].join(", ");
+  const activity = model.state.activity || "idle";
+  return [...nodes, ...resources, `DC ${model.state.dc}: ${activity}`].join(", ");
 }
 
 function watchdogYaml(watchdog: LabWatchdog | undefined, timeoutMs: Millis = 0): object {

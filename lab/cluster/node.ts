@@ -14,7 +14,7 @@ import type { JournalEntry } from "../../src/core/journal/entry.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { ClusterState, Request, Response } from "../../src/core/protocol/client-api.js";
 import { type CommandResult, LabError } from "../common/command.js";
-import { agentToolLine, type Program, programLine } from "../common/project.js";
+import { agentToolArgv, type Program, programArgv } from "../common/project.js";
 import type { Machine } from "../namespaces/machine.js";
 import { type LabProcess, signalProcess } from "../namespaces/processes.js";
 
@@ -22,22 +22,22 @@ const RUN = "/run/quorate";
 const SOCKET = `${RUN}/quorated.sock`;
 /** The exit code that tells the service manager not to restart the daemon. */
 const DO_NOT_RESPAWN = 100;
-const ANSWER_MS: Millis = 500;
+const RESPONSE_TIMEOUT_MS: Millis = 500;
 
-export interface DaemonEnd {
+export interface DaemonExit {
   readonly node: string;
-  readonly how: string;
+  readonly reason: string;
 }
 
 interface Daemon {
   /** The nsenter process that is the daemon's parent. */
-  readonly entrance: ChildProcess;
+  readonly nsenter: ChildProcess;
   expected: boolean;
 }
 
 export class LabNode {
   /** Daemon exits that were neither requested nor caused by a power cut, oldest first. */
-  readonly unexpectedEnds: DaemonEnd[] = [];
+  readonly unexpectedExits: DaemonExit[] = [];
   private daemon: Daemon | undefined;
 
   /** `quorateYaml` builds the configuration file from this node's paths. */
@@ -68,12 +68,12 @@ export class LabNode {
 
   startDaemon(): void {
     const log = openSync(this.logFile, "a");
-    const argv = programLine("quorated", "--config", this.configFile);
-    const entrance = this.machine.spawn(argv, ["ignore", log, log]);
+    const argv = programArgv("quorated", "--config", this.configFile);
+    const nsenter = this.machine.spawn(argv, ["ignore", log, log]);
     closeSync(log);
-    const daemon = { entrance, expected: false };
+    const daemon = { nsenter, expected: false };
     this.daemon = daemon;
-    entrance.once("exit", (code, signal) => this.ended(daemon, code ?? signal));
+    nsenter.once("exit", (code, signal) => this.onDaemonExit(daemon, code ?? signal));
   }
 
   /** Stops the daemon cleanly, which moves its resources away first. Rejects on timeout. */
@@ -81,7 +81,7 @@ export class LabNode {
     const { daemon } = this;
     if (!daemon) throw new LabError(`no daemon runs on ${this.name}`);
     daemon.expected = true;
-    const gone = once(daemon.entrance, "exit");
+    const gone = once(daemon.nsenter, "exit");
     this.signalDaemon("SIGTERM");
     const late = delay(timeoutMs, "late" as const, { ref: false });
     if ((await Promise.race([gone, late])) === "late") {
@@ -95,7 +95,7 @@ export class LabNode {
   }
 
   daemonProcess(): LabProcess {
-    const parentPid = this.daemon?.entrance.pid;
+    const parentPid = this.daemon?.nsenter.pid;
     const found = this.machine.processes().find((each) => each.parentPid === parentPid);
     if (!found) throw new LabError(`no daemon runs on ${this.name}`);
     return found;
@@ -108,22 +108,24 @@ export class LabNode {
 
   /** Returns the node's cluster state, or undefined if its daemon does not respond. */
   async state(): Promise<ClusterState | undefined> {
-    const response = await this.ask({ kind: "get-state" });
+    const response = await this.tryRequest({ kind: "get-state" });
     return response?.kind === "state" ? response.state : undefined;
   }
 
   /** Returns the journal entries since a wall-clock time, oldest first, or undefined if the daemon does not respond. */
   async journal(since = 0): Promise<readonly JournalEntry[] | undefined> {
-    const response = await this.ask({ kind: "get-journal", since });
+    const response = await this.tryRequest({ kind: "get-journal", since });
     return response?.kind === "journal" ? response.entries : undefined;
   }
 
-  private async ask(request: Request): Promise<Response | undefined> {
+  private async tryRequest(request: Request): Promise<Response | undefined> {
     if (!this.machine.powered) return undefined;
     try {
       const client = await this.connect();
-      const asked = client.request(request);
-      return await Promise.race([asked, delay(ANSWER_MS, undefined, { ref: false })]).finally(() => client.close());
+      const response = client.request(request);
+      return await Promise.race([response, delay(RESPONSE_TIMEOUT_MS, undefined, { ref: false })]).finally(() =>
+        client.close(),
+      );
     } catch (error) {
       if (error instanceof NotConnected || error instanceof LabError) return undefined;
       throw error;
@@ -132,18 +134,18 @@ export class LabNode {
 
   /** Runs a Quorate command on this node. */
   command(program: Program, ...args: readonly string[]): Promise<CommandResult> {
-    return this.machine.run(programLine(program, ...args), { env: { QUORATE_SOCKET: SOCKET } });
+    return this.machine.run(programArgv(program, ...args), { env: { QUORATE_SOCKET: SOCKET } });
   }
 
   /** Runs one of the tools in bin/agent, such as `crm_resource`, on this node. */
   agentTool(name: string, ...args: readonly string[]): Promise<CommandResult> {
-    return this.machine.run(agentToolLine(name, ...args), { env: { QUORATE_SOCKET: SOCKET } });
+    return this.machine.run(agentToolArgv(name, ...args), { env: { QUORATE_SOCKET: SOCKET } });
   }
 
-  private ended(daemon: Daemon, code: number | string | null): void {
+  private onDaemonExit(daemon: Daemon, code: number | string | null): void {
     if (this.daemon === daemon) this.daemon = undefined;
     if (daemon.expected || !this.machine.alive) return;
-    this.unexpectedEnds.push({ node: this.name, how: `exit code ${code}` });
+    this.unexpectedExits.push({ node: this.name, reason: `exit code ${code}` });
     if (code === DO_NOT_RESPAWN) return;
     setTimeout(() => {
       if (this.machine.alive && !this.daemon) this.startDaemon();

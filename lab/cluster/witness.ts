@@ -3,7 +3,7 @@ import { closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { runOrFail } from "../common/command.js";
-import { programLine } from "../common/project.js";
+import { programArgv } from "../common/project.js";
 import type { Machine } from "../namespaces/machine.js";
 import type { LabNode } from "./node.js";
 
@@ -20,13 +20,13 @@ export class LabWitness {
   async start(node: LabNode): Promise<void> {
     const [key, file, state] = ["lab.key", "witness.yaml", "state"].map((name) => join(this.machine.disk, name));
     mkdirSync(this.machine.disk, { recursive: true });
-    const printed = await runOrFail(programLine("quorated", "--config", node.configFile, "--witness-key"));
+    const printed = await runOrFail(programArgv("quorated", "--config", node.configFile, "--witness-key"));
     writeFileSync(key ?? "", printed, { mode: 0o600 });
     const yaml = { port: WITNESS_PORT, longest_lease: "4s", state, clusters: [{ name: "lab", key }] };
     writeFileSync(file ?? "", stringify(yaml));
     this.machine.boot = async () => {
       const log = openSync(this.logFile, "a");
-      this.machine.spawn(programLine("quorate-witness", "--config", file ?? ""), ["ignore", log, log]);
+      this.machine.spawn(programArgv("quorate-witness", "--config", file ?? ""), ["ignore", log, log]);
       closeSync(log);
     };
     await this.machine.powerOn();

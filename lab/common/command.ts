@@ -31,8 +31,8 @@ export function run(argv: readonly string[], options: CommandOptions = {}): Prom
 export async function runOrFail(argv: readonly string[], options: CommandOptions = {}): Promise<string> {
   const result = await run(argv, options);
   if (result.code !== 0) {
-    const words = (result.stderr || result.stdout).trim();
-    throw new LabError(`${argv.join(" ")}: exit code ${result.code}${words ? `: ${words}` : ""}`);
+    const output = (result.stderr || result.stdout).trim();
+    throw new LabError(`${argv.join(" ")}: exit code ${result.code}${output ? `: ${output}` : ""}`);
   }
   return result.stdout;
 }

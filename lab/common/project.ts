@@ -6,10 +6,10 @@ export const PROJECT = fileURLToPath(new URL("../../..", import.meta.url)).repla
 export type Program = "quorated" | "quorate-witness" | "crm" | "crm_mon" | "stonith_admin";
 
 /** Returns the argv that runs a Quorate program with the current Node.js. */
-export function programLine(program: Program, ...args: readonly string[]): string[] {
+export function programArgv(program: Program, ...args: readonly string[]): string[] {
   return [process.execPath, `${PROJECT}/bin/${program}.js`, ...args];
 }
 
-export function agentToolLine(name: string, ...args: readonly string[]): string[] {
+export function agentToolArgv(name: string, ...args: readonly string[]): string[] {
   return [`${PROJECT}/bin/agent/${name}`, ...args];
 }

@@ -16,7 +16,7 @@ import { makeProxy, PROXY_PORT, type WebProxy } from "./proxy.js";
 const SIZE = 3;
 export const REQUESTS_PER_SECOND = 200;
 
-export class Stage {
+export class DemoEnvironment {
   private constructor(
     readonly lab: Lab,
     readonly cluster: Cluster,
@@ -27,7 +27,7 @@ export class Stage {
   ) {}
 
   /** Powers everything on. The cluster has no resources until `configure` is called. */
-  static async build(directory: string): Promise<Stage> {
+  static async build(directory: string): Promise<DemoEnvironment> {
     const lab = await Lab.open({ directory });
     const [cluster, client, ...servers] = await Promise.all([
       Cluster.start(lab, { size: SIZE }),
@@ -39,22 +39,22 @@ export class Stage {
     const proxy = makeProxy(directory, servers);
     const prober = lab.startProber({ machine: client, host: vip, port: PROXY_PORT, rate: REQUESTS_PER_SECOND });
     const machines = cluster.nodes.map((node) => node.machine);
-    return new Stage(lab, cluster, proxy, vip, prober, lab.watchAddress(vip, machines));
+    return new DemoEnvironment(lab, cluster, proxy, vip, prober, lab.watchAddress(vip, machines));
   }
 
   /** Loads the resources. Waits for all nodes first, because a missing node would be fenced. */
   async configure(): Promise<void> {
-    await this.cluster.waitFor("all nodes are members", (picture) =>
-      Object.values(picture.state.status.nodes).every((node) => node.state === "member"),
+    await this.cluster.waitFor("all nodes are members", (model) =>
+      Object.values(model.state.status.nodes).every((node) => node.state === "member"),
     );
     await this.cluster.load(this.configuration());
   }
 
   /** Waits until the proxy is active and returns its node. Rejects on timeout. */
   async activeNode(timeoutMs?: Millis): Promise<NodeName> {
-    const serves = (picture: Parameters<typeof activeNode>[0]) => activeNode(picture, "proxy") !== undefined;
-    const picture = await this.cluster.waitFor("the proxy is active on one node", serves, timeoutMs);
-    const node = activeNode(picture, "proxy");
+    const serves = (model: Parameters<typeof activeNode>[0]) => activeNode(model, "proxy") !== undefined;
+    const model = await this.cluster.waitFor("the proxy is active on one node", serves, timeoutMs);
+    const node = activeNode(model, "proxy");
     if (!node) throw new LabError("the proxy is not running on any node");
     return node;
   }

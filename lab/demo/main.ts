@@ -12,18 +12,18 @@ import { LabError } from "../common/command.js";
 import { createCommand, parseOrExit } from "../common/command-line.js";
 import { monotonicMs } from "../common/monotonic.js";
 import { labToolsMissing } from "../common/tools.js";
-import { ms, outageText } from "../measure/outage.js";
-import { insideLab, labObstacle, onDismissal, runEnclosed } from "../namespaces/isolation.js";
-import { Stage } from "./environment.js";
-import { haproxyObstacle } from "./proxy.js";
-import { type DemoReport, stepLines, writeJson } from "./report.js";
+import { formatMs, formatOutage } from "../measure/outage.js";
+import { insideLab, onShutdownRequest, runIsolated, whyLabUnavailable } from "../namespaces/isolation.js";
+import { DemoEnvironment } from "./environment.js";
+import { haproxyMissing } from "./proxy.js";
+import { type DemoReport, formatStep, writeJson } from "./report.js";
 import { Screen } from "./screen.js";
 import { rememberTerminal } from "./terminal.js";
-import { playTour, problemsOf, type StepReport } from "./tour.js";
+import { listProblems, runTour, type StepReport } from "./tour.js";
 
 const FIRST_SERVED_WITHIN_MS = 60_000;
 const GRACE_MS = 5000;
-const DISMISSED = 128 + 15;
+const EXIT_TERMINATED = 128 + 15;
 
 interface Options {
   readonly tour: boolean;
@@ -44,16 +44,16 @@ function parseOptions(args: readonly string[]): Options {
 
 /** Checks the prerequisites and runs this script again inside new namespaces. */
 async function launch(options: Options): Promise<number> {
-  const obstacle = labToolsMissing() ?? labObstacle();
-  if (obstacle) {
-    console.error(`cannot run the demo: ${obstacle}`);
+  const reason = labToolsMissing() ?? whyLabUnavailable();
+  if (reason) {
+    console.error(`cannot run the demo: ${reason}`);
     return 1;
   }
   const directory = mkdtempSync(join(tmpdir(), "quorate-demo-"));
   const launchedMs = monotonicMs() - performance.now();
   const env = { QUORATE_DEMO_DIRECTORY: directory, QUORATE_DEMO_LAUNCHED_MS: String(launchedMs) };
   const restoreTerminal = options.tour ? () => undefined : rememberTerminal();
-  const code = await runEnclosed(fileURLToPath(import.meta.url), process.argv.slice(2), { env, graceMs: GRACE_MS });
+  const code = await runIsolated(fileURLToPath(import.meta.url), process.argv.slice(2), { env, graceMs: GRACE_MS });
   if (code !== 0) restoreTerminal();
   if (code === 0 && !options.keepLogs) rmSync(directory, { recursive: true, force: true });
   else console.log(`logs: ${directory}`);
@@ -61,56 +61,66 @@ async function launch(options: Options): Promise<number> {
 }
 
 /** Handles a shutdown request from the outer process. */
-let leave: () => void = () => process.exit(DISMISSED);
+let shutDown: () => void = () => process.exit(EXIT_TERMINATED);
 
-async function play(options: Options, directory: string, launchedMs: number): Promise<number> {
-  onDismissal(() => leave());
-  const obstacle = haproxyObstacle();
-  if (obstacle) console.log(obstacle);
+async function runDemo(options: Options, directory: string, launchedMs: number): Promise<number> {
+  onShutdownRequest(() => shutDown());
+  const reason = haproxyMissing();
+  if (reason) console.log(reason);
   console.log("Starting three nodes, a power switch, two web servers and a client. Logs:", directory);
-  const stage = await Stage.build(directory);
+  const demo = await DemoEnvironment.build(directory);
   try {
-    await stage.configure();
-    const first = await stage.prober.firstGood(0, FIRST_SERVED_WITHIN_MS);
+    await demo.configure();
+    const first = await demo.prober.firstSuccess(0, FIRST_SERVED_WITHIN_MS);
     if (!first) throw new LabError("no request was served");
-    const active = await stage.activeNode();
-    console.log(`* start: first request served ${ms(first.endedMs - launchedMs)} after launch; ${active} is active`);
-    return options.tour ? await tour(stage, options, first.endedMs - launchedMs) : await show(stage);
+    const active = await demo.activeNode();
+    console.log(
+      `* start: first request served ${formatMs(first.endedMs - launchedMs)} after launch; ${active} is active`,
+    );
+    return options.tour
+      ? await runTourAndReport(demo, options, first.endedMs - launchedMs)
+      : await runInteractive(demo);
   } finally {
-    await stage.lab.close();
+    await demo.lab.close();
   }
 }
 
-async function tour(stage: Stage, options: Options, firstServedMs: number): Promise<number> {
-  console.log((await stage.cluster.status()).trimEnd());
-  const steps = await playTour(stage, (report: StepReport) => console.log(stepLines(report).join("\n")));
-  const problems = problemsOf(stage, steps);
-  const sharedAddress = stage.watch.sharings.length;
-  const report: DemoReport = { proxy: stage.proxy.title, firstServedMs, steps, sharedAddress, problems };
+async function runTourAndReport(demo: DemoEnvironment, options: Options, firstServedMs: number): Promise<number> {
+  console.log((await demo.cluster.status()).trimEnd());
+  const steps = await runTour(demo, (report: StepReport) => console.log(formatStep(report).join("\n")));
+  const problems = listProblems(demo, steps);
+  const addressConflicts = demo.watch.conflicts.length;
+  const report: DemoReport = {
+    proxy: demo.proxy.title,
+    firstServedMs,
+    steps,
+    addressConflicts,
+    problems,
+  };
   if (options.json !== undefined) writeJson(resolve(options.json), report);
   if (problems.length === 0) {
-    console.log(`The service recovered every time, and ${stage.vip} was never on two nodes at once.`);
+    console.log(`The service recovered every time, and ${demo.vip} was never on two nodes at once.`);
     return 0;
   }
   for (const problem of problems) console.error(`FAILED: ${problem}`);
   return 1;
 }
 
-async function show(stage: Stage): Promise<number> {
+async function runInteractive(demo: DemoEnvironment): Promise<number> {
   const fromMs = monotonicMs();
-  const screen = new Screen(stage);
-  leave = () => screen.quit();
+  const screen = new Screen(demo);
+  shutDown = () => screen.quit();
   await screen.run();
-  const { sharings } = stage.watch;
-  console.log(`Total: ${outageText(stage.prober.measureSoFar({ fromMs, toMs: monotonicMs() }))}`);
-  if (sharings.length > 0) console.error(`FAILED: ${stage.vip} was on two nodes at once`);
-  return sharings.length > 0 ? 1 : 0;
+  const { conflicts } = demo.watch;
+  console.log(`Total: ${formatOutage(demo.prober.measureSoFar({ fromMs, toMs: monotonicMs() }))}`);
+  if (conflicts.length > 0) console.error(`FAILED: ${demo.vip} was on two nodes at once`);
+  return conflicts.length > 0 ? 1 : 0;
 }
 
 const options = parseOrExit(parseOptions);
 if (insideLab()) {
   const { QUORATE_DEMO_DIRECTORY: directory = "", QUORATE_DEMO_LAUNCHED_MS: launchedMs } = process.env;
-  const code = await play(options, directory, Number(launchedMs)).catch((error: unknown) => {
+  const code = await runDemo(options, directory, Number(launchedMs)).catch((error: unknown) => {
     if (!(error instanceof LabError)) throw error;
     console.error(`FAILED: ${error.message}`);
     return 1;

@@ -6,7 +6,7 @@ import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { isOfProgram, type LabProcess } from "../namespaces/processes.js";
+import { isProgram, type LabProcess } from "../namespaces/processes.js";
 import type { WebServer } from "../services/web-server.js";
 
 const EMBEDDED = fileURLToPath(new URL("../programs/embedded-proxy.js", import.meta.url));
@@ -22,13 +22,13 @@ export interface WebProxy {
 export const PROXY_PORT = 80;
 
 /** Returns a notice if HAProxy is not installed. */
-export function haproxyObstacle(): string | undefined {
+export function haproxyMissing(): string | undefined {
   const probe = spawnSync("haproxy", ["-v"]);
   return probe.status === 0 ? undefined : "HAProxy is not installed; using a small embedded proxy instead.";
 }
 
 export function makeProxy(directory: string, servers: readonly WebServer[]): WebProxy {
-  return haproxyObstacle() ? embeddedProxy(servers) : haproxy(directory, servers);
+  return haproxyMissing() ? embeddedProxy(servers) : haproxy(directory, servers);
 }
 
 function haproxy(directory: string, servers: readonly WebServer[]): WebProxy {
@@ -37,7 +37,7 @@ function haproxy(directory: string, servers: readonly WebServer[]): WebProxy {
   return {
     title: "HAProxy",
     primitive: { agent: "ocf:quorate:haproxy", params: { conf } },
-    isProcess: (each) => isOfProgram(each, "haproxy"),
+    isProcess: (each) => isProgram(each, "haproxy"),
   };
 }
 

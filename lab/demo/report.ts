@@ -1,7 +1,7 @@
 /** Formats the demo's measurements as text and JSON. */
 import { writeFileSync } from "node:fs";
 import type { Millis } from "../../src/core/model/duration.js";
-import { ms, outageText } from "../measure/outage.js";
+import { formatMs, formatOutage } from "../measure/outage.js";
 import type { StepReport } from "./tour.js";
 
 export interface DemoReport {
@@ -10,18 +10,19 @@ export interface DemoReport {
   readonly firstServedMs: Millis;
   readonly steps: readonly StepReport[];
   /** The number of samples in which two nodes held the floating address. */
-  readonly sharedAddress: number;
+  readonly addressConflicts: number;
   readonly problems: readonly string[];
 }
 
 /** A prober stall this long can hide an outage or look like one. */
 const LATE_MS: Millis = 50;
 
-export function stepLines({ step, happened, outage, problem }: StepReport): readonly string[] {
-  const lines = [`* ${step}: ${outageText(outage)}`];
-  if (happened) lines.push(`    ${happened}`);
+export function formatStep({ step, summary, outage, problem }: StepReport): readonly string[] {
+  const lines = [`* ${step}: ${formatOutage(outage)}`];
+  if (summary) lines.push(`    ${summary}`);
   if (outage.firstError !== undefined) lines.push(`    first error: ${outage.firstError}`);
-  if (outage.proberLateMs > LATE_MS) lines.push(`    note: the test client stalled for ${ms(outage.proberLateMs)}`);
+  if (outage.proberLateMs > LATE_MS)
+    lines.push(`    note: the test client stalled for ${formatMs(outage.proberLateMs)}`);
   if (problem !== undefined) lines.push(`    FAILED: ${problem}`);
   return lines;
 }

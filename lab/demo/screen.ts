@@ -13,8 +13,8 @@ import { statusScreen } from "../../src/status/text/status-screen.js";
 import { activeNode } from "../cluster/cluster.js";
 import { LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
-import { outageText } from "../measure/outage.js";
-import { REQUESTS_PER_SECOND, type Stage } from "./environment.js";
+import { formatOutage } from "../measure/outage.js";
+import { type DemoEnvironment, REQUESTS_PER_SECOND } from "./environment.js";
 
 const REFRESH_MS = 200;
 const HOME = "\u001b[H";
@@ -41,14 +41,14 @@ const ACTIONS: Readonly<Record<string, Action>> = {
 };
 
 export class Screen {
-  private picture: StatusModel | undefined;
-  private since = { what: "the start", atMs: monotonicMs() };
-  private said = "";
+  private model: StatusModel | undefined;
+  private since = { label: "the start", atMs: monotonicMs() };
+  private output = "";
   private unplugged: NodeName | undefined;
   private frozen: NodeName | undefined;
   private quitting = false;
 
-  constructor(private readonly stage: Stage) {}
+  constructor(private readonly demo: DemoEnvironment) {}
 
   /** Runs until the user quits. */
   async run(): Promise<void> {
@@ -56,7 +56,7 @@ export class Screen {
     process.stdout.write(ENTER);
     try {
       while (!this.quitting) {
-        this.picture = await this.stage.cluster.anyPicture();
+        this.model = await this.demo.cluster.anyStatus();
         this.draw();
         await delay(REFRESH_MS);
       }
@@ -72,24 +72,24 @@ export class Screen {
 
   async standby(): Promise<string> {
     const node = this.servingNode();
-    await this.stage.cluster.crm("node", "standby", node);
+    await this.demo.cluster.crm("node", "standby", node);
     return `${node} is in standby`;
   }
 
   async online(): Promise<string> {
-    await this.stage.cluster.crm("node", "online", "--all");
+    await this.demo.cluster.crm("node", "online", "--all");
     return "all nodes are online";
   }
 
   async killProxy(): Promise<string> {
     const node = this.servingNode();
-    this.stage.killProxy(node);
-    return `${this.stage.proxy.title} was killed on ${node}`;
+    this.demo.killProxy(node);
+    return `${this.demo.proxy.title} was killed on ${node}`;
   }
 
   async powerCut(): Promise<string> {
     const node = this.servingNode();
-    await this.stage.cluster.node(node).machine.cutPower();
+    await this.demo.cluster.node(node).machine.cutPower();
     return `${node} lost power; fencing will power it back on`;
   }
 
@@ -97,12 +97,12 @@ export class Screen {
     if (this.unplugged !== undefined) {
       const node = this.unplugged;
       this.unplugged = undefined;
-      await this.stage.lab.network.plug(node);
+      await this.demo.lab.network.plug(node);
       return `${node} is reconnected`;
     }
     const node = this.servingNode();
     this.unplugged = node;
-    await this.stage.lab.network.unplug(node);
+    await this.demo.lab.network.unplug(node);
     return `${node} is unplugged; press l to reconnect it`;
   }
 
@@ -110,18 +110,18 @@ export class Screen {
     if (this.frozen !== undefined) {
       const node = this.frozen;
       this.frozen = undefined;
-      this.stage.cluster.node(node).signalDaemon("SIGCONT");
+      this.demo.cluster.node(node).signalDaemon("SIGCONT");
       return `resumed the daemon on ${node}`;
     }
     const node = this.servingNode();
-    this.stage.cluster.node(node).signalDaemon("SIGSTOP");
+    this.demo.cluster.node(node).signalDaemon("SIGSTOP");
     this.frozen = node;
     return `froze the daemon on ${node} (the proxy keeps running); press f to resume it before it is fenced`;
   }
 
   /** Returns the active node according to the cluster, or else the holder of the address. */
   private servingNode(): NodeName {
-    const node = (this.picture && activeNode(this.picture, "proxy")) ?? this.stage.watch.holder();
+    const node = (this.model && activeNode(this.model, "proxy")) ?? this.demo.watch.holder();
     if (node === undefined) throw new LabError("no node is active at the moment");
     return node;
   }
@@ -130,13 +130,13 @@ export class Screen {
     if (key === "q" || key === CTRL_C) this.quit();
     const action = ACTIONS[key];
     if (!action) return;
-    this.said = `${action.label}...`;
-    this.since = { what: action.label, atMs: monotonicMs() };
+    this.output = `${action.label}...`;
+    this.since = { label: action.label, atMs: monotonicMs() };
     void this.perform(action);
   };
 
   private async perform(action: Action): Promise<void> {
-    this.said = await action.run(this).catch((error: unknown) => {
+    this.output = await action.run(this).catch((error: unknown) => {
       if (error instanceof LabError) return error.message;
       throw error;
     });
@@ -146,27 +146,27 @@ export class Screen {
     const columns = process.stdout.columns ?? 80;
     const below = [...this.serviceLines(), "", ...menuLines(columns)];
     const room = Math.max(3, (process.stdout.rows ?? 24) - below.length - 1);
-    const status = this.picture
-      ? statusScreen(this.picture, DEFAULT_DISPLAY).map(colouredText)
+    const status = this.model
+      ? statusScreen(this.model, DEFAULT_DISPLAY).map(colouredText)
       : ["no daemon is responding"];
     const lines = [...status.slice(0, room), "-".repeat(columns), ...below];
     process.stdout.write(HOME + lines.join(`${CLEAR_LINE}\r\n`) + CLEAR_LINE + CLEAR_BELOW);
   }
 
   private serviceLines(): string[] {
-    const { prober, vip, watch } = this.stage;
+    const { prober, vip, watch } = this.demo;
     const now = monotonicMs();
     const outage = prober.measureSoFar({ fromMs: this.since.atMs, toMs: now });
-    const served = prober.lastGood();
+    const served = prober.lastSuccess();
     const working = served && now - served.endedMs < 300;
-    const proxy = this.picture && activeNode(this.picture, "proxy");
-    const sharing =
-      watch.sharings.length === 0 ? "no address conflict" : `ADDRESS CONFLICT seen ${watch.sharings.length} times`;
+    const proxy = this.model && activeNode(this.model, "proxy");
+    const conflictText =
+      watch.conflicts.length === 0 ? "no address conflict" : `ADDRESS CONFLICT seen ${watch.conflicts.length} times`;
     return [
       `Service http://${vip}/ (${REQUESTS_PER_SECOND} requests/s): ${working ? `served by ${served.servedBy} through ${proxy ?? "..."}` : "DOWN"}`,
-      `  since ${this.since.what}, ${Math.round((now - this.since.atMs) / 1000)} s ago: ${outageText(outage)}`,
-      `  ${vip} is held by ${watch.holder() ?? "no node"}, ${sharing}`,
-      printable(this.said),
+      `  since ${this.since.label}, ${Math.round((now - this.since.atMs) / 1000)} s ago: ${formatOutage(outage)}`,
+      `  ${vip} is held by ${watch.holder() ?? "no node"}, ${conflictText}`,
+      printable(this.output),
     ];
   }
 }

@@ -12,150 +12,153 @@ import { activeNode, isMember } from "../cluster/cluster.js";
 import { LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
 import type { Outage } from "../measure/outage.js";
-import type { Stage } from "./environment.js";
+import type { DemoEnvironment } from "./environment.js";
 
 export interface StepReport {
   readonly step: string;
-  readonly happened: string;
+  readonly summary: string;
   readonly outage: Outage;
   /** The reason why the step failed. */
   readonly problem?: string;
 }
 
-interface Step {
+interface TourStep {
   readonly name: string;
-  readonly play: (stage: Stage) => Promise<string>;
+  readonly run: (demo: DemoEnvironment) => Promise<string>;
 }
 
-const ANSWER_MS: Millis = 5000;
+const RESPONSE_TIMEOUT_MS: Millis = 5000;
 /** Each step is measured for this long after recovery, to catch a second outage. */
 const AFTERMATH_MS: Millis = 1000;
 
-const STEPS: readonly Step[] = [
-  { name: "put the active node in standby", play: standby },
-  { name: "bring it back online", play: online },
-  { name: "kill the proxy", play: proxyKilled },
-  { name: "power off the active node", play: powerCut },
-  { name: "unplug the active node", play: linkCut },
+const STEPS: readonly TourStep[] = [
+  { name: "put the active node in standby", run: standby },
+  { name: "bring it back online", run: online },
+  { name: "kill the proxy", run: proxyKilled },
+  { name: "power off the active node", run: powerCut },
+  { name: "unplug the active node", run: linkCut },
 ];
 
 /** Runs the steps and reports each one as it ends. The service must already be up. */
-export async function playTour(stage: Stage, tell: (report: StepReport) => void): Promise<readonly StepReport[]> {
+export async function runTour(
+  demo: DemoEnvironment,
+  onStep: (report: StepReport) => void,
+): Promise<readonly StepReport[]> {
   const reports: StepReport[] = [];
   for (const step of STEPS) {
-    const report = await playStep(stage, step);
+    const report = await runStep(demo, step);
     reports.push(report);
-    tell(report);
+    onStep(report);
     if (report.problem !== undefined) break;
   }
   return reports;
 }
 
 /** Returns one line for each reason why the tour failed. */
-export function problemsOf(stage: Stage, reports: readonly StepReport[]): readonly string[] {
+export function listProblems(demo: DemoEnvironment, reports: readonly StepReport[]): readonly string[] {
   const failed = reports.flatMap(({ step, problem }) => (problem === undefined ? [] : [`${step}: ${problem}`]));
-  const shared = stage.watch.sharings.slice(0, 1).map(({ holders }) => {
-    return `${stage.vip} was held by ${holders.join(" and ")} at once (in ${stage.watch.sharings.length} samples)`;
+  const conflicts = demo.watch.conflicts.slice(0, 1).map(({ holders }) => {
+    return `${demo.vip} was held by ${holders.join(" and ")} at once (in ${demo.watch.conflicts.length} samples)`;
   });
-  const ended = stage.cluster.unexpectedEnds.map(
-    ({ node, how }) => `the daemon of ${node} exited unexpectedly: ${how}`,
+  const exits = demo.cluster.unexpectedExits.map(
+    ({ node, reason }) => `the daemon of ${node} exited unexpectedly: ${reason}`,
   );
-  return [...failed, ...shared, ...ended, ...stage.lab.troubles.map((trouble) => trouble.message)];
+  return [...failed, ...conflicts, ...exits, ...demo.lab.errors.map((error) => error.message)];
 }
 
-async function playStep(stage: Stage, { name, play }: Step): Promise<StepReport> {
+async function runStep(demo: DemoEnvironment, { name, run }: TourStep): Promise<StepReport> {
   const fromMs = monotonicMs();
-  const { happened, problem } = await play(stage).then(
-    (text) => ({ happened: text, problem: undefined }),
-    (error: unknown) => ({ happened: "", problem: describe(error) }),
+  const { summary, problem } = await run(demo).then(
+    (text) => ({ summary: text, problem: undefined }),
+    (error: unknown) => ({ summary: "", problem: describe(error) }),
   );
-  await stage.prober.firstGood(monotonicMs(), ANSWER_MS);
+  await demo.prober.firstSuccess(monotonicMs(), RESPONSE_TIMEOUT_MS);
   await delay(AFTERMATH_MS);
-  const outage = await stage.prober.measure({ fromMs, toMs: monotonicMs() });
-  const verdict = problem ?? (outage.returned ? undefined : "the service did not recover");
-  return { step: name, happened, outage, ...(verdict !== undefined && { problem: verdict }) };
+  const outage = await demo.prober.measure({ fromMs, toMs: monotonicMs() });
+  const verdict = problem ?? (outage.recovered ? undefined : "the service did not recover");
+  return { step: name, summary, outage, ...(verdict !== undefined && { problem: verdict }) };
 }
 
-async function standby(stage: Stage): Promise<string> {
-  const from = await stage.activeNode();
-  await stage.cluster.crm("node", "standby", from);
-  const to = await activeElsewhere(stage, from);
-  await stage.cluster.waitUntilSettled();
+async function standby(demo: DemoEnvironment): Promise<string> {
+  const from = await demo.activeNode();
+  await demo.cluster.crm("node", "standby", from);
+  const to = await activeElsewhere(demo, from);
+  await demo.cluster.waitUntilSettled();
   return `${from} was put in standby, and the service moved to ${to}`;
 }
 
-async function online(stage: Stage): Promise<string> {
-  const { view } = await stage.cluster.waitUntilSettled();
+async function online(demo: DemoEnvironment): Promise<string> {
+  const { view } = await demo.cluster.waitUntilSettled();
   const waiting = view.nodes.find((node) => node.words.startsWith("standby"));
   if (!waiting) throw new LabError("no node is in standby");
-  await stage.cluster.crm("node", "online", waiting.name);
-  await stage.cluster.waitFor(`${waiting.name} is online`, (picture) =>
-    picture.view.nodes.some((node) => node.name === waiting.name && node.words === "online"),
+  await demo.cluster.crm("node", "online", waiting.name);
+  await demo.cluster.waitFor(`${waiting.name} is online`, (model) =>
+    model.view.nodes.some((node) => node.name === waiting.name && node.words === "online"),
   );
-  return `${waiting.name} is online again, and the service stayed on ${await activeWhenSettled(stage)}`;
+  return `${waiting.name} is online again, and the service stayed on ${await activeWhenSettled(demo)}`;
 }
 
-async function proxyKilled(stage: Stage): Promise<string> {
-  const node = await stage.activeNode();
-  stage.killProxy(node);
-  const hurtMs = monotonicMs();
-  const failure = await stage.prober.firstFailure(hurtMs, ANSWER_MS);
-  if (!(await stage.prober.firstGood(failure?.sentMs ?? hurtMs, ANSWER_MS * 4)))
+async function proxyKilled(demo: DemoEnvironment): Promise<string> {
+  const node = await demo.activeNode();
+  demo.killProxy(node);
+  const faultMs = monotonicMs();
+  const failure = await demo.prober.firstFailure(faultMs, RESPONSE_TIMEOUT_MS);
+  if (!(await demo.prober.firstSuccess(failure?.sentMs ?? faultMs, RESPONSE_TIMEOUT_MS * 4)))
     throw new LabError("the service did not recover");
-  const now = await activeWhenSettled(stage);
+  const now = await activeWhenSettled(demo);
   const where = now === node ? "restarted on the same node" : `restarted on ${now}`;
-  return `${stage.proxy.title} was killed on ${node} and ${where}`;
+  return `${demo.proxy.title} was killed on ${node} and ${where}`;
 }
 
-async function powerCut(stage: Stage): Promise<string> {
-  const victim = await stage.activeNode();
-  const cut = () => stage.cluster.node(victim).machine.cutPower();
-  const loss = await lose(stage, victim, cut);
-  const backMs = await backAgain(stage, victim);
+async function powerCut(demo: DemoEnvironment): Promise<string> {
+  const victim = await demo.activeNode();
+  const cut = () => demo.cluster.node(victim).machine.cutPower();
+  const loss = await failOver(demo, victim, cut);
+  const backMs = await waitForRejoin(demo, victim);
   return `${victim} lost power; ${loss}; ${victim} rejoined ${seconds(backMs)} later`;
 }
 
-async function linkCut(stage: Stage): Promise<string> {
-  const victim = await stage.activeNode();
-  const loss = await lose(stage, victim, () => stage.lab.network.unplug(victim));
-  await stage.lab.network.plug(victim);
-  const backMs = await backAgain(stage, victim);
+async function linkCut(demo: DemoEnvironment): Promise<string> {
+  const victim = await demo.activeNode();
+  const loss = await failOver(demo, victim, () => demo.lab.network.unplug(victim));
+  await demo.lab.network.plug(victim);
+  const backMs = await waitForRejoin(demo, victim);
   return `${victim} was unplugged; ${loss}; ${victim} rejoined ${seconds(backMs)} after being reconnected`;
 }
 
 /** Injects the fault, waits until the node is fenced and the service has moved, and returns a summary. */
-async function lose(stage: Stage, victim: NodeName, hurt: () => Promise<void>): Promise<string> {
-  const known = new Set(fencings((await stage.cluster.waitUntilSettled()).state, victim).map(({ id }) => id));
-  const hurtMs = monotonicMs();
-  await hurt();
-  const isNew = (picture: StatusModel) => fencings(picture.state, victim).find(({ id }) => !known.has(id));
-  const picture = await stage.cluster.waitFor(`${victim} is fenced`, (seen) => isNew(seen) !== undefined);
-  const fencedMs = monotonicMs() - hurtMs;
-  const to = await activeElsewhere(stage, victim);
-  return `${isNew(picture)?.delegate} fenced it within ${seconds(fencedMs)} and the service moved to ${to}`;
+async function failOver(demo: DemoEnvironment, victim: NodeName, injectFault: () => Promise<void>): Promise<string> {
+  const known = new Set(fencings((await demo.cluster.waitUntilSettled()).state, victim).map(({ id }) => id));
+  const faultMs = monotonicMs();
+  await injectFault();
+  const isNew = (model: StatusModel) => fencings(model.state, victim).find(({ id }) => !known.has(id));
+  const model = await demo.cluster.waitFor(`${victim} is fenced`, (seen) => isNew(seen) !== undefined);
+  const fencedMs = monotonicMs() - faultMs;
+  const to = await activeElsewhere(demo, victim);
+  return `${isNew(model)?.delegate} fenced it within ${seconds(fencedMs)} and the service moved to ${to}`;
 }
 
 function fencings(state: StatusModel["state"], target: NodeName) {
   return state.status.fencing.filter((record) => record.target === target && record.state === "succeeded");
 }
 
-async function backAgain(stage: Stage, node: NodeName): Promise<Millis> {
+async function waitForRejoin(demo: DemoEnvironment, node: NodeName): Promise<Millis> {
   const fromMs = monotonicMs();
-  await stage.cluster.waitFor(`${node} is a member again`, (picture) => isMember(picture, node));
+  await demo.cluster.waitFor(`${node} is a member again`, (model) => isMember(model, node));
   const backMs = monotonicMs() - fromMs;
-  await stage.cluster.waitUntilSettled();
+  await demo.cluster.waitUntilSettled();
   return backMs;
 }
 
-async function activeWhenSettled(stage: Stage): Promise<NodeName> {
-  await stage.cluster.waitUntilSettled();
-  return stage.activeNode();
+async function activeWhenSettled(demo: DemoEnvironment): Promise<NodeName> {
+  await demo.cluster.waitUntilSettled();
+  return demo.activeNode();
 }
 
-async function activeElsewhere(stage: Stage, from: NodeName): Promise<NodeName> {
-  const elsewhere = (picture: StatusModel) => ![undefined, from].includes(activeNode(picture, "proxy"));
-  const picture = await stage.cluster.waitFor(`the proxy is active on a node other than ${from}`, elsewhere);
-  return activeNode(picture, "proxy") ?? from;
+async function activeElsewhere(demo: DemoEnvironment, from: NodeName): Promise<NodeName> {
+  const elsewhere = (model: StatusModel) => ![undefined, from].includes(activeNode(model, "proxy"));
+  const model = await demo.cluster.waitFor(`the proxy is active on a node other than ${from}`, elsewhere);
+  return activeNode(model, "proxy") ?? from;
 }
 
 function describe(error: unknown): string {

@@ -21,9 +21,9 @@ export class Bmc {
   }
 
   /** If true, the BMC reports power commands as successful without executing them. */
-  set lies(lies: boolean) {
-    if (lies) writeFileSync(this.file("lies"), "1\n");
-    else rmSync(this.file("lies"), { force: true });
+  set fakesSuccess(fakesSuccess: boolean) {
+    if (fakesSuccess) writeFileSync(this.file("fake-success"), "1\n");
+    else rmSync(this.file("fake-success"), { force: true });
   }
 
   /** The delay between acknowledging a power command and executing it. */
@@ -64,16 +64,16 @@ user 2 true "${BMC_USER}" "${BMC_PASSWORD}" admin 10 md5
   private chassisControl(): string {
     const fenceLab = `"${PROJECT}/resource-agents/fence_lab" --switch "${this.powerDirectory}" --plug "${this.node}"`;
     return `#!/bin/sh
-said="${this.file("said")}"
+reported="${this.file("reported")}"
 case "$*" in
   "get power")
-    if [ -e "${this.file("lies")}" ] && [ -e "$said" ]; then echo "power:$(cat "$said")"; exit 0; fi
+    if [ -e "${this.file("fake-success")}" ] && [ -e "$reported" ]; then echo "power:$(cat "$reported")"; exit 0; fi
     ${fenceLab} --action status >/dev/null
     case $? in 0) echo "power:1" ;; 2) echo "power:0" ;; *) exit 1 ;; esac
     ;;
   "set power "*)
-    echo "$3" >"$said"
-    [ ! -e "${this.file("lies")}" ] || exit 0
+    echo "$3" >"$reported"
+    [ ! -e "${this.file("fake-success")}" ] || exit 0
     if [ "$3" = 0 ]; then action=off; else action=on; fi
     (sleep "$(cat "${this.file("delay")}")"; ${fenceLab} --action "$action") >/dev/null 2>&1 &
     ;;

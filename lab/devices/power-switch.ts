@@ -31,13 +31,13 @@ export interface PowerSwitchSettings {
   /** The time that a reboot leaves the power off; default 1 s. */
   readonly bootDelayMs?: Millis;
   /** Called if a machine fails to boot after the reply was sent. */
-  readonly onTrouble: (trouble: Error) => void;
+  readonly onError: (error: Error) => void;
 }
 
 const ACTIONS = ["on", "off", "reboot", "status", "list", "monitor"] as const;
 type Action = (typeof ACTIONS)[number];
 
-const READER_PATIENCE_MS = 5000;
+const READER_TIMEOUT_MS = 5000;
 const READER_POLL_MS = 5;
 
 export class PowerSwitch {
@@ -75,14 +75,14 @@ export class PowerSwitch {
     if (!outlet) return `error no plug ${plug}, there are ${[...this.settings.plugs.keys()].join(", ")}`;
     if (action === "status") return outlet.powered ? "ok on" : "ok off";
     try {
-      await this.turn(action, plug, outlet);
+      await this.switchPower(action, plug, outlet);
       return "ok";
     } catch (error) {
       return `error ${(error as Error).message.split("\n")[0]}`;
     }
   }
 
-  private async turn(action: "on" | "off" | "reboot", plug: string, outlet: Outlet): Promise<void> {
+  private async switchPower(action: "on" | "off" | "reboot", plug: string, outlet: Outlet): Promise<void> {
     clearTimeout(this.boots.get(plug));
     this.boots.delete(plug);
     if (action === "on") return outlet.powerOn();
@@ -94,7 +94,7 @@ export class PowerSwitch {
     clearTimeout(this.boots.get(plug));
     const boot = () => {
       this.boots.delete(plug);
-      outlet.powerOn().catch(this.settings.onTrouble);
+      outlet.powerOn().catch(this.settings.onError);
     };
     this.boots.set(plug, setTimeout(boot, this.settings.bootDelayMs ?? 1000));
   }
@@ -102,7 +102,7 @@ export class PowerSwitch {
   /** Opening a FIFO for writing fails until its reader has opened it, so retry for a while without blocking. */
   private async reply(unique: string, answer: string): Promise<void> {
     const fifo = join(this.settings.directory, `reply.${unique}`);
-    for (let waitedMs = 0; waitedMs < READER_PATIENCE_MS; waitedMs += READER_POLL_MS) {
+    for (let waitedMs = 0; waitedMs < READER_TIMEOUT_MS; waitedMs += READER_POLL_MS) {
       const outcome = tryWrite(fifo, `${answer}\n`);
       if (outcome !== "no-reader") return;
       await delay(READER_POLL_MS);

@@ -15,7 +15,7 @@ export class SharedDisk {
   ) {}
 
   /** Rejects if loop devices cannot be created, for example without root. */
-  static async make(file: string, bytes: number): Promise<SharedDisk> {
+  static async create(file: string, bytes: number): Promise<SharedDisk> {
     writeFileSync(file, "");
     truncateSync(file, bytes);
     const device = (await runOrFail(["losetup", "--find", "--show", file])).trim();

@@ -17,7 +17,7 @@ export interface LabWatchdogSettings {
   /** The delay between the reset and the next boot. */
   readonly bootDelayMs: Millis;
   /** Called if the machine fails to boot. */
-  readonly onTrouble: (trouble: Error) => void;
+  readonly onError: (error: Error) => void;
 }
 
 export class LabWatchdog {
@@ -34,7 +34,7 @@ export class LabWatchdog {
     // Open read-write, so that the FIFO does not reach EOF when a daemon closes it.
     const fd = openSync(this.device, constants.O_RDWR | constants.O_NONBLOCK);
     this.writes = new Socket({ fd, readable: true, writable: false });
-    this.writes.on("data", (bytes) => this.written(bytes.toString("latin1")));
+    this.writes.on("data", (bytes) => this.onWrite(bytes.toString("latin1")));
   }
 
   get device(): string {
@@ -51,24 +51,24 @@ export class LabWatchdog {
     this.writes.destroy();
   }
 
-  private written(text: string): void {
+  private onWrite(text: string): void {
     clearTimeout(this.timer);
     this.timer = undefined;
     if (text.endsWith("V") || !this.machine.alive) return;
     const { initPid } = this.machine;
-    this.timer = setTimeout(() => this.expired(initPid), this.settings.timeoutMs);
+    this.timer = setTimeout(() => this.onExpiry(initPid), this.settings.timeoutMs);
   }
 
   /** Ignores a timer that was armed before the machine last lost power. */
-  private expired(initPid: number): void {
+  private onExpiry(initPid: number): void {
     this.timer = undefined;
     if (!this.machine.alive || this.machine.initPid !== initPid) return;
     this.resets.push(monotonicMs());
-    this.reset().catch(this.settings.onTrouble);
+    this.reset().catch(this.settings.onError);
   }
 
   private async reset(): Promise<void> {
     await this.machine.cutPower();
-    setTimeout(() => void this.machine.powerOn().catch(this.settings.onTrouble), this.settings.bootDelayMs).unref();
+    setTimeout(() => void this.machine.powerOn().catch(this.settings.onError), this.settings.bootDelayMs).unref();
   }
 }

@@ -6,7 +6,7 @@ import { LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
 import type { Machine } from "../namespaces/machine.js";
 
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 /** The default socket path of MariaDB clients. */
 const SOCKET = "/run/mysqld/mysqld.sock";
 const OPTIONS = [
@@ -26,13 +26,13 @@ export async function startDatabase(machine: Machine, number: number): Promise<v
   // MariaDB names temporary files by pid. Lab machines share /tmp and reuse pids, so the names would collide.
   const temporary = `${machine.disk}/tmp`;
   await machine.runOrFail(["mkdir", temporary, "/run/mysqld"]);
-  const place = [`--datadir=${data}`, `--tmpdir=${temporary}`, "--user=root"];
-  const install = ["--no-defaults", ...place, "--skip-test-db"];
+  const paths = [`--datadir=${data}`, `--tmpdir=${temporary}`, "--user=root"];
+  const install = ["--no-defaults", ...paths, "--skip-test-db"];
   await machine.runOrFail(["mariadb-install-db", ...install, "--auth-root-authentication-method=normal"]);
-  const own = [...place, `--socket=${SOCKET}`, "--pid-file=/run/mysqld/mysqld.pid"];
+  const own = [...paths, `--socket=${SOCKET}`, "--pid-file=/run/mysqld/mysqld.pid"];
   const ids = [`--server-id=${number}`, `--auto-increment-offset=${number}`, "--auto-increment-increment=2"];
   machine.spawn(["mariadbd", ...OPTIONS, ...own, ...ids], "ignore");
-  const deadline = monotonicMs() + PATIENCE_MS;
+  const deadline = monotonicMs() + TIMEOUT_MS;
   while ((await machine.run(sql("SELECT 1"))).code !== 0) {
     if (monotonicMs() > deadline) throw new LabError(`MariaDB does not answer on ${machine.name}: see ${data}/*.err`);
     await delay(100);
@@ -67,17 +67,17 @@ export class Session {
   }
 
   static open(machine: Machine, host: string, port: number): Session {
-    const how = ["--no-defaults", "--batch", "--skip-column-names", "--unbuffered", "--force", "--reconnect"];
-    const whom = [`--host=${host}`, `--port=${port}`, "--user=app", "--password=app", "shop"];
-    const child = machine.spawn(["mariadb", ...how, ...whom], ["pipe", "pipe", "ignore"]);
+    const options = ["--no-defaults", "--batch", "--skip-column-names", "--unbuffered", "--force", "--reconnect"];
+    const target = [`--host=${host}`, `--port=${port}`, "--user=app", "--password=app", "shop"];
+    const child = machine.spawn(["mariadb", ...options, ...target], ["pipe", "pipe", "ignore"]);
     if (!child.stdout) throw new LabError("mariadb has no standard output");
     return new Session(child, createInterface({ input: child.stdout }));
   }
 
   /** Runs a statement and returns the first line of the result. */
-  async ask(statement: string): Promise<string> {
+  async query(statement: string): Promise<string> {
     this.child.stdin?.write(`${statement};\n`);
-    const line = await Promise.race([this.lines.next(), delay(PATIENCE_MS, undefined, { ref: false })]);
+    const line = await Promise.race([this.lines.next(), delay(TIMEOUT_MS, undefined, { ref: false })]);
     if (!line || line.done) throw new LabError(`no response to ${statement}`);
     return line.value;
   }

@@ -6,7 +6,7 @@ import { Bmc } from "../devices/bmc.js";
 import type { Machine } from "../namespaces/machine.js";
 import { serveWithApache } from "./httpd.js";
 import type { Setup } from "./site.js";
-import { exampleOf, type Site } from "./site.js";
+import { exampleDirectory, type Site } from "./site.js";
 import { Statistics } from "./statistics.js";
 
 const NAME = "haproxy-as-crm-lines";
@@ -20,58 +20,58 @@ export const haproxyAsCrmLines: Setup = {
   resources: "resources.crm",
   servers: ["server2", "server3"],
   startServer: (machine) => {
-    serveWithApache(machine, [fileOf("upload.php")]);
+    serveWithApache(machine, [exampleFile("upload.php")]);
     return machine.boot();
   },
   boot: async (machine) => {
     machine.spawn(["rsyslogd", "-n", "-f", "/etc/rsyslog.d/haproxy-log.conf", "-i", "/run/rsyslogd.pid"], "ignore");
   },
   needsRoot: true,
-  play,
+  run,
 };
 
-async function play(site: Site): Promise<void> {
+async function run(site: Site): Promise<void> {
   const { cluster } = site;
-  await lookAtServers(site);
-  await lookAtUpload(site);
-  await lookAtErrors(site);
-  site.ask(VIP);
+  await checkBalancing(site);
+  await checkUpload(site);
+  await checkErrorPages(site);
+  site.startRequests(VIP);
 
   const first = await site.holder("vip");
   const second = site.other(first);
   site.expect("crm_mon shows HAProxy", /haproxy\s.*Started (\S+)/.exec(await cluster.status())?.[1], first);
   await site.step(`crm node standby ${first}, then online`, "planned", async () => {
     await cluster.crm("node", "standby", first);
-    await site.moved("haproxy", second);
-    await site.settled();
+    await site.waitForMove("haproxy", second);
+    await site.waitUntilSettled();
     await cluster.crm("node", "online", first);
-    await site.settled();
+    await site.waitUntilSettled();
   });
   await site.step(`cluster services stopped on ${second}`, "planned", async () => {
     await cluster.node(second).stopDaemon();
-    await site.moved("haproxy", first);
+    await site.waitForMove("haproxy", first);
   });
   cluster.node(second).startDaemon();
-  await site.settled();
+  await site.waitUntilSettled();
   await site.step(`eth0 down on ${first}`, "unplanned", async () => {
     await site.machine(first).runOrFail(["ip", "link", "set", "eth0", "down"]);
-    await site.moved("haproxy", second);
+    await site.waitForMove("haproxy", second);
   });
   site.expect(`${first} rejoined after being fenced by`, await site.fencedBy(first), `fence-${first}`);
 
   // A lab machine can reboot and rejoin before the fence agent returns. Both nodes would then tie for the group.
   await cluster.crm("configure", "location", "prefer-survivor", "web", "50:", first);
-  await addControllers(site);
+  await addBmcs(site);
   await site.step(`power cut of ${second}, which now has a BMC`, "unplanned", async () => {
     await site.machine(second).cutPower();
-    await site.moved("haproxy", first);
+    await site.waitForMove("haproxy", first);
   });
   site.expect(`${second} rejoined after being fenced by`, await site.fencedBy(second), `bmc-${second}`);
-  await lookAtLog(site, site.machine(first));
+  await checkLog(site, site.machine(first));
 }
 
 /** Checks weights and source stickiness. Must run before the prober starts, whose requests would be counted. */
-async function lookAtServers(site: Site): Promise<void> {
+async function checkBalancing(site: Site): Promise<void> {
   const answers = async (port: number) => {
     const seen = [];
     for (let times = 0; times < 6; times++) seen.push(await site.get(`http://${VIP}:${port}/`));
@@ -86,18 +86,18 @@ async function lookAtServers(site: Site): Promise<void> {
   site.expect("sessions on the statistics page", Object.values(counted), [4, 2]);
 }
 
-async function lookAtUpload(site: Site): Promise<void> {
+async function checkUpload(site: Site): Promise<void> {
   site.expect("PHP serves the upload form", /<form/.test(await site.get(`http://${VIP}/upload.php`)), true);
-  const picture = join(site.lab.settings.directory, "picture.png");
-  writeFileSync(picture, randomBytes(1_000_000));
-  const place = await site.get(`http://${VIP}/upload.php`, ["--form", `picture=@${picture}`]);
-  site.expect("path of the uploaded image", place, "/images/picture.png");
-  const copy = `${picture}.copy`;
-  await site.get(`http://${VIP}${place}`, ["--output", copy]);
-  site.expect("the downloaded image is identical", readFileSync(copy).equals(readFileSync(picture)), true);
+  const image = join(site.lab.settings.directory, "picture.png");
+  writeFileSync(image, randomBytes(1_000_000));
+  const path = await site.get(`http://${VIP}/upload.php`, ["--form", `picture=@${image}`]);
+  site.expect("path of the uploaded image", path, "/images/picture.png");
+  const copy = `${image}.copy`;
+  await site.get(`http://${VIP}${path}`, ["--output", copy]);
+  site.expect("the downloaded image is identical", readFileSync(copy).equals(readFileSync(image)), true);
 }
 
-async function lookAtErrors(site: Site): Promise<void> {
+async function checkErrorPages(site: Site): Promise<void> {
   const unwelcome = await site.lab.startClient("unwelcome");
   const denied = await site.get(`http://${VIP}/`, ["--location"], unwelcome);
   site.expect("page for a denied client", denied, "sorry");
@@ -111,17 +111,17 @@ async function lookAtErrors(site: Site): Promise<void> {
   await withPhp.boot();
 }
 
-async function addControllers(site: Site): Promise<void> {
+async function addBmcs(site: Site): Promise<void> {
   for (const { name } of site.cluster.nodes) {
     const machine = site.lab.addMachine(`bmc-${name}`, "web");
     new Bmc(machine, name, site.lab.powerDirectory);
     await machine.powerOn();
   }
-  await site.cluster.crm("configure", "load", "update", fileOf("fence-ipmilan.crm"));
-  await site.settled();
+  await site.cluster.crm("configure", "load", "update", exampleFile("fence-ipmilan.crm"));
+  await site.waitUntilSettled();
 }
 
-async function lookAtLog(site: Site, node: Machine): Promise<void> {
+async function checkLog(site: Site, node: Machine): Promise<void> {
   await site.get(`http://${VIP}/?last`);
   const lines = (await node.runOrFail(["cat", LOG])).trimEnd().split("\n");
   const last = lines.findLast((line) => line.includes("GET /?last "));
@@ -133,6 +133,6 @@ async function lookAtLog(site: Site, node: Machine): Promise<void> {
   );
 }
 
-function fileOf(file: string): string {
-  return join(exampleOf({ name: NAME }), file);
+function exampleFile(file: string): string {
+  return join(exampleDirectory({ name: NAME }), file);
 }

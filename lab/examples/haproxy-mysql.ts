@@ -26,41 +26,41 @@ export const haproxyMysql: Setup = {
   },
   // Alert agents do not run as root.
   prepare: async (machine) => void (await machine.runOrFail(["install", "--mode=666", "/dev/null", LOG])),
-  play,
+  run,
 };
 
-async function play(site: Site): Promise<void> {
+async function run(site: Site): Promise<void> {
   const [one, other] = site.servers as [Machine, Machine];
   await replicate(one, other);
   const statistics = new Statistics(site, `http://${VIP}:${STATISTICS_PORT}/`);
   await statistics.waitForUp("mysql", ["db1", "db2"]);
-  site.ask(VIP, STATISTICS_PORT);
+  site.startRequests(VIP, STATISTICS_PORT);
 
   const session = Session.open(site.client, VIP, SQL_PORT);
-  const connection = await session.ask("SELECT CONNECTION_ID()");
+  const connection = await session.query("SELECT CONNECTION_ID()");
   const first = await site.holder("vip");
   const second = site.other(first);
   let queries = 0;
   await site.step(`crm resource move vip ${second}, with a session open`, "planned", async () => {
-    const moved = site.cluster.crm("resource", "move", "vip", second).then(() => site.moved("vip", second));
+    const moved = site.cluster.crm("resource", "move", "vip", second).then(() => site.waitForMove("vip", second));
     for (let over = false; !over; queries++) {
-      await session.ask("INSERT INTO orders (what) VALUES ('tea'); SELECT LAST_INSERT_ID()");
+      await session.query("INSERT INTO orders (what) VALUES ('tea'); SELECT LAST_INSERT_ID()");
       over = await Promise.race([moved.then(() => true), delay(20, false)]);
     }
   });
   site.expect(
     `connection id unchanged after ${queries} queries`,
-    await session.ask("SELECT CONNECTION_ID()"),
+    await session.query("SELECT CONNECTION_ID()"),
     connection,
   );
-  site.expect("rows written", await session.ask("SELECT COUNT(*) FROM orders"), String(queries));
+  site.expect("rows written", await session.query("SELECT COUNT(*) FROM orders"), String(queries));
 
   await site.step(`power cut of ${second}`, "unplanned", async () => {
     await site.machine(second).cutPower();
-    await site.moved("vip", first);
+    await site.waitForMove("vip", first);
   });
-  site.expect("rows after the client reconnected", await session.ask("SELECT COUNT(*) FROM orders"), String(queries));
-  await site.settled();
+  site.expect("rows after the client reconnected", await session.query("SELECT COUNT(*) FROM orders"), String(queries));
+  await site.waitUntilSettled();
   const notes = (await site.machine(first).runOrFail(["cat", LOG])).trimEnd().split("\n");
   site.expect(
     `notify script log on ${first}`,
@@ -73,7 +73,7 @@ async function play(site: Site): Promise<void> {
   const left = Session.open(site.client, VIP, SQL_PORT);
   site.expect(
     "rows and server id after db1 was killed",
-    await left.ask("SELECT COUNT(*), @@server_id FROM orders"),
+    await left.query("SELECT COUNT(*), @@server_id FROM orders"),
     `${queries}\t2`,
   );
   for (const each of [session, left]) each.close();

@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { ILL_FILE, WebServer } from "../services/web-server.js";
+import { UNHEALTHY_FILE, WebServer } from "../services/web-server.js";
 import { Session, startDatabase } from "./database.js";
 import type { Setup, Site } from "./site.js";
 import { Statistics } from "./statistics.js";
@@ -26,28 +26,28 @@ export const haproxyTwoInstances: Setup = {
     return machine.boot();
   },
   prepare: async (machine) => void (await machine.runOrFail(["sh", "-c", NEW_CERTIFICATE])),
-  play,
+  run,
 };
 
-async function play(site: Site): Promise<void> {
-  await lookAtProxy(site);
+async function run(site: Site): Promise<void> {
+  await checkProxy(site);
   const { cluster } = site;
-  await site.moved("vip1", "lb1");
-  await site.moved("vip2", "lb2");
-  site.ask(VIP1);
+  await site.waitForMove("vip1", "lb1");
+  await site.waitForMove("vip2", "lb2");
+  site.startRequests(VIP1);
 
   await site.step("power cut of lb1", "unplanned", async () => {
     await site.machine("lb1").cutPower();
-    await site.moved("vip1", "lb2");
+    await site.waitForMove("vip1", "lb2");
   });
   await site.step("lb1 rejoins and gets its address back after the failback delay", "planned", async () => {
     site.expect("holder of vip1 during the delay", await site.holder("vip1"), "lb2");
-    await site.moved("vip1", "lb1");
+    await site.waitForMove("vip1", "lb1");
   });
 
   await site.step("crm cluster drill lb1", "planned", async () => {
-    const said = await cluster.crm("--yes", "cluster", "drill", "lb1");
-    site.expect("the drill reports the downtime of vip1", /vip1/.test(said), true);
+    const output = await cluster.crm("--yes", "cluster", "drill", "lb1");
+    site.expect("the drill reports the downtime of vip1", /vip1/.test(output), true);
   });
   const before = await cluster.crm("configure", "show");
   const version = (await cluster.crm("configure", "history")).match(/\d+\.\d+/g)?.at(-1) ?? "";
@@ -60,7 +60,7 @@ async function play(site: Site): Promise<void> {
   );
 }
 
-async function lookAtProxy(site: Site): Promise<void> {
+async function checkProxy(site: Site): Promise<void> {
   const server = async (path: string, ...options: readonly string[]) =>
     (await site.get(`http://${VIP1}${path}`, options)).split(" ")[0] ?? "";
   const jar = join(site.lab.settings.directory, "cookies");
@@ -79,16 +79,16 @@ async function lookAtProxy(site: Site): Promise<void> {
   site.expect("a busy server gets new requests (leastconn)", others.includes(busy), false);
 
   const web1 = site.servers[0];
-  await web1?.runOrFail(["touch", ILL_FILE]);
+  await web1?.runOrFail(["touch", UNHEALTHY_FILE]);
   await new Statistics(site, `http://${VIP1}:8888/stats`).waitForUp("application", ["web2"]);
   site.expect(
     "an unhealthy server is skipped (http-check expect)",
     [await server("/"), await server("/")],
     ["web2", "web2"],
   );
-  await web1?.runOrFail(["rm", ILL_FILE]);
+  await web1?.runOrFail(["rm", UNHEALTHY_FILE]);
   site.expect("the proxy terminates TLS", await site.status(`https://${VIP1}/`, "--insecure"), "200");
   const session = Session.open(site.client, VIP2, 3306);
-  site.expect("the database responds on the second address", await session.ask("SELECT 'hello'"), "hello");
+  site.expect("the database responds on the second address", await session.query("SELECT 'hello'"), "hello");
   session.close();
 }

@@ -1,7 +1,7 @@
 /** HAProxy on both nodes and one address, equivalent to keepalived with `nopreempt` and a check script. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { NodeName } from "../../src/core/model/names.js";
-import { ILL_FILE } from "../services/web-server.js";
+import { UNHEALTHY_FILE } from "../services/web-server.js";
 import type { Setup, Site } from "./site.js";
 import { Statistics } from "./statistics.js";
 
@@ -16,12 +16,12 @@ export const haproxyWithoutFailback: Setup = {
   files: { "haproxy.cfg": "haproxy" },
   resources: "resources.yaml",
   servers: ["app1", "app2"],
-  play,
+  run,
 };
 
-async function play(site: Site): Promise<void> {
+async function run(site: Site): Promise<void> {
   const { cluster } = site;
-  site.ask(VIP);
+  site.startRequests(VIP);
   site.expect("requests alternate between the servers", await servers(site), ["app1", "app2"]);
   site.expect("statistics page without a password", await site.status(`http://${VIP}:8888/admin`), "401");
   site.expect("statistics page with the password", await site.status(`http://${VIP}:8888/admin`, ...PASSWORD), "200");
@@ -29,23 +29,23 @@ async function play(site: Site): Promise<void> {
   const [app1] = site.servers;
   const statistics = new Statistics(site, `http://${VIP}:8888/admin`, PASSWORD);
   await site.step("app1 fails its health check", "planned", async () => {
-    await app1?.runOrFail(["touch", ILL_FILE]);
+    await app1?.runOrFail(["touch", UNHEALTHY_FILE]);
     await statistics.waitForUp("app", ["app2"]);
   });
   site.expect("servers still in use", await servers(site), ["app2"]);
-  await app1?.runOrFail(["rm", ILL_FILE]);
+  await app1?.runOrFail(["rm", UNHEALTHY_FILE]);
 
   const first = await site.holder("vip");
   const second = site.other(first);
   await site.step(`standby of ${first}, then online`, "planned", async () => {
     await cluster.crm("node", "standby", first);
-    await site.moved("vip", second);
-    await site.settled();
+    await site.waitForMove("vip", second);
+    await site.waitUntilSettled();
     await cluster.crm("node", "online", first);
   });
   site.expect("the address stays on", await site.holder("vip"), second);
 
-  await lookAtMistake(site, second);
+  await checkInvalidConfiguration(site, second);
 
   await site.step(
     "HAProxy killed once",
@@ -55,19 +55,19 @@ async function play(site: Site): Promise<void> {
   site.expect("HAProxy was restarted on", await site.holder("vip"), second);
   await site.step("HAProxy killed again", "unplanned", async () => {
     site.machine(second).signalByName("haproxy", "SIGKILL");
-    await site.moved("vip", first);
+    await site.waitForMove("vip", first);
   });
   await cluster.crm("resource", "cleanup", "proxies");
 
   await site.step(`power cut of ${first}`, "unplanned", async () => {
     await site.machine(first).cutPower();
-    await site.moved("vip", second);
+    await site.waitForMove("vip", second);
   });
   site.expect(`${first} rejoined, and the address stays on`, await site.holder("vip"), second);
 }
 
 /** An invalid configuration is not copied to other nodes, and the local HAProxy keeps running the last valid one. */
-async function lookAtMistake(site: Site, holder: NodeName): Promise<void> {
+async function checkInvalidConfiguration(site: Site, holder: NodeName): Promise<void> {
   const machine = site.machine(holder);
   await site.step(`a syntax error in haproxy.cfg on ${holder}`, "planned", async () => {
     await machine.runOrFail(["sed", "-i.good", "s/balance roundrobin/balance roundrobbin/", CONFIGURATION]);

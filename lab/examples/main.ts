@@ -11,33 +11,33 @@ import { InvalidArgumentError } from "commander";
 import { LabError } from "../common/command.js";
 import { createCommand, parseOrExit } from "../common/command-line.js";
 import { Lab } from "../lab.js";
-import { insideLab, onDismissal, runEnclosed } from "../namespaces/isolation.js";
-import { obstacleTo, playSetup, SETUPS } from "./setups.js";
+import { insideLab, onShutdownRequest, runIsolated } from "../namespaces/isolation.js";
+import { runSetup, SETUPS, whyUnavailable } from "./setups.js";
 import type { Setup } from "./site.js";
 
 const DIRECTORY = "QUORATE_EXAMPLE_DIRECTORY";
 const GRACE_MS = 5000;
-const DISMISSED = 128 + 15;
+const EXIT_TERMINATED = 128 + 15;
 
 async function launch(setup: Setup): Promise<number> {
-  const obstacle = obstacleTo(setup);
-  if (obstacle) {
-    console.error(`cannot run this example: ${obstacle}`);
+  const reason = whyUnavailable(setup);
+  if (reason) {
+    console.error(`cannot run this example: ${reason}`);
     return 1;
   }
   const directory = mkdtempSync(join(tmpdir(), "quorate-example-"));
   const env = { [DIRECTORY]: directory };
-  const code = await runEnclosed(fileURLToPath(import.meta.url), process.argv.slice(2), { env, graceMs: GRACE_MS });
+  const code = await runIsolated(fileURLToPath(import.meta.url), process.argv.slice(2), { env, graceMs: GRACE_MS });
   if (code === 0) rmSync(directory, { recursive: true, force: true });
   else console.log(`logs: ${directory}`);
   return code;
 }
 
-async function play(setup: Setup): Promise<number> {
+async function runExample(setup: Setup): Promise<number> {
   console.log(setup.title);
   const lab = await Lab.open({ directory: process.env[DIRECTORY] ?? "" });
   try {
-    const problems = await playSetup(lab, setup, (line) => console.log(line));
+    const problems = await runSetup(lab, setup, (line) => console.log(line));
     return problems.length === 0 ? 0 : 1;
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
@@ -65,5 +65,5 @@ function findSetup(name: string): Setup {
 
 const setup = parseOrExit(parseSetup);
 if (!insideLab()) process.exit(await launch(setup));
-onDismissal(() => process.exit(DISMISSED));
-process.exit(await play(setup));
+onShutdownRequest(() => process.exit(EXIT_TERMINATED));
+process.exit(await runExample(setup));

@@ -5,7 +5,7 @@ import type { Setup, Site } from "./site.js";
 
 const [VIP1, VIP2] = ["198.18.0.100", "198.18.0.101"];
 /** Seconds for the web servers to boot and for nginx to retry them. */
-const PATIENCE = 30;
+const TIMEOUT_S = 30;
 
 export const nginxTwoAddresses: Setup = {
   name: "nginx-two-addresses",
@@ -14,33 +14,33 @@ export const nginxTwoAddresses: Setup = {
   resources: "resources.yaml",
   servers: ["web1", "web2", "sorry"],
   needsRoot: true,
-  play,
+  run,
 };
 
-async function play(site: Site): Promise<void> {
+async function run(site: Site): Promise<void> {
   const { cluster } = site;
   const mails = await MailServer.start(site.client, 2525);
-  site.ask(VIP1);
-  const homes = async () => [await site.holder("vip1"), await site.holder("vip2")];
-  site.expect("each address is on its preferred node", await homes(), ["lb1", "lb2"]);
+  site.startRequests(VIP1);
+  const holders = async () => [await site.holder("vip1"), await site.holder("vip2")];
+  site.expect("each address is on its preferred node", await holders(), ["lb1", "lb2"]);
 
   const onFile = (action: string, node: string) => site.machine(node).runOrFail([action, "/etc/quorate/down"]);
   await site.step("touch /etc/quorate/down on lb1", "planned", async () => {
     await onFile("touch", "lb1");
-    await site.moved("vip1", "lb2");
+    await site.waitForMove("vip1", "lb2");
   });
   await site.step("touch it on lb2 too: the preferred node wins the tie", "planned", async () => {
     await onFile("touch", "lb2");
-    await site.moved("vip1", "lb1");
+    await site.waitForMove("vip1", "lb1");
   });
   await site.step("crm node standby lb1", "planned", async () => {
     await cluster.crm("node", "standby", "lb1");
-    await site.moved("vip1", "lb2");
+    await site.waitForMove("vip1", "lb2");
   });
   for (const node of ["lb1", "lb2"]) await onFile("rm", node);
   await site.step("crm node online lb1", "planned", async () => {
     await cluster.crm("node", "online", "lb1");
-    await site.moved("vip1", "lb1");
+    await site.waitForMove("vip1", "lb1");
   });
   const changes = [
     "lb1 changed to be BACKUP",
@@ -48,10 +48,10 @@ async function play(site: Site): Promise<void> {
     "lb2 changed to be BACKUP",
     "lb2 changed to be MASTER",
   ];
-  const told = mails.subjects.slice(-2 * changes.length).sort();
+  const subjects = mails.subjects.slice(-2 * changes.length).sort();
   site.expect(
     "one mail per role change, over two round trips",
-    told,
+    subjects,
     changes.flatMap((each) => [each, each]),
   );
 
@@ -63,16 +63,16 @@ async function play(site: Site): Promise<void> {
 
   await site.step("power cut of lb1", "unplanned", async () => {
     await site.machine("lb1").cutPower();
-    await site.moved("vip1", "lb2");
+    await site.waitForMove("vip1", "lb2");
   });
-  await site.settled();
-  await site.moved("vip1", "lb1");
-  site.expect("lb1 rejoined and holds its address again", await homes(), ["lb1", "lb2"]);
+  await site.waitUntilSettled();
+  await site.waitForMove("vip1", "lb1");
+  site.expect("lb1 rejoined and holds its address again", await holders(), ["lb1", "lb2"]);
 }
 
 /** Waits for a response from one of the web servers. Resolves with false on timeout. */
 async function isServed(site: Site): Promise<boolean> {
-  for (let second = 0; second < PATIENCE; second++) {
+  for (let second = 0; second < TIMEOUT_S; second++) {
     if ((await site.get(`http://${VIP2}/`)).startsWith("web")) return true;
     await delay(1000);
   }

@@ -2,7 +2,7 @@
 
 import { labToolsMissing } from "../common/tools.js";
 import type { Lab } from "../lab.js";
-import { labObstacle } from "../namespaces/isolation.js";
+import { whyLabUnavailable } from "../namespaces/isolation.js";
 import { haproxyAsCrmLines } from "./haproxy-as-crm-lines.js";
 import { haproxyMysql } from "./haproxy-mysql.js";
 import { haproxyTwoInstances } from "./haproxy-two-instances.js";
@@ -20,15 +20,17 @@ export const SETUPS: readonly Setup[] = [
 ];
 
 /** Returns why the setup cannot run on this host, or undefined if it can. */
-export function obstacleTo({ name, needsRoot }: Setup): string | undefined {
-  const obstacle = labToolsMissing() ?? labObstacle();
-  return obstacle ?? (needsRoot && process.getuid?.() !== 0 ? `${name} must be run as root` : undefined);
+export function whyUnavailable({ name, needsRoot }: Setup): string | undefined {
+  const reason = labToolsMissing() ?? whyLabUnavailable();
+  return reason ?? (needsRoot && process.getuid?.() !== 0 ? `${name} must be run as root` : undefined);
 }
 
 /** Runs the setup and resolves with its failed checks. */
-export async function playSetup(lab: Lab, setup: Setup, say: (line: string) => void): Promise<readonly string[]> {
-  const site = await Site.build(lab, setup, say);
-  await setup.play(site);
-  const ended = site.cluster.unexpectedEnds.map(({ node, how }) => `the daemon of ${node} exited unexpectedly: ${how}`);
-  return [...site.problems, ...ended, ...lab.troubles.map(({ message }) => message)];
+export async function runSetup(lab: Lab, setup: Setup, log: (line: string) => void): Promise<readonly string[]> {
+  const site = await Site.build(lab, setup, log);
+  await setup.run(site);
+  const exits = site.cluster.unexpectedExits.map(
+    ({ node, reason }) => `the daemon of ${node} exited unexpectedly: ${reason}`,
+  );
+  return [...site.problems, ...exits, ...lab.errors.map(({ message }) => message)];
 }

@@ -13,13 +13,13 @@ import { LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
 import { PROJECT } from "../common/project.js";
 import type { Lab } from "../lab.js";
-import { ms, outageText } from "../measure/outage.js";
+import { formatMs, formatOutage } from "../measure/outage.js";
 import type { Prober } from "../measure/prober.js";
 import type { Machine } from "../namespaces/machine.js";
-import { giveOwnFiles } from "../namespaces/private-mounts.js";
+import { mountPrivateDirectories } from "../namespaces/private-mounts.js";
 
 const REQUESTS_PER_SECOND = 200;
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 /** Each step is measured for this long after recovery, to catch a second outage. */
 const AFTERMATH_MS = 1000;
 /** Prober stalls above this are reported, because they distort the downtime. */
@@ -44,7 +44,7 @@ export interface Setup {
   readonly boot?: (machine: Machine) => Promise<void>;
   /** Set if a program switches to another user, which is impossible in a lab without root. */
   readonly needsRoot?: true;
-  readonly play: (site: Site) => Promise<void>;
+  readonly run: (site: Site) => Promise<void>;
 }
 
 export class Site {
@@ -56,48 +56,48 @@ export class Site {
     readonly cluster: Cluster,
     readonly client: Machine,
     readonly servers: readonly Machine[],
-    private readonly say: (line: string) => void,
+    private readonly log: (line: string) => void,
   ) {}
 
-  static async build(lab: Lab, setup: Setup, say: (line: string) => void): Promise<Site> {
+  static async build(lab: Lab, setup: Setup, log: (line: string) => void): Promise<Site> {
     const [cluster, client, ...servers] = await Promise.all([
       Cluster.start(lab, { size: 2, twoNode: true }),
       lab.startClient("client"),
       ...setup.servers.map((name, index) => startServer(lab, setup, name, index + 1)),
     ]);
     await Promise.all(cluster.nodes.map(({ machine }) => install(lab, machine, setup)));
-    const site = new Site(lab, cluster, client, servers, say);
+    const site = new Site(lab, cluster, client, servers, log);
     const names = cluster.nodes.map(({ name }) => name);
-    await cluster.waitFor("both nodes are members", (picture) => names.every((name) => isMember(picture, name)));
-    const resources = readFileSync(join(exampleOf(setup), setup.resources), "utf8");
+    await cluster.waitFor("both nodes are members", (model) => names.every((name) => isMember(model, name)));
+    const resources = readFileSync(join(exampleDirectory(setup), setup.resources), "utf8");
     await cluster.load(resources.replaceAll("/usr/lib/quorate", PROJECT), setup.resources);
-    await site.settled();
+    await site.waitUntilSettled();
     return site;
   }
 
   /** Starts sending requests to the address. */
-  ask(host: string, port = 80): void {
+  startRequests(host: string, port = 80): void {
     this.prober = this.lab.startProber({ machine: this.client, host, port, rate: REQUESTS_PER_SECOND });
   }
 
   /** Runs an action and reports its downtime. No request may fail during a `planned` step. */
-  async step(what: string, manner: "planned" | "unplanned", act: () => Promise<void>): Promise<void> {
+  async step(label: string, kind: "planned" | "unplanned", act: () => Promise<void>): Promise<void> {
     const { prober } = this;
     if (!prober) throw new LabError("the prober has not been started");
     const fromMs = monotonicMs();
     await act();
-    await prober.firstGood(monotonicMs(), PATIENCE_MS);
+    await prober.firstSuccess(monotonicMs(), TIMEOUT_MS);
     await delay(AFTERMATH_MS);
     const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
-    const late = outage.proberLateMs > LATE_MS ? ` (the test client stalled for ${ms(outage.proberLateMs)})` : "";
-    this.say(`* ${what}: ${outageText(outage)}${late}`);
-    if (manner === "planned" && outage.failed > 0) this.problem(`${what}: ${outage.firstError}`);
-    if (!outage.returned) this.problem(`${what}: the service did not recover`);
+    const late = outage.proberLateMs > LATE_MS ? ` (the test client stalled for ${formatMs(outage.proberLateMs)})` : "";
+    this.log(`* ${label}: ${formatOutage(outage)}${late}`);
+    if (kind === "planned" && outage.failed > 0) this.problem(`${label}: ${outage.firstError}`);
+    if (!outage.recovered) this.problem(`${label}: the service did not recover`);
   }
 
-  expect(what: string, seen: unknown, wanted: unknown): void {
-    if (JSON.stringify(seen) === JSON.stringify(wanted)) this.say(`  ${what}: ${String(wanted)}`);
-    else this.problem(`${what}: expected ${String(wanted)}, got ${String(seen)}`);
+  expect(label: string, actual: unknown, expected: unknown): void {
+    if (JSON.stringify(actual) === JSON.stringify(expected)) this.log(`  ${label}: ${String(expected)}`);
+    else this.problem(`${label}: expected ${String(expected)}, got ${String(actual)}`);
   }
 
   /** Runs curl, by default on the client, and returns its output. */
@@ -111,29 +111,25 @@ export class Site {
   }
 
   /** Waits until both nodes are members and the cluster is idle. */
-  settled(): Promise<StatusModel> {
-    return this.cluster.waitUntilSettled(PATIENCE_MS);
+  waitUntilSettled(): Promise<StatusModel> {
+    return this.cluster.waitUntilSettled(TIMEOUT_MS);
   }
 
   async holder(resource: string): Promise<NodeName> {
-    const node = activeNode(await this.settled(), resource);
+    const node = activeNode(await this.waitUntilSettled(), resource);
     if (node === undefined) throw new LabError(`${resource} is not running`);
     return node;
   }
 
   /** Waits until the node has rejoined, and returns the device that last fenced it. */
   async fencedBy(node: NodeName): Promise<string | undefined> {
-    const { state } = await this.settled();
-    const shots = state.status.fencing.filter((each) => each.target === node && each.state === "succeeded");
-    return shots.toSorted((a, b) => a.time - b.time).at(-1)?.device;
+    const { state } = await this.waitUntilSettled();
+    const records = state.status.fencing.filter((each) => each.target === node && each.state === "succeeded");
+    return records.toSorted((a, b) => a.time - b.time).at(-1)?.device;
   }
 
-  async moved(resource: string, to: NodeName): Promise<void> {
-    await this.cluster.waitFor(
-      `${resource} is on ${to}`,
-      (picture) => activeNode(picture, resource) === to,
-      PATIENCE_MS,
-    );
+  async waitForMove(resource: string, to: NodeName): Promise<void> {
+    await this.cluster.waitFor(`${resource} is on ${to}`, (model) => activeNode(model, resource) === to, TIMEOUT_MS);
   }
 
   other(node: NodeName): NodeName {
@@ -146,14 +142,14 @@ export class Site {
     return this.cluster.node(node).machine;
   }
 
-  private problem(what: string): void {
-    this.problems.push(what);
-    this.say(`  FAILED: ${what}`);
+  private problem(label: string): void {
+    this.problems.push(label);
+    this.log(`  FAILED: ${label}`);
   }
 }
 
 /** Returns the directory of the example's files. */
-export function exampleOf({ name }: Pick<Setup, "name">): string {
+export function exampleDirectory({ name }: Pick<Setup, "name">): string {
   return join(PROJECT, "examples", name);
 }
 
@@ -169,13 +165,13 @@ async function startServer(lab: Lab, { startServer: start }: Setup, name: string
 async function install(lab: Lab, machine: Machine, setup: Setup): Promise<void> {
   const { boot } = machine;
   machine.boot = async () => {
-    await giveOwnFiles(machine, lab);
+    await mountPrivateDirectories(machine, lab);
     await setup.boot?.(machine);
     await boot();
   };
-  await giveOwnFiles(machine, lab);
+  await mountPrivateDirectories(machine, lab);
   for (const [file, folder] of Object.entries(setup.files)) {
-    await machine.runOrFail(["cp", join(exampleOf(setup), file), join("/etc", folder, file)]);
+    await machine.runOrFail(["cp", join(exampleDirectory(setup), file), join("/etc", folder, file)]);
   }
   await setup.prepare?.(machine);
   await setup.boot?.(machine);

@@ -4,8 +4,8 @@ import { LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
 import type { Site } from "./site.js";
 
-const PATIENCE_MS = 30_000;
-const AGAIN_MS = 200;
+const TIMEOUT_MS = 30_000;
+const POLL_MS = 200;
 /** Column numbers, from "CSV format" in the HAProxy management guide. */
 const [PROXY, SERVER, SESSIONS, STATUS] = [0, 1, 7, 17];
 
@@ -24,15 +24,15 @@ export class Statistics {
   }
 
   /** Waits until exactly these servers are up. */
-  async waitForUp(proxy: string, wanted: readonly string[]): Promise<void> {
+  async waitForUp(proxy: string, expected: readonly string[]): Promise<void> {
     let up = "";
-    for (const deadline = monotonicMs() + PATIENCE_MS; monotonicMs() < deadline; await delay(AGAIN_MS)) {
+    for (const deadline = monotonicMs() + TIMEOUT_MS; monotonicMs() < deadline; await delay(POLL_MS)) {
       const servers = (await this.servers(proxy)).filter((columns) => columns[STATUS]?.startsWith("UP"));
       up = servers.map((columns) => columns[SERVER]).join(" ");
-      if (up === wanted.join(" ")) return;
+      if (up === expected.join(" ")) return;
     }
     throw new LabError(
-      `${proxy}: expected ${wanted.join(" ")} to be up after ${PATIENCE_MS} ms, got ${up || "no server"}`,
+      `${proxy}: expected ${expected.join(" ")} to be up after ${TIMEOUT_MS} ms, got ${up || "no server"}`,
     );
   }
 

@@ -11,12 +11,12 @@ import type { Millis } from "../../src/core/model/duration.js";
 import { monotonicMs } from "../common/monotonic.js";
 import type { Machine } from "../namespaces/machine.js";
 
-export interface Sharing {
+export interface AddressConflict {
   readonly atMs: Millis;
   readonly holders: readonly string[];
 }
 
-export interface Holding {
+export interface HolderChange {
   readonly atMs: Millis;
   /** Undefined if no machine holds the address. */
   readonly holder: string | undefined;
@@ -24,9 +24,9 @@ export interface Holding {
 
 export class AddressWatch {
   /** Every sample that found two holders, oldest first. */
-  readonly sharings: Sharing[] = [];
+  readonly conflicts: AddressConflict[] = [];
   /** Every change of the holder, oldest first. */
-  readonly holdings: Holding[] = [];
+  readonly holderChanges: HolderChange[] = [];
   private readonly timer: NodeJS.Timeout;
 
   constructor(
@@ -34,7 +34,7 @@ export class AddressWatch {
     private readonly machines: readonly Machine[],
     periodMs: Millis = 50,
   ) {
-    this.timer = setInterval(() => this.look(), periodMs);
+    this.timer = setInterval(() => this.sample(), periodMs);
   }
 
   /** Returns the current holder. */
@@ -46,18 +46,19 @@ export class AddressWatch {
     clearInterval(this.timer);
   }
 
-  private look(): void {
+  private sample(): void {
     const first = this.holders();
-    const holders = first.length < 2 ? first : first.filter((machine) => isFound(machine, this.address));
+    const holders = first.length < 2 ? first : first.filter((machine) => isReachable(machine, this.address));
     const names = holders.map((machine) => machine.name);
-    if (names.length >= 2) this.sharings.push({ atMs: monotonicMs(), holders: names });
-    if (this.holdings.at(-1)?.holder !== names[0]) this.holdings.push({ atMs: monotonicMs(), holder: names[0] });
+    if (names.length >= 2) this.conflicts.push({ atMs: monotonicMs(), holders: names });
+    if (this.holderChanges.at(-1)?.holder !== names[0])
+      this.holderChanges.push({ atMs: monotonicMs(), holder: names[0] });
   }
 
   /** The routing table is cheap to read but lacks the interface, so `ip` runs only if there are several holders. */
   private holders(): readonly Machine[] {
     const having = this.machines.filter((machine) => holdsAddress(machine, this.address));
-    return having.length < 2 ? having : having.filter((machine) => isFound(machine, this.address));
+    return having.length < 2 ? having : having.filter((machine) => isReachable(machine, this.address));
   }
 }
 
@@ -69,11 +70,11 @@ export function holdsAddress(machine: Machine, address: string): boolean {
 }
 
 /** True if the address is on an interface other than loopback. */
-function isFound(machine: Machine, address: string): boolean {
+function isReachable(machine: Machine, address: string): boolean {
   if (!machine.powered) return false;
-  const ask = ["-t", String(machine.initPid), "-n", "ip", "-o", "-4", "address", "show", "to", address];
+  const args = ["-t", String(machine.initPid), "-n", "ip", "-o", "-4", "address", "show", "to", address];
   try {
-    return execFileSync("nsenter", ask, { encoding: "utf8", stdio: "pipe" })
+    return execFileSync("nsenter", args, { encoding: "utf8", stdio: "pipe" })
       .split("\n")
       .some((line) => /^\d+: (?!lo )/.test(line));
   } catch {

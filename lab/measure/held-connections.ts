@@ -11,25 +11,25 @@ import type { Machine } from "../namespaces/machine.js";
 
 const PROGRAM = fileURLToPath(new URL("../programs/held-connections.js", import.meta.url));
 
-export interface HeldEnd {
+export interface ConnectionEnd {
   readonly atMs: Millis;
   /** True if the connection sent requests continuously. */
-  readonly talks: boolean;
+  readonly isBusy: boolean;
   /** An error code, or `closed`. */
-  readonly how: string;
+  readonly reason: string;
 }
 
 /** A line of the program's output. */
-export type HeldNews =
+export type ConnectionEvent =
   | { readonly kind: "open" }
-  | ({ readonly kind: "end" } & HeldEnd)
+  | ({ readonly kind: "end" } & ConnectionEnd)
   | { readonly kind: "answering"; readonly count: number }
   /** The last message, with the slowest response time. */
   | { readonly kind: "worst"; readonly worstMs: Millis };
 
 export class HeldConnections {
   /** The connections that broke or were closed by the server, oldest first. */
-  readonly ends: HeldEnd[] = [];
+  readonly ends: ConnectionEnd[] = [];
   private worstMs = 0;
 
   private readonly answers = new EventEmitter();
@@ -44,7 +44,7 @@ export class HeldConnections {
     if (!child.stdout) throw new Error("the program has no standard output");
     const lines = createInterface({ input: child.stdout });
     const open = once(lines, "line");
-    lines.on("line", (line) => held.take(JSON.parse(line) as HeldNews));
+    lines.on("line", (line) => held.handleEvent(JSON.parse(line) as ConnectionEvent));
     await open;
     return held;
   }
@@ -53,7 +53,7 @@ export class HeldConnections {
    * Sends a request on every connection and counts the responses within the timeout. Without a request, a connection
    * whose peer has vanished still appears open.
    */
-  async answering(timeoutMs: Millis): Promise<number> {
+  async countResponding(timeoutMs: Millis): Promise<number> {
     const counted = once(this.answers, "count") as Promise<[number]>;
     this.child.stdin?.write(`${timeoutMs}\n`);
     return (await counted)[0];
@@ -66,9 +66,9 @@ export class HeldConnections {
     return this.worstMs;
   }
 
-  private take(news: HeldNews): void {
-    if (news.kind === "end") this.ends.push(news);
-    if (news.kind === "answering") this.answers.emit("count", news.count);
-    if (news.kind === "worst") this.worstMs = news.worstMs;
+  private handleEvent(event: ConnectionEvent): void {
+    if (event.kind === "end") this.ends.push(event);
+    if (event.kind === "answering") this.answers.emit("count", event.count);
+    if (event.kind === "worst") this.worstMs = event.worstMs;
   }
 }

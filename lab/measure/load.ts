@@ -8,7 +8,7 @@ const PROGRAM = fileURLToPath(new URL("../programs/load.js", import.meta.url));
 
 export interface LoadResult {
   readonly sent: number;
-  readonly good: number;
+  readonly succeeded: number;
   readonly failed: number;
   /** Empty if no request failed. */
   readonly firstError: string;
@@ -26,11 +26,11 @@ export interface LoadSettings {
   /** Requests per second. */
   readonly rate: number;
   /** The number of keep-alive connections; 0 opens one per request. */
-  readonly kept: number;
+  readonly keepAlive: number;
 }
 
 /** Starts the load and returns a function that stops it. */
-export function startLoad({ machine, host, port, rate, kept }: LoadSettings): () => Promise<LoadResult> {
+export function startLoad({ machine, host, port, rate, keepAlive: kept }: LoadSettings): () => Promise<LoadResult> {
   const args = [host, port, rate, kept].map(String);
   const load = machine.spawn([process.execPath, PROGRAM, ...args], ["pipe", "pipe", "inherit"]);
   let text = "";

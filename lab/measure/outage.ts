@@ -18,9 +18,9 @@ export interface Window {
 export interface Outage {
   readonly requests: number;
   readonly failed: number;
-  readonly awayMs: Millis;
+  readonly downtimeMs: Millis;
   /** True if a request sent in the last second of the window succeeded. */
-  readonly returned: boolean;
+  readonly recovered: boolean;
   /** The slowest successful response time. */
   readonly slowestMs: Millis;
   readonly proberLateMs: Millis;
@@ -37,19 +37,19 @@ export function measureOutage(results: readonly ProbeResult[], window: Window): 
   return {
     requests: sent.length,
     failed: sent.length - good.length,
-    awayMs: longestGap(results, window),
-    returned: good.some((each) => each.sentMs >= window.toMs - RECENT_MS),
+    downtimeMs: longestGap(results, window),
+    recovered: good.some((each) => each.sentMs >= window.toMs - RECENT_MS),
     slowestMs: greatest(good.map((each) => each.endedMs - each.sentMs)),
     proberLateMs: greatest(sent.map((each) => each.sentMs - each.dueMs)),
     ...(firstFailed?.error !== undefined && { firstError: firstFailed.error }),
   };
 }
 
-export function outageText({ awayMs, failed, requests }: Outage): string {
-  return `downtime ${ms(awayMs)}, ${failed} of ${requests} requests failed`;
+export function formatOutage({ downtimeMs, failed, requests }: Outage): string {
+  return `downtime ${formatMs(downtimeMs)}, ${failed} of ${requests} requests failed`;
 }
 
-export function ms(duration: Millis): string {
+export function formatMs(duration: Millis): string {
   return `${Math.round(duration)} ms`;
 }
 

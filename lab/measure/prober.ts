@@ -13,7 +13,7 @@ import type { ProbeResult } from "./probe-result.js";
 const PROGRAM = fileURLToPath(new URL("../programs/prober.js", import.meta.url));
 
 /** Ten minutes of results at 200 requests per second. At most twice as many are kept. */
-const REMEMBERED = 120_000;
+const RETAINED_RESULTS = 120_000;
 
 export interface ProberSettings {
   /** The machine that sends the requests. */
@@ -39,10 +39,10 @@ export class Prober {
     const args = [settings.host, settings.port, settings.rate ?? 200, this.timeoutMs].map(String);
     this.child = settings.machine.spawn([process.execPath, PROGRAM, ...args], ["pipe", "pipe", "inherit"]);
     if (!this.child.stdout) throw new Error("the prober has no standard output");
-    createInterface({ input: this.child.stdout }).on("line", (line) => this.take(JSON.parse(line) as ProbeResult));
+    createInterface({ input: this.child.stdout }).on("line", (line) => this.record(JSON.parse(line) as ProbeResult));
   }
 
-  lastGood(): ProbeResult | undefined {
+  lastSuccess(): ProbeResult | undefined {
     return this.results.findLast((each) => each.error === undefined);
   }
 
@@ -52,7 +52,7 @@ export class Prober {
   }
 
   /** Waits for the first successful request sent at or after `sinceMs`. Undefined on timeout. */
-  firstGood(sinceMs: Millis, timeoutMs: Millis): Promise<ProbeResult | undefined> {
+  firstSuccess(sinceMs: Millis, timeoutMs: Millis): Promise<ProbeResult | undefined> {
     return this.first(sinceMs, (each) => each.error === undefined, timeoutMs);
   }
 
@@ -81,19 +81,19 @@ export class Prober {
 
   private async first(
     sinceMs: Millis,
-    wanted: (result: ProbeResult) => boolean,
+    matches: (result: ProbeResult) => boolean,
     timeoutMs: Millis,
   ): Promise<ProbeResult | undefined> {
     for (const deadline = monotonicMs() + timeoutMs; monotonicMs() < deadline; await delay(5)) {
-      const found = this.endedSince(sinceMs).find((each) => each.sentMs >= sinceMs && wanted(each));
+      const found = this.endedSince(sinceMs).find((each) => each.sentMs >= sinceMs && matches(each));
       if (found) return found;
     }
     return undefined;
   }
 
-  private take(result: ProbeResult): void {
+  private record(result: ProbeResult): void {
     this.results.push(result);
-    if (this.results.length >= 2 * REMEMBERED) this.results.splice(0, REMEMBERED);
+    if (this.results.length >= 2 * RETAINED_RESULTS) this.results.splice(0, RETAINED_RESULTS);
     if (result.error !== undefined) this.failed++;
     this.ended++;
   }

@@ -23,51 +23,55 @@ export function insideLab(): boolean {
 }
 
 /** Returns why this host cannot create the namespaces, or undefined if it can. */
-export function labObstacle(): string | undefined {
-  const probe = spawnSync("setpriv", [...enclosure("KILL"), "true"], { encoding: "utf8" });
+export function whyLabUnavailable(): string | undefined {
+  const probe = spawnSync("setpriv", [...isolationArgs("KILL"), "true"], { encoding: "utf8" });
   if (probe.error) return `setpriv and unshare (util-linux) are needed: ${probe.error.message}`;
   if (probe.status === 0) return undefined;
-  const words = probe.stderr.trim().split("\n").join("; ") || `exit code ${probe.status}`;
-  return `cannot create namespaces (${words})`;
+  const reason = probe.stderr.trim().split("\n").join("; ") || `exit code ${probe.status}`;
+  return `cannot create namespaces (${reason})`;
 }
 
-export interface EnclosedOptions {
+export interface IsolationOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** The time between the shutdown request and SIGKILL. */
   readonly graceMs: Millis;
 }
 
 /** Runs a Node.js script in new namespaces with inherited standard streams. Resolves with its exit code. */
-export function runEnclosed(script: string, args: readonly string[], options: EnclosedOptions): Promise<number> {
-  const child = spawn("setpriv", [...enclosure("KILL"), process.execPath, "--enable-source-maps", script, ...args], {
-    stdio: ["inherit", "inherit", "inherit", "pipe"],
-    env: { ...process.env, ...options.env, [INSIDE]: "1" },
-  });
+export function runIsolated(script: string, args: readonly string[], options: IsolationOptions): Promise<number> {
+  const child = spawn(
+    "setpriv",
+    [...isolationArgs("KILL"), process.execPath, "--enable-source-maps", script, ...args],
+    {
+      stdio: ["inherit", "inherit", "inherit", "pipe"],
+      env: { ...process.env, ...options.env, [INSIDE]: "1" },
+    },
+  );
   const lifeline = child.stdio[LIFELINE_FD] as Writable;
   lifeline.on("error", () => undefined); // the program is about to exit
-  const dismiss = () => {
+  const requestShutdown = () => {
     lifeline.end();
     setTimeout(() => child.kill("SIGKILL"), options.graceMs).unref();
   };
   const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
-  for (const signal of signals) process.on(signal, dismiss);
+  for (const signal of signals) process.on(signal, requestShutdown);
   return new Promise((resolve, reject) => {
     child.once("error", reject);
     child.once("exit", (code) => {
-      for (const signal of signals) process.off(signal, dismiss);
+      for (const signal of signals) process.off(signal, requestShutdown);
       resolve(code ?? 128 + 9);
     });
   });
 }
 
 /** Inside the namespaces: calls back once when the outer process gets a termination signal or exits. */
-export function onDismissal(callback: () => void): void {
+export function onShutdownRequest(callback: () => void): void {
   const lifeline = new Socket({ fd: LIFELINE_FD, readable: true, writable: false });
   lifeline.on("error", () => undefined).once("close", callback);
   lifeline.resume().unref();
 }
 
-function enclosure(signal: string): string[] {
+function isolationArgs(signal: string): string[] {
   const user = process.getuid?.() === 0 ? [] : ["--user", "--map-root-user"];
   const namespaces = ["--mount", "--pid", "--net", "--uts", "--ipc", "--mount-proc"];
   const unshare = ["unshare", ...user, ...namespaces, "--fork", "--kill-child"];

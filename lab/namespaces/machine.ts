@@ -16,7 +16,7 @@ import { createInterface } from "node:readline";
 import type { Millis } from "../../src/core/model/duration.js";
 import { type CommandOptions, type CommandResult, LabError, run, runOrFail } from "../common/command.js";
 import type { LabNetwork } from "./network.js";
-import { isOfProgram, type LabProcess, processesOf, signalProcess } from "./processes.js";
+import { isProgram, type LabProcess, listProcesses, signalProcess } from "./processes.js";
 
 /** Init reads its pid before mounting its own /proc, so it reports the pid in the lab's namespace. */
 const INIT = `
@@ -50,12 +50,12 @@ export interface MachineSettings {
   /** The delay between reboot(2) and the next boot; default 1000. */
   readonly bootDelayMs?: Millis;
   /** Called if the machine fails to boot after reboot(2). */
-  readonly onTrouble?: (trouble: Error) => void;
+  readonly onError?: (error: Error) => void;
 }
 
-interface Power {
+interface RunningInit {
   /** The `unshare` parent of init, which exits once it has reaped init. */
-  readonly holder: ChildProcess;
+  readonly unshare: ChildProcess;
   readonly initPid: number;
   dying: boolean;
 }
@@ -65,8 +65,8 @@ export class Machine {
   readonly addresses: readonly string[];
   readonly disk: string;
   boot: () => Promise<void> = async () => undefined;
-  private power: Power | undefined;
-  private turn: Promise<void> = Promise.resolve();
+  private power: RunningInit | undefined;
+  private queue: Promise<void> = Promise.resolve();
 
   constructor(
     private readonly network: LabNetwork,
@@ -106,41 +106,41 @@ export class Machine {
 
   /** Does nothing if the machine is on. */
   powerOn(): Promise<void> {
-    return this.inTurn(async () => {
+    return this.enqueue(async () => {
       if (this.power) return;
       const power = await this.makeNamespaces();
       this.power = power;
-      power.holder.once("exit", (_code, signal) => this.ended(power, signal));
+      power.unshare.once("exit", (_code, signal) => this.onInitExit(power, signal));
       await this.boot();
     });
   }
 
   /** Resolves when all processes of the machine are dead. Does nothing if it is off. */
   cutPower(): Promise<void> {
-    return this.inTurn(async () => {
+    return this.enqueue(async () => {
       if (!this.power) return;
-      const { holder, initPid } = this.power;
+      const { unshare, initPid } = this.power;
       this.power.dying = true;
       // The machine may be rebooting itself concurrently.
-      const gone = once(holder, "exit");
+      const gone = once(unshare, "exit");
       await Promise.all(this.addresses.map((_, link) => this.network.detach(this.port(link))));
-      const entrances = this.entrances(holder);
+      const nsenterPids = this.nsenterPids(unshare);
       signalProcess(initPid, "SIGKILL");
-      for (const pid of entrances) signalProcess(pid, "SIGKILL");
+      for (const pid of nsenterPids) signalProcess(pid, "SIGKILL");
       await gone;
       this.power = undefined;
     });
   }
 
   /** Handles the exit of init. SIGHUP means that a reboot was requested (see reboot(2) and pid_namespaces(7)). */
-  private ended(power: Power, signal: NodeJS.Signals | null): void {
+  private onInitExit(power: RunningInit, signal: NodeJS.Signals | null): void {
     if (this.power !== power || power.dying) return;
     power.dying = true;
     for (const [link] of this.addresses.entries()) this.network.lost(this.port(link));
     this.power = undefined;
     if (signal !== "SIGHUP") return;
-    const { bootDelayMs = 1000, onTrouble } = this.settings;
-    setTimeout(() => void this.powerOn().catch((error: Error) => onTrouble?.(error)), bootDelayMs).unref();
+    const { bootDelayMs = 1000, onError } = this.settings;
+    setTimeout(() => void this.powerOn().catch((error: Error) => onError?.(error)), bootDelayMs).unref();
   }
 
   /** Starts a program on the machine. A power cut kills it. */
@@ -164,12 +164,12 @@ export class Machine {
   }
 
   processes(): readonly LabProcess[] {
-    return this.power ? processesOf(this.power.initPid) : [];
+    return this.power ? listProcesses(this.power.initPid) : [];
   }
 
   /** Signals every process of a program. Returns how many received the signal. */
   signalByName(name: string, signal: NodeJS.Signals): number {
-    const targets = this.processes().filter((each) => isOfProgram(each, name));
+    const targets = this.processes().filter((each) => isProgram(each, name));
     return targets.filter((target) => signalProcess(target.pid, signal)).length;
   }
 
@@ -184,9 +184,9 @@ export class Machine {
    * Returns the nsenter parents of the machine's processes, which a power cut must kill too. nsenter stops when its
    * child is stopped; it would then never reap the child, and the namespace could not exit.
    */
-  private entrances(holder: ChildProcess): readonly number[] {
+  private nsenterPids(unshare: ChildProcess): readonly number[] {
     const inside = this.processes();
-    const known = new Set([holder.pid, ...inside.map((each) => each.pid)]);
+    const known = new Set([unshare.pid, ...inside.map((each) => each.pid)]);
     return [...new Set(inside.map((each) => each.parentPid))].filter((pid) => !known.has(pid));
   }
 
@@ -195,35 +195,35 @@ export class Machine {
     return ["nsenter", "--target", String(this.initPid), ...namespaces, "--", ...argv];
   }
 
-  private async makeNamespaces(): Promise<Power> {
+  private async makeNamespaces(): Promise<RunningInit> {
     const namespaces = ["--mount", "--net", "--pid", "--uts", "--ipc", "--fork", "--kill-child"];
     const consoleLog = openSync(this.consoleLog, "a");
-    const holder = spawn("unshare", [...namespaces, "sh", "-c", INIT, "init", this.name, ...this.addresses], {
+    const unshare = spawn("unshare", [...namespaces, "sh", "-c", INIT, "init", this.name, ...this.addresses], {
       stdio: ["pipe", "pipe", consoleLog],
     });
     closeSync(consoleLog);
     try {
-      return { holder, initPid: await this.bringUp(holder), dying: false };
+      return { unshare, initPid: await this.bringUp(unshare), dying: false };
     } catch (error) {
-      holder.kill("SIGKILL");
+      unshare.kill("SIGKILL");
       throw error;
     }
   }
 
   private async bringUp({ stdin, stdout }: ChildProcess): Promise<number> {
     if (!stdin || !stdout) throw new LabError(`${this.name} failed to boot: cannot run unshare (util-linux)`);
-    const said = createInterface({ input: stdout })[Symbol.asyncIterator]();
-    const initPid = Number(await this.nextLine(said));
+    const lines = createInterface({ input: stdout })[Symbol.asyncIterator]();
+    const initPid = Number(await this.nextLine(lines));
     for (const [link, address] of this.addresses.entries()) {
-      await this.network.attach({ port: this.port(link), link, initPid, mac: macOf(address) });
+      await this.network.attach({ port: this.port(link), link, initPid, mac: macAddress(address) });
     }
     stdin.write("attached\n");
-    await this.nextLine(said);
+    await this.nextLine(lines);
     return initPid;
   }
 
-  private async nextLine(said: AsyncIterator<string>): Promise<string> {
-    const line = await said.next();
+  private async nextLine(lines: AsyncIterator<string>): Promise<string> {
+    const line = await lines.next();
     if (line.done) throw new LabError(`${this.name} failed to boot: see ${this.consoleLog}`);
     return line.value;
   }
@@ -232,16 +232,16 @@ export class Machine {
     return join(this.disk, "console.log");
   }
 
-  private inTurn(work: () => Promise<void>): Promise<void> {
-    const result = this.turn.then(work);
+  private enqueue(work: () => Promise<void>): Promise<void> {
+    const result = this.queue.then(work);
     // The caller receives the error; later operations run regardless.
-    this.turn = result.catch(() => undefined);
+    this.queue = result.catch(() => undefined);
     return result;
   }
 }
 
 /** Derives the MAC address from the IP address, so that it survives power cycles. */
-function macOf(address: string): string {
+function macAddress(address: string): string {
   const bytes = address.split(".").map((byte) => Number(byte).toString(16).padStart(2, "0"));
   return ["02", "00", ...bytes].join(":");
 }

@@ -41,14 +41,14 @@ export class LabNetwork {
   static async create(): Promise<LabNetwork> {
     const network = new LabNetwork();
     // The kernel applies bridge rules only if a bridge existed when they were loaded.
-    await network.switchOf(0);
+    await network.ensureSwitch(0);
     await nft(RULES);
     return network;
   }
 
   async attach({ port, link, initPid, mac }: Attachment): Promise<void> {
-    await this.switchOf(link);
-    await changeIfThere(port, "delete", "dev", port);
+    await this.ensureSwitch(link);
+    await changePortIfExists(port, "delete", "dev", port);
     await ip([
       `link add name ${port} type veth peer name eth${link} address ${mac} netns ${initPid}`,
       `link set dev ${port} master ${switchName(link)} ${this.unplugged.has(port) ? "down" : "up"}`,
@@ -62,7 +62,7 @@ export class LabNetwork {
    */
   async detach(port: string): Promise<void> {
     this.ports.delete(port);
-    await changeIfThere(port, "set", "dev", port, "down");
+    await changePortIfExists(port, "set", "dev", port, "down");
   }
 
   /** Records that the port was destroyed with its machine. */
@@ -101,7 +101,7 @@ export class LabNetwork {
     for (const port of [...this.unplugged]) await this.plug(port);
   }
 
-  private switchOf(link: number): Promise<void> {
+  private ensureSwitch(link: number): Promise<void> {
     const known = this.switches.get(link) ?? makeSwitch(switchName(link));
     this.switches.set(link, known);
     return known;
@@ -120,8 +120,8 @@ function switchName(link: number): string {
 }
 
 /** Tolerates a missing port, because its machine may be rebooting concurrently. */
-async function changeIfThere(port: string, ...words: readonly string[]): Promise<void> {
-  const { code, stderr } = await run(["ip", "link", ...words]);
+async function changePortIfExists(port: string, ...args: readonly string[]): Promise<void> {
+  const { code, stderr } = await run(["ip", "link", ...args]);
   if (code !== 0 && !stderr.includes("Cannot find device")) throw new LabError(`port ${port}: ${stderr.trim()}`);
 }
 

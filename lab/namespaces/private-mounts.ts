@@ -8,9 +8,16 @@ import type { Lab } from "../lab.js";
 import type { Machine } from "./machine.js";
 
 /** The directories that the examples write to. */
-const OWN = ["etc/haproxy", "etc/nginx", "etc/quorate", "etc/rsyslog.d", "var/lib/nginx", "var/log/nginx"];
+const WRITABLE_DIRECTORIES = [
+  "etc/haproxy",
+  "etc/nginx",
+  "etc/quorate",
+  "etc/rsyslog.d",
+  "var/lib/nginx",
+  "var/log/nginx",
+];
 
-const OWN_TREES = `
+const MOUNT_SCRIPT = `
 disk=$0
 ln -s "$1" /run/power || exit 1
 shift
@@ -27,6 +34,6 @@ mount --bind "$disk/var/log" /var/log
 `;
 
 /** Call first at every boot. Also links the power switch to /run/power, where the examples expect it. */
-export async function giveOwnFiles(machine: Machine, { powerDirectory }: Lab): Promise<void> {
-  await machine.runOrFail(["sh", "-c", OWN_TREES, machine.disk, powerDirectory, ...OWN]);
+export async function mountPrivateDirectories(machine: Machine, { powerDirectory }: Lab): Promise<void> {
+  await machine.runOrFail(["sh", "-c", MOUNT_SCRIPT, machine.disk, powerDirectory, ...WRITABLE_DIRECTORIES]);
 }

@@ -15,12 +15,12 @@ export interface LabProcess {
 }
 
 /** Matches by name but excludes shell scripts, because a resource agent may have the same name as its program. */
-export function isOfProgram({ name, command }: LabProcess, program: string): boolean {
+export function isProgram({ name, command }: LabProcess, program: string): boolean {
   return name === program && !/^\S*\/(ba|da)?sh /.test(command);
 }
 
 /** Omits processes that exit during the scan. */
-export function processesOf(initPid: number): readonly LabProcess[] {
+export function listProcesses(initPid: number): readonly LabProcess[] {
   const namespace = read(() => readlinkSync(`/proc/${initPid}/ns/pid`));
   if (namespace === undefined) return [];
   const pids = readdirSync("/proc").filter((entry) => /^\d+$/.test(entry));
@@ -56,9 +56,9 @@ function field(status: string, name: string): string {
   return new RegExp(`^${name}:\\s*(.*)$`, "m").exec(status)?.[1] ?? "";
 }
 
-function read<T>(look: () => T): T | undefined {
+function read<T>(operation: () => T): T | undefined {
   try {
-    return look();
+    return operation();
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "ENOENT" || code === "ESRCH" || code === "EACCES") return undefined;

@@ -8,7 +8,7 @@
 import type { Machine } from "./machine.js";
 
 /** `pivot_root . .` stacks the old root on the new one, and unmounting it leaves no path back. */
-const OWN_ROOT = `
+const MOUNT_SCRIPT = `
 set -e
 own=/run/own-root
 mkdir -p "$own"
@@ -23,6 +23,6 @@ umount -l .
 `;
 
 /** Call at boot, before starting anything else on the machine. */
-export async function giveOwnRoot(machine: Machine, likeTree = "/"): Promise<void> {
-  await machine.runOrFail(["sh", "-c", OWN_ROOT, likeTree]);
+export async function mountPrivateRoot(machine: Machine, baseTree = "/"): Promise<void> {
+  await machine.runOrFail(["sh", "-c", MOUNT_SCRIPT, baseTree]);
 }

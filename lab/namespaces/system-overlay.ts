@@ -10,9 +10,9 @@ import { insideLab } from "./isolation.js";
 
 const FOLDERS = ["/etc", "/var"] as const;
 
-export async function keepFilesPrivate(): Promise<void> {
+export async function overlaySystemDirectories(): Promise<void> {
   if (!insideLab())
-    throw new LabError("/etc and /var can be overlaid only inside a lab: start the program with runEnclosed");
+    throw new LabError("/etc and /var can be overlaid only inside a lab: start the program with runIsolated");
   for (const folder of FOLDERS) {
     const [upper, work] = ["upper", "work"].map((part) => join("/run/private-files", part, folder));
     for (const directory of [upper, work]) mkdirSync(directory ?? "", { recursive: true });

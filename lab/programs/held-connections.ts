@@ -5,60 +5,60 @@
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { monotonicMs } from "../common/monotonic.js";
-import type { HeldNews } from "../measure/held-connections.js";
+import type { ConnectionEvent } from "../measure/held-connections.js";
 
 const [count = "0", port = "80", ...hosts] = process.argv.slice(2);
 const PERIOD_MS = 100;
-const AGAIN_MS = 20;
+const POLL_MS = 20;
 let [open, worstMs] = [0, 0];
 /** Maps each open connection to a function that sends a request, or to a no-op if it sends continuously. */
 const held = new Map<Socket, () => void>();
-const unheard = new Set<Socket>();
+const pending = new Set<Socket>();
 
-function tell(news: HeldNews, then?: () => void): void {
-  process.stdout.write(`${JSON.stringify(news)}\n`, then);
+function emit(event: ConnectionEvent, then?: () => void): void {
+  process.stdout.write(`${JSON.stringify(event)}\n`, then);
 }
 
-function hold(host: string, talks: boolean): void {
+function hold(host: string, isBusy: boolean): void {
   const socket = connect(Number(port), host).setNoDelay(true);
-  let [askedMs, how] = [0, "closed"];
-  const ask = () => {
-    askedMs = monotonicMs();
+  let [sentMs, reason] = [0, "closed"];
+  const sendRequest = () => {
+    sentMs = monotonicMs();
     socket.write("GET / HTTP/1.1\r\nHost: site\r\n\r\n");
   };
-  held.set(socket, talks ? () => undefined : ask);
-  socket.once("connect", ask);
+  held.set(socket, isBusy ? () => undefined : sendRequest);
+  socket.once("connect", sendRequest);
   socket.once("data", () => {
-    if (++open === Number(count)) tell({ kind: "open" });
+    if (++open === Number(count)) emit({ kind: "open" });
   });
   socket.on("data", () => {
-    unheard.delete(socket);
-    worstMs = Math.max(worstMs, monotonicMs() - askedMs);
-    if (talks) setTimeout(ask, PERIOD_MS);
+    pending.delete(socket);
+    worstMs = Math.max(worstMs, monotonicMs() - sentMs);
+    if (isBusy) setTimeout(sendRequest, PERIOD_MS);
   });
   socket.on("error", (error: NodeJS.ErrnoException) => {
-    how = error.code ?? error.message;
+    reason = error.code ?? error.message;
   });
   socket.on("close", () => {
     held.delete(socket);
-    unheard.delete(socket);
-    tell({ kind: "end", atMs: monotonicMs(), talks, how });
+    pending.delete(socket);
+    emit({ kind: "end", atMs: monotonicMs(), isBusy, reason });
   });
 }
 
 function countAnswering(untilMs: number): void {
-  if (unheard.size > 0 && monotonicMs() < untilMs) setTimeout(countAnswering, AGAIN_MS, untilMs);
-  else tell({ kind: "answering", count: held.size - unheard.size });
+  if (pending.size > 0 && monotonicMs() < untilMs) setTimeout(countAnswering, POLL_MS, untilMs);
+  else emit({ kind: "answering", count: held.size - pending.size });
 }
 
 for (let index = 0; index < Number(count); index++) {
   hold(hosts[index % hosts.length] ?? "", Math.floor(index / hosts.length) % 2 === 0);
 }
 createInterface({ input: process.stdin }).on("line", (timeoutMs) => {
-  for (const [socket, ask] of held) {
-    unheard.add(socket);
-    ask();
+  for (const [socket, sendRequest] of held) {
+    pending.add(socket);
+    sendRequest();
   }
   countAnswering(monotonicMs() + Number(timeoutMs));
 });
-process.stdin.on("end", () => tell({ kind: "worst", worstMs }, () => process.exit(0)));
+process.stdin.on("end", () => emit({ kind: "worst", worstMs }, () => process.exit(0)));

@@ -15,7 +15,7 @@ const keep = Number(kept) > 0;
 const REQUEST = `GET /load HTTP/1.1\r\nHost: ${host}\r\n${keep ? "" : "Connection: close\r\n"}\r\n`;
 const TIMEOUT_MS = 2000;
 
-const result = { sent: 0, good: 0, failed: 0, firstError: "", lateMs: 0, worstMs: 0 };
+const result = { sent: 0, succeeded: 0, failed: 0, firstError: "", lateMs: 0, worstMs: 0 };
 const firstMs = monotonicMs();
 const idle: Connection[] = [];
 let [due, open] = [0, 0];
@@ -23,54 +23,54 @@ let ended = false;
 
 class Connection {
   private readonly socket: Socket;
-  private answer = "";
-  private askedMs = 0;
+  private response = "";
+  private sentMs = 0;
   private waiting: NodeJS.Timeout | undefined;
 
   constructor() {
     open++;
     this.socket = connect(Number(port), host).setEncoding("latin1").setNoDelay(true);
-    this.socket.on("data", (text: string) => this.take(text));
-    this.socket.on("error", (error) => this.lost(error.message));
+    this.socket.on("data", (text: string) => this.onData(text));
+    this.socket.on("error", (error) => this.fail(error.message));
     this.socket.on("close", () => this.closed());
   }
 
-  ask(): void {
+  sendRequest(): void {
     result.sent++;
-    this.answer = "";
-    this.askedMs = monotonicMs();
-    this.waiting = setTimeout(() => this.timeIsUp(), TIMEOUT_MS);
+    this.response = "";
+    this.sentMs = monotonicMs();
+    this.waiting = setTimeout(() => this.onTimeout(), TIMEOUT_MS);
     this.socket.write(REQUEST);
   }
 
   /** After a stall, timers fire before I/O. Defer the timeout so that a buffered response is read first. */
-  private timeIsUp(): void {
+  private onTimeout(): void {
     const { waiting } = this;
     setImmediate(() => {
-      if (this.waiting === waiting) this.lost(`no response within ${TIMEOUT_MS} ms`);
+      if (this.waiting === waiting) this.fail(`no response within ${TIMEOUT_MS} ms`);
     });
   }
 
-  private take(text: string): void {
-    this.answer += text;
-    const end = this.answer.indexOf("\r\n\r\n");
+  private onData(text: string): void {
+    this.response += text;
+    const end = this.response.indexOf("\r\n\r\n");
     if (end < 0) return;
-    const head = this.answer.slice(0, end);
-    if (this.answer.length < end + 4 + Number(/^content-length: *(\d+)/im.exec(head)?.[1] ?? 0)) return;
-    if (head.startsWith("HTTP/1.1 200 ")) this.good(head);
-    else this.lost(head.split("\r\n", 1)[0] ?? "");
+    const head = this.response.slice(0, end);
+    if (this.response.length < end + 4 + Number(/^content-length: *(\d+)/im.exec(head)?.[1] ?? 0)) return;
+    if (head.startsWith("HTTP/1.1 200 ")) this.succeed(head);
+    else this.fail(head.split("\r\n", 1)[0] ?? "");
   }
 
-  private good(head: string): void {
+  private succeed(head: string): void {
     this.answered();
-    result.good++;
-    result.worstMs = Math.max(result.worstMs, monotonicMs() - this.askedMs);
+    result.succeeded++;
+    result.worstMs = Math.max(result.worstMs, monotonicMs() - this.sentMs);
     if (keep && !/^connection: *close/im.test(head)) idle.push(this);
     else this.socket.destroy();
   }
 
-  private lost(why: string): void {
-    if (this.waiting && result.failed++ === 0) result.firstError = why;
+  private fail(reason: string): void {
+    if (this.waiting && result.failed++ === 0) result.firstError = reason;
     this.answered();
     this.socket.destroy();
   }
@@ -81,10 +81,10 @@ class Connection {
   }
 
   private closed(): void {
-    this.lost("connection closed before the response was complete");
+    this.fail("connection closed before the response was complete");
     open--;
-    const place = idle.indexOf(this);
-    if (place >= 0) idle.splice(place, 1);
+    const index = idle.indexOf(this);
+    if (index >= 0) idle.splice(index, 1);
   }
 }
 
@@ -92,12 +92,12 @@ function sendWhatIsDue(): void {
   if (ended) return;
   const now = monotonicMs();
   result.lateMs = Math.max(result.lateMs, now - firstMs - due * periodMs);
-  for (; firstMs + due * periodMs <= now; due++) free().ask();
+  for (; firstMs + due * periodMs <= now; due++) takeConnection().sendRequest();
   setTimeout(sendWhatIsDue, firstMs + due * periodMs - monotonicMs());
 }
 
 /** Returns the longest-idle connection, or opens a new one. */
-function free(): Connection {
+function takeConnection(): Connection {
   return (keep && open >= Number(kept) && idle.shift()) || new Connection();
 }
 

@@ -23,7 +23,7 @@ function sendWhatIsDue(): void {
 
 function probe(dueMs: number): void {
   const sentMs = monotonicMs();
-  let answer = "";
+  let response = "";
   let ended = false;
   const end = (outcome: Pick<ProbeResult, "servedBy" | "error">) => {
     if (ended) return;
@@ -38,15 +38,15 @@ function probe(dueMs: number): void {
   socket.setEncoding("latin1");
   socket.on("connect", () => socket.write(`GET / HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`));
   socket.on("data", (text: string) => {
-    answer += text;
+    response += text;
   });
   socket.on("error", (error) => end({ error: error.message }));
-  socket.on("close", () => end(judge(answer)));
+  socket.on("close", () => end(parseResponse(response)));
 }
 
-function judge(answer: string): Pick<ProbeResult, "servedBy" | "error"> {
-  if (answer === "") return { error: "connection closed without a response" };
-  const [head = "", body = ""] = answer.split("\r\n\r\n", 2);
+function parseResponse(response: string): Pick<ProbeResult, "servedBy" | "error"> {
+  if (response === "") return { error: "connection closed without a response" };
+  const [head = "", body = ""] = response.split("\r\n\r\n", 2);
   const status = /^HTTP\/1\.[01] (\d{3})/.exec(head)?.[1];
   if (status !== "200") return { error: `status ${status ?? "unreadable"}` };
   const length = Number(/^content-length: *(\d+)/im.exec(head)?.[1] ?? body.length);

@@ -1,10 +1,10 @@
 /**
  * `web-server.js NAME PORT` responds with `NAME to CLIENT`, after one second on /slow. /health returns `ok`, with
- * status 503 while ILL_FILE exists.
+ * status 503 while UNHEALTHY_FILE exists.
  */
 import { existsSync } from "node:fs";
 import { createServer } from "node:http";
-import { ILL_FILE } from "../services/web-server.js";
+import { UNHEALTHY_FILE } from "../services/web-server.js";
 
 const [name = "web", port = "8080"] = process.argv.slice(2);
 
@@ -12,7 +12,7 @@ createServer((request, response) => {
   const client = request.headers["x-forwarded-for"] ?? request.socket.remoteAddress?.replace(/^::ffff:/, "");
   const asksForHealth = request.url === "/health";
   const body = asksForHealth ? "ok\n" : `${name} to ${client}\n`;
-  const status = asksForHealth && existsSync(ILL_FILE) ? 503 : 200;
+  const status = asksForHealth && existsSync(UNHEALTHY_FILE) ? 503 : 200;
   response.writeHead(status, { "content-type": "text/plain", "content-length": Buffer.byteLength(body) });
   setTimeout(() => response.end(body), request.url === "/slow" ? 1000 : 0);
 }).listen(Number(port));

@@ -38,13 +38,13 @@ export class MailServer {
 }
 
 /** Implements the minimal server side of SMTP (RFC 5321), without extensions. */
-export function receiveMail(socket: Socket, take: (mail: Mail) => void): void {
+export function receiveMail(socket: Socket, onMail: (mail: Mail) => void): void {
   let rest = "";
   let inMessage = false;
   let mail: Mail = { to: [], text: "" };
   const line = (text: string) => {
     if (inMessage && text === ".") {
-      take(mail);
+      onMail(mail);
       [mail, inMessage] = [{ to: [], text: "" }, false];
       socket.write("250 taken\r\n");
     } else if (inMessage) mail = { ...mail, text: `${mail.text}${text}\n` };

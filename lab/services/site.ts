@@ -38,6 +38,6 @@ function site(metaOfAddress: object, metaOfServer: object): object {
 }
 
 /** Counts the successful fencing actions against the node. */
-export function fencedTimes(picture: StatusModel, node: string): number {
-  return picture.state.status.fencing.filter((each) => each.target === node && each.state === "succeeded").length;
+export function fenceCount(model: StatusModel, node: string): number {
+  return model.state.status.fencing.filter((each) => each.target === node && each.state === "succeeded").length;
 }

@@ -4,7 +4,7 @@ import type { Machine } from "../namespaces/machine.js";
 
 export const WEB_SERVER_PORT = 8080;
 /** While this file exists on the machine, /health returns 503. */
-export const ILL_FILE = "/run/ill";
+export const UNHEALTHY_FILE = "/run/unhealthy";
 
 const PROGRAM = fileURLToPath(new URL("../programs/web-server.js", import.meta.url));
 

@@ -11,12 +11,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { PROJECT, programLine } from "../common/project.js";
+import { PROJECT, programArgv } from "../common/project.js";
 import { labToolsMissing } from "../common/tools.js";
 import { Lab } from "../lab.js";
-import { insideLab, labObstacle, runEnclosed } from "../namespaces/isolation.js";
+import { insideLab, runIsolated, whyLabUnavailable } from "../namespaces/isolation.js";
 import type { Machine } from "../namespaces/machine.js";
-import { giveOwnFiles } from "../namespaces/private-mounts.js";
+import { mountPrivateDirectories } from "../namespaces/private-mounts.js";
 
 const NODES = ["lb1", "lb2", "lb3"];
 const SERVERS = ["web1", "web2"];
@@ -37,14 +37,14 @@ exec "${PROJECT}/resource-agents/fence_lab" --switch="$LAB/power" --action="$1" 
 `;
 
 async function launch(): Promise<number> {
-  const obstacle = labToolsMissing() ?? labObstacle();
-  if (obstacle) {
-    console.error(`cannot create a lab: ${obstacle}`);
+  const reason = labToolsMissing() ?? whyLabUnavailable();
+  if (reason) {
+    console.error(`cannot create a lab: ${reason}`);
     return 1;
   }
   const directory = mkdtempSync(join(tmpdir(), "quorate-lab-"));
   try {
-    return await runEnclosed(fileURLToPath(import.meta.url), process.argv.slice(2), {
+    return await runIsolated(fileURLToPath(import.meta.url), process.argv.slice(2), {
       env: { LAB: directory },
       graceMs: 0,
     });
@@ -62,13 +62,13 @@ async function openShell(directory: string): Promise<number> {
   ];
   const pids = join(directory, "pids");
   mkdirSync(pids);
-  const note = (machine: Machine) => writeFileSync(join(pids, machine.name), `${machine.initPid}\n`);
+  const writePidFile = (machine: Machine) => writeFileSync(join(pids, machine.name), `${machine.initPid}\n`);
   for (const machine of machines) {
-    if (machine.powered) note(machine);
+    if (machine.powered) writePidFile(machine);
     else {
       machine.boot = async () => {
-        await giveOwnFiles(machine, lab);
-        note(machine);
+        await mountPrivateDirectories(machine, lab);
+        writePidFile(machine);
       };
     }
   }
@@ -90,7 +90,7 @@ function writeCommands(directory: string): void {
   mkdirSync(bin);
   const scripts: Record<string, string> = { on: ON, power: POWER };
   for (const program of ["quorated", "crm", "crm_mon"] as const) {
-    const line = programLine(program).map((word) => `'${word}'`);
+    const line = programArgv(program).map((word) => `'${word}'`);
     scripts[program] = `#!/bin/sh\nexec ${line.join(" ")} "$@"\n`;
   }
   for (const [name, text] of Object.entries(scripts)) writeFileSync(join(bin, name), text, { mode: 0o755 });

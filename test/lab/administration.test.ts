@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { activeNode, Cluster } from "../../lab/cluster/cluster.js";
 import type { CommandResult } from "../../lab/common/command.js";
 import { monotonicMs } from "../../lab/common/monotonic.js";
-import { agentToolLine, PROJECT, programLine } from "../../lab/common/project.js";
+import { agentToolArgv, PROJECT, programArgv } from "../../lab/common/project.js";
 import { groupId, userIds } from "../../src/daemon/system/accounts.js";
 import { missing } from "../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
@@ -34,7 +34,7 @@ async function nobody(): Promise<readonly string[] | undefined> {
   return spawnSync(program, args).status === 0 ? become : undefined;
 }
 
-const become = await nobody();
+const asUser = await nobody();
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
@@ -45,7 +45,7 @@ await inLab(import.meta.url, () => {
 
   async function asNobody(...args: readonly string[]): Promise<CommandResult> {
     const [node] = cluster.nodes;
-    const argv = [...(become ?? []), ...programLine("crm", ...args)];
+    const argv = [...(asUser ?? []), ...programArgv("crm", ...args)];
     return (node as (typeof cluster.nodes)[number]).machine.run(argv, {
       env: { QUORATE_SOCKET: "/run/quorate/quorated.sock", HOME: "/nonexistent" },
     });
@@ -57,29 +57,29 @@ await inLab(import.meta.url, () => {
     const web = readFileSync(join(EXAMPLE, "web.yaml"), "utf8");
     const here = web.replace("/run/power", lab().powerDirectory).replace("/etc/haproxy", EXAMPLE);
     await cluster.load(here + MORE);
-    await cluster.waitFor("the proxy runs", (picture) => activeNode(picture, "haproxy") !== undefined);
+    await cluster.waitFor("the proxy runs", (model) => activeNode(model, "haproxy") !== undefined);
     await cluster.waitUntilSettled();
   });
 
   test("a drill reports the outage of each service, and the client is served again", { skip }, async (context) => {
     const prober = lab().startProber({ machine: await lab().startClient("client"), host: "198.18.0.100", port: 80 });
-    assert.ok(await prober.firstGood(0, 60_000));
+    assert.ok(await prober.firstSuccess(0, 60_000));
     const fromMs = monotonicMs();
-    const said = await crm("--yes", "cluster", "drill");
-    const seen = await prober.measure({ fromMs, toMs: monotonicMs() });
-    assert.ok(await prober.firstGood(monotonicMs(), 60_000), "the service recovers");
+    const output = await crm("--yes", "cluster", "drill");
+    const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
+    assert.ok(await prober.firstSuccess(monotonicMs(), 60_000), "the service recovers");
     prober.stop();
-    const away = [...said.matchAll(/^([\w-]+): down for ([\d.]+) s$/gm)].map(
+    const downtimes = [...output.matchAll(/^([\w-]+): down for ([\d.]+) s$/gm)].map(
       ([, name, s]) => [name, Number(s) * 1000] as const,
     );
     context.diagnostic(
-      `${said.trim().replace(/\n/g, ", ")}; the client: ${seen.awayMs.toFixed(0)} ms, ${seen.failed} failed`,
+      `${output.trim().replace(/\n/g, ", ")}; the client: ${outage.downtimeMs.toFixed(0)} ms, ${outage.failed} failed`,
     );
-    assert.deepEqual(away.map(([name]) => name).sort(), ["haproxy", "vip"]);
+    assert.deepEqual(downtimes.map(([name]) => name).sort(), ["haproxy", "vip"]);
   });
 
   test("a user can do what their roles allow, and a refusal names the missing permission", {
-    skip: skip || (!become && "other users cannot run this checkout as members of haclient"),
+    skip: skip || (!asUser && "other users cannot run this checkout as members of haclient"),
   }, async () => {
     await crm("configure", "property", "enable-acl=true");
     assert.deepEqual(await asNobody("resource", "stop", "d"), { code: 0, stdout: "", stderr: "" });
@@ -101,17 +101,17 @@ await inLab(import.meta.url, () => {
     const [node] = cluster.nodes;
     assert.ok(node);
     const report = join(node.machine.disk, "support");
-    const questions = [
-      programLine("crm", "configure", "show"),
-      programLine("crm", "configure", "show", "xml"),
-      programLine("crm", "configure", "show", "yaml"),
-      programLine("crm", "configure", "history"),
-      programLine("crm", "history", "log"),
-      programLine("crm_mon", "-1", "--output-as=json"),
-      agentToolLine("crm_resource", "-r", "d", "-q"),
-      programLine("crm", "report", "-d", report),
+    const commands = [
+      programArgv("crm", "configure", "show"),
+      programArgv("crm", "configure", "show", "xml"),
+      programArgv("crm", "configure", "show", "yaml"),
+      programArgv("crm", "configure", "history"),
+      programArgv("crm", "history", "log"),
+      programArgv("crm_mon", "-1", "--output-as=json"),
+      agentToolArgv("crm_resource", "-r", "d", "-q"),
+      programArgv("crm", "report", "-d", report),
     ];
-    for (const argv of questions) {
+    for (const argv of commands) {
       const { code, stdout, stderr } = await node.machine.run(argv, {
         env: { QUORATE_SOCKET: "/run/quorate/quorated.sock" },
       });
@@ -145,17 +145,17 @@ await inLab(import.meta.url, () => {
       ["resource", "ban", "d", other],
       ["resource", "clear", "d"],
       ["cluster", "token"],
-    ].map((words) => words.map(String));
-    for (const words of changes) await crm(...words);
+    ].map((args) => args.map(String));
+    for (const args of changes) await crm(...args);
     const journal = (await crm("history", "log")).split("\n");
-    for (const words of changes) {
-      const wanted = words
+    for (const args of changes) {
+      const expected = args
         .join(" ")
         .replace("resource cleanup", "cleanup")
         .replace("cluster token", "create join token");
       assert.ok(
-        journal.some((line) => line.includes("root") && line.includes(wanted)),
-        `${wanted} on ${one}:\n${journal.join("\n")}`,
+        journal.some((line) => line.includes("root") && line.includes(expected)),
+        `${expected} on ${one}:\n${journal.join("\n")}`,
       );
     }
   });

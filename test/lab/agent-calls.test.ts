@@ -30,10 +30,10 @@ await inLab(import.meta.url, () => {
     process.env.OCF_ROOT = join(notes, "ocf");
     install(join(process.env.OCF_ROOT, "resource.d/test/guest"));
     const cluster = await Cluster.start(lab(), { size: 1 });
-    await cluster.waitFor("lb1 is a member", (picture) => isMember(picture, "lb1"));
+    await cluster.waitFor("lb1 is a member", (model) => isMember(model, "lb1"));
     const guest = { agent: "ocf:test:guest", params: { notes }, op: { monitor: { interval: "1s" } } };
     await cluster.load(stringify({ properties: { "stonith-enabled": false }, resources: { guest } }));
-    await cluster.waitFor("guest is running", (picture) => activeNode(picture, "guest") === "lb1");
+    await cluster.waitFor("guest is running", (model) => activeNode(model, "guest") === "lb1");
     await cluster.waitUntilSettled();
     const tool = async (name: string, ...args: readonly string[]) => {
       const { code, stdout, stderr } = await cluster.node("lb1").agentTool(name, ...args);
@@ -50,7 +50,7 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
     assert.match(await tool("crm_failcount", "-D", "-r", "guest"), /^0: /);
     assert.equal(await tool("crm_failcount", "-G", "-q", "-r", "guest"), "0: 0\n");
-    assert.deepEqual(cluster.unexpectedEnds, []);
+    assert.deepEqual(cluster.unexpectedExits, []);
   });
 });
 

@@ -24,19 +24,19 @@ await inLab(import.meta.url, () => {
 
     const cluster = await Cluster.start(lab(), { size: 2, twoNode: true });
     const names = cluster.nodes.map((node) => node.name);
-    await cluster.waitFor("both are members", (picture) => names.every((name) => isMember(picture, name)));
+    await cluster.waitFor("both are members", (model) => names.every((name) => isMember(model, name)));
     await cluster.load(configuration(lab().powerDirectory, names, log));
     const victim = activeNode(await cluster.waitUntilSettled(), "web") ?? "";
     const other = names.find((name) => name !== victim) ?? "";
-    await told(`Resource operation 'start' for 'web' on '${victim}': ok`);
+    await waitForAlert(`Resource operation 'start' for 'web' on '${victim}': ok`);
     await cluster.node(victim).machine.cutPower();
-    await told(`Node '${victim}' is now 'lost'`);
-    await told(`Fencing Operation reboot of ${victim} by ${other} for quorated@${other}: OK`);
-    await told(`Resource operation 'start' for 'web' on '${other}': ok`);
+    await waitForAlert(`Node '${victim}' is now 'lost'`);
+    await waitForAlert(`Fencing Operation reboot of ${victim} by ${other} for quorated@${other}: OK`);
+    await waitForAlert(`Resource operation 'start' for 'web' on '${other}': ok`);
 
-    function told(what: string): Promise<void> {
-      const isIt = (line: string) => line.endsWith(`: ${what}`) && /^\d\d:\d\d:\d\d\.\d{6}: /.test(line);
-      return eventually(what, () => readFileSync(log, "utf8").split("\n").some(isIt));
+    function waitForAlert(what: string): Promise<void> {
+      const matches = (line: string) => line.endsWith(`: ${what}`) && /^\d\d:\d\d:\d\d\.\d{6}: /.test(line);
+      return eventually(what, () => readFileSync(log, "utf8").split("\n").some(matches));
     }
   });
 });

@@ -7,8 +7,8 @@ import { stringify } from "yaml";
 import { run } from "../../lab/common/command.js";
 import { PROJECT } from "../../lab/common/project.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
-import { giveOwnRoot } from "../../lab/namespaces/root-overlay.js";
-import { makePackage, packageObstacle } from "./support/debian-package.js";
+import { mountPrivateRoot } from "../../lab/namespaces/root-overlay.js";
+import { makePackage, whyPackageUnavailable } from "./support/debian-package.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 import { acceptKey, makeKey } from "./support/ssh.js";
 
@@ -19,7 +19,7 @@ const SETTINGS = { HOME: "/root", LC_ALL: "C.UTF-8", ANSIBLE_HOST_KEY_CHECKING: 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
   const missing = ["/usr/bin/ansible-playbook", "/usr/sbin/sshd"].filter((program) => !existsSync(program));
-  const skip = missing.length > 0 ? `not installed: ${missing.join(", ")}` : packageObstacle();
+  const skip = missing.length > 0 ? `not installed: ${missing.join(", ")}` : whyPackageUnavailable();
 
   test("the role and its example pass the syntax check", { skip }, async () => {
     const command = ["ansible-playbook", "--syntax-check", "-i", join(ROLE, "inventory.yml"), join(ROLE, "site.yml")];
@@ -38,7 +38,7 @@ await inLab(import.meta.url, () => {
     const quorate_package = await makePackage();
 
     /** Runs the playbook and returns the number of changed tasks per node. */
-    async function play(quorate_options: object): Promise<Record<string, number>> {
+    async function runPlaybook(quorate_options: object): Promise<Record<string, number>> {
       const hosts = nodes.map(({ name, address }, at) => [name, { ansible_host: address, quorate_id: at + 1 }]);
       const vars = { quorate_package, quorate_options, quorate_resources: join(ROLE, "resources.yaml") };
       await controller.runOrFail(["tee", INVENTORY], {
@@ -46,24 +46,24 @@ await inLab(import.meta.url, () => {
       });
       const began = performance.now();
       const command = ["ansible-playbook", "--user", "root", "--inventory", INVENTORY, join(ROLE, "site.yml")];
-      const said = await controller.runOrFail(command, { env: SETTINGS, timeoutMs: 200_000 });
+      const output = await controller.runOrFail(command, { env: SETTINGS, timeoutMs: 200_000 });
       context.diagnostic(`playbook took ${((performance.now() - began) / 1000).toFixed(1)} s`);
-      const recap = [...said.matchAll(/^(\w+) +: ok=\d+ +changed=(\d+)/gm)];
+      const recap = [...output.matchAll(/^(\w+) +: ok=\d+ +changed=(\d+)/gm)];
       return Object.fromEntries(recap.map(([, name, changed]) => [name, Number(changed)]));
     }
     const daemons = () => Promise.all(nodes.map((node) => node.runOrFail(["pgrep", "-f", "bin/quorated"])));
 
-    await play({});
+    await runPlaybook({});
     const first = await daemons();
     const status = await nodes[2]?.runOrFail(["crm", "status"]);
     assert.match(status ?? "", /Online: \[ lb1 lb2 lb3 \]/);
     assert.match(status ?? "", /hello.*Started/);
 
-    assert.deepEqual(await play({}), { lb1: 0, lb2: 0, lb3: 0 });
+    assert.deepEqual(await runPlaybook({}), { lb1: 0, lb2: 0, lb3: 0 });
     assert.deepEqual(await daemons(), first);
 
     assert.deepEqual(
-      await play({ token: "2s" }),
+      await runPlaybook({ token: "2s" }),
       { lb1: 2, lb2: 2, lb3: 2 },
       "each node rewrites its file and restarts",
     );
@@ -77,6 +77,6 @@ await inLab(import.meta.url, () => {
 });
 
 async function powerOnWithOwnRoot(machine: Machine): Promise<void> {
-  machine.boot = () => giveOwnRoot(machine);
+  machine.boot = () => mountPrivateRoot(machine);
   await machine.powerOn();
 }

@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { PROJECT } from "../../lab/common/project.js";
-import { giveOwnRoot } from "../../lab/namespaces/root-overlay.js";
-import { packageObstacle } from "./support/debian-package.js";
+import { mountPrivateRoot } from "../../lab/namespaces/root-overlay.js";
+import { whyPackageUnavailable } from "./support/debian-package.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 /** Builds /$1.deb, whose installation enables a service, a timer and an init script, starts it, and exits with $2. */
@@ -37,9 +37,9 @@ const PERMISSIVE_POLICY = "#!/bin/sh\nexit 0\n";
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
-  test("set-up enables and starts nothing, and keeps what was enabled", { skip: packageObstacle() }, async () => {
+  test("set-up enables and starts nothing, and keeps what was enabled", { skip: whyPackageUnavailable() }, async () => {
     const machine = lab().addMachine("lb1", "node");
-    machine.boot = () => giveOwnRoot(machine);
+    machine.boot = () => mountPrivateRoot(machine);
     await machine.powerOn();
     const sh = (script: string, ...args: string[]) => machine.runOrFail(["sh", "-ec", script, "sh", ...args]);
     const activity = () => sh("find /etc -name 'S??sample-*' -o -name 'sample-*.*' | sort");

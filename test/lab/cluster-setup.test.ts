@@ -3,15 +3,15 @@ import assert from "node:assert/strict";
 import { copyFileSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { PROJECT, programLine } from "../../lab/common/project.js";
+import { PROJECT, programArgv } from "../../lab/common/project.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
-import { giveOwnFiles } from "../../lab/namespaces/private-mounts.js";
+import { mountPrivateDirectories } from "../../lab/namespaces/private-mounts.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 /** A mock systemctl that logs its arguments and starts or stops the daemon. */
 const SYSTEMCTL = `#!/bin/sh
-echo "$*" >>/run/asked
+echo "$*" >>/run/systemctl.log
 case $1 in
   cat) [ -e /run/linked ] ;;
   link) touch /run/linked ;;
@@ -26,14 +26,14 @@ await inLab(import.meta.url, () => {
 
   async function machines(...names: string[]): Promise<Machine[]> {
     const added = names.map((name) => lab().addMachine(name, "node"));
-    for (const machine of added) machine.boot = () => giveOwnFiles(machine, lab());
+    for (const machine of added) machine.boot = () => mountPrivateDirectories(machine, lab());
     await Promise.all(added.map((machine) => machine.powerOn()));
     return added;
   }
 
   const crm = (machine: Machine | undefined, ...args: string[]) => {
     assert.ok(machine);
-    return machine.runOrFail(programLine("crm", ...args));
+    return machine.runOrFail(programArgv("crm", ...args));
   };
 
   test("cluster init and join turn three machines into a cluster that serves a page", async (context) => {
@@ -59,8 +59,8 @@ await inLab(import.meta.url, () => {
     const [formed, served] = [formedMs, performance.now() - began].map((ms) => (ms / 1000).toFixed(1));
     context.diagnostic(`${steps} commands and a file; a cluster after ${formed} s, a page after ${served} s`);
 
-    const seen = await crm(lb3, "status");
-    assert.match(seen, /Online: \[ lb1 lb2 lb3 \]/);
+    const status = await crm(lb3, "status");
+    assert.match(status, /Online: \[ lb1 lb2 lb3 \]/);
     const quorum = await crm(lb1, "cluster", "quorum");
     assert.match(quorum, /3 of 3 votes, 2 needed/);
     assert.match(quorum, /two_node +false\n +wait_for_all +false/);
@@ -88,7 +88,7 @@ await inLab(import.meta.url, () => {
     const text = `totem {\n cluster_name: web\n}\nnodelist {\n ${nodes.join(" ")}}\nquorum {\n two_node: 1\n}\n`;
     writeFileSync(join(cs1.disk, "corosync.conf"), text);
     await crm(cs1, "configure", "import", join(cs1.disk, "corosync.conf"), "--apply");
-    const again = await cs1.run(programLine("crm", "configure", "import", join(cs1.disk, "corosync.conf"), "--apply"));
+    const again = await cs1.run(programArgv("crm", "configure", "import", join(cs1.disk, "corosync.conf"), "--apply"));
     assert.match(again.stderr, /quorate.yaml already exists; move it elsewhere and try again/);
     for (const file of ["etc/quorate/quorate.yaml", "etc/quorate/key"]) {
       copyFileSync(join(cs1.disk, file), join(cs2.disk, file));
@@ -104,16 +104,16 @@ await inLab(import.meta.url, () => {
     mkdirSync(bin);
     writeFileSync(join(bin, "systemctl"), SYSTEMCTL, { mode: 0o755 });
     await machine.runOrFail(["mkdir", "-p", "/run/systemd/system"]);
-    const env = { PATH: `${bin}:${process.env.PATH}`, QUORATED: programLine("quorated").join(" ") };
-    const typed = async (...args: string[]) => machine.runOrFail(programLine("crm", "cluster", ...args), { env });
-    await typed("init", "-y");
-    await typed("stop");
-    await typed("disable");
-    const asked = (await machine.runOrFail(["cat", "/run/asked"])).trim().split("\n");
+    const env = { PATH: `${bin}:${process.env.PATH}`, QUORATED: programArgv("quorated").join(" ") };
+    const crmCluster = async (...args: string[]) => machine.runOrFail(programArgv("crm", "cluster", ...args), { env });
+    await crmCluster("init", "-y");
+    await crmCluster("stop");
+    await crmCluster("disable");
+    const calls = (await machine.runOrFail(["cat", "/run/systemctl.log"])).trim().split("\n");
     const link = `link ${join(PROJECT, "systemd/quorated.service")}`;
     const unit = "quorated.service";
     assert.deepEqual(
-      asked.filter((line) => !line.startsWith("cat")),
+      calls.filter((line) => !line.startsWith("cat")),
       [link, `enable ${unit}`, `start ${unit}`, `stop ${unit}`, `disable ${unit}`],
     );
   });

@@ -8,7 +8,7 @@ import type { AddressWatch } from "../../lab/measure/address-watch.js";
 import type { Outage } from "../../lab/measure/outage.js";
 import type { Prober } from "../../lab/measure/prober.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
-import { fencedTimes, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../lab/services/site.js";
+import { fenceCount, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../lab/services/site.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 /** The index of the scheduling policy in /proc/PID/stat, and its values (proc(5), sched(7)). */
@@ -26,25 +26,25 @@ await inLab(import.meta.url, () => {
   let watch: AddressWatch;
 
   async function servingNode(): Promise<string> {
-    const picture = await cluster.waitUntilSettled();
-    const node = activeNode(picture, "web");
+    const model = await cluster.waitUntilSettled();
+    const node = activeNode(model, "web");
     assert.ok(node, "the web server is active");
     return node;
   }
 
   /** Runs the action, waits for the service to recover, and returns the outage that the client saw. */
-  async function during(something: () => Promise<void>): Promise<Outage> {
+  async function measureDuring(action: () => Promise<void>): Promise<Outage> {
     const fromMs = monotonicMs();
-    await something();
-    assert.ok(await prober.firstGood(monotonicMs(), 60_000), "the service recovers");
+    await action();
+    assert.ok(await prober.firstSuccess(monotonicMs(), 60_000), "the service recovers");
     return prober.measure({ fromMs, toMs: monotonicMs() });
   }
 
-  async function fencedAndReplaced(victim: string, hurt: () => Promise<void>): Promise<void> {
-    const before = fencedTimes(await cluster.waitUntilSettled(), victim);
-    await hurt();
-    await cluster.waitFor(`${victim} fenced and replaced`, (picture) => {
-      return fencedTimes(picture, victim) === before + 1 && ![undefined, victim].includes(activeNode(picture, "web"));
+  async function fencedAndReplaced(victim: string, injectFault: () => Promise<void>): Promise<void> {
+    const before = fenceCount(await cluster.waitUntilSettled(), victim);
+    await injectFault();
+    await cluster.waitFor(`${victim} fenced and replaced`, (model) => {
+      return fenceCount(model, victim) === before + 1 && ![undefined, victim].includes(activeNode(model, "web"));
     });
   }
 
@@ -57,9 +57,9 @@ await inLab(import.meta.url, () => {
     );
     prober = lab().startProber({ machine: client, host: SITE_ADDRESS, port: SITE_PORT });
     const names = cluster.nodes.map((node) => node.name);
-    await cluster.waitFor("all are members", (picture) => names.every((name) => isMember(picture, name)));
+    await cluster.waitFor("all are members", (model) => names.every((name) => isMember(model, name)));
     await cluster.load(siteConfiguration(lab(), names));
-    assert.equal((await prober.firstGood(0, 60_000))?.servedBy, "site");
+    assert.equal((await prober.firstSuccess(0, 60_000))?.servedBy, "site");
     assert.equal(watch.holder(), await servingNode());
   });
 
@@ -92,35 +92,35 @@ await inLab(import.meta.url, () => {
 
   test("a node in standby hands its resources over and is not fenced", async () => {
     const from = await servingNode();
-    await during(async () => {
+    await measureDuring(async () => {
       await cluster.crm("node", "standby", from);
       await cluster.waitFor(
         "web runs on another node",
-        (picture) => ![undefined, from].includes(activeNode(picture, "web")),
+        (model) => ![undefined, from].includes(activeNode(model, "web")),
       );
     });
     await cluster.crm("node", "online", from);
-    const picture = await cluster.waitUntilSettled();
-    assert.equal(fencedTimes(picture, from), 0);
+    const model = await cluster.waitUntilSettled();
+    assert.equal(fenceCount(model, from), 0);
   });
 
   test("after a power cut the active node is fenced, its resources move, and it rejoins", async () => {
     const victim = await servingNode();
-    const outage = await during(() => fencedAndReplaced(victim, () => cluster.node(victim).machine.cutPower()));
+    const outage = await measureDuring(() => fencedAndReplaced(victim, () => cluster.node(victim).machine.cutPower()));
     assert.ok(outage.failed > 0);
     await cluster.waitUntilSettled();
   });
 
   test("an isolated active node is fenced by the majority, and rejoins when the network heals", async () => {
     const victim = await servingNode();
-    await during(() => fencedAndReplaced(victim, () => lab().network.isolate(victim)));
+    await measureDuring(() => fencedAndReplaced(victim, () => lab().network.isolate(victim)));
     await lab().network.heal();
     await cluster.waitUntilSettled();
   });
 
   test("the daemon of the active node is frozen: the node is fenced before its resources start elsewhere", async () => {
     const victim = await servingNode();
-    await during(() => fencedAndReplaced(victim, async () => cluster.node(victim).signalDaemon("SIGSTOP")));
+    await measureDuring(() => fencedAndReplaced(victim, async () => cluster.node(victim).signalDaemon("SIGSTOP")));
     await cluster.waitUntilSettled();
   });
 
@@ -133,11 +133,11 @@ await inLab(import.meta.url, () => {
       await cluster.waitFor("the DC does not serve", (seen) => ![undefined, dc].includes(activeNode(seen, "web"))),
       "web",
     );
-    const before = fencedTimes(await cluster.waitUntilSettled(), dc);
-    const outage = await during(async () => {
+    const before = fenceCount(await cluster.waitUntilSettled(), dc);
+    const outage = await measureDuring(async () => {
       await cluster.node(dc).machine.cutPower();
       await cluster.waitFor("another DC, and the old one fenced", (seen) => {
-        return seen.state.dc !== dc && fencedTimes(seen, dc) === before + 1;
+        return seen.state.dc !== dc && fenceCount(seen, dc) === before + 1;
       });
     });
     assert.equal(outage.failed, 0, outage.firstError);
@@ -146,18 +146,18 @@ await inLab(import.meta.url, () => {
 
   test("a daemon that shuts down moves its resources away first and is not fenced", async () => {
     const leaving = await servingNode();
-    const before = fencedTimes(await cluster.waitUntilSettled(), leaving);
+    const before = fenceCount(await cluster.waitUntilSettled(), leaving);
     await cluster.node(leaving).stopDaemon();
     assert.notEqual(watch.holder(), leaving);
-    const picture = await cluster.waitFor("the node has left", (seen) => !isMember(seen, leaving));
-    assert.equal(fencedTimes(picture, leaving), before);
+    const model = await cluster.waitFor("the node has left", (seen) => !isMember(seen, leaving));
+    assert.equal(fenceCount(model, leaving), before);
     cluster.node(leaving).startDaemon();
     await cluster.waitUntilSettled();
   });
 
   test("the address was never on two nodes, and no daemon exited unexpectedly", () => {
-    assert.deepEqual(watch.sharings, []);
-    assert.deepEqual(cluster.unexpectedEnds, []);
-    assert.deepEqual(lab().troubles, []);
+    assert.deepEqual(watch.conflicts, []);
+    assert.deepEqual(cluster.unexpectedExits, []);
+    assert.deepEqual(lab().errors, []);
   });
 });

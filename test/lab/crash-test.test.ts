@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { Cluster, isMember } from "../../lab/cluster/cluster.js";
 import type { LabNode } from "../../lab/cluster/node.js";
-import { programLine } from "../../lab/common/project.js";
-import { giveOwnFiles } from "../../lab/namespaces/private-mounts.js";
-import { fencedTimes, siteConfiguration } from "../../lab/services/site.js";
+import { programArgv } from "../../lab/common/project.js";
+import { mountPrivateDirectories } from "../../lab/namespaces/private-mounts.js";
+import { fenceCount, siteConfiguration } from "../../lab/services/site.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
@@ -24,11 +24,11 @@ await inLab(import.meta.url, () => {
 
   /** Links the node's configuration to /etc/quorate/quorate.yaml, where crash_test reads it. */
   async function giveConfiguration({ machine, configFile }: LabNode): Promise<void> {
-    await giveOwnFiles(machine, lab());
+    await mountPrivateDirectories(machine, lab());
     symlinkSync(configFile, join(machine.disk, "etc/quorate/quorate.yaml"));
     const { boot } = machine;
     machine.boot = async () => {
-      await giveOwnFiles(machine, lab());
+      await mountPrivateDirectories(machine, lab());
       await boot();
     };
   }
@@ -45,50 +45,50 @@ await inLab(import.meta.url, () => {
     const { code, stdout, stderr } = await crashTest("lb2", "--kill-corosync");
     assert.equal(code, 0, stderr);
     assert.match(stdout, /^lb2: rejoined after [\d.]+ s without being fenced\n$/);
-    assert.equal(cluster.node("lb2").unexpectedEnds.length, 1);
-    assert.equal(fencedTimes(await cluster.waitUntilSettled(), "lb2"), 0);
+    assert.equal(cluster.node("lb2").unexpectedExits.length, 1);
+    assert.equal(fenceCount(await cluster.waitUntilSettled(), "lb2"), 0);
   });
 
   test("--kill-loop kills the daemon until it is interrupted", async () => {
-    const { machine, unexpectedEnds } = cluster.node("lb2");
-    const before = unexpectedEnds.length;
-    const line = programLine("crm", "cluster", "crash_test", "-f", "--kill-pacemakerd", "--kill-loop");
+    const { machine, unexpectedExits } = cluster.node("lb2");
+    const before = unexpectedExits.length;
+    const line = programArgv("crm", "cluster", "crash_test", "-f", "--kill-pacemakerd", "--kill-loop");
     const loop = machine.spawn(line, ["ignore", "ignore", "pipe"]);
-    let said = "";
+    let output = "";
     loop.stderr?.on("data", (text) => {
-      said += text;
+      output += text;
     });
     await eventually("the daemon was killed three times", () => {
-      assert.equal(loop.exitCode, null, said);
-      return unexpectedEnds.length >= before + 3;
+      assert.equal(loop.exitCode, null, output);
+      return unexpectedExits.length >= before + 3;
     });
     // Simulate Ctrl-C.
     for (const { pid, command } of machine.processes())
       if (command.endsWith("--kill-loop")) process.kill(pid, "SIGINT");
     await once(loop, "close");
-    await machine.runOrFail(programLine("crm", "cluster", "wait_for_startup"));
-    assert.equal(fencedTimes(await cluster.waitUntilSettled(), "lb2"), 0);
+    await machine.runOrFail(programArgv("crm", "cluster", "wait_for_startup"));
+    assert.equal(fenceCount(await cluster.waitUntilSettled(), "lb2"), 0);
   });
 
   test("--fence-node fences the node", async () => {
     const { code, stdout, stderr } = await crashTest("lb1", "--fence-node", "lb3");
     assert.equal(code, 0, stderr);
     assert.match(stdout, /lb3/);
-    assert.equal(fencedTimes(await cluster.waitUntilSettled(), "lb3"), 1);
+    assert.equal(fenceCount(await cluster.waitUntilSettled(), "lb3"), 1);
   });
 
   test("in a split brain the partition without quorum is fenced and later rejoins", async () => {
     const { code, stdout, stderr } = await crashTest("lb1", "--split-brain-iptables");
     assert.equal(code, 0, stderr);
     assert.match(stdout, /^lb[23]: fenced by power after [\d.]+ s; lb1 survived\n$/);
-    await cluster.waitFor("both are back", (picture) => isMember(picture, "lb2") && isMember(picture, "lb3"));
+    await cluster.waitFor("both are back", (model) => isMember(model, "lb2") && isMember(model, "lb3"));
   });
 
   test("a node that isolates itself without quorum is fenced", async () => {
     await cluster.waitUntilSettled();
-    const before = fencedTimes(await cluster.waitUntilSettled(), "lb3");
+    const before = fenceCount(await cluster.waitUntilSettled(), "lb3");
     const { code } = await crashTest("lb3", "--split-brain-iptables");
     assert.notEqual(code, 0);
-    await cluster.waitFor("lb3 was fenced", (picture) => fencedTimes(picture, "lb3") === before + 1);
+    await cluster.waitFor("lb3 was fenced", (model) => fenceCount(model, "lb3") === before + 1);
   });
 });

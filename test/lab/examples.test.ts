@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { run } from "../../lab/common/command.js";
-import { obstacleTo, SETUPS } from "../../lab/examples/setups.js";
+import { SETUPS, whyUnavailable } from "../../lab/examples/setups.js";
 
 const PROGRAM = fileURLToPath(new URL("../../lab/examples/main.js", import.meta.url));
 const LONGEST_MS = 180_000;
 
 for (const setup of SETUPS) {
   const { name, title } = setup;
-  test(title, { skip: obstacleTo(setup) ?? false }, async (context) => {
+  test(title, { skip: whyUnavailable(setup) ?? false }, async (context) => {
     const { code, stdout, stderr } = await run([process.execPath, PROGRAM, name], { timeoutMs: LONGEST_MS });
     for (const line of stdout.trimEnd().split("\n").slice(1)) context.diagnostic(line);
     assert.equal(code, 0, stdout + stderr);

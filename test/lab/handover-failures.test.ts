@@ -45,13 +45,13 @@ await inLab(import.meta.url, () => {
 
   async function moveTo({ name }: LabNode): Promise<void> {
     await cluster.crm("resource", "move", "vip", name);
-    await cluster.waitFor(`the address is on ${name}`, (picture) => activeNode(picture, "vip") === name);
+    await cluster.waitFor(`the address is on ${name}`, (model) => activeNode(model, "vip") === name);
   }
 
   /** Applies the fault and waits until a new daemon on that node has joined. */
-  async function outlive(node: LabNode, end: (node: LabNode) => unknown): Promise<void> {
+  async function failAndRejoin(node: LabNode, end: (node: LabNode) => unknown): Promise<void> {
     const incarnation = async () => {
-      return (await cluster.picture())?.state.view?.members.find((each) => each.node === node.name)?.incarnation ?? 0;
+      return (await cluster.dcStatus())?.state.view?.members.find((each) => each.node === node.name)?.incarnation ?? 0;
     };
     const before = await incarnation();
     await end(node);
@@ -59,21 +59,21 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
   }
 
-  function story(name: string, play: (move: Move) => Promise<void>): void {
+  function scenario(name: string, run: (move: Move) => Promise<void>): void {
     test(name, { skip }, async () => {
       await cluster.crm("resource", "cleanup");
       const source = cluster.node(activeNode(await cluster.waitUntilSettled(), "vip") ?? "");
       const target = cluster.nodes.find((node) => node !== source);
       assert.ok(target);
       const held = await HeldConnections.open(client, COUNT, 80, [SITE_ADDRESS]);
-      await play({ source, target, held }).finally(() => held.close());
-      await cluster.waitFor("the address is active", (picture) => activeNode(picture, "vip") !== undefined);
+      await run({ source, target, held }).finally(() => held.close());
+      await cluster.waitFor("the address is active", (model) => activeNode(model, "vip") !== undefined);
       await client.runOrFail(["ip", "neigh", "flush", "dev", "eth0"]);
       assert.equal(await client.runOrFail(["curl", "-sS", "-m", "30", SITE_ADDRESS]), "here");
       for (const { machine } of cluster.nodes) {
-        await eventually(`no handover state remains on ${machine.name}`, () => isTidy(machine));
+        await eventually(`no handover state remains on ${machine.name}`, () => isClean(machine));
       }
-      assert.deepEqual(watch.sharings.splice(0), []);
+      assert.deepEqual(watch.conflicts.splice(0), []);
     });
   }
 
@@ -88,12 +88,12 @@ await inLab(import.meta.url, () => {
     await drainFor(1);
   });
 
-  story("connections that remain after drain_timeout are closed", async ({ target, held }) => {
+  scenario("connections that remain after drain_timeout are closed", async ({ target, held }) => {
     await moveTo(target);
     await allEnd(held);
   });
 
-  story(
+  scenario(
     "without nft the address moves without handover, and the journal says why",
     async ({ source, target, held }) => {
       await source.machine.runOrFail(["mount", "--bind", "/dev/null", NFT]);
@@ -104,52 +104,52 @@ await inLab(import.meta.url, () => {
     },
   );
 
-  story(
+  scenario(
     "if the target cannot load its forwarding rules, the address moves without handover",
     async ({ target, held }) => {
-      const mend = await mock(target.machine, "nft", "echo 'Error: Could not process rule' >&2; exit 1");
+      const removeMock = await mock(target.machine, "nft", "echo 'Error: Could not process rule' >&2; exit 1");
       await moveTo(target);
-      mend();
+      removeMock();
       await journalShows(/migrate_from vip .*a plain move.*Could not process rule/);
       await allEnd(held);
     },
   );
 
-  story("a holder that cannot remove the address is fenced first", async ({ source }) => {
-    await outlive(source, ({ machine }) => mock(machine, "ip", "echo 'Cannot open netlink socket' >&2; exit 1"));
+  scenario("a holder that cannot remove the address is fenced first", async ({ source }) => {
+    await failAndRejoin(source, ({ machine }) => mock(machine, "ip", "echo 'Cannot open netlink socket' >&2; exit 1"));
     await journalShows(/stop vip .*Cannot open netlink socket/);
   });
 
   for (const side of ["source", "target"] as const) {
     for (const [what, end] of Object.entries({ "loses its power": cutPower, "loses its daemon": killDaemon })) {
-      story(`the ${side} ${what} midway`, async (move) => {
+      scenario(`the ${side} ${what} midway`, async (move) => {
         const { machine } = move[side];
-        const mend = await mock(machine, "nft", `${NFT} "$@"; touch ${MOCKS}/reached; exec sleep 60`);
-        const asked = move.source.command("crm", "resource", "move", "vip", move.target.name);
+        const removeMock = await mock(machine, "nft", `${NFT} "$@"; touch ${MOCKS}/reached; exec sleep 60`);
+        const command = move.source.command("crm", "resource", "move", "vip", move.target.name);
         await eventually("its rules are loaded", () => existsSync(machine.pathInside(`${MOCKS}/reached`)));
-        mend();
-        await outlive(move[side], end);
-        await asked;
+        removeMock();
+        await failAndRejoin(move[side], end);
+        await command;
       });
     }
   }
 
-  story("connections survive a crash of the daemons and drain processes on both nodes", async (move) => {
-    const untilItSaysSo = () =>
+  scenario("connections survive a crash of the daemons and drain processes on both nodes", async (move) => {
+    const waitForConnectionCount = () =>
       cluster.waitFor("the old holder reports its connection count", ({ state }) => {
         return state.status.nodes[move.source.name]?.attributes["held-connections.vip"] === String(COUNT);
       });
     await drainFor(20);
     await moveTo(move.target);
-    await untilItSaysSo();
+    await waitForConnectionCount();
     for (const node of [move.source, move.target]) {
       const drainers = () => node.machine.processes().filter(({ command }) => /vip drain/.test(command));
       await eventually(`${node.name} drains`, () => drainers().length > 0);
       for (const { pid } of drainers()) signalProcess(pid, "SIGKILL");
-      await outlive(node, killDaemon);
+      await failAndRejoin(node, killDaemon);
     }
-    await untilItSaysSo();
-    assert.equal(await move.held.answering(10_000), COUNT);
+    await waitForConnectionCount();
+    assert.equal(await move.held.countResponding(10_000), COUNT);
   });
 });
 
@@ -169,6 +169,6 @@ async function mock(machine: Machine, program: string, script: string): Promise<
   return () => rmSync(file);
 }
 
-async function isTidy(machine: Machine): Promise<boolean> {
+async function isClean(machine: Machine): Promise<boolean> {
   return (await machine.runOrFail(["sh", "-c", `nft list tables && ip address show dev lo to ${SITE_ADDRESS}`])) === "";
 }

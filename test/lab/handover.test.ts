@@ -32,7 +32,7 @@ await inLab(import.meta.url, () => {
   async function move(): Promise<void> {
     const target = other(await holder());
     await cluster.crm("resource", "move", "vip", target);
-    await cluster.waitFor(`the address is on ${target}`, (picture) => activeNode(picture, "vip") === target);
+    await cluster.waitFor(`the address is on ${target}`, (model) => activeNode(model, "vip") === target);
   }
 
   test("set-up: two nodes with a proxy each, and an IPv4 and an IPv6 address", { skip }, async () => {
@@ -46,7 +46,7 @@ await inLab(import.meta.url, () => {
   });
 
   test("moving the address and moving it back fails no request and breaks no connection", { skip }, async (context) => {
-    const loads = HOSTS.map((host) => startLoad({ machine: client, host, port: 80, rate: 100, kept: 0 }));
+    const loads = HOSTS.map((host) => startLoad({ machine: client, host, port: 80, rate: 100, keepAlive: 0 }));
     const origin = await holder();
     await move();
     second = await HeldConnections.open(client, COUNT, 80, HOSTS);
@@ -71,10 +71,10 @@ await inLab(import.meta.url, () => {
     const { machine } = cluster.node(old);
     await machine.cutPower();
     await eventually("its connections are reset", () => second.ends.length === COUNT);
-    assert.deepEqual([...new Set(second.ends.map(({ how }) => how))], ["ECONNRESET"]);
+    assert.deepEqual([...new Set(second.ends.map(({ reason }) => reason))], ["ECONNRESET"]);
     assert.deepEqual(first.ends, []);
     await machine.powerOn();
-    await cluster.waitFor(`${old} is back`, (picture) => isMember(picture, old));
+    await cluster.waitFor(`${old} is back`, (model) => isMember(model, old));
     await giveIpv6(machine);
     await cluster.waitUntilSettled();
   });
@@ -83,16 +83,19 @@ await inLab(import.meta.url, () => {
     skip,
   }, async (context) => {
     const lost = await holder();
-    const heir = cluster.node(other(lost));
-    const watch = lab().watchAddress(SITE_ADDRESS, [heir.machine]);
-    const bequest = () => readFileSync(heir.machine.pathInside("/run/quorate/handover-data/vip"), "utf8");
-    await eventually("the other node has the connection list", () => bequest().trim().split("\n").length === COUNT);
+    const successor = cluster.node(other(lost));
+    const watch = lab().watchAddress(SITE_ADDRESS, [successor.machine]);
+    const handoverData = () => readFileSync(successor.machine.pathInside("/run/quorate/handover-data/vip"), "utf8");
+    await eventually(
+      "the other node has the connection list",
+      () => handoverData().trim().split("\n").length === COUNT,
+    );
     await cluster.node(lost).machine.cutPower();
     await eventually("all are reset", () => first.ends.length === COUNT);
-    const taken = watch.holdings.find((each) => each.holder === heir.name)?.atMs ?? monotonicMs();
+    const taken = watch.holderChanges.find((each) => each.holder === successor.name)?.atMs ?? monotonicMs();
     const after = Math.max(...first.ends.map(({ atMs }) => atMs)) - taken;
     context.diagnostic(`all reset ${Math.round(after)} ms after the new holder had the address`);
-    assert.deepEqual([...new Set(first.ends.map(({ how }) => how))], ["ECONNRESET"]);
+    assert.deepEqual([...new Set(first.ends.map(({ reason }) => reason))], ["ECONNRESET"]);
   });
 });
 

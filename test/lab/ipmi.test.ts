@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { stringify } from "yaml";
 import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
 import { BMC_PASSWORD, BMC_USER, Bmc } from "../../lab/devices/bmc.js";
-import { fencedTimes } from "../../lab/services/site.js";
+import { fenceCount } from "../../lab/services/site.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
@@ -51,16 +51,14 @@ else
         await bmc.machine.powerOn();
       }
       await cluster.load(configuration());
-      await cluster.waitFor("the devices are started", (picture) =>
-        names.every((n) => activeNode(picture, `bmc-${n}`)),
-      );
+      await cluster.waitFor("the devices are started", (model) => names.every((n) => activeNode(model, `bmc-${n}`)));
     });
 
     test("a node whose daemon hangs is fenced by its BMC and rejoins", async () => {
       const victim = activeNode(await cluster.waitUntilSettled(), "web") ?? "";
       const before = cluster.node(victim).machine.initPid;
       cluster.node(victim).signalDaemon("SIGSTOP");
-      await cluster.waitFor(`${victim} is fenced`, (picture) => fencedTimes(picture, victim) === 1);
+      await cluster.waitFor(`${victim} is fenced`, (model) => fenceCount(model, victim) === 1);
       // The agent waits for power-on, so the node may rejoin before fencing is confirmed.
       assert.ok(activeNode(await cluster.waitUntilSettled(), "web"));
       assert.notEqual(cluster.node(victim).machine.initPid, before, "the machine has rebooted");
@@ -100,7 +98,7 @@ else
       assert.match(await admin("-F", "lb2", "-t", "60"), /^0: /);
       assert.equal(cluster.node("lb2").machine.powered, false);
       assert.match(await admin("-U", "lb2", "-t", "60"), /^0: /);
-      await cluster.waitFor("lb2 is back", (picture) => isMember(picture, "lb2"));
+      await cluster.waitFor("lb2 is back", (model) => isMember(model, "lb2"));
     });
 
     test("crm fence test detects a dead BMC without fencing the node", async () => {
@@ -123,13 +121,13 @@ else
     });
 
     test("a BMC that falsely reports success is detected, and its node shuts down", async () => {
-      await cluster.waitFor("all are members", (picture) => names.every((name) => isMember(picture, name)));
-      bmcOf("lb2").lies = true;
+      await cluster.waitFor("all are members", (model) => names.every((name) => isMember(model, name)));
+      bmcOf("lb2").fakesSuccess = true;
       const { code, stderr } = await cluster.node("lb1").command("crm", "-y", "fence", "test", "lb2");
       assert.equal(code, 1, stderr);
       assert.match(stderr, /bmc-lb2 reported success, but lb2 is still running; check the device's parameters/);
       assert.ok(cluster.node("lb2").machine.powered);
-      await eventually("the daemon of lb2 has exited", () => cluster.node("lb2").unexpectedEnds.length > 0);
-      assert.deepEqual(cluster.node("lb2").unexpectedEnds, [{ node: "lb2", how: "exit code 100" }]);
+      await eventually("the daemon of lb2 has exited", () => cluster.node("lb2").unexpectedExits.length > 0);
+      assert.deepEqual(cluster.node("lb2").unexpectedExits, [{ node: "lb2", reason: "exit code 100" }]);
     });
   });

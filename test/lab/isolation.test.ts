@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { labObstacle } from "../../lab/namespaces/isolation.js";
+import { whyLabUnavailable } from "../../lab/namespaces/isolation.js";
 import { eventually } from "./support/eventually.js";
 
 const SLEEPER = fileURLToPath(new URL("./support/sleeper.js", import.meta.url));
@@ -34,14 +34,14 @@ async function startLab(name: string): Promise<{ outer: ChildProcess; home: stri
   const home = join(directory, name);
   const outer = spawn(process.execPath, [SLEEPER, home], { stdio: ["ignore", "pipe", "inherit"] });
   assert.ok(outer.stdout);
-  const [said] = await once(outer.stdout, "data");
-  assert.equal(String(said), "ready\n");
+  const [output] = await once(outer.stdout, "data");
+  assert.equal(String(output), "ready\n");
   assert.ok(processesNaming(home).length >= 3, "the launcher, the lab and the sleeper are running");
   return { outer, home };
 }
 
 for (const signal of ["SIGKILL", "SIGTERM", "SIGINT", "SIGHUP"] as const) {
-  test(`${signal} to the launcher kills every process of its lab`, { skip: labObstacle() }, async () => {
+  test(`${signal} to the launcher kills every process of its lab`, { skip: whyLabUnavailable() }, async () => {
     const { outer, home } = await startLab(signal);
     outer.kill(signal);
     await eventually("no process is left", () => processesNaming(home).length === 0);

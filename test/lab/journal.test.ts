@@ -7,7 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { stringify } from "yaml";
 import { activeNode, Cluster } from "../../lab/cluster/cluster.js";
 import type { LabNode } from "../../lab/cluster/node.js";
-import { fencedTimes, siteConfiguration } from "../../lab/services/site.js";
+import { fenceCount, siteConfiguration } from "../../lab/services/site.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
@@ -40,9 +40,9 @@ await inLab(import.meta.url, () => {
   async function sameEverywhere(): Promise<readonly Entry[]> {
     let entries: readonly Entry[] = [];
     await eventually("all nodes have the same journal", async () => {
-      const copies = await Promise.all(cluster.nodes.map(overSocket));
-      entries = copies[0] ?? [];
-      return copies.every((copy) => JSON.stringify(copy) === JSON.stringify(entries));
+      const journals = await Promise.all(cluster.nodes.map(overSocket));
+      entries = journals[0] ?? [];
+      return journals.every((journal) => JSON.stringify(journal) === JSON.stringify(entries));
     });
     await eventually("the journal is on every disk", () => {
       const [first = [], ...others] = cluster.nodes.map(onDisk);
@@ -68,10 +68,10 @@ await inLab(import.meta.url, () => {
     const { lateMs, suggestedTokenMs } = stall;
     assert.ok(typeof lateMs === "number" && lateMs >= TOKEN_MS, JSON.stringify(stall));
     assert.ok(typeof suggestedTokenMs === "number" && suggestedTokenMs >= 5 * lateMs);
-    const told = new RegExp(`${victim.name} was not run for \\d+ ms .*: token ${TOKEN_MS} ms is short`);
+    const warning = new RegExp(`${victim.name} was not run for \\d+ ms .*: token ${TOKEN_MS} ms is short`);
     for (const node of cluster.nodes) {
       const { stdout } = await node.command("crm_mon", "-1");
-      assert.match(stdout, told, node.name);
+      assert.match(stdout, warning, node.name);
     }
   });
 
@@ -80,8 +80,8 @@ await inLab(import.meta.url, () => {
     await cluster.load(siteConfiguration(lab(), names));
     const victim = activeNode(await cluster.waitUntilSettled(), "web") ?? "";
     await cluster.node(victim).machine.cutPower();
-    await cluster.waitFor("fenced and replaced", (picture) => {
-      return fencedTimes(picture, victim) === 1 && ![undefined, victim].includes(activeNode(picture, "web"));
+    await cluster.waitFor("fenced and replaced", (model) => {
+      return fenceCount(model, victim) === 1 && ![undefined, victim].includes(activeNode(model, "web"));
     });
     await cluster.waitUntilSettled();
 
@@ -111,7 +111,7 @@ await inLab(import.meta.url, () => {
   });
 
   test("no daemon exited unexpectedly", () => {
-    assert.deepEqual(cluster.unexpectedEnds, []);
-    assert.deepEqual(lab().troubles, []);
+    assert.deepEqual(cluster.unexpectedExits, []);
+    assert.deepEqual(lab().errors, []);
   });
 });

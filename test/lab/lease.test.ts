@@ -28,7 +28,7 @@ await inLab(import.meta.url, () => {
       SITE_ADDRESS,
       cluster.nodes.map((node) => node.machine),
     );
-    await cluster.waitFor("all are members", (picture) => names.every((name) => isMember(picture, name)));
+    await cluster.waitFor("all are members", (model) => names.every((name) => isMember(model, name)));
     await cluster.load(LEASED);
     const holder = activeNode(await cluster.waitUntilSettled(), "vip") ?? "";
     const { machine } = cluster.node(holder);
@@ -39,15 +39,14 @@ await inLab(import.meta.url, () => {
     );
 
     cluster.node(holder).signalDaemon("SIGSTOP");
-    const taken = (picture: Parameters<typeof activeNode>[0]) =>
-      ![undefined, holder].includes(activeNode(picture, "vip"));
+    const taken = (model: Parameters<typeof activeNode>[0]) => ![undefined, holder].includes(activeNode(model, "vip"));
     await cluster.waitFor("another node has the address", taken);
     assert.doesNotMatch(await addresses(machine), /198\.18\.0\.100/);
 
     cluster.node(holder).signalDaemon("SIGCONT");
-    await cluster.waitFor(`${holder} is back`, (picture) => isMember(picture, holder));
+    await cluster.waitFor(`${holder} is back`, (model) => isMember(model, holder));
     assert.ok(taken(await cluster.waitUntilSettled()), "the address does not fail back");
-    assert.deepEqual(watch.sharings, []);
+    assert.deepEqual(watch.conflicts, []);
   });
 });
 

@@ -6,7 +6,7 @@ import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
 import type { LabNode } from "../../lab/cluster/node.js";
 import { monotonicMs } from "../../lab/common/monotonic.js";
 import type { Lab } from "../../lab/lab.js";
-import { fencedTimes } from "../../lab/services/site.js";
+import { fenceCount } from "../../lab/services/site.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
@@ -62,25 +62,29 @@ await inLab(import.meta.url, () => {
   }
 
   /** Injects a link fault during continuous writes, and asserts that the view and resources are unaffected. */
-  async function unharmed(context: TestContext, hurt: () => Promise<void>, seen: () => Promise<void>): Promise<void> {
+  async function assertUnaffected(
+    context: TestContext,
+    injectFault: () => Promise<void>,
+    waitForDetection: () => Promise<void>,
+  ): Promise<void> {
     const before = await cluster.waitUntilSettled();
     let done = false;
     const writes = longestWrite(() => done);
-    await hurt();
-    await seen();
+    await injectFault();
+    await waitForDetection();
     done = true;
     context.diagnostic(`the longest write took ${Math.round(await writes)} ms (token ${TOKEN_MS} ms)`);
     const after = await cluster.waitUntilSettled();
     assert.deepEqual(after.state.view, before.state.view);
     assert.equal(activeNode(after, "web"), activeNode(before, "web"));
     assert.deepEqual(after.state.status.fencing, []);
-    assert.deepEqual(cluster.unexpectedEnds, []);
+    assert.deepEqual(cluster.unexpectedExits, []);
   }
 
   test("set-up: a cluster with two links per node", async () => {
     cluster = await Cluster.start(lab(), { links: 2, tokenMs: TOKEN_MS });
     const names = cluster.nodes.map((node) => node.name);
-    await cluster.waitFor("all are members", (picture) => names.every((name) => isMember(picture, name)));
+    await cluster.waitFor("all are members", (model) => names.every((name) => isMember(model, name)));
     await cluster.load(configuration(lab(), names));
     const { dc: leader } = await settledState();
     dc = cluster.node(leader ?? "");
@@ -93,13 +97,13 @@ await inLab(import.meta.url, () => {
   test("link 0 of one node goes down and comes back", async (context) => {
     const victim = others[0];
     const cut = () => lab().network.unplug(victim.machine.port(0));
-    await unharmed(context, cut, () => waitForFailedLinks(dc, [`0 to ${victim.name}`]));
+    await assertUnaffected(context, cut, () => waitForFailedLinks(dc, [`0 to ${victim.name}`]));
     const { stdout } = await dc.command("crm_mon", "-1");
     assert.match(
       stdout,
       new RegExp(`Failed Links:\n  \\* link 0 from ${dc.name} to ${victim.name} .*; link 1 is left`),
     );
-    await unharmed(
+    await assertUnaffected(
       context,
       () => lab().network.heal(),
       () => waitForFailedLinks(dc, []),
@@ -107,13 +111,13 @@ await inLab(import.meta.url, () => {
   });
 
   test("a switch silently drops the DC's packets to one node on one link", async (context) => {
-    const [deaf] = others;
-    const cut = () => lab().network.block(dc.machine.port(0), deaf.machine.port(0));
-    await unharmed(context, cut, async () => {
-      await waitForFailedLinks(deaf, [`0 to ${dc.name}`]);
-      await waitForFailedLinks(dc, [`0 to ${deaf.name}`]);
+    const [receiver] = others;
+    const cut = () => lab().network.block(dc.machine.port(0), receiver.machine.port(0));
+    await assertUnaffected(context, cut, async () => {
+      await waitForFailedLinks(receiver, [`0 to ${dc.name}`]);
+      await waitForFailedLinks(dc, [`0 to ${receiver.name}`]);
     });
-    await unharmed(
+    await assertUnaffected(
       context,
       () => lab().network.heal(),
       () => waitForFailedLinks(dc, []),
@@ -123,8 +127,8 @@ await inLab(import.meta.url, () => {
   test("link 1 of one node goes down and comes back", async (context) => {
     const victim = others[1];
     const cut = () => lab().network.unplug(victim.machine.port(1));
-    await unharmed(context, cut, () => waitForFailedLinks(dc, [`1 to ${victim.name}`]));
-    await unharmed(
+    await assertUnaffected(context, cut, () => waitForFailedLinks(dc, [`1 to ${victim.name}`]));
+    await assertUnaffected(
       context,
       () => lab().network.heal(),
       () => waitForFailedLinks(dc, []),
@@ -136,7 +140,7 @@ await inLab(import.meta.url, () => {
     await victim.stopDaemon();
     await victim.machine.runOrFail(["ip", "address", "flush", "dev", "eth0"]);
     victim.startDaemon();
-    const joined = await cluster.waitFor("the node has rejoined", (picture) => isMember(picture, victim.name));
+    const joined = await cluster.waitFor("the node has rejoined", (model) => isMember(model, victim.name));
     assert.deepEqual(joined.state.status.fencing, []);
     await waitForFailedLinks(dc, [`0 to ${victim.name}`]);
     await victim.machine.runOrFail(["ip", "address", "add", `${victim.machine.address}/24`, "dev", "eth0"]);
@@ -162,11 +166,11 @@ await inLab(import.meta.url, () => {
 
     await mover.stopDaemon();
     mover.startDaemon();
-    const { state } = await cluster.waitFor(`${mover.name} is back`, (picture) => isMember(picture, mover.name));
+    const { state } = await cluster.waitFor(`${mover.name} is back`, (model) => isMember(model, mover.name));
     assert.deepEqual(state.status.fencing, []);
     // With link 0 down, the node stays a member only if the new address on link 1 works.
     const cut = () => lab().network.unplug(mover.machine.port(0));
-    await unharmed(context, cut, () => waitForFailedLinks(dc, [`0 to ${mover.name}`]));
+    await assertUnaffected(context, cut, () => waitForFailedLinks(dc, [`0 to ${mover.name}`]));
     await lab().network.heal();
     await waitForFailedLinks(dc, []);
     for (const node of cluster.nodes) await waitForFailedLinks(node, []);
@@ -178,8 +182,8 @@ await inLab(import.meta.url, () => {
     assert.deepEqual((await settledState()).status.fencing, []);
     await lab().network.unplug(victim.machine.port(0));
     await lab().network.unplug(victim.machine.port(1));
-    await cluster.waitFor(`${victim.name} is fenced`, (picture) => fencedTimes(picture, victim.name) === 1);
-    assert.deepEqual(dc.unexpectedEnds, []);
+    await cluster.waitFor(`${victim.name} is fenced`, (model) => fenceCount(model, victim.name) === 1);
+    assert.deepEqual(dc.unexpectedExits, []);
     await lab().network.heal();
     await cluster.waitUntilSettled();
   });

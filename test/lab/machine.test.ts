@@ -42,10 +42,10 @@ await inLab(import.meta.url, () => {
   test("the power of a machine with a frozen process can be cut", async () => {
     const machine = lab().addMachine("frozen", "node");
     await machine.powerOn();
-    const entrance = machine.spawn(["sleep", "1000"], "ignore");
+    const nsenter = machine.spawn(["sleep", "1000"], "ignore");
     await eventually("sleep is running", () => machine.signalByName("sleep", "SIGSTOP") === 2); // init has one too
     await eventually("sleep and its nsenter parent are stopped", () => {
-      return readFileSync(`/proc/${entrance.pid}/stat`, "utf8").split(" ")[2] === "T";
+      return readFileSync(`/proc/${nsenter.pid}/stat`, "utf8").split(" ")[2] === "T";
     });
     await machine.cutPower();
     assert.equal(machine.powered, false);

@@ -10,7 +10,7 @@ async function reaches(from: Machine, to: Machine): Promise<boolean> {
   return (await from.run(["arping", "-q", "-f", "-c", "1", "-w", "1", "-I", "eth0", to.address])).code === 0;
 }
 
-async function says(child: ChildProcess, word: string): Promise<void> {
+async function expectOutput(child: ChildProcess, word: string): Promise<void> {
   assert.ok(child.stdout);
   const [text] = await once(child.stdout, "data");
   assert.equal(String(text).trim(), word);
@@ -62,8 +62,8 @@ await inLab(import.meta.url, () => {
     const echo = 'require("net").createServer((s) => s.pipe(s)).listen(7000, () => console.log("listening"))';
     const greet = `require("net").connect(7000, "${c().address}", function () { this.write("x") })
       .on("data", () => console.log("answered"))`;
-    await says(c().spawn([process.execPath, "-e", echo], ["ignore", "pipe", "inherit"]), "listening");
-    await says(a().spawn([process.execPath, "-e", greet], ["ignore", "pipe", "inherit"]), "answered");
+    await expectOutput(c().spawn([process.execPath, "-e", echo], ["ignore", "pipe", "inherit"]), "listening");
+    await expectOutput(a().spawn([process.execPath, "-e", greet], ["ignore", "pipe", "inherit"]), "answered");
     const established = async () => (await c().runOrFail(["ss", "-Htn", "state", "established"])).trim();
     const before = await established();
     assert.match(before, new RegExp(`${a().address}\\]?:`));

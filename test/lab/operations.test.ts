@@ -19,7 +19,7 @@ await inLab(import.meta.url, () => {
   }, async () => {
     const cluster = await Cluster.start(lab(), { size: 2, twoNode: true });
     const names = cluster.nodes.map((node) => node.name);
-    await cluster.waitFor("both are members", (picture) => names.every((name) => isMember(picture, name)));
+    await cluster.waitFor("both are members", (model) => names.every((name) => isMember(model, name)));
     await cluster.load(configuration(lab().powerDirectory, names, { fake: "one" }));
     const first = await settledOn();
 
@@ -45,16 +45,16 @@ await inLab(import.meta.url, () => {
     assert.notEqual(second, first);
     assert.deepEqual(await calls(second), ["migrate_from"]);
     assert.deepEqual(await calls(first), ["reload-agent", "start", "migrate_to", "stop"]);
-    assert.deepEqual(cluster.unexpectedEnds, []);
+    assert.deepEqual(cluster.unexpectedExits, []);
 
     async function settledOn(): Promise<string> {
       await cluster.waitUntilSettled();
       return (
-        (await cluster.waitFor("vm is running", (picture) => activeNode(picture, "vm") !== undefined)) &&
-        (await place())
+        (await cluster.waitFor("vm is running", (model) => activeNode(model, "vm") !== undefined)) &&
+        (await currentNode())
       );
     }
-    async function place(): Promise<string> {
+    async function currentNode(): Promise<string> {
       return activeNode(await cluster.waitUntilSettled(), "vm") ?? "";
     }
     /** Returns the latest operation of each kind for vm on the node, in call order, without monitors. */

@@ -4,13 +4,13 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { insideLab } from "../../lab/namespaces/isolation.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
-import { giveOwnRoot } from "../../lab/namespaces/root-overlay.js";
-import { makePackage, packageObstacle } from "./support/debian-package.js";
+import { mountPrivateRoot } from "../../lab/namespaces/root-overlay.js";
+import { makePackage, whyPackageUnavailable } from "./support/debian-package.js";
 import { makeFreshDebian } from "./support/fresh-debian.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 /** A mock systemctl that logs its arguments and reports every unit as active. */
-const SYSTEMCTL = '#!/bin/sh\necho "$*" >>/run/asked\n';
+const SYSTEMCTL = '#!/bin/sh\necho "$*" >>/run/systemctl.log\n';
 /**
  * Excludes backups of the account files, such as `/etc/shadow-`, and does not descend into /var/lib, where apt keeps
  * state.
@@ -20,7 +20,7 @@ const FILES = "find /etc /opt /usr ! -name '*-'; ls -d /var/lib/*";
 const CHECK_UNITS =
   "! command -v systemd-analyze >/dev/null || systemd-analyze verify /usr/lib/systemd/system/quorate*.service 2>&1";
 
-const skip = packageObstacle();
+const skip = whyPackageUnavailable();
 const skipFresh = skip || (!process.env.TEST_DEBOOTSTRAP && "optional: TEST_DEBOOTSTRAP=1 downloads a minimal Debian");
 if (!insideLab() && !skipFresh) process.env.FRESH_DEBIAN = makeFreshDebian();
 
@@ -28,19 +28,19 @@ await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
   test("the package installs, works, is upgraded, and leaves nothing when it is purged", { skip }, async () => {
-    await live(lab().addMachine("lb1", "node"), "/");
+    await testLifecycle(lab().addMachine("lb1", "node"), "/");
   });
 
   test("the package also works on a fresh Debian", { skip: skipFresh }, async () => {
-    await live(lab().addMachine("fresh1", "node"), process.env.FRESH_DEBIAN ?? "");
+    await testLifecycle(lab().addMachine("fresh1", "node"), process.env.FRESH_DEBIAN ?? "");
   });
 });
 
-async function live(machine: Machine, likeTree: string): Promise<void> {
+async function testLifecycle(machine: Machine, baseTree: string): Promise<void> {
   const sh = (script: string, input = "") => machine.runOrFail(["sh", "-ec", script], { input });
-  machine.boot = () => giveOwnRoot(machine, likeTree);
+  machine.boot = () => mountPrivateRoot(machine, baseTree);
   await machine.powerOn();
-  await bringPackage(machine);
+  await copyPackage(machine);
 
   const before = await sh(FILES);
   await sh("apt-get install -qy --no-install-recommends /tmp/quorate.deb");
@@ -68,9 +68,9 @@ async function live(machine: Machine, likeTree: string): Promise<void> {
     SYSTEMCTL,
   );
   await sh("PATH=/usr/local/bin:$PATH dpkg --install /tmp/quorate.deb");
-  const asked = (await sh("cat /run/asked; rm -r /run/systemd /usr/local/bin/systemctl")).trim().split("\n");
-  assert.ok(asked.includes("kill --kill-whom=main --signal=KILL quorated.service"), asked.join("; "));
-  assert.ok(!asked.some((line) => /stop|restart quorated/.test(line)), asked.join("; "));
+  const calls = (await sh("cat /run/systemctl.log; rm -r /run/systemd /usr/local/bin/systemctl")).trim().split("\n");
+  assert.ok(calls.includes("kill --kill-whom=main --signal=KILL quorated.service"), calls.join("; "));
+  assert.ok(!calls.some((line) => /stop|restart quorated/.test(line)), calls.join("; "));
   assert.equal(await runningDaemon(machine), daemon, "the upgrade leaves the restart to systemd");
 
   await sh("apt-get remove -qy quorate");
@@ -85,7 +85,7 @@ async function live(machine: Machine, likeTree: string): Promise<void> {
 }
 
 /** Copies the package through standard input, because the machine has its own root file system. */
-async function bringPackage(machine: Machine): Promise<void> {
+async function copyPackage(machine: Machine): Promise<void> {
   const file = await makePackage();
   await machine.runOrFail(["sh", "-ec", "base64 -d >/tmp/quorate.deb"], { input: readFileSync(file, "base64") });
 }

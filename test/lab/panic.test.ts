@@ -11,15 +11,15 @@ await inLab(import.meta.url, () => {
   test("a running node that an administrator declared down reboots and rejoins", async () => {
     const cluster = await Cluster.start(lab());
     const victim = cluster.node("lb3");
-    await cluster.waitFor("lb3 is a member", (picture) => isMember(picture, "lb3"));
+    await cluster.waitFor("lb3 is a member", (model) => isMember(model, "lb3"));
     await cluster.load(stringify({ properties: { "fence-reaction": "panic" } }));
     const { initPid } = victim.machine;
     await lab().network.unplug(victim.machine.port(0));
-    await cluster.waitFor("lb3 is lost", (picture) => !isMember(picture, "lb3"));
+    await cluster.waitFor("lb3 is lost", (model) => !isMember(model, "lb3"));
     await cluster.node("lb1").command("crm", "--yes", "node", "clearstate", "lb3");
     await lab().network.plug(victim.machine.port(0));
-    await cluster.waitFor("lb3 is back", (picture) => isMember(picture, "lb3"));
+    await cluster.waitFor("lb3 is back", (model) => isMember(model, "lb3"));
     assert.notEqual(victim.machine.initPid, initPid, "the machine has rebooted");
-    assert.deepEqual(victim.unexpectedEnds, []);
+    assert.deepEqual(victim.unexpectedExits, []);
   });
 });

@@ -35,23 +35,23 @@ class Broken implements Outlet {
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-power-"));
 const lamp = new Lamp();
-const troubles: Error[] = [];
+const errors: Error[] = [];
 const plugs = new Map<string, Outlet>([
   ["lb1", lamp],
   ["lb2", new Broken()],
 ]);
-const onTrouble = (trouble: Error) => troubles.push(trouble);
-const powerSwitch = new PowerSwitch({ directory, plugs, bootDelayMs: 1000, onTrouble });
+const onError = (error: Error) => errors.push(error);
+const powerSwitch = new PowerSwitch({ directory, plugs, bootDelayMs: 1000, onError });
 after(() => {
   powerSwitch.close();
   rmSync(directory, { recursive: true });
 });
 
-let asked = 0;
+let requestCount = 0;
 
 /** Sends a request the way fence_lab does. */
-async function ask(action: string, plug: string): Promise<string> {
-  const unique = `test.${++asked}`;
+async function request(action: string, plug: string): Promise<string> {
+  const unique = `test.${++requestCount}`;
   const fifo = join(directory, `reply.${unique}`);
   execFileSync("mkfifo", [fifo]);
   appendFileSync(join(directory, "requests"), `${unique} ${action} ${plug}\n`);
@@ -61,37 +61,37 @@ async function ask(action: string, plug: string): Promise<string> {
 }
 
 test("status, list and monitor do not change the power", async () => {
-  assert.equal(await ask("status", "lb1"), "ok on\n");
-  assert.equal(await ask("list", "-"), "ok\nlb1,\nlb2,\n");
-  assert.equal(await ask("monitor", "-"), "ok\n");
+  assert.equal(await request("status", "lb1"), "ok on\n");
+  assert.equal(await request("list", "-"), "ok\nlb1,\nlb2,\n");
+  assert.equal(await request("monitor", "-"), "ok\n");
   assert.deepEqual(lamp.log, []);
 });
 
 test("off and on reply after they have completed", async () => {
-  assert.equal(await ask("off", "lb1"), "ok\n");
+  assert.equal(await request("off", "lb1"), "ok\n");
   assert.equal(lamp.powered, false);
-  assert.equal(await ask("status", "lb1"), "ok off\n");
-  assert.equal(await ask("on", "lb1"), "ok\n");
+  assert.equal(await request("status", "lb1"), "ok off\n");
+  assert.equal(await request("on", "lb1"), "ok\n");
   assert.deepEqual(lamp.log.splice(0), ["off", "on"]);
 });
 
 test("reboot replies when the machine is off, and powers it on afterwards", async () => {
-  assert.equal(await ask("reboot", "lb1"), "ok\n");
+  assert.equal(await request("reboot", "lb1"), "ok\n");
   await eventually("the machine is on again", () => lamp.powered);
   assert.deepEqual(lamp.log.splice(0), ["off", "on"]);
 });
 
 test("off cancels the pending power-on of a reboot", async () => {
-  await ask("reboot", "lb1");
-  await ask("off", "lb1");
-  await ask("on", "lb1");
+  await request("reboot", "lb1");
+  await request("off", "lb1");
+  await request("on", "lb1");
   assert.deepEqual(lamp.log.splice(0), ["off", "off", "on"]);
 });
 
 test("a failed or invalid request gets an error reply with the reason", async () => {
-  assert.equal(await ask("off", "lb2"), "error welded shut\n");
-  assert.match(await ask("off", "lb9"), /^error no plug lb9, there are lb1, lb2/);
-  assert.match(await ask("explode", "lb1"), /^error unknown action explode/);
+  assert.equal(await request("off", "lb2"), "error welded shut\n");
+  assert.match(await request("off", "lb9"), /^error no plug lb9, there are lb1, lb2/);
+  assert.match(await request("explode", "lb1"), /^error unknown action explode/);
   assert.equal(lamp.powered, true);
 });
 
@@ -113,7 +113,7 @@ test("a dead client and malformed requests do not block other clients", async ()
   appendFileSync(requests, "dead status lb1\nnever-made status lb1\n../../escape off lb1\n\n\0\xff\n");
   const dying = `mkfifo ${directory}/reply.killed; echo killed status lb1 >${requests}; kill -9 $$`;
   assert.equal(spawnSync("sh", ["-c", dying]).signal, "SIGKILL");
-  assert.equal(await ask("status", "lb1"), "ok on\n");
+  assert.equal(await request("status", "lb1"), "ok on\n");
 });
 
 test("the reply to `off` waits until the machine is off", async () => {
@@ -124,8 +124,8 @@ test("the reply to `off` waits until the machine is off", async () => {
     cutPower: () => new Promise<void>((resolve) => (release = resolve)),
   };
   plugs.set("slow", slow);
-  const answer = ask("off", "slow").then((text) => order.push(text));
-  const order: string[] = [await ask("status", "lb1")];
+  const answer = request("off", "slow").then((text) => order.push(text));
+  const order: string[] = [await request("status", "lb1")];
   order.push("released");
   release();
   await answer;

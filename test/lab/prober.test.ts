@@ -30,32 +30,32 @@ await inLab(import.meta.url, () => {
       web.map((each) => each.machine),
     );
     prober = lab().startProber({ machine: client, host: VIP, port: WEB_SERVER_PORT });
-    assert.equal((await prober.firstGood(0, 60_000))?.servedBy, "web1");
+    assert.equal((await prober.firstSuccess(0, 60_000))?.servedBy, "web1");
     assert.equal(watch.holder(), "web1");
   });
 
   test("an outage of known length is measured correctly", async () => {
     const servedMs = monotonicMs();
-    await prober.firstGood(servedMs, 60_000);
+    await prober.firstSuccess(servedMs, 60_000);
     const fromMs = monotonicMs();
     await moveAddress("del", web[0].machine);
     const goneMs = monotonicMs();
     await prober.firstFailure(goneMs, 60_000);
     const backMs = monotonicMs();
     await moveAddress("add", web[0].machine);
-    await prober.firstGood(backMs, 60_000);
+    await prober.firstSuccess(backMs, 60_000);
     const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
     assert.ok(outage.failed > 0);
-    assert.ok(outage.returned);
-    assert.ok(outage.awayMs >= backMs - goneMs, `${outage.awayMs} >= ${backMs - goneMs}`);
-    assert.ok(outage.awayMs <= monotonicMs() - servedMs, "the outage lies between two successful requests");
+    assert.ok(outage.recovered);
+    assert.ok(outage.downtimeMs >= backMs - goneMs, `${outage.downtimeMs} >= ${backMs - goneMs}`);
+    assert.ok(outage.downtimeMs <= monotonicMs() - servedMs, "the outage lies between two successful requests");
   });
 
   test("the address watch reports simultaneous holders, but not consecutive ones", async () => {
-    assert.equal(watch.sharings.length, 0);
+    assert.equal(watch.conflicts.length, 0);
     await moveAddress("add", web[1].machine);
-    await eventually("two holders are reported", () => watch.sharings.length > 0);
-    assert.deepEqual(watch.sharings[0]?.holders, ["web1", "web2"]);
+    await eventually("two holders are reported", () => watch.conflicts.length > 0);
+    assert.deepEqual(watch.conflicts[0]?.holders, ["web1", "web2"]);
     await moveAddress("del", web[0].machine);
     assert.equal(watch.holder(), "web2");
     await web[1].machine.cutPower();

@@ -21,33 +21,33 @@ await inLab(import.meta.url, () => {
     }, async () => {
       const cluster = await Cluster.start(lab(), { prefix: agent === OURS ? "lb" : "pm" });
       const names = cluster.nodes.map((node) => node.name);
-      await cluster.waitFor("all are members", (picture) => names.every((name) => isMember(picture, name)));
+      await cluster.waitFor("all are members", (model) => names.every((name) => isMember(model, name)));
       await cluster.load(configuration(agent, lab().powerDirectory, names));
       const first = promotedNodes(await cluster.waitFor("one is promoted", isInService(names)));
 
       await cluster.node(first[0] ?? "").machine.cutPower();
-      const after = await cluster.waitFor("another is promoted", (picture) => {
-        const [now] = promotedNodes(picture);
-        return now !== undefined && now !== first[0] && isInService(names)(picture);
+      const after = await cluster.waitFor("another is promoted", (model) => {
+        const [now] = promotedNodes(model);
+        return now !== undefined && now !== first[0] && isInService(names)(model);
       });
       assert.equal(after.state.status.nodes[promotedNodes(after)[0] ?? ""]?.attributes["master-db"], "10");
 
       const other = names.find((name) => !promotedNodes(after).includes(name)) ?? "";
       await cluster.waitUntilSettled();
-      await preferred(cluster, other);
+      await promoteByScore(cluster, other);
       await cluster.crm("resource", "demote", "dbs");
-      await cluster.waitFor("none is promoted", (picture) => promotedNodes(picture).length === 0);
+      await cluster.waitFor("none is promoted", (model) => promotedNodes(model).length === 0);
       await cluster.waitUntilSettled();
-      assert.deepEqual(cluster.unexpectedEnds, []);
+      assert.deepEqual(cluster.unexpectedExits, []);
     });
   }
 });
 
 /** Raises the node's promotion score. Retries, because each monitor may overwrite it before the scheduler runs. */
-async function preferred(cluster: Cluster, node: string): Promise<void> {
+async function promoteByScore(cluster: Cluster, node: string): Promise<void> {
   for (let tries = 1; ; tries++) {
     await cluster.crm("node", "status-attr", node, "set", "master-db", "1000");
-    const isThere = (picture: StatusModel) => promotedNodes(picture).join() === node;
+    const isThere = (model: StatusModel) => promotedNodes(model).join() === node;
     const seen = cluster.waitFor(`${node} is promoted`, isThere, 5000).then(() => true);
     if (tries === 5 ? await seen : await seen.catch(() => false)) return;
   }
@@ -66,15 +66,15 @@ function configuration(agent: string, powerDirectory: string, names: readonly st
   });
 }
 
-function isInService(names: readonly string[]): (picture: StatusModel) => boolean {
-  return (picture) => {
-    const copies = picture.view.resources.flatMap(instanceViews).filter(({ id }) => id.startsWith("db"));
-    const running = copies.flatMap(({ on }) => on.filter((place) => !place.pending && !place.failed));
-    return running.length === names.length && promotedNodes(picture).length === 1;
+function isInService(names: readonly string[]): (model: StatusModel) => boolean {
+  return (model) => {
+    const instances = model.view.resources.flatMap(instanceViews).filter(({ id }) => id.startsWith("db"));
+    const running = instances.flatMap(({ on }) => on.filter((placement) => !placement.pending && !placement.failed));
+    return running.length === names.length && promotedNodes(model).length === 1;
   };
 }
 
-function promotedNodes(picture: StatusModel): readonly string[] {
-  const instances = picture.view.resources.flatMap(instanceViews);
+function promotedNodes(model: StatusModel): readonly string[] {
+  const instances = model.view.resources.flatMap(instanceViews);
   return instances.flatMap(({ on }) => on.filter(({ role }) => role === "Promoted").map(({ node }) => node));
 }

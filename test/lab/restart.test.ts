@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ordersFor } from "../../lab/bench/dispatched-actions.js";
+import { readDispatchedActions } from "../../lab/bench/dispatched-actions.js";
 import { killAndWait, pickVictim } from "../../lab/bench/restart.js";
 import { ViewWatch } from "../../lab/bench/view-watch.js";
 import { activeNode, Cluster } from "../../lab/cluster/cluster.js";
 import { monotonicMs } from "../../lab/common/monotonic.js";
-import { fencedTimes, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../lab/services/site.js";
+import { fenceCount, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../lab/services/site.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
-const COMES_UP_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 interface Case {
   readonly what: string;
@@ -42,34 +42,38 @@ await inLab(import.meta.url, () => {
         await Promise.all([client, ...machines].map((machine) => machine.cutPower()));
       });
       const prober = lab().startProber({ machine: client, host: SITE_ADDRESS, port: SITE_PORT });
-      await watch.waitForAll(COMES_UP_MS);
+      await watch.waitForAll(TIMEOUT_MS);
       await cluster.load(siteConfiguration(lab(), names));
-      await prober.firstGood(0, COMES_UP_MS);
+      await prober.firstSuccess(0, TIMEOUT_MS);
 
-      const serving = activeNode(await cluster.waitUntilSettled(COMES_UP_MS), "web") ?? "";
+      const serving = activeNode(await cluster.waitUntilSettled(TIMEOUT_MS), "web") ?? "";
       const webServer = () => {
         const inside = cluster.node(serving).machine.processes();
         return inside.filter((each) => each.command.includes("web-server.js")).map((each) => each.pid);
       };
-      const before = { pids: webServer(), orders: ordersFor(["vip", "web"], cluster.nodes) };
+      const before = { pids: webServer(), orders: readDispatchedActions(["vip", "web"], cluster.nodes) };
       const addresses = lab().watchAddress(SITE_ADDRESS, machines);
       const fromMs = monotonicMs();
       const killed = new Set<string>();
       for (let turn = 0; turn < 3; turn++) {
-        const victim = pickVictim(await cluster.waitUntilSettled(COMES_UP_MS), turn);
+        const victim = pickVictim(await cluster.waitUntilSettled(TIMEOUT_MS), turn);
         await killAndWait(cluster, watch, victim);
         killed.add(victim);
       }
-      const after = await cluster.waitUntilSettled(COMES_UP_MS);
+      const after = await cluster.waitUntilSettled(TIMEOUT_MS);
       const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
 
       assert.ok(killed.has(serving) && killed.size >= 2, `killed: ${[...killed].join(" ")}`);
-      assert.equal(cluster.unexpectedEnds.length, 3);
+      assert.equal(cluster.unexpectedExits.length, 3);
       assert.equal(before.pids.length, 1);
       assert.deepEqual(webServer(), before.pids, "the web server was not restarted");
-      assert.deepEqual(ordersFor(["vip", "web"], cluster.nodes), before.orders, "nothing was started or stopped");
-      assert.deepEqual([...new Set(addresses.holdings.map((each) => each.holder))], [serving]);
-      for (const name of names) assert.equal(fencedTimes(after, name), 0, name);
+      assert.deepEqual(
+        readDispatchedActions(["vip", "web"], cluster.nodes),
+        before.orders,
+        "nothing was started or stopped",
+      );
+      assert.deepEqual([...new Set(addresses.holderChanges.map((each) => each.holder))], [serving]);
+      for (const name of names) assert.equal(fenceCount(after, name), 0, name);
       assert.equal(outage.failed, 0, outage.firstError);
       assert.ok(outage.requests > 0);
     });

@@ -9,7 +9,7 @@ import { stringify } from "yaml";
 import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
 import type { LabWatchdog } from "../../lab/devices/watchdog.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
-import { fencedTimes } from "../../lab/services/site.js";
+import { fenceCount } from "../../lab/services/site.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
@@ -69,7 +69,7 @@ else
           },
         }),
       );
-      await cluster.waitFor("the device is started", (picture) => activeNode(picture, "poison") !== undefined);
+      await cluster.waitFor("the device is started", (model) => activeNode(model, "poison") !== undefined);
       await settled();
     });
 
@@ -77,16 +77,16 @@ else
       const { machine } = cluster.node("lb3");
       await cluster.node("lb1").machine.runOrFail(["sbd", "-d", device, "message", "lb3", "reset"]);
       await eventually("lb3 is reset", () => !machine.powered);
-      await cluster.waitFor("lb3 is lost", (picture) => !isMember(picture, "lb3"));
-      await cluster.waitFor("lb3 is back", (picture) => isMember(picture, "lb3"));
+      await cluster.waitFor("lb3 is lost", (model) => !isMember(model, "lb3"));
+      await cluster.waitFor("lb3 is back", (model) => isMember(model, "lb3"));
     });
 
     test("a node whose daemon hangs is fenced through the disk, its resource moves, and it rejoins", async () => {
       const victim = await settled();
-      const times = fencedTimes(await cluster.waitUntilSettled(), victim);
+      const times = fenceCount(await cluster.waitUntilSettled(), victim);
       cluster.node(victim).signalDaemon("SIGSTOP");
-      await cluster.waitFor(`${victim} is fenced`, (picture) => fencedTimes(picture, victim) === times + 1);
-      const seen = await cluster.waitFor("web runs", (picture) => activeNode(picture, "web") !== undefined);
+      await cluster.waitFor(`${victim} is fenced`, (model) => fenceCount(model, victim) === times + 1);
+      const seen = await cluster.waitFor("web runs", (model) => activeNode(model, "web") !== undefined);
       assert.notEqual(activeNode(seen, "web"), victim);
       assert.equal(cluster.node(victim).machine.powered, false);
       await settled();
@@ -95,9 +95,9 @@ else
     test("a node that loses the network but not the disk is fenced", async () => {
       const victim = await settled();
       const { machine } = cluster.node(victim);
-      const times = fencedTimes(await cluster.waitUntilSettled(), victim);
+      const times = fenceCount(await cluster.waitUntilSettled(), victim);
       await lab().network.unplug(machine.port(0));
-      await cluster.waitFor(`${victim} is fenced`, (picture) => fencedTimes(picture, victim) === times + 1);
+      await cluster.waitFor(`${victim} is fenced`, (model) => fenceCount(model, victim) === times + 1);
       assert.equal(machine.powered, false);
       await lab().network.plug(machine.port(0));
       await settled();
@@ -110,8 +110,8 @@ else
       await cluster.node(victim).command("crm", "cluster", "crash_test", "-f", "--kill-sbd");
       await eventually(`${victim} is reset`, () => !machine.powered);
       assert.equal(watchdogs.get(victim)?.resets.length, before + 1);
-      await cluster.waitFor(`${victim} is lost`, (picture) => !isMember(picture, victim));
-      await cluster.waitFor(`${victim} is back`, (picture) => isMember(picture, victim));
+      await cluster.waitFor(`${victim} is lost`, (model) => !isMember(model, victim));
+      await cluster.waitFor(`${victim} is back`, (model) => isMember(model, victim));
     });
 
     test("the watchdog resets a machine whose sbd hangs", async () => {

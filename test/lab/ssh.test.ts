@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { PROJECT } from "../../lab/common/project.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
-import { giveOwnRoot } from "../../lab/namespaces/root-overlay.js";
+import { mountPrivateRoot } from "../../lab/namespaces/root-overlay.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 import { acceptKey, makeKey } from "./support/ssh.js";
 
@@ -24,11 +24,11 @@ await inLab(import.meta.url, () => {
   const skip = missing || (process.getuid?.() !== 0 && "private root file systems require root");
 
   const on = (name: string) => nodes.find((node) => node.name === name) as Machine;
-  const crm = (name: string, ...words: string[]) => on(name).run(["crm", "cluster", ...words], HOME);
+  const crm = (name: string, ...args: string[]) => on(name).run(["crm", "cluster", ...args], HOME);
 
   test("set-up: three nodes and a spare machine; lb2 and lb3 accept the key of lb1", { skip }, async () => {
     nodes.push(...["lb1", "lb2", "lb3", "lb4"].map((name) => lab().addMachine(name, "node")));
-    for (const node of nodes) node.boot = () => giveOwnRoot(node);
+    for (const node of nodes) node.boot = () => mountPrivateRoot(node);
     await Promise.all(nodes.map((node) => node.powerOn()));
     await Promise.all(nodes.map((node) => node.runOrFail(["sh", "-ec", LINK_PROGRAMS, PROJECT])));
     const [, , , token = ""] = (await on("lb1").runOrFail(["crm", "cluster", "init", "-y"])).trim().split(" ");

@@ -8,7 +8,7 @@ import type { LabNode } from "../../lab/cluster/node.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
-const COMES_UP_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
@@ -19,37 +19,37 @@ await inLab(import.meta.url, () => {
     const [first, , third] = cluster.nodes as [LabNode, LabNode, LabNode];
     const change = (delay: string) => cluster.crm("configure", "property", `dc-deadtime=${delay}`);
     const history = async (node: LabNode) => (await node.command("crm", "configure", "history")).stdout;
-    const allHaveTheSame = () =>
+    const waitForSameHistory = () =>
       eventually(
         "the same history on all nodes",
         async () => new Set(await Promise.all(cluster.nodes.map(history))).size === 1,
-        COMES_UP_MS,
+        TIMEOUT_MS,
       );
-    const comesBackWith = async (spoil: (state: string) => void) => {
+    const restartAfter = async (damage: (state: string) => void) => {
       await third.stopDaemon();
-      spoil(join(dirname(third.configFile), "state"));
+      damage(join(dirname(third.configFile), "state"));
       await change(`${++changes}s`);
       third.startDaemon();
-      await cluster.waitUntilSettled(COMES_UP_MS);
-      await allHaveTheSame();
+      await cluster.waitUntilSettled(TIMEOUT_MS);
+      await waitForSameHistory();
     };
     let changes = 60;
     await change("60s");
-    await cluster.waitUntilSettled(COMES_UP_MS);
+    await cluster.waitUntilSettled(TIMEOUT_MS);
 
-    await comesBackWith((state) => rmSync(state, { recursive: true }));
+    await restartAfter((state) => rmSync(state, { recursive: true }));
     assert.equal((await history(third)).trim().split("\n").length, 1 + 3);
 
-    await comesBackWith((state) => flipBit(join(state, "history")));
+    await restartAfter((state) => flipBit(join(state, "history")));
     assert.match(readFileSync(third.logFile, "utf8"), /history is damaged at byte \d+/);
     assert.match(readFileSync(third.logFile, "utf8"), /has got back all that its disk had lost/);
 
     await Promise.all(cluster.nodes.map((node) => node.machine.cutPower()));
     await Promise.all(cluster.nodes.map((node) => node.machine.powerOn()));
-    await cluster.waitUntilSettled(COMES_UP_MS);
-    await allHaveTheSame();
+    await cluster.waitUntilSettled(TIMEOUT_MS);
+    await waitForSameHistory();
     assert.match(await history(first), /dc-deadtime=62s \(in force\)/);
-    assert.deepEqual(cluster.unexpectedEnds, []);
+    assert.deepEqual(cluster.unexpectedExits, []);
   });
 });
 

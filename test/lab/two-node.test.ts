@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
 import { monotonicMs } from "../../lab/common/monotonic.js";
-import { fencedTimes, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../lab/services/site.js";
+import { fenceCount, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../lab/services/site.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 await inLab(import.meta.url, () => {
@@ -18,24 +18,24 @@ await inLab(import.meta.url, () => {
       host: SITE_ADDRESS,
       port: SITE_PORT,
     });
-    await cluster.waitFor("both are members", (picture) => names.every((name) => isMember(picture, name)));
+    await cluster.waitFor("both are members", (model) => names.every((name) => isMember(model, name)));
     await cluster.load(siteConfiguration(lab(), names));
-    await prober.firstGood(0, 60_000);
+    await prober.firstSuccess(0, 60_000);
 
     const victim = activeNode(await cluster.waitUntilSettled(), "web") ?? "";
     const fromMs = monotonicMs();
     await cluster.node(victim).machine.cutPower();
-    await cluster.waitFor(`${victim} fenced and replaced`, (picture) => {
-      return fencedTimes(picture, victim) === 1 && ![undefined, victim].includes(activeNode(picture, "web"));
+    await cluster.waitFor(`${victim} fenced and replaced`, (model) => {
+      return fenceCount(model, victim) === 1 && ![undefined, victim].includes(activeNode(model, "web"));
     });
-    assert.ok(await prober.firstGood(monotonicMs(), 60_000), "the service recovers");
+    assert.ok(await prober.firstSuccess(monotonicMs(), 60_000), "the service recovers");
     const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
     assert.ok(outage.failed > 0, JSON.stringify(outage));
 
     const back = await cluster.waitUntilSettled();
     assert.ok(names.every((name) => isMember(back, name)));
     assert.notEqual(activeNode(back, "web"), victim, "the service does not fail back");
-    assert.deepEqual(watch.sharings, []);
-    assert.deepEqual(cluster.unexpectedEnds, []);
+    assert.deepEqual(watch.conflicts, []);
+    assert.deepEqual(cluster.unexpectedExits, []);
   });
 });

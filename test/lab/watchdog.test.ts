@@ -18,23 +18,23 @@ await inLab(import.meta.url, () => {
   /** Waits until `web` runs on a node other than the victim, and returns that node. */
   async function recovered(victim: string): Promise<string> {
     const elsewhere = (node: string | undefined) => node !== undefined && node !== victim;
-    const seen = await cluster.waitFor("web runs elsewhere", (picture) => elsewhere(activeNode(picture, "web")));
+    const seen = await cluster.waitFor("web runs elsewhere", (model) => elsewhere(activeNode(model, "web")));
     return activeNode(seen, "web") ?? "";
   }
 
   async function settled(): Promise<string> {
     const guarded = await cluster.waitFor(
       "all nodes are members with an armed watchdog, and web runs",
-      (picture) =>
-        NAMES.every((name) => isMember(picture, name) && picture.state.status.nodes[name]?.watchdogMs === DEVICE_MS) &&
-        activeNode(picture, "web") !== undefined,
+      (model) =>
+        NAMES.every((name) => isMember(model, name) && model.state.status.nodes[name]?.watchdogMs === DEVICE_MS) &&
+        activeNode(model, "web") !== undefined,
     );
     return activeNode(guarded, "web") ?? "";
   }
 
   test("every node arms its watchdog once stonith-watchdog-timeout is set", async () => {
     cluster = await Cluster.start(lab(), { watchdogMs: DEVICE_MS });
-    await cluster.waitFor("a DC", (picture) => NAMES.every((name) => isMember(picture, name)));
+    await cluster.waitFor("a DC", (model) => NAMES.every((name) => isMember(model, name)));
     assert.ok(NAMES.every((name) => !cluster.watchdog(name).running));
     await cluster.load(
       stringify({
@@ -54,7 +54,7 @@ await inLab(import.meta.url, () => {
     const began = monotonicMs();
     cluster.node(victim).signalDaemon("SIGSTOP");
     const waiting = new RegExp(`waiting for the watchdog timeout of ${victim}, \\d+ s more`);
-    await cluster.waitFor(`${victim} is lost`, (picture) => !isMember(picture, victim));
+    await cluster.waitFor(`${victim} is lost`, (model) => !isMember(model, victim));
     assert.match(await cluster.status(), waiting);
     await recovered(victim);
     assert.equal(cluster.watchdog(victim).resets.length, 1, "the node was reset before its resource was recovered");
@@ -70,7 +70,7 @@ await inLab(import.meta.url, () => {
     await recovered(victim);
     const took = monotonicMs() - began;
     assert.ok(took > TIMEOUT_MS, `recovered after ${took} ms`);
-    const gone = cluster.node(victim).unexpectedEnds.length + cluster.watchdog(victim).resets.length;
+    const gone = cluster.node(victim).unexpectedExits.length + cluster.watchdog(victim).resets.length;
     assert.ok(gone > 0, "the daemon was not restarted and the machine was not reset");
     await lab().network.plug(machine.port(0));
     await settled();

@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
 import { LabWitness } from "../../lab/cluster/witness.js";
 import { monotonicMs } from "../../lab/common/monotonic.js";
-import { fencedTimes, siteConfiguration } from "../../lab/services/site.js";
+import { fenceCount, siteConfiguration } from "../../lab/services/site.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
@@ -100,22 +100,22 @@ await inLab(import.meta.url, () => {
     const [viewAt, quorateAt] = [loggedAt(log, /^view .*@lb2: lb2 /), loggedAt(log, /^quorate: 2 of 3 votes \(1 of/)];
     assert.ok(viewAt <= quorateAt, "the votes are those of the new view");
     context.diagnostic(`the vote came ${quorateAt - viewAt} ms after the view`);
-    await cluster.waitFor("lb1 fenced, and everything on lb2", (picture) => {
-      return fencedTimes(picture, "lb1") >= 1 && activeNode(picture, "web") === "lb2";
+    await cluster.waitFor("lb1 fenced, and everything on lb2", (model) => {
+      return fenceCount(model, "lb1") >= 1 && activeNode(model, "web") === "lb2";
     });
-    await cluster.waitFor("lb1 is back", (picture) => isMember(picture, "lb1"));
+    await cluster.waitFor("lb1 is back", (model) => isMember(model, "lb1"));
   });
 
   test("in a partition with fencing, the winner fences the other node and serves", async () => {
     await cluster.waitUntilSettled();
     await lab().network.partition([["lb1"], ["lb2"]]);
-    const picture = await cluster.waitFor("lb2 is fenced and lb1 serves", (picture) => {
-      return picture.state.self === "lb1" && fencedTimes(picture, "lb2") >= 1 && activeNode(picture, "web") === "lb1";
+    const model = await cluster.waitFor("lb2 is fenced and lb1 serves", (model) => {
+      return model.state.self === "lb1" && fenceCount(model, "lb2") >= 1 && activeNode(model, "web") === "lb1";
     });
-    assert.ok(picture.state.quorate);
+    assert.ok(model.state.quorate);
     await lab().network.heal();
     await cluster.waitUntilSettled();
-    assert.deepEqual(cluster.unexpectedEnds, []);
+    assert.deepEqual(cluster.unexpectedExits, []);
   });
 
   test("both nodes stay quorate without the witness, and the status reports it", async () => {

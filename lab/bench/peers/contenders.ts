@@ -3,21 +3,21 @@ import { Keepalived } from "./keepalived.js";
 import { Pacemaker } from "./pacemaker.js";
 import { Quorate } from "./quorate.js";
 import { SCENARIOS, type Scenario } from "./scenarios.js";
-import type { Manner, Stack, StackSettings } from "./stack.js";
+import type { Profile, Stack, StackSettings } from "./stack.js";
 
 export interface Contender {
   readonly name: string;
-  readonly manner: Manner;
+  readonly profile: Profile;
   readonly isClusterManager: boolean;
-  make(settings: StackSettings): Stack;
+  create(settings: StackSettings): Stack;
 }
 
 /** Profiles that both cluster managers support. Corosync's link timers rule out anything faster than `tuned`. */
-const SAFE: readonly Manner[] = ["default", "tuned", "unfenced"];
+const COMMON_PROFILES: readonly Profile[] = ["default", "tuned", "unfenced"];
 
 export const CONTENDERS: readonly Contender[] = [
-  ...contenders("quorate", [...SAFE, "quick", "limit"], true, (settings) => new Quorate(settings)),
-  ...contenders("pacemaker", SAFE, true, (settings) => new Pacemaker(settings)),
+  ...contenders("quorate", [...COMMON_PROFILES, "quick", "limit"], true, (settings) => new Quorate(settings)),
+  ...contenders("pacemaker", COMMON_PROFILES, true, (settings) => new Pacemaker(settings)),
   ...contenders("keepalived", ["default", "tuned", "limit"], false, (settings) => new Keepalived(settings)),
 ];
 
@@ -29,9 +29,9 @@ export function scenariosFor({ isClusterManager }: Contender, letters: readonly 
 
 function contenders(
   stack: string,
-  manners: readonly Manner[],
+  profiles: readonly Profile[],
   isClusterManager: boolean,
-  make: Contender["make"],
+  create: Contender["create"],
 ): readonly Contender[] {
-  return manners.map((manner) => ({ name: `${stack}-${manner}`, manner, isClusterManager, make }));
+  return profiles.map((profile) => ({ name: `${stack}-${profile}`, profile, isClusterManager, create }));
 }

@@ -9,32 +9,32 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../src/core/model/duration.js";
 import { monotonicMs } from "../../common/monotonic.js";
 import type { Machine } from "../../namespaces/machine.js";
-import { familyCpuMs, memoryBytes, trafficOf, wakeUps } from "../process-usage.js";
+import { cpuMsWithChildren, memoryBytes, readTraffic, wakeUps } from "../process-usage.js";
 import type { Outcome } from "./outcome.js";
 import { stackProcesses } from "./stack-processes.js";
-import type { Stage } from "./testbed.js";
+import type { Testbed } from "./testbed.js";
 
-const REST_MS: Millis = 30_000;
+const MEASURE_MS: Millis = 30_000;
 const MIB = 1024 * 1024;
 
 /** Idles for `afterMs` before measuring. Node.js keeps optimising a daemon's hot code for about six minutes. */
-export function idleCost(stage: Stage, afterMs: Millis): Promise<Omit<Outcome, "scenario">> {
-  return stage.inSilence(() => delay(afterMs).then(() => costOf(stage.stack.machines)));
+export function idleCost(testbed: Testbed, afterMs: Millis): Promise<Omit<Outcome, "scenario">> {
+  return testbed.withoutTraffic(() => delay(afterMs).then(() => measureCost(testbed.stack.machines)));
 }
 
-async function costOf(machines: readonly Machine[]): Promise<Omit<Outcome, "scenario">> {
+async function measureCost(machines: readonly Machine[]): Promise<Omit<Outcome, "scenario">> {
   const fromMs = monotonicMs();
-  const before = machines.map(countersOf);
-  await delay(REST_MS);
-  const after = machines.map(countersOf);
+  const before = machines.map(readCounters);
+  await delay(MEASURE_MS);
+  const after = machines.map(readCounters);
   const seconds = (monotonicMs() - fromMs) / 1000;
   const rate = (name: "cpuMs" | "wakeUps" | "sentBytes" | "sentPackets") =>
     (mean(after.map((each) => each[name])) - mean(before.map((each) => each[name]))) / seconds;
   return {
-    figures: {
+    metrics: {
       memory: mean(after.map(({ bytes }) => bytes)) / MIB,
       resident: mean(after.map(({ residentBytes }) => residentBytes)) / MIB,
-      processor: rate("cpuMs"),
+      cpu: rate("cpuMs"),
       wakeUps: rate("wakeUps"),
       packets: rate("sentPackets"),
       sent: rate("sentBytes"),
@@ -42,15 +42,15 @@ async function costOf(machines: readonly Machine[]): Promise<Omit<Outcome, "scen
   };
 }
 
-function countersOf(machine: Machine) {
+function readCounters(machine: Machine) {
   const pids = stackProcesses(machine).map(({ pid }) => pid);
   return {
     bytes: sum(pids.map((pid) => memoryBytes(pid, "Pss"))),
     residentBytes: sum(pids.map((pid) => memoryBytes(pid, "Rss"))),
     // Init reaps orphans, so their CPU time is added to its counters.
-    cpuMs: sum([...pids, machine.initPid].map(familyCpuMs)),
+    cpuMs: sum([...pids, machine.initPid].map(cpuMsWithChildren)),
     wakeUps: sum(pids.map(wakeUps)),
-    ...trafficOf(machine.initPid),
+    ...readTraffic(machine.initPid),
   };
 }
 

@@ -13,9 +13,9 @@ import { monotonicMs } from "../../common/monotonic.js";
 import { holdsAddress } from "../../measure/address-watch.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { SITE_ADDRESS } from "../../services/site.js";
-import { isTuned, MACHINE_NAMES, type Manner, type Stack, type StackSettings } from "./stack.js";
+import { isTuned, MACHINE_NAMES, type Profile, type Stack, type StackSettings } from "./stack.js";
 
-const COMES_UP_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 const POLL_MS = 50;
 
 export class Keepalived implements Stack {
@@ -24,7 +24,7 @@ export class Keepalived implements Stack {
   constructor(private readonly settings: StackSettings) {
     this.machines = MACHINE_NAMES.map((name) => settings.lab.addMachine(name, "node"));
     for (const [index, machine] of this.machines.entries()) {
-      writeFileSync(configurationOf(machine), keepalivedConf(settings.manner, index));
+      writeFileSync(configFile(machine), keepalivedConf(settings.profile, index));
       machine.boot = () => this.startWhatIsMissing(machine);
     }
   }
@@ -36,10 +36,10 @@ export class Keepalived implements Stack {
   /** Preemption is on, so in the steady state only the first machine holds the address. */
   async settle(): Promise<void> {
     for (const machine of this.machines) await this.startWhatIsMissing(machine);
-    const isAtRest = () =>
+    const isSteady = () =>
       this.machines.every((machine, index) => holdsAddress(machine, SITE_ADDRESS) === (index === 0));
-    for (const deadline = monotonicMs() + COMES_UP_MS; monotonicMs() < deadline; await delay(POLL_MS)) {
-      if (isAtRest()) return;
+    for (const deadline = monotonicMs() + TIMEOUT_MS; monotonicMs() < deadline; await delay(POLL_MS)) {
+      if (isSteady()) return;
     }
     throw new LabError("keepalived did not converge: the first machine is not the only holder of the address");
   }
@@ -56,19 +56,19 @@ export class Keepalived implements Stack {
     }
     if (!runs("keepalived")) {
       const log = openSync(join(machine.disk, "keepalived.log"), "a");
-      const argv = ["keepalived", "--dont-fork", "--log-console", "--log-detail", "-f", configurationOf(machine)];
+      const argv = ["keepalived", "--dont-fork", "--log-console", "--log-detail", "-f", configFile(machine)];
       machine.spawn(argv, ["ignore", log, log]);
       closeSync(log);
     }
   }
 }
 
-function configurationOf(machine: Machine): string {
+function configFile(machine: Machine): string {
   return join(machine.disk, "keepalived.conf");
 }
 
-function keepalivedConf(manner: Manner, index: number): string {
-  const tuned = isTuned(manner);
+function keepalivedConf(profile: Profile, index: number): string {
+  const tuned = isTuned(profile);
   return `global_defs {
   script_user root
   enable_script_security${tuned ? "\n  vrrp_version 3" : ""}
@@ -82,7 +82,7 @@ vrrp_instance site {
   interface eth0
   virtual_router_id 51
   priority ${tuned ? 150 - 50 * index : 102 - index}
-  advert_int ${manner === "limit" ? 0.01 : tuned ? 0.1 : 1}
+  advert_int ${profile === "limit" ? 0.01 : tuned ? 0.1 : 1}
   virtual_ipaddress {
     ${SITE_ADDRESS}/24
   }

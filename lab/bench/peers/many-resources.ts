@@ -12,31 +12,31 @@ import { monotonicMs } from "../../common/monotonic.js";
 import type { Machine } from "../../namespaces/machine.js";
 import type { Outcome } from "./outcome.js";
 import { isClusterManager } from "./stack.js";
-import type { Stage } from "./testbed.js";
+import type { Testbed } from "./testbed.js";
 
 const COUNT = 200;
-const BOUND_MS: Millis = 300_000;
+const TIMEOUT_MS: Millis = 300_000;
 const POLL_MS: Millis = 20;
 
-export async function resourcesStartedAndRecovered(stage: Stage): Promise<Omit<Outcome, "scenario">> {
-  const { stack } = stage;
+export async function resourcesStartedAndRecovered(testbed: Testbed): Promise<Omit<Outcome, "scenario">> {
+  const { stack } = testbed;
   if (!isClusterManager(stack)) throw new LabError("this stack cannot run arbitrary resources");
   await stack.addDummies(COUNT);
-  const started = await untilAllRun(stack.machines, monotonicMs());
-  await stage.rest();
-  const spared = [stage.active(), await stack.coordinator()];
+  const started = await waitUntilAllRun(stack.machines, monotonicMs());
+  await testbed.restore();
+  const spared = [testbed.active(), await stack.dc()];
   const victim = stack.machines.find((machine) => !spared.includes(machine));
   const cutMs = monotonicMs();
   await victim?.cutPower();
-  const recovered = await untilAllRun(stack.machines, cutMs);
-  return { figures: { started, recovered } };
+  const recovered = await waitUntilAllRun(stack.machines, cutMs);
+  return { metrics: { started, recovered } };
 }
 
-async function untilAllRun(machines: readonly Machine[], fromMs: Millis): Promise<Millis> {
-  for (; monotonicMs() < fromMs + BOUND_MS; await delay(POLL_MS)) {
+async function waitUntilAllRun(machines: readonly Machine[], fromMs: Millis): Promise<Millis> {
+  for (; monotonicMs() < fromMs + TIMEOUT_MS; await delay(POLL_MS)) {
     if (new Set(machines.flatMap(dummiesOn)).size === COUNT) return monotonicMs() - fromMs;
   }
-  throw new LabError(`timed out after ${BOUND_MS / 1000} s waiting for ${COUNT} resources to start`);
+  throw new LabError(`timed out after ${TIMEOUT_MS / 1000} s waiting for ${COUNT} resources to start`);
 }
 
 /** Returns no files if the machine is off or powering off. */

@@ -2,10 +2,10 @@
 import { InvalidArgumentError } from "commander";
 import { createCommand, parsePositiveInteger } from "../../common/command-line.js";
 import { CONTENDERS, type Contender, scenariosFor } from "./contenders.js";
-import type { Played } from "./report.js";
+import type { RunResult } from "./report.js";
 import { SCENARIOS, type Scenario } from "./scenarios.js";
 
-export interface Order {
+export interface PeersOptions {
   readonly letters: readonly string[];
   readonly contenders: readonly Contender[];
   readonly runs: number;
@@ -20,9 +20,9 @@ export interface Turn {
 }
 
 /** Returns the remaining turns. Every contender completes one run before the next run begins. */
-export function turnsLeft(
-  { runs, contenders, letters }: Omit<Order, "out">,
-  played: readonly Played[],
+export function remainingTurns(
+  { runs, contenders, letters }: Omit<PeersOptions, "out">,
+  results: readonly RunResult[],
 ): readonly Turn[] {
   const turns = Array.from({ length: runs }, (_, index) => {
     return contenders.map((contender) => ({ contender, run: index + 1, left: scenariosLeft(contender, index + 1) }));
@@ -30,14 +30,14 @@ export function turnsLeft(
   return turns.filter(({ left }) => left.length > 0);
 
   function scenariosLeft(contender: Contender, run: number): readonly string[] {
-    const before = played.filter((each) => each.contender === contender.name && each.run === run);
+    const before = results.filter((each) => each.contender === contender.name && each.run === run);
     const isLeft = (letter: string) => !before.some(({ scenario }) => scenario === letter);
     return scenariosFor(contender, letters).flatMap(({ letter }) => (isLeft(letter) ? letter : []));
   }
 }
 
 /** Throws CommanderError. */
-export function readOrder(args: readonly string[]): Order {
+export function parseOptions(args: readonly string[]): PeersOptions {
   const scenarios = SCENARIOS.map(({ letter, title }) => `  ${letter.padEnd(10)}${title}`).sort();
   const names = CONTENDERS.map(({ name }) => `  ${name}`);
   const { only, stacks, runs, out } = createCommand(

@@ -3,38 +3,38 @@ import type { Millis } from "../../../src/core/model/duration.js";
 import type { Window } from "../../measure/outage.js";
 
 /** The metrics and their labels, in table order. Each scenario reports a subset. */
-export const FIGURES = {
-  away: "downtime, ms",
-  awayAgain: "downtime after the fault was undone, ms",
+export const METRICS = {
+  downtime: "downtime, ms",
+  downtimeAfterUndo: "downtime after the fault was undone, ms",
   failed: "failed requests",
   broken: "held connections broken, of 10",
-  shared: "address on two nodes, ms",
+  conflict: "address on two nodes, ms",
   started: "200 resources: commit to all started, ms",
   recovered: "200 resources: node lost to all recovered, ms",
   memory: "memory per node (PSS), MiB",
   resident: "memory per node (sum of RSS), MiB",
-  processor: "CPU per node, ms/s",
+  cpu: "CPU per node, ms/s",
   wakeUps: "wake-ups per node, 1/s",
   packets: "sent per node, packets/s",
   sent: "sent per node, bytes/s",
-  late: "client scheduling delay, ms",
+  clientDelay: "client scheduling delay, ms",
 } as const;
 
-export type Figure = keyof typeof FIGURES;
-export type Figures = Readonly<Partial<Record<Figure, number>>>;
+export type Metric = keyof typeof METRICS;
+export type Metrics = Readonly<Partial<Record<Metric, number>>>;
 
 /** Data for the timeline. Times are relative to the injection of the fault. */
-export interface Course {
-  readonly lastedMs: Millis;
-  readonly away: readonly Window[];
+export interface Timeline {
+  readonly durationMs: Millis;
+  readonly outages: readonly Window[];
   /** Periods in which two nodes held the address. */
-  readonly shared: readonly Window[];
+  readonly conflicts: readonly Window[];
 }
 
 export interface Outcome {
   readonly scenario: string;
-  readonly figures: Figures;
-  readonly course?: Course;
+  readonly metrics: Metrics;
+  readonly timeline?: Timeline;
   /** The error that ended the scenario, in which case metrics are missing. */
-  readonly trouble?: string;
+  readonly error?: string;
 }

@@ -11,16 +11,16 @@ import { LabError, runOrFail } from "../../common/command.js";
 import { monotonicMs } from "../../common/monotonic.js";
 import { PROJECT } from "../../common/project.js";
 import type { Machine } from "../../namespaces/machine.js";
-import { keepFilesPrivate } from "../../namespaces/system-overlay.js";
-import { dummyLines, type OwnWays, serviceLines, TUNED_TOKEN_MS } from "./service-lines.js";
-import { type ClusterManager, MACHINE_NAMES, type Manner, type StackSettings } from "./stack.js";
+import { overlaySystemDirectories } from "../../namespaces/system-overlay.js";
+import { dummyLines, type StackDialect, serviceLines, TUNED_TOKEN_MS } from "./service-lines.js";
+import { type ClusterManager, MACHINE_NAMES, type Profile, type StackSettings } from "./stack.js";
 
-const COMES_UP_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 const POLL_MS = 200;
 /** An absolute path, because `crm` on PATH may be Quorate's. */
 const CRMSH = "/usr/sbin/crm";
 
-const OWN_WAYS: OwnWays = { addressAgent: "ocf:heartbeat:IPaddr2", unfencedAddress: "", unfencedRest: "" };
+const DIALECT: StackDialect = { addressAgent: "ocf:heartbeat:IPaddr2", unfencedAddress: "", unfencedOthers: "" };
 
 /** Gives the node its own shared memory, state and logs, initialised from the host's directories at first boot. */
 const BOOT = `
@@ -48,23 +48,23 @@ export class Pacemaker implements ClusterManager {
   }
 
   async start(): Promise<void> {
-    await keepFilesPrivate();
+    await overlaySystemDirectories();
     await this.installAgents();
     const hosts = this.machines.map(({ address, name }) => `${address} ${name}`);
     writeFileSync("/etc/hosts", `${["127.0.0.1 localhost", ...hosts].join("\n")}\n`);
-    writeFileSync("/etc/corosync/corosync.conf", corosyncConf(this.machines, this.settings.manner));
+    writeFileSync("/etc/corosync/corosync.conf", corosyncConf(this.machines, this.settings.profile));
     await Promise.all(this.machines.map((machine) => machine.powerOn()));
     await this.settle();
-    await this.add(serviceLines(this.settings, OWN_WAYS));
+    await this.add(serviceLines(this.settings, DIALECT));
   }
 
   async settle(): Promise<void> {
     let last = "no node responds";
-    for (const deadline = monotonicMs() + COMES_UP_MS; monotonicMs() < deadline; await delay(POLL_MS)) {
-      last = await this.obstacle();
+    for (const deadline = monotonicMs() + TIMEOUT_MS; monotonicMs() < deadline; await delay(POLL_MS)) {
+      last = await this.reason();
       if (last !== "") continue;
       if (!this.moved) return;
-      await this.any.runOrFail(["crm_resource", "--clear", "--resource", "vip"]);
+      await this.anyMachine.runOrFail(["crm_resource", "--clear", "--resource", "vip"]);
       this.moved = false;
     }
     throw new LabError(`Pacemaker did not become idle: ${last}`);
@@ -73,11 +73,11 @@ export class Pacemaker implements ClusterManager {
   /** Creates a location constraint, which `settle` clears. */
   async move(_from: Machine, to: Machine): Promise<void> {
     this.moved = true;
-    await this.any.runOrFail(["crm_resource", "--move", "--resource", "vip", "--node", to.name]);
+    await this.anyMachine.runOrFail(["crm_resource", "--move", "--resource", "vip", "--node", to.name]);
   }
 
-  async coordinator(): Promise<Machine> {
-    const name = coordinatorIn(await this.status());
+  async dc(): Promise<Machine> {
+    const name = parseDc(await this.status());
     const machine = this.machines.find((each) => each.name === name);
     if (!machine) throw new LabError("Pacemaker has no DC");
     return machine;
@@ -86,35 +86,35 @@ export class Pacemaker implements ClusterManager {
   private async add(lines: readonly string[]): Promise<void> {
     const file = join(this.settings.lab.settings.directory, "service.crm");
     writeFileSync(file, `${lines.join("\n")}\n`);
-    const env = { HOME: this.any.disk };
-    await this.any.runOrFail([CRMSH, "configure", "load", "update", file], { env, timeoutMs: COMES_UP_MS });
+    const env = { HOME: this.anyMachine.disk };
+    await this.anyMachine.runOrFail([CRMSH, "configure", "load", "update", file], { env, timeoutMs: TIMEOUT_MS });
   }
 
   addDummies(count: number): Promise<void> {
-    return this.add(dummyLines(count, this.settings.manner, OWN_WAYS));
+    return this.add(dummyLines(count, this.settings.profile, DIALECT));
   }
 
   /** Any machine that is powered on. */
-  private get any(): Machine {
+  private get anyMachine(): Machine {
     const machine = this.machines.find(({ alive }) => alive);
     if (!machine) throw new LabError("no node has power");
     return machine;
   }
 
   private async status(): Promise<string> {
-    return (await this.any.run(["crm_mon", "-1", "--output-as=xml"])).stdout;
+    return (await this.anyMachine.run(["crm_mon", "-1", "--output-as=xml"])).stdout;
   }
 
   /** Returns why the cluster is not idle, or "" if it is. */
-  private async obstacle(): Promise<string> {
+  private async reason(): Promise<string> {
     const status = await this.status();
-    const away = MACHINE_NAMES.filter((name) => !isOnline(status, name));
-    if (away.length > 0) return `not online: ${away.join(", ")}`;
+    const offline = MACHINE_NAMES.filter((name) => !isOnline(status, name));
+    if (offline.length > 0) return `not online: ${offline.join(", ")}`;
     const busy = / pending="[^"]+"|<resource [^>]*(failed="true"|active="false")/.exec(
       status.replace(/<node [^>]*>/g, ""),
     );
     if (busy) return `a resource is pending, failed or stopped: ${busy[0]}`;
-    const { stdout, stderr } = await this.any.run(["crmadmin", "--status", coordinatorIn(status) ?? ""]);
+    const { stdout, stderr } = await this.anyMachine.run(["crmadmin", "--status", parseDc(status) ?? ""]);
     return `${stdout}${stderr}`.includes("S_IDLE") ? "" : `the DC is busy: ${stdout}${stderr}`;
   }
 
@@ -133,7 +133,7 @@ export class Pacemaker implements ClusterManager {
   }
 }
 
-function coordinatorIn(status: string): string | undefined {
+function parseDc(status: string): string | undefined {
   return /<node name="([^"]+)"[^>]* is_dc="true"/.exec(status)?.[1];
 }
 
@@ -142,12 +142,12 @@ function isOnline(status: string, name: string): boolean {
   return ['online="true"', 'pending="false"', 'unclean="false"'].every((word) => node.includes(word));
 }
 
-function corosyncConf(machines: readonly Machine[], manner: Manner): string {
+function corosyncConf(machines: readonly Machine[], profile: Profile): string {
   const nodes = machines.map(({ name, address }, index) => {
     return `  node {\n    name: ${name}\n    nodeid: ${index + 1}\n    ring0_addr: ${address}\n  }`;
   });
   // Without the coefficient a third node makes the token longer than what was asked for.
-  const token = manner === "tuned" ? `\n  token: ${TUNED_TOKEN_MS}\n  token_coefficient: 0` : "";
+  const token = profile === "tuned" ? `\n  token: ${TUNED_TOKEN_MS}\n  token_coefficient: 0` : "";
   return `totem {
   version: 2
   cluster_name: lab

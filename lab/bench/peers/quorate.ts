@@ -3,18 +3,18 @@ import type { Millis } from "../../../src/core/model/duration.js";
 import { Cluster } from "../../cluster/cluster.js";
 import { LabError } from "../../common/command.js";
 import type { Machine } from "../../namespaces/machine.js";
-import { dummyLines, type OwnWays, serviceLines, TUNED_TOKEN_MS } from "./service-lines.js";
-import { type ClusterManager, MACHINE_NAMES, type Manner, type StackSettings } from "./stack.js";
+import { dummyLines, type StackDialect, serviceLines, TUNED_TOKEN_MS } from "./service-lines.js";
+import { type ClusterManager, MACHINE_NAMES, type Profile, type StackSettings } from "./stack.js";
 
-const COMES_UP_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
-const TOKENS_MS: Readonly<Partial<Record<Manner, Millis>>> = { tuned: TUNED_TOKEN_MS, quick: 200, limit: 60 };
+const TOKENS_MS: Readonly<Partial<Record<Profile, Millis>>> = { tuned: TUNED_TOKEN_MS, quick: 200, limit: 60 };
 
-const OWN_WAYS: OwnWays = {
+const DIALECT: StackDialect = {
   addressAgent: "ocf:quorate:vip",
   unfencedAddress: "meta requires=lease",
-  hurriedAddress: "conflict_wait=0",
-  unfencedRest: "meta requires=quorum",
+  fastAddress: "conflict_wait=0",
+  unfencedOthers: "meta requires=quorum",
 };
 
 export class Quorate implements ClusterManager {
@@ -28,24 +28,24 @@ export class Quorate implements ClusterManager {
   }
 
   async start(): Promise<void> {
-    const { lab, manner } = this.settings;
-    const tokenMs = TOKENS_MS[manner];
+    const { lab, profile } = this.settings;
+    const tokenMs = TOKENS_MS[profile];
     const token = tokenMs === undefined ? {} : { tokenMs };
     this.cluster = await Cluster.start(lab, { size: MACHINE_NAMES.length, ...token });
-    await this.cluster.waitUntilSettled(COMES_UP_MS);
-    await this.add(serviceLines(this.settings, OWN_WAYS));
+    await this.cluster.waitUntilSettled(TIMEOUT_MS);
+    await this.add(serviceLines(this.settings, DIALECT));
   }
 
   async settle(): Promise<void> {
-    await this.running.waitUntilSettled(COMES_UP_MS);
+    await this.running.waitUntilSettled(TIMEOUT_MS);
   }
 
   async move(_from: Machine, to: Machine): Promise<void> {
     await this.running.crm("resource", "move", "vip", to.name);
   }
 
-  async coordinator(): Promise<Machine> {
-    const { state } = await this.running.waitUntilSettled(COMES_UP_MS);
+  async dc(): Promise<Machine> {
+    const { state } = await this.running.waitUntilSettled(TIMEOUT_MS);
     return this.running.node(state.dc ?? "").machine;
   }
 
@@ -55,7 +55,7 @@ export class Quorate implements ClusterManager {
   }
 
   addDummies(count: number): Promise<void> {
-    return this.add(dummyLines(count, this.settings.manner, OWN_WAYS));
+    return this.add(dummyLines(count, this.settings.profile, DIALECT));
   }
 
   private get running(): Cluster {

@@ -2,10 +2,10 @@
  * Builds one table per scenario and metric. Each row shows a stack's median, minimum and maximum over all runs, and the
  * ratio of its median to Quorate's in the same profile. Pure.
  */
-import { short, summarize } from "../series.js";
-import { FIGURES, type Figure, type Outcome } from "./outcome.js";
+import { formatNumber, summarize } from "../series.js";
+import { METRICS, type Metric, type Outcome } from "./outcome.js";
 
-export interface Played extends Outcome {
+export interface RunResult extends Outcome {
   /** For example `pacemaker-tuned`. */
   readonly contender: string;
   /** Starts at 1. */
@@ -26,73 +26,75 @@ export interface Row {
 
 export interface Table {
   readonly scenario: string;
-  readonly figure: Figure;
+  readonly metric: Metric;
   readonly rows: readonly Row[];
 }
 
 const REFERENCE = "quorate";
 const COLUMNS = ["median", "min", "max", "ratio", "n"];
 
-export function tablesOf(all: readonly Played[]): readonly Table[] {
+export function buildTables(all: readonly RunResult[]): readonly Table[] {
   const scenarios = [...new Set(all.map(({ scenario }) => scenario))].sort();
-  const figures = Object.keys(FIGURES) as Figure[];
+  const metrics = Object.keys(METRICS) as Metric[];
   const tables = scenarios.flatMap((scenario) => {
-    const played = all.filter((each) => each.scenario === scenario);
-    return figures.map((figure) => ({ scenario, figure, rows: rowsOf(played, figure) }));
+    const results = all.filter((each) => each.scenario === scenario);
+    return metrics.map((metric) => ({ scenario, metric, rows: buildRows(results, metric) }));
   });
   return tables.filter(({ rows }) => rows.length > 0);
 }
 
-function rowsOf(played: readonly Played[], figure: Figure): readonly Row[] {
-  const contenders = [...new Set(played.map(({ contender }) => contender))];
+function buildRows(results: readonly RunResult[], metric: Metric): readonly Row[] {
+  const contenders = [...new Set(results.map(({ contender }) => contender))];
   const rows = contenders.flatMap((contender) => {
-    const values = played.flatMap((each) => (each.contender === contender ? (each.figures[figure] ?? []) : []));
+    const values = results.flatMap((each) => (each.contender === contender ? (each.metrics[metric] ?? []) : []));
     const summary = summarize(values);
     return summary ? [{ contender, ...summary, n: values.length }] : [];
   });
   return rows.map((row) => {
-    const manner = row.contender.split("-").at(-1);
-    const reference = rows.find(({ contender }) => contender === `${REFERENCE}-${manner}`)?.median;
+    const profile = row.contender.split("-").at(-1);
+    const reference = rows.find(({ contender }) => contender === `${REFERENCE}-${profile}`)?.median;
     return reference ? { ...row, ratio: row.median / reference } : row;
   });
 }
 
 /** `titles` maps scenario letters to titles. */
-export function reportLines(all: readonly Played[], titles: ReadonlyMap<string, string>): readonly string[] {
-  const tables = tablesOf(all);
+export function formatReport(all: readonly RunResult[], titles: ReadonlyMap<string, string>): readonly string[] {
+  const tables = buildTables(all);
   const scenarios = [...new Set(all.map(({ scenario }) => scenario))].sort();
   const lines = scenarios.flatMap((scenario) => [
     "",
     `${scenario}: ${titles.get(scenario)}`,
     ...tables.filter((table) => table.scenario === scenario).flatMap(tableLines),
-    ...troubleLines(all.filter((each) => each.scenario === scenario)),
+    ...errorLines(all.filter((each) => each.scenario === scenario)),
   ]);
   return [loadLine(all), ...lines];
 }
 
 /** Pacemaker throttles actions under high load, which distorts its results in scenario H. */
-function loadLine(all: readonly Played[]): string {
+function loadLine(all: readonly RunResult[]): string {
   const load = summarize(all.map((each) => each.load));
-  const words = load ? `${short(load.median)} [${short(load.min)}..${short(load.max)}]` : "unknown";
-  return `host load before each turn: ${words}; Pacemaker throttles itself above the CPU count, which mainly affects H`;
+  const summary = load
+    ? `${formatNumber(load.median)} [${formatNumber(load.min)}..${formatNumber(load.max)}]`
+    : "unknown";
+  return `host load before each turn: ${summary}; Pacemaker throttles itself above the CPU count, which mainly affects H`;
 }
 
-function tableLines({ figure, rows }: Table): readonly string[] {
+function tableLines({ metric, rows }: Table): readonly string[] {
   return [
-    line(FIGURES[figure], COLUMNS),
+    line(METRICS[metric], COLUMNS),
     ...rows.map(({ contender, median, min, max, ratio, n }) => {
-      const numbers = [median, min, max].map(short);
-      return line(`  ${contender}`, [...numbers, ratio === undefined ? "-" : short(ratio), String(n)]);
+      const numbers = [median, min, max].map(formatNumber);
+      return line(`  ${contender}`, [...numbers, ratio === undefined ? "-" : formatNumber(ratio), String(n)]);
     }),
   ];
 }
 
-function troubleLines(played: readonly Played[]): readonly string[] {
-  return played.flatMap(({ contender, run, trouble }) => {
-    return trouble === undefined ? [] : [`  ${contender}, run ${run}: ${trouble}`];
+function errorLines(results: readonly RunResult[]): readonly string[] {
+  return results.flatMap(({ contender, run, error }) => {
+    return error === undefined ? [] : [`  ${contender}, run ${run}: ${error}`];
   });
 }
 
-function line(what: string, cells: readonly string[]): string {
-  return what.padEnd(52) + cells.map((cell) => cell.padStart(9)).join("");
+function line(label: string, cells: readonly string[]): string {
+  return label.padEnd(52) + cells.map((cell) => cell.padStart(9)).join("");
 }

@@ -9,7 +9,7 @@ import { resourcesStartedAndRecovered } from "./many-resources.js";
 import type { Outcome } from "./outcome.js";
 import { type ClusterManager, isClusterManager } from "./stack.js";
 import { stackProcesses } from "./stack-processes.js";
-import type { Stage } from "./testbed.js";
+import type { Testbed } from "./testbed.js";
 
 export interface Scenario {
   readonly letter: string;
@@ -18,85 +18,89 @@ export interface Scenario {
   readonly needsClusterManager?: true;
   /** Runs only if named in `--only`, because it takes longer than all others together. */
   readonly onRequest?: true;
-  play(stage: Stage): Promise<Omit<Outcome, "scenario">>;
+  run(testbed: Testbed): Promise<Omit<Outcome, "scenario">>;
 }
 
 const CUT_MS: Millis = 10_000;
 const FROZEN_MS: Millis = 20_000;
 
 export const SCENARIOS: readonly Scenario[] = [
-  { letter: "C", title: "a planned move", play: plannedMove },
+  { letter: "C", title: "a planned move", run: plannedMove },
   {
     letter: "B",
     title: "HAProxy killed on the active node",
-    play: async (stage) => {
-      const machine = stage.active();
+    run: async (testbed) => {
+      const machine = testbed.active();
       await randomPhase();
-      return stage.observe({ act: async () => void machine.signalByName("haproxy", "SIGKILL") });
+      return testbed.observe({ act: async () => void machine.signalByName("haproxy", "SIGKILL") });
     },
   },
-  { letter: "G", title: "idle, one minute after the last event", play: (stage) => idleCost(stage, 60_000) },
+  { letter: "G", title: "idle, one minute after the last event", run: (testbed) => idleCost(testbed, 60_000) },
   {
     letter: "I",
     title: "idle, ten minutes after the last event",
     onRequest: true,
-    play: (stage) => idleCost(stage, 600_000),
+    run: (testbed) => idleCost(testbed, 600_000),
   },
   {
     letter: "D",
     title: "active node unplugged for 10 s or until the service recovers, then plugged in",
-    play: linkCut("unplug"),
+    run: linkCut("unplug"),
   },
   {
     letter: "D-SILENT",
     title: "like D, but the switch drops the frames and every link stays up",
-    play: linkCut("isolate"),
+    run: linkCut("isolate"),
   },
-  { letter: "E", title: "the stack's processes on the active node frozen for 20 s", play: frozen },
-  { letter: "A", title: "power cut of the active node, which is not the DC", play: (stage) => powerCut(stage, false) },
+  { letter: "E", title: "the stack's processes on the active node frozen for 20 s", run: frozen },
+  {
+    letter: "A",
+    title: "power cut of the active node, which is not the DC",
+    run: (testbed) => powerCut(testbed, false),
+  },
   {
     letter: "A-DC",
     title: "power cut of the active node, which is the DC",
     needsClusterManager: true,
-    play: (stage) => powerCut(stage, true),
+    run: (testbed) => powerCut(testbed, true),
   },
   {
     letter: "F",
     title: "cold start of all nodes, from power-on to the first response",
-    play: (stage) => stage.coldStart(),
+    run: (testbed) => testbed.coldStart(),
   },
   {
     letter: "H",
     title: "200 resources started, then recovered after a power cut",
     needsClusterManager: true,
-    play: resourcesStartedAndRecovered,
+    run: resourcesStartedAndRecovered,
   },
 ];
 
-export function scenarioOf(letter: string): Scenario {
+export function findScenario(letter: string): Scenario {
   const found = SCENARIOS.find((scenario) => scenario.letter === letter);
   if (!found) throw new LabError(`there is no scenario ${letter}`);
   return found;
 }
 
-async function plannedMove(stage: Stage) {
-  const from = stage.active();
-  const seen = await stage.observe({ act: () => stage.stack.move(from, another(stage, from)) });
-  if (stage.active() === from) throw new LabError(`the address did not move from ${from.name}`);
-  return seen;
+async function plannedMove(testbed: Testbed) {
+  const from = testbed.active();
+  const result = await testbed.observe({ act: () => testbed.stack.move(from, another(testbed, from)) });
+  if (testbed.active() === from) throw new LabError(`the address did not move from ${from.name}`);
+  return result;
 }
 
-function linkCut(how: "unplug" | "isolate"): Scenario["play"] {
-  return (stage) => {
-    const { name } = stage.active();
-    const { network } = stage.lab;
-    return stage.observe({ act: () => network[how](name), undo: { afterMs: CUT_MS, act: () => network.heal() } });
+function linkCut(fault: "unplug" | "isolate"): Scenario["run"] {
+  return (testbed) => {
+    const { name } = testbed.active();
+    const { network } = testbed.lab;
+    return testbed.observe({ act: () => network[fault](name), undo: { afterMs: CUT_MS, act: () => network.heal() } });
   };
 }
 
 /** Freezes every process of the stack except HAProxy. A node that was fenced meanwhile has nothing to resume. */
-function frozen(stage: Stage) {
-  const machine = stage.active();
+function frozen(testbed: Testbed) {
+  const machine = testbed.active();
   const stopped = new Set<number>();
   const stop = () => {
     const more = stackProcesses(machine).filter(({ pid }) => !stopped.has(pid) && signalProcess(pid, "SIGSTOP"));
@@ -104,7 +108,7 @@ function frozen(stage: Stage) {
     // A process may have forked before it was stopped.
     if (more.length > 0) stop();
   };
-  return stage.observe({
+  return testbed.observe({
     act: async () => stop(),
     undo: {
       afterMs: FROZEN_MS,
@@ -115,25 +119,25 @@ function frozen(stage: Stage) {
   });
 }
 
-async function powerCut(stage: Stage, ofCoordinator: boolean) {
-  const { stack } = stage;
-  if (isClusterManager(stack)) await arrange(stage, stack, ofCoordinator);
+async function powerCut(testbed: Testbed, onDc: boolean) {
+  const { stack } = testbed;
+  if (isClusterManager(stack)) await placeAddress(testbed, stack, onDc);
   await randomPhase();
-  const machine = stage.active();
-  return stage.observe({ act: () => machine.cutPower() });
+  const machine = testbed.active();
+  return testbed.observe({ act: () => machine.cutPower() });
 }
 
-async function arrange(stage: Stage, stack: ClusterManager, wanted: boolean): Promise<void> {
-  const [active, coordinator] = [stage.active(), await stack.coordinator()];
-  if ((active === coordinator) === wanted) return;
-  await stack.move(active, wanted ? coordinator : another(stage, coordinator));
-  await stage.rest();
-  if ((stage.active() === (await stack.coordinator())) !== wanted)
+async function placeAddress(testbed: Testbed, stack: ClusterManager, onDc: boolean): Promise<void> {
+  const [active, dc] = [testbed.active(), await stack.dc()];
+  if ((active === dc) === onDc) return;
+  await stack.move(active, onDc ? dc : another(testbed, dc));
+  await testbed.restore();
+  if ((testbed.active() === (await stack.dc())) !== onDc)
     throw new LabError("the address did not move to the requested node");
 }
 
-function another(stage: Stage, than: Machine): Machine {
-  const found = stage.stack.machines.find((machine) => machine !== than);
+function another(testbed: Testbed, than: Machine): Machine {
+  const found = testbed.stack.machines.find((machine) => machine !== than);
   if (!found) throw new LabError(`there is no machine other than ${than.name}`);
   return found;
 }

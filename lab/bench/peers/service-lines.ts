@@ -4,33 +4,33 @@
  */
 import type { Lab } from "../../lab.js";
 import { SITE_ADDRESS } from "../../services/site.js";
-import { isTuned, MACHINE_NAMES, type Manner, type StackSettings } from "./stack.js";
+import { isTuned, MACHINE_NAMES, type Profile, type StackSettings } from "./stack.js";
 
-export interface OwnWays {
+export interface StackDialect {
   readonly addressAgent: string;
   /** Settings of the address in the unfenced profile, such as `meta requires=lease`. May be empty. */
   readonly unfencedAddress: string;
   /** Parameters of the address in the `limit` profile. */
-  readonly hurriedAddress?: string;
+  readonly fastAddress?: string;
   /** Settings, in the unfenced profile, of resources that are safe to run on two nodes. */
-  readonly unfencedRest: string;
+  readonly unfencedOthers: string;
 }
 
-export function serviceLines({ lab, manner, haproxyFile }: StackSettings, own: OwnWays): readonly string[] {
-  const monitor = `op monitor interval=${isTuned(manner) ? "1s" : "10s"} timeout=20s`;
-  const rest = manner === "unfenced" ? own.unfencedRest : "";
-  const address: Partial<Record<Manner, string>> = {
-    unfenced: own.unfencedAddress,
-    limit: own.hurriedAddress ?? "",
+export function serviceLines({ lab, profile, haproxyFile }: StackSettings, dialect: StackDialect): readonly string[] {
+  const monitor = `op monitor interval=${isTuned(profile) ? "1s" : "10s"} timeout=20s`;
+  const others = profile === "unfenced" ? dialect.unfencedOthers : "";
+  const address: Partial<Record<Profile, string>> = {
+    unfenced: dialect.unfencedAddress,
+    limit: dialect.fastAddress ?? "",
   };
   return [
-    ...(manner === "unfenced" ? [] : [fenceDevice(lab)]),
-    `primitive haproxy ocf:quorate:haproxy params conf="${haproxyFile}" ${rest} ${monitor}`,
+    ...(profile === "unfenced" ? [] : [fenceDevice(lab)]),
+    `primitive haproxy ocf:quorate:haproxy params conf="${haproxyFile}" ${others} ${monitor}`,
     "clone proxies haproxy",
-    `primitive vip ${own.addressAgent} params ip=${SITE_ADDRESS} cidr_netmask=24 nic=eth0 ${address[manner] ?? ""} ${monitor}`,
+    `primitive vip ${dialect.addressAgent} params ip=${SITE_ADDRESS} cidr_netmask=24 nic=eth0 ${address[profile] ?? ""} ${monitor}`,
     "colocation vip-with-proxy inf: vip proxies",
     "order proxy-first Mandatory: proxies vip",
-    `property stonith-enabled=${manner !== "unfenced"}${isTuned(manner) ? " dc-deadtime=2s" : ""}`,
+    `property stonith-enabled=${profile !== "unfenced"}${isTuned(profile) ? " dc-deadtime=2s" : ""}`,
     "rsc_defaults resource-stickiness=100",
   ];
 }
@@ -42,8 +42,12 @@ function fenceDevice(lab: Lab): string {
 /** The lowest token at which corosync's derived link timers are stable. At 400 ms it drops healthy nodes. */
 export const TUNED_TOKEN_MS = 500;
 
-export function dummyLines(count: number, manner: Manner, own: Pick<OwnWays, "unfencedRest">): readonly string[] {
-  const meta = manner === "unfenced" ? own.unfencedRest : "";
+export function dummyLines(
+  count: number,
+  profile: Profile,
+  dialect: Pick<StackDialect, "unfencedOthers">,
+): readonly string[] {
+  const meta = profile === "unfenced" ? dialect.unfencedOthers : "";
   return Array.from({ length: count }, (_, index) => {
     return `primitive d${index} ocf:heartbeat:Dummy params state=/run/dummy-${index} ${meta} op monitor interval=10s`;
   });

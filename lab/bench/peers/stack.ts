@@ -20,7 +20,7 @@ export interface Stack {
 
 /** A stack that has a DC and manages arbitrary resources. */
 export interface ClusterManager extends Stack {
-  coordinator(): Promise<Machine>;
+  dc(): Promise<Machine>;
   /** Adds `count` Dummy resources with the state files `/run/dummy-N`. Resolves when the change is committed. */
   addDummies(count: number): Promise<void>;
 }
@@ -37,15 +37,15 @@ export function isClusterManager(stack: Stack): stack is ClusterManager {
  * - `quick`: the shortest timeouts that are stable on a busy host.
  * - `limit`: the shortest possible timeouts, for dedicated hosts and links.
  */
-export type Manner = "default" | "unfenced" | "tuned" | "quick" | "limit";
+export type Profile = "default" | "unfenced" | "tuned" | "quick" | "limit";
 
-export function isTuned(manner: Manner): boolean {
-  return manner !== "default" && manner !== "unfenced";
+export function isTuned(profile: Profile): boolean {
+  return profile !== "default" && profile !== "unfenced";
 }
 
 export interface StackSettings {
   readonly lab: Lab;
-  readonly manner: Manner;
+  readonly profile: Profile;
   /** The path of the HAProxy configuration, which all stacks share. */
   readonly haproxyFile: string;
 }

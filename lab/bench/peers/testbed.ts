@@ -16,29 +16,29 @@ import type { Prober } from "../../measure/prober.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { SITE_ADDRESS } from "../../services/site.js";
 import type { WebServer } from "../../services/web-server.js";
-import { sharedSpans } from "./conflict-spans.js";
-import type { Course, Figures } from "./outcome.js";
+import { conflictSpans } from "./conflict-spans.js";
+import type { Metrics, Timeline } from "./outcome.js";
 import type { Stack } from "./stack.js";
 
 const HELD = 10;
 /** TCP retransmissions back off exponentially, so a connection can stay silent well after the outage. */
-const HELD_PATIENCE_MS: Millis = 10_000;
+const HELD_TIMEOUT_MS: Millis = 10_000;
 /** An outage is over after this long without a failed request. Longer than the request timeout. */
-const CALM_MS: Millis = 3000;
+const RECOVERED_MS: Millis = 3000;
 /** The failure-free time required before the next scenario, long enough for hung requests to time out. */
-const RESTED_MS: Millis = 1200;
-const BOUND_MS: Millis = 60_000;
+const READY_MS: Millis = 1200;
+const TIMEOUT_MS: Millis = 60_000;
 /** Shorter gaps are only the request interval and scheduling noise. */
 const VISIBLE_MS: Millis = 50;
 const POLL_MS: Millis = 50;
 
-export interface Hurt {
+export interface Fault {
   readonly act: () => Promise<void>;
   /** Undoes the fault, no earlier than `afterMs` after its injection. */
   readonly undo?: { readonly afterMs: Millis; readonly act: () => Promise<void> };
 }
 
-export class Stage {
+export class Testbed {
   private constructor(
     readonly stack: Stack,
     readonly lab: Lab,
@@ -47,18 +47,18 @@ export class Stage {
     private readonly watch: AddressWatch,
   ) {}
 
-  static async build(lab: Lab, makeStack: (haproxyFile: string) => Stack): Promise<Stage> {
+  static async build(lab: Lab, makeStack: (haproxyFile: string) => Stack): Promise<Testbed> {
     const servers = await Promise.all(["web1", "web2"].map((name) => lab.startWebServer(name)));
     const client = await lab.startClient("client");
     const haproxyFile = join(lab.settings.directory, "haproxy.cfg");
     writeFileSync(haproxyFile, haproxyConf(servers));
     const stack = makeStack(haproxyFile);
     await stack.start();
-    const prober = startAsking(lab, client);
+    const prober = startProber(lab, client);
     const watch = lab.watchAddress(SITE_ADDRESS, stack.machines);
-    const stage = new Stage(stack, lab, client, prober, watch);
-    await stage.rest();
-    return stage;
+    const testbed = new Testbed(stack, lab, client, prober, watch);
+    await testbed.restore();
+    return testbed;
   }
 
   /** Returns the machine that holds the address. */
@@ -70,99 +70,99 @@ export class Stage {
   }
 
   /** Powers everything on, flushes the client's ARP cache, and waits until the service is healthy. */
-  async rest(): Promise<void> {
+  async restore(): Promise<void> {
     await Promise.all(this.stack.machines.map((machine) => machine.powerOn()));
     await this.stack.settle();
     await this.client.runOrFail(["ip", "neigh", "flush", "dev", "eth0"]);
-    if (!(await this.isCalm(RESTED_MS))) throw new LabError("the service did not come up");
+    if (!(await this.waitUntilStable(READY_MS))) throw new LabError("the service did not come up");
   }
 
   /** Runs `work` with the prober stopped. */
-  async inSilence<T>(work: () => Promise<T>): Promise<T> {
+  async withoutTraffic<T>(work: () => Promise<T>): Promise<T> {
     await this.prober.stop();
     const result = await work();
-    this.prober = startAsking(this.lab, this.client);
+    this.prober = startProber(this.lab, this.client);
     return result;
   }
 
   /** Injects the fault and measures it from the client. Rejects if the service does not recover. */
-  async observe({ act, undo }: Hurt): Promise<{ figures: Figures; course: Course }> {
+  async observe({ act, undo }: Fault): Promise<{ metrics: Metrics; timeline: Timeline }> {
     const held = await HeldConnections.open(this.client, HELD, 80, [SITE_ADDRESS]);
     const fromMs = monotonicMs();
     await act();
-    await this.comeBack();
+    await this.waitForRecovery();
     let backMs = monotonicMs();
     if (undo) {
       await delay(Math.max(0, fromMs + undo.afterMs - backMs));
       backMs = monotonicMs();
       await undo.act();
-      await this.comeBack();
+      await this.waitForRecovery();
     }
     const whole = { fromMs, toMs: monotonicMs() };
     const { failed, proberLateMs } = this.prober.measureSoFar(whole);
-    const answering = await held.answering(HELD_PATIENCE_MS);
+    const answering = await held.countResponding(HELD_TIMEOUT_MS);
     await held.close();
-    const figures = {
-      away: this.prober.measureSoFar({ fromMs, toMs: backMs }).awayMs,
-      ...(undo && { awayAgain: this.prober.measureSoFar({ fromMs: backMs, toMs: whole.toMs }).awayMs }),
+    const metrics = {
+      downtime: this.prober.measureSoFar({ fromMs, toMs: backMs }).downtimeMs,
+      ...(undo && { downtimeAfterUndo: this.prober.measureSoFar({ fromMs: backMs, toMs: whole.toMs }).downtimeMs }),
       failed,
       broken: HELD - answering,
-      shared: this.shared({ fromMs, toMs: monotonicMs() }).reduce((all, span) => all + span.toMs - span.fromMs, 0),
-      late: proberLateMs,
+      conflict: this.conflicts({ fromMs, toMs: monotonicMs() }).reduce((all, span) => all + span.toMs - span.fromMs, 0),
+      clientDelay: proberLateMs,
     };
-    return { figures, course: this.course(whole) };
+    return { metrics, timeline: this.timeline(whole) };
   }
 
   /** Measures the time from powering on all machines to the first response. */
-  async coldStart(): Promise<{ figures: Figures; course: Course }> {
+  async coldStart(): Promise<{ metrics: Metrics; timeline: Timeline }> {
     await Promise.all(this.stack.machines.map((machine) => machine.cutPower()));
     const fromMs = monotonicMs();
     await Promise.all(this.stack.machines.map((machine) => machine.powerOn()));
-    const first = await this.prober.firstGood(fromMs, BOUND_MS);
-    if (!first) throw new LabError(notWithinBound());
-    await this.comeBack();
-    return { figures: { away: first.endedMs - fromMs }, course: this.course({ fromMs, toMs: monotonicMs() }) };
+    const first = await this.prober.firstSuccess(fromMs, TIMEOUT_MS);
+    if (!first) throw new LabError(timeoutMessage());
+    await this.waitForRecovery();
+    return { metrics: { downtime: first.endedMs - fromMs }, timeline: this.timeline({ fromMs, toMs: monotonicMs() }) };
   }
 
-  private async comeBack(): Promise<void> {
-    if (!(await this.isCalm(CALM_MS))) throw new LabError(notWithinBound());
+  private async waitForRecovery(): Promise<void> {
+    if (!(await this.waitUntilStable(RECOVERED_MS))) throw new LabError(timeoutMessage());
   }
 
   /** Waits for `calmMs` without a failed request. Resolves with false on timeout. */
-  private async isCalm(calmMs: Millis): Promise<boolean> {
+  private async waitUntilStable(stableMs: Millis): Promise<boolean> {
     const fromMs = monotonicMs();
-    for (let now = fromMs; now < fromMs + BOUND_MS + calmMs; now = monotonicMs()) {
-      const results = this.prober.endedSince(now - calmMs);
-      const isAnswered = (this.prober.lastGood()?.endedMs ?? 0) > now - calmMs / 3;
-      if (now >= fromMs + calmMs && isAnswered && results.every(({ error }) => error === undefined)) return true;
+    for (let now = fromMs; now < fromMs + TIMEOUT_MS + stableMs; now = monotonicMs()) {
+      const results = this.prober.endedSince(now - stableMs);
+      const isAnswered = (this.prober.lastSuccess()?.endedMs ?? 0) > now - stableMs / 3;
+      if (now >= fromMs + stableMs && isAnswered && results.every(({ error }) => error === undefined)) return true;
       await delay(POLL_MS);
     }
     return false;
   }
 
-  private course(window: Window): Course {
+  private timeline(window: Window): Timeline {
     const gaps = gapsIn(this.prober.endedSince(window.fromMs), window);
     const seen = gaps.filter(({ fromMs, toMs }) => toMs - fromMs >= VISIBLE_MS);
     const since = (ms: Millis) => Math.round(ms - window.fromMs);
-    const sinceHurt = ({ fromMs, toMs }: Window) => ({ fromMs: since(fromMs), toMs: since(toMs) });
+    const sinceFault = ({ fromMs, toMs }: Window) => ({ fromMs: since(fromMs), toMs: since(toMs) });
     return {
-      lastedMs: since(window.toMs),
-      away: seen.map(sinceHurt),
-      shared: this.shared(window).map(sinceHurt),
+      durationMs: since(window.toMs),
+      outages: seen.map(sinceFault),
+      conflicts: this.conflicts(window).map(sinceFault),
     };
   }
 
-  private shared({ fromMs, toMs }: Window): readonly Window[] {
-    return sharedSpans(this.watch.sharings.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs));
+  private conflicts({ fromMs, toMs }: Window): readonly Window[] {
+    return conflictSpans(this.watch.conflicts.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs));
   }
 }
 
-function startAsking(lab: Lab, machine: Machine): Prober {
+function startProber(lab: Lab, machine: Machine): Prober {
   return lab.startProber({ machine, host: SITE_ADDRESS, port: 80 });
 }
 
-function notWithinBound(): string {
-  return `not recovered within ${BOUND_MS / 1000} s`;
+function timeoutMessage(): string {
+  return `not recovered within ${TIMEOUT_MS / 1000} s`;
 }
 
 /** Keeps idle connections open for ten minutes, so that only the stack can break them. */

@@ -3,36 +3,36 @@
  */
 import { escapeText } from "../../../src/formats/xml/printer.js";
 import type { Window } from "../../measure/outage.js";
-import type { Course } from "./outcome.js";
-import type { Played } from "./report.js";
+import type { Timeline } from "./outcome.js";
+import type { RunResult } from "./report.js";
 
 const LABEL = 160;
 const WIDTH = 800;
 const ROW = 18;
 const MARKS = 5;
 const SERVED = "#8c8";
-const AWAY = "#c33";
-const SHARED = "#e90";
+const DOWN = "#c33";
+const CONFLICT = "#e90";
 const LEGEND = [
   [SERVED, "available"],
-  [AWAY, "unavailable"],
-  [SHARED, "address on two nodes"],
+  [DOWN, "unavailable"],
+  [CONFLICT, "address on two nodes"],
 ] as const;
 
-export function timelineSvg(all: readonly Played[], titles: ReadonlyMap<string, string>): string {
-  const parts: string[] = LEGEND.flatMap(([color, words], index) => {
+export function timelineSvg(all: readonly RunResult[], titles: ReadonlyMap<string, string>): string {
+  const parts: string[] = LEGEND.flatMap(([color, label], index) => {
     const x = LABEL + index * ROW * 10;
-    return [box(x, ROW, ROW, color), text(x + ROW * 1.5, ROW, words)];
+    return [box(x, ROW, ROW, color), text(x + ROW * 1.5, ROW, label)];
   });
   let top = 3 * ROW;
   for (const scenario of [...new Set(all.map((each) => each.scenario))].sort()) {
-    const rows = typicalCourses(all.filter((each) => each.scenario === scenario));
+    const rows = medianTimelines(all.filter((each) => each.scenario === scenario));
     if (rows.length === 0) continue;
     parts.push(text(0, top, `${scenario}: ${titles.get(scenario)}`, "bold"));
-    const scale = WIDTH / Math.max(...rows.map(({ course }) => course.lastedMs));
-    for (const { contender, course } of rows) {
+    const scale = WIDTH / Math.max(...rows.map(({ timeline }) => timeline.durationMs));
+    for (const { contender, timeline } of rows) {
       top += ROW;
-      parts.push(text(0, top, contender), ...bar(course, top, scale));
+      parts.push(text(0, top, contender), ...bar(timeline, top, scale));
     }
     top += ROW;
     parts.push(...axis(top, scale));
@@ -47,23 +47,23 @@ ${parts.join("\n")}
 `;
 }
 
-function typicalCourses(played: readonly Played[]): readonly { contender: string; course: Course }[] {
-  return [...new Set(played.map(({ contender }) => contender))].flatMap((contender) => {
-    const runs = played.filter((each) => each.contender === contender && each.course);
-    const sorted = runs.sort((a, b) => (a.figures.away ?? 0) - (b.figures.away ?? 0));
-    const course = sorted[(sorted.length - 1) >> 1]?.course;
-    return course ? [{ contender, course }] : [];
+function medianTimelines(results: readonly RunResult[]): readonly { contender: string; timeline: Timeline }[] {
+  return [...new Set(results.map(({ contender }) => contender))].flatMap((contender) => {
+    const runs = results.filter((each) => each.contender === contender && each.timeline);
+    const sorted = runs.sort((a, b) => (a.metrics.downtime ?? 0) - (b.metrics.downtime ?? 0));
+    const timeline = sorted[(sorted.length - 1) >> 1]?.timeline;
+    return timeline ? [{ contender, timeline }] : [];
   });
 }
 
 /** Periods with two holders are a stripe at the bottom of the bar, because the service may still be available. */
-function bar({ lastedMs, away, shared }: Course, top: number, scale: number): readonly string[] {
+function bar({ durationMs, outages, conflicts }: Timeline, top: number, scale: number): readonly string[] {
   const piece = ({ fromMs, toMs }: Window, color: string, height?: number) =>
     box(LABEL + fromMs * scale, top, (toMs - fromMs) * scale, color, height);
   return [
-    piece({ fromMs: 0, toMs: lastedMs }, SERVED),
-    ...away.map((window) => piece(window, AWAY)),
-    ...shared.map((window) => piece(window, SHARED, 5)),
+    piece({ fromMs: 0, toMs: durationMs }, SERVED),
+    ...outages.map((window) => piece(window, DOWN)),
+    ...conflicts.map((window) => piece(window, CONFLICT, 5)),
   ];
 }
 
@@ -80,6 +80,6 @@ function axis(top: number, scale: number): readonly string[] {
   });
 }
 
-function text(x: number, y: number, words: string, weight = "normal"): string {
-  return `<text x="${x}" y="${y}" font-weight="${weight}">${escapeText(words)}</text>`;
+function text(x: number, y: number, label: string, weight = "normal"): string {
+  return `<text x="${x}" y="${y}" font-weight="${weight}">${escapeText(label)}</text>`;
 }

@@ -1,5 +1,5 @@
 /**
- * `turn.js DIRECTORY CONTENDER LETTER...` runs scenarios on one stack. Must be started with `runEnclosed`.
+ * `turn.js DIRECTORY CONTENDER LETTER...` runs scenarios on one stack. Must be started with `runIsolated`.
  *
  * Each outcome is appended to DIRECTORY/outcomes as a line of JSON. After a failure the state of the stack is unknown,
  * so the program exits and the caller runs the remaining scenarios in a new lab.
@@ -7,40 +7,40 @@
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { Lab } from "../../lab.js";
-import { onDismissal } from "../../namespaces/isolation.js";
+import { onShutdownRequest } from "../../namespaces/isolation.js";
 import { CONTENDERS } from "./contenders.js";
 import type { Outcome } from "./outcome.js";
-import { scenarioOf } from "./scenarios.js";
-import { Stage } from "./testbed.js";
+import { findScenario } from "./scenarios.js";
+import { Testbed } from "./testbed.js";
 
 const [directory = "", name, ...letters] = process.argv.slice(2);
 
-function tell(outcome: Outcome): void {
+function report(outcome: Outcome): void {
   appendFileSync(join(directory, "outcomes"), `${JSON.stringify(outcome)}\n`);
 }
 
-async function build(): Promise<Stage> {
+async function build(): Promise<Testbed> {
   const contender = CONTENDERS.find((each) => each.name === name);
   if (!contender) throw new Error(`unknown stack: ${name}`);
   const lab = await Lab.open({ directory });
-  return Stage.build(lab, (haproxyFile) => contender.make({ lab, manner: contender.manner, haproxyFile }));
+  return Testbed.build(lab, (haproxyFile) => contender.create({ lab, profile: contender.profile, haproxyFile }));
 }
 
-async function play(): Promise<void> {
-  let stage: Stage | undefined;
+async function runScenarios(): Promise<void> {
+  let testbed: Testbed | undefined;
   for (const scenario of letters) {
     try {
-      stage ??= await build();
-      await stage.rest();
-      tell({ scenario, ...(await scenarioOf(scenario).play(stage)) });
+      testbed ??= await build();
+      await testbed.restore();
+      report({ scenario, ...(await findScenario(scenario).run(testbed)) });
     } catch (error) {
-      tell({ scenario, figures: {}, trouble: (error as Error).message });
+      report({ scenario, metrics: {}, error: (error as Error).message });
       return;
     }
   }
 }
 
-onDismissal(() => process.exit(1));
-await play();
+onShutdownRequest(() => process.exit(1));
+await runScenarios();
 // Exiting also kills all remaining processes of the lab.
 process.exit(0);

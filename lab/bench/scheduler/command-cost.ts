@@ -6,32 +6,35 @@ export interface Cost {
   readonly ms: number;
   /** Peak resident memory, as last sampled from /proc. */
   readonly mib: number;
-  readonly end: End;
+  readonly status: ExitStatus;
 }
 
 /** `failed` means a signal or a non-zero exit code. */
-export type End = { readonly kind: "well" } | { readonly kind: "stopped" } | { readonly kind: "failed"; how: string };
+export type ExitStatus =
+  | { readonly kind: "succeeded" }
+  | { readonly kind: "timed-out" }
+  | { readonly kind: "failed"; reason: string };
 
-const LOOK_MS = 10;
+const SAMPLE_MS = 10;
 
 /** Discards the command's output. Rejects if the command cannot be started or `signal` aborts. */
-export function costOf(command: readonly string[], timeoutMs: number, signal: AbortSignal): Promise<Cost> {
+export function measureCommand(command: readonly string[], timeoutMs: number, signal: AbortSignal): Promise<Cost> {
   const [program = "", ...args] = command;
   return new Promise((resolve, reject) => {
     const began = performance.now();
     const env = { ...process.env, LC_ALL: "C" };
     const child = spawn(program, args, { stdio: "ignore", env, signal, killSignal: "SIGKILL" });
     let mib = 0;
-    let late = false;
-    const look = setInterval(() => {
+    let timedOut = false;
+    const sampler = setInterval(() => {
       mib = Math.max(mib, peakMib(child.pid));
-    }, LOOK_MS);
+    }, SAMPLE_MS);
     const limit = setTimeout(() => {
-      late = true;
+      timedOut = true;
       child.kill("SIGKILL");
     }, timeoutMs);
     const done = () => {
-      clearInterval(look);
+      clearInterval(sampler);
       clearTimeout(limit);
     };
     child.on("error", (error) => {
@@ -41,14 +44,14 @@ export function costOf(command: readonly string[], timeoutMs: number, signal: Ab
     child.on("exit", (code, killedBy) => {
       const ms = performance.now() - began;
       done();
-      resolve({ ms, mib, end: late ? { kind: "stopped" } : endOf(code, killedBy) });
+      resolve({ ms, mib, status: timedOut ? { kind: "timed-out" } : toExitStatus(code, killedBy) });
     });
   });
 }
 
-function endOf(code: number | null, killedBy: NodeJS.Signals | null): End {
-  if (killedBy) return { kind: "failed", how: `crashed (${killedBy})` };
-  return code ? { kind: "failed", how: `exit ${code}` } : { kind: "well" };
+function toExitStatus(code: number | null, killedBy: NodeJS.Signals | null): ExitStatus {
+  if (killedBy) return { kind: "failed", reason: `crashed (${killedBy})` };
+  return code ? { kind: "failed", reason: `exit ${code}` } : { kind: "succeeded" };
 }
 
 function peakMib(pid: number | undefined): number {

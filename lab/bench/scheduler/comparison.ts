@@ -3,7 +3,7 @@
  * no ratio.
  */
 import { summarize } from "../series.js";
-import type { Cost, End } from "./command-cost.js";
+import type { Cost, ExitStatus } from "./command-cost.js";
 
 /** The measurements for one size and mode: Node.js start-up alone, our command, and Pacemaker's. */
 export interface Row {
@@ -16,36 +16,36 @@ export interface Row {
   readonly warmMs?: number | undefined;
 }
 
-type Figure = "ms" | "mib";
+type Metric = "ms" | "mib";
 
 /** A measured value, or a lower bound if the program timed out. */
 export interface Measured {
   readonly value: number;
-  readonly more: boolean;
+  readonly isLowerBound: boolean;
 }
 
 /** Returns the first unsuccessful status, else the successful one. Undefined if there are no runs. */
-export function endOfAll(costs: readonly Cost[]): End | undefined {
-  return (costs.find(({ end }) => end.kind !== "well") ?? costs[0])?.end;
+export function overallStatus(costs: readonly Cost[]): ExitStatus | undefined {
+  return (costs.find(({ status }) => status.kind !== "succeeded") ?? costs[0])?.status;
 }
 
 /** Returns the median, or undefined if the program failed or was not run. */
-export function measured(costs: readonly Cost[], figure: Figure): Measured | undefined {
-  const end = endOfAll(costs);
-  if (!end || end.kind === "failed") return undefined;
-  const counted = costs.filter((cost) => cost.end.kind === end.kind).map((cost) => cost[figure]);
-  return { value: summarize(counted)?.median ?? Number.NaN, more: end.kind === "stopped" };
+export function medianCost(costs: readonly Cost[], metric: Metric): Measured | undefined {
+  const status = overallStatus(costs);
+  if (!status || status.kind === "failed") return undefined;
+  const counted = costs.filter((cost) => cost.status.kind === status.kind).map((cost) => cost[metric]);
+  return { value: summarize(counted)?.median ?? Number.NaN, isLowerBound: status.kind === "timed-out" };
 }
 
 /** Returns Pacemaker's cost divided by ours. */
-export function timesAsMuch({ ours, theirs }: Row, figure: Figure): Measured | undefined {
-  const [own, other] = [measured(ours, figure), measured(theirs, figure)];
-  if (!own || !other || own.more) return undefined;
-  return { value: other.value / own.value, more: other.more };
+export function costRatio({ ours, theirs }: Row, metric: Metric): Measured | undefined {
+  const [own, other] = [medianCost(ours, metric), medianCost(theirs, metric)];
+  if (!own || !other || own.isLowerBound) return undefined;
+  return { value: other.value / own.value, isLowerBound: other.isLowerBound };
 }
 
 /** Returns the time of our command minus Node.js start-up, in milliseconds. */
-export function beyondNode({ node, ours }: Row): number | undefined {
-  const [start, whole] = [measured(node, "ms"), measured(ours, "ms")];
-  return start && whole && !whole.more ? whole.value - start.value : undefined;
+export function timeWithoutStartup({ node, ours }: Row): number | undefined {
+  const [start, whole] = [medianCost(node, "ms"), medianCost(ours, "ms")];
+  return start && whole && !whole.isLowerBound ? whole.value - start.value : undefined;
 }

@@ -25,8 +25,8 @@ export function generateCib(size: ClusterSize): string {
 
 function cibAfter({ nodes, resources, constraints }: ClusterSize, executed: TransitionGraph): string {
   const names = Array.from({ length: nodes }, (_, index) => `node${index + 1}`);
-  const tops = Array.from({ length: Math.ceil(resources / 10) }, (_, block) => topsOf(block, nodes));
-  const ids = tops.flatMap((block) => block.map(({ id }) => id));
+  const blocks = Array.from({ length: Math.ceil(resources / 10) }, (_, block) => resourceBlock(block, nodes));
+  const ids = blocks.flatMap((block) => block.map(({ id }) => id));
   return [
     '<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.7" epoch="1" num_updates="1" admin_epoch="0" have-quorum="1" dc-uuid="1">',
     "<configuration><crm_config>",
@@ -35,7 +35,7 @@ function cibAfter({ nodes, resources, constraints }: ClusterSize, executed: Tran
     ...names.map((name, index) => `<node id="${index + 1}" uname="${name}"/>`),
     "</nodes><resources>",
     '<primitive id="fence" class="stonith" type="fence_dummy"><operations><op id="fence-m" name="monitor" interval="60s" timeout="20s"/></operations></primitive>',
-    ...tops.flatMap((block) => block.map(({ xml }) => xml)),
+    ...blocks.flatMap((block) => block.map(({ xml }) => xml)),
     "</resources><constraints>",
     ...constraintsBetween(ids, names, Math.round((resources / 10) * constraints)),
     '</constraints><rsc_defaults><meta_attributes id="defaults">',
@@ -52,17 +52,17 @@ function cibAfter({ nodes, resources, constraints }: ClusterSize, executed: Tran
   ].join("\n");
 }
 
-interface Top {
+interface TopLevelResource {
   readonly id: string;
   readonly xml: string;
 }
 
-function topsOf(block: number, nodes: number): readonly Top[] {
+function resourceBlock(block: number, nodes: number): readonly TopLevelResource[] {
   const id = (kind: string) => `${kind}${block + 1}`;
   const members = ["a", "b", "c"].map((member) => primitive(`${id("group")}${member}`)).join("");
   const primitives = Array.from({ length: 6 }, (_, index) => `${id("single")}x${index + 1}`);
-  const copies = Math.max(1, Math.floor(nodes / 4));
-  const meta = `<meta_attributes id="${id("clone")}-meta"><nvpair id="${id("clone")}-max" name="clone-max" value="${copies}"/></meta_attributes>`;
+  const instances = Math.max(1, Math.floor(nodes / 4));
+  const meta = `<meta_attributes id="${id("clone")}-meta"><nvpair id="${id("clone")}-max" name="clone-max" value="${instances}"/></meta_attributes>`;
   return [
     ...primitives.map((single) => ({ id: single, xml: primitive(single) })),
     { id: id("group"), xml: `<group id="${id("group")}">${members}</group>` },
@@ -77,23 +77,23 @@ function primitive(id: string): string {
 }
 
 function constraintsBetween(ids: readonly string[], nodes: readonly string[], count: number): readonly string[] {
-  const chance = new Chance();
+  const random = new Lcg();
   return Array.from({ length: count }, (_, index) => {
-    const later = 1 + chance.below(ids.length - 1);
-    const [rsc, other] = [ids[later], ids[chance.below(later)]];
+    const later = 1 + random.below(ids.length - 1);
+    const [rsc, other] = [ids[later], ids[random.below(later)]];
     switch (index % 3) {
       case 0:
-        return `<rsc_location id="l${index}" rsc="${rsc}" node="${nodes[chance.below(nodes.length)]}" score="${chance.below(1000)}"/>`;
+        return `<rsc_location id="l${index}" rsc="${rsc}" node="${nodes[random.below(nodes.length)]}" score="${random.below(1000)}"/>`;
       case 1:
-        return `<rsc_colocation id="c${index}" rsc="${rsc}" with-rsc="${other}" score="${chance.below(2) === 0 ? "INFINITY" : 1 + chance.below(1000)}"/>`;
+        return `<rsc_colocation id="c${index}" rsc="${rsc}" with-rsc="${other}" score="${random.below(2) === 0 ? "INFINITY" : 1 + random.below(1000)}"/>`;
       default:
-        return `<rsc_order id="o${index}" first="${other}" then="${rsc}" kind="${chance.below(2) === 0 ? "Mandatory" : "Optional"}"/>`;
+        return `<rsc_order id="o${index}" first="${other}" then="${rsc}" kind="${random.below(2) === 0 ? "Mandatory" : "Optional"}"/>`;
     }
   });
 }
 
 /** The linear congruential generator from Numerical Recipes: deterministic, and good enough to spread constraints. */
-class Chance {
+class Lcg {
   private state = 1;
 
   below(bound: number): number {

@@ -2,9 +2,9 @@
 import { Option } from "commander";
 import { createCommand, parsePositiveInteger } from "../../common/command-line.js";
 import type { ClusterSize } from "./generator.js";
-import { COMPARED, readSizes } from "./sizes.js";
+import { DEFAULT_SIZES, parseSizes } from "./sizes.js";
 
-export interface Order {
+export interface SchedulerBenchOptions {
   readonly sizes: readonly ClusterSize[];
   readonly growth: boolean;
   readonly repetitions: number;
@@ -16,7 +16,7 @@ export interface Order {
 }
 
 /** Throws CommanderError. */
-export function readOrder(args: readonly string[]): Order {
+export function parseOptions(args: readonly string[]): SchedulerBenchOptions {
   const sizes = new Option(
     "--sizes <list>",
     "NODESxRESOURCES, with optional xCONSTRAINTS per ten resources (6 if omitted)",
@@ -25,13 +25,13 @@ export function readOrder(args: readonly string[]): Order {
     "npm run bench -- scheduler",
     "Compare our crm_simulate with Pacemaker's.",
   )
-    .addOption(sizes.argParser(readSizes).default(readSizes(COMPARED), COMPARED))
-    .option("--no-growth", "do not measure how time grows with nodes, resources and constraints")
+    .addOption(sizes.argParser(parseSizes).default(parseSizes(DEFAULT_SIZES), DEFAULT_SIZES))
+    .option("--no-growth", "do not measure reason time grows with nodes, resources and constraints")
     .option("--repetitions <count>", "maximum number of rounds; none starts after 30 s", parsePositiveInteger, 15)
     .option("--timeout <seconds>", "time limit for Pacemaker's program", parsePositiveInteger, 120)
     .option("--peer <file>", "Pacemaker's program; empty to skip it", "/usr/sbin/crm_simulate")
     .option("--json <file>", "write the results as JSON")
     .parse(args, { from: "user" })
-    .opts<Omit<Order, "timeoutMs"> & { timeout: number }>();
+    .opts<Omit<SchedulerBenchOptions, "timeoutMs"> & { timeout: number }>();
   return { ...options, timeoutMs: 1000 * timeout };
 }

@@ -4,28 +4,28 @@ import type { ClusterSize } from "./generator.js";
 
 const CONSTRAINTS = 6;
 
-export const COMPARED = "3x10,16x100,16x500,16x1000,32x5000";
+export const DEFAULT_SIZES = "3x10,16x100,16x500,16x1000,32x5000";
 
 export interface Growth {
-  readonly what: keyof ClusterSize;
+  readonly dimension: keyof ClusterSize;
   readonly sizes: readonly ClusterSize[];
 }
 
 const middle: ClusterSize = { nodes: 16, resources: 500, constraints: CONSTRAINTS };
 
 export const GROWTHS: readonly Growth[] = [
-  along("nodes", [4, 8, 16, 32]),
-  along("resources", [125, 250, 500, 1000]),
-  along("constraints", [3, 6, 12, 24]),
+  varying("nodes", [4, 8, 16, 32]),
+  varying("resources", [125, 250, 500, 1000]),
+  varying("constraints", [3, 6, 12, 24]),
 ];
 
-function along(what: keyof ClusterSize, values: readonly number[]): Growth {
-  return { what, sizes: values.map((value) => ({ ...middle, [what]: value })) };
+function varying(dimension: keyof ClusterSize, values: readonly number[]): Growth {
+  return { dimension, sizes: values.map((value) => ({ ...middle, [dimension]: value })) };
 }
 
 /** Parses a list such as `16x1000,16x1000x20`. The third number is constraints per ten resources. */
-export function readSizes(words: string): readonly ClusterSize[] {
-  return words.split(",").map((word) => {
+export function parseSizes(text: string): readonly ClusterSize[] {
+  return text.split(",").map((word) => {
     const [, nodes, resources, constraints] = /^(\d+)x(\d+)(?:x(\d+))?$/.exec(word) ?? [];
     if (!nodes || !resources)
       throw new InvalidArgumentError(`Expected NODESxRESOURCES or NODESxRESOURCESxCONSTRAINTS, got "${word}".`);
@@ -33,15 +33,18 @@ export function readSizes(words: string): readonly ClusterSize[] {
   });
 }
 
-export function nameOf({ nodes, resources, constraints }: ClusterSize): string {
+export function formatSize({ nodes, resources, constraints }: ClusterSize): string {
   return `${nodes}x${resources}${constraints === CONSTRAINTS ? "" : `x${constraints}`}`;
 }
 
 /** Estimates `p` in time ~ n^p from the first and last known times. Undefined if fewer than two are known. */
-export function power({ what, sizes }: Growth, times: readonly (number | undefined)[]): number | undefined {
+export function growthExponent(
+  { dimension, sizes }: Growth,
+  times: readonly (number | undefined)[],
+): number | undefined {
   const known = sizes.flatMap((size, index) => {
     const time = times[index];
-    return time === undefined ? [] : [{ n: size[what], time }];
+    return time === undefined ? [] : [{ n: size[dimension], time }];
   });
   const [first, last] = [known[0], known.at(-1)];
   if (!first || !last || first === last) return undefined;

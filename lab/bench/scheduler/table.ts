@@ -1,20 +1,20 @@
 /** Formats the results of the scheduler benchmark, one line at a time. Pure. */
 import type { Cost } from "./command-cost.js";
-import { beyondNode, endOfAll, type Measured, measured, type Row, timesAsMuch } from "./comparison.js";
-import { type Growth, nameOf, power } from "./sizes.js";
+import { costRatio, type Measured, medianCost, overallStatus, type Row, timeWithoutStartup } from "./comparison.js";
+import { formatSize, type Growth, growthExponent } from "./sizes.js";
 
 const WIDTHS = [12, 4, 7, 11, 11, 9, 7, 18, 7, 11, 11];
 
-export const HEAD = [
+export const HEADER = [
   "                       Quorate (whole command)                     Pacemaker                  Pacemaker / Quorate",
   cells(["size", "mode", "turns", "s", "s -Node", "ms warm", "MiB", "s", "MiB", "time", "memory"]),
 ] as const;
 
 export const LEGEND = "Medians. s -Node: excluding Node.js start-up. ms warm: the scheduler alone, after JIT warm-up.";
 
-export function rowLine(row: Row): string {
+export function formatRow(row: Row): string {
   const turns = String(Math.max(row.ours.length, row.theirs.length));
-  const beyond = beyondNode(row);
+  const beyond = timeWithoutStartup(row);
   return cells([
     row.size,
     row.mode,
@@ -25,52 +25,52 @@ export function rowLine(row: Row): string {
     mib(row.ours),
     seconds(row.theirs),
     mib(row.theirs),
-    times(timesAsMuch(row, "ms")),
-    times(timesAsMuch(row, "mib")),
+    times(costRatio(row, "ms")),
+    times(costRatio(row, "mib")),
   ]);
 }
 
 /** Formats each program's time at each size, with the estimated growth exponent. */
-export function growthLines(growth: Growth, rows: readonly Row[]): readonly string[] {
+export function formatGrowth(growth: Growth, rows: readonly Row[]): readonly string[] {
   const programs = [
     ["ours, warm", rows.map(({ warmMs }) => warmMs)],
-    ["ours -R", rows.map(({ ours }) => exact(measured(ours, "ms")))],
-    ["Pacemaker's -R", rows.map(({ theirs }) => exact(measured(theirs, "ms")))],
+    ["ours -R", rows.map(({ ours }) => exact(medianCost(ours, "ms")))],
+    ["Pacemaker's -R", rows.map(({ theirs }) => exact(medianCost(theirs, "ms")))],
   ] as const;
   const column = (text: string) => text.padStart(14);
   return [
     "",
-    `with ${growth.what}, ms`.padEnd(20) + growth.sizes.map((size) => column(nameOf(size))).join(""),
-    ...programs.map(([who, all]) => {
-      const exponent = power(growth, all);
+    `with ${growth.dimension}, ms`.padEnd(20) + growth.sizes.map((size) => column(formatSize(size))).join(""),
+    ...programs.map(([program, all]) => {
+      const exponent = growthExponent(growth, all);
       const figures = all.map((ms) => column(ms === undefined ? "-" : short(ms))).join("");
-      return `${who.padEnd(20)}${figures}${exponent === undefined ? "" : `   ~ n^${exponent.toFixed(1)}`}`;
+      return `${program.padEnd(20)}${figures}${exponent === undefined ? "" : `   ~ n^${exponent.toFixed(1)}`}`;
     }),
   ];
 }
 
 function exact(found: Measured | undefined): number | undefined {
-  return found && !found.more ? found.value : undefined;
+  return found && !found.isLowerBound ? found.value : undefined;
 }
 
 function seconds(costs: readonly Cost[]): string {
-  const end = endOfAll(costs);
-  if (!end) return "-";
-  if (end.kind === "failed") return end.how;
-  const { value, more } = measured(costs, "ms") ?? { value: Number.NaN, more: false };
-  return more ? `more than ${(value / 1000).toFixed(0)}` : short(value / 1000);
+  const status = overallStatus(costs);
+  if (!status) return "-";
+  if (status.kind === "failed") return status.reason;
+  const { value, isLowerBound } = medianCost(costs, "ms") ?? { value: Number.NaN, isLowerBound: false };
+  return isLowerBound ? `more than ${(value / 1000).toFixed(0)}` : short(value / 1000);
 }
 
 /** For a program that did not finish, shows its peak memory until then. */
 function mib(costs: readonly Cost[]): string {
   if (costs.length === 0) return "-";
-  const most = measured(costs, "mib")?.value ?? Math.max(...costs.map((cost) => cost.mib));
-  return most.toFixed(0);
+  const peak = medianCost(costs, "mib")?.value ?? Math.max(...costs.map((cost) => cost.mib));
+  return peak.toFixed(0);
 }
 
 function times(ratio: Measured | undefined): string {
   if (!ratio) return "-";
-  return `${ratio.more ? "over " : ""}${short(ratio.value)}`;
+  return `${ratio.isLowerBound ? "over " : ""}${short(ratio.value)}`;
 }
 
 function cells(texts: readonly string[]): string {

@@ -11,8 +11,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { labToolsMissing } from "../../../lab/common/tools.js";
 import { Lab } from "../../../lab/lab.js";
-import { insideLab, labObstacle, onDismissal, runEnclosed } from "../../../lab/namespaces/isolation.js";
-import { keepFilesPrivate } from "../../../lab/namespaces/system-overlay.js";
+import { insideLab, onShutdownRequest, runIsolated, whyLabUnavailable } from "../../../lab/namespaces/isolation.js";
+import { overlaySystemDirectories } from "../../../lab/namespaces/system-overlay.js";
 import { playAll } from "./lives.js";
 import { agentsOfOthers, examine, type Finding, privateExecutor } from "./survey.js";
 import { surveyLines } from "./table.js";
@@ -22,14 +22,14 @@ const GRACE_MS = 5000;
 const DISMISSED = 128 + 15;
 
 async function launch(life: boolean): Promise<number> {
-  const obstacle = process.getuid?.() === 0 ? (labToolsMissing() ?? labObstacle()) : "agents are run as root";
+  const obstacle = process.getuid?.() === 0 ? (labToolsMissing() ?? whyLabUnavailable()) : "agents are run as root";
   if (obstacle) {
     console.error(`agents cannot be run here: ${obstacle}`);
     return 1;
   }
   const directory = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
   const env = { [DIRECTORY]: directory };
-  const code = await runEnclosed(fileURLToPath(import.meta.url), process.argv.slice(2), { env, graceMs: GRACE_MS });
+  const code = await runIsolated(fileURLToPath(import.meta.url), process.argv.slice(2), { env, graceMs: GRACE_MS });
   if (code === 0 || !life) rmSync(directory, { recursive: true, force: true });
   else console.log(`logs: ${directory}`);
   return code;
@@ -62,6 +62,6 @@ if (name !== "ocf" || options.some((option) => option !== "--life")) {
 }
 const life = options.length > 0;
 if (!insideLab()) process.exit(await launch(life));
-onDismissal(() => process.exit(DISMISSED));
-await keepFilesPrivate();
+onShutdownRequest(() => process.exit(DISMISSED));
+await overlaySystemDirectories();
 process.exit(await (life ? live(process.env[DIRECTORY] ?? "") : survey()));

@@ -1,7 +1,7 @@
 /** Agents of Debian's packages, seen by our parser and run by our executor: all can be read, and what they answer is told as it is. */
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
-import { keepFilesPrivate } from "../../../lab/namespaces/system-overlay.js";
+import { overlaySystemDirectories } from "../../../lab/namespaces/system-overlay.js";
 import { readAgentMetadata } from "../../../src/agents/metadata-run.js";
 import { formatAgent } from "../../../src/core/cib/configuration.js";
 import { agentsOfOthers, answerInWords, examine, privateExecutor } from "../../conformance/ocf/survey.js";
@@ -22,7 +22,7 @@ const ANSWERS: Readonly<Record<string, RegExp>> = {
 await inLab(import.meta.url, () => {
   const agents = agentsOfOthers();
   const skip = agents.length === 0 ? "no agents of other packages are installed" : onlyOneUser();
-  before(() => (skip ? undefined : keepFilesPrivate()));
+  before(() => (skip ? undefined : overlaySystemDirectories()));
 
   test("the meta-data of every agent that is installed can be read", { skip }, async () => {
     const unread: string[] = [];

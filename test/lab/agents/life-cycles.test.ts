@@ -1,7 +1,7 @@
 /** Debian's agents on a real cluster, many at once: they start, are broken and found, recover, survive the death of a node, and stop. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { keepFilesPrivate } from "../../../lab/namespaces/system-overlay.js";
+import { overlaySystemDirectories } from "../../../lab/namespaces/system-overlay.js";
 import { agentsOfOthers } from "../../conformance/ocf/survey.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 import { Play } from "./life-cycle/play.js";
@@ -21,7 +21,7 @@ await inLab(import.meta.url, () => {
     for (const { agent, obstacle } of quick)
       if (obstacle) void context.test(agent, { skip: obstacle }, () => undefined);
 
-    await keepFilesPrivate();
+    await overlaySystemDirectories();
     const play = await Play.begin(lab(), possible);
     await each("serves, is broken and found, and serves again", async (story) => {
       await play.inService(story);
@@ -35,6 +35,6 @@ await inLab(import.meta.url, () => {
     await each("leaves nothing when it is stopped", async (story) => {
       assert.deepEqual(await play.leftOver(story), []);
     });
-    assert.deepEqual(play.cluster.unexpectedEnds, []);
+    assert.deepEqual(play.cluster.unexpectedExits, []);
   });
 });

@@ -56,7 +56,7 @@ await inLab(import.meta.url, () => {
       await cluster.waitFor("nothing is said of what nobody measures", (seen) => {
         return names.every((name) => reach(seen, name) === undefined);
       });
-      assert.deepEqual(cluster.unexpectedEnds, []);
+      assert.deepEqual(cluster.unexpectedExits, []);
       await Promise.all(cluster.nodes.map((node) => node.machine.cutPower()));
     });
   }

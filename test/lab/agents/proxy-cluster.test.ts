@@ -48,7 +48,7 @@ await inLab(import.meta.url, () => {
     );
     await cluster.crm("resource", "stop", "proxy");
     await cluster.waitFor("nothing is said of them", ({ state }) => up(state) === undefined);
-    assert.deepEqual(cluster.unexpectedEnds, []);
+    assert.deepEqual(cluster.unexpectedExits, []);
   });
 });
 

@@ -48,7 +48,7 @@ await inLab(import.meta.url, () => {
     await eventually("it is stopped, and systemd's again", () => {
       return unitPid(last) === undefined && !existsSync(last.pathInside("/run/systemd/system/web.service.d"));
     });
-    assert.deepEqual(cluster.unexpectedEnds, []);
+    assert.deepEqual(cluster.unexpectedExits, []);
 
     async function running(notOn: string | undefined): Promise<string> {
       const picture = await cluster.waitFor("it runs", (each) => ![undefined, notOn].includes(activeNode(each, "web")));

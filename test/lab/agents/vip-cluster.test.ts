@@ -114,7 +114,7 @@ await inLab(import.meta.url, () => {
     const since = monotonicMs();
     await mend();
     await eventually(`all are announced after ${what}`, () => {
-      return ADDRESSES.every((address) => announcements.of(address, since).length >= 2);
+      return ADDRESSES.every((address) => announcements.forAddress(address, since).length >= 2);
     });
     announcements.stop();
   }
@@ -133,13 +133,13 @@ await inLab(import.meta.url, () => {
   test("a network that was cut without a carrier lost is told, too", { skip: mute }, async () => {
     await lab().network.isolate(holder.port(1));
     await eventually("the link is down", async () => {
-      const links = (await cluster.picture())?.state.links ?? [];
+      const links = (await cluster.dcStatus())?.state.links ?? [];
       return links.some(({ link, up }) => link === 1 && !up);
     });
     await heardAfter("the network has healed", () => lab().network.heal());
     await cluster.waitUntilSettled();
-    assert.deepEqual(cluster.unexpectedEnds, []);
-    assert.deepEqual(lab().troubles, []);
+    assert.deepEqual(cluster.unexpectedExits, []);
+    assert.deepEqual(lab().errors, []);
   });
 
   test("an address that a stranger has is taken by no node, and status and journal name the stranger", async () => {

@@ -191,7 +191,7 @@ await inLab(import.meta.url, () => {
     const beforeStartMs = monotonicMs();
     await vip("start", { ip: ips.join(" ") });
     const countAfter = (ip: string, seconds: number) =>
-      announcements.of(ip).filter(({ atMs }) => atMs >= beforeStartMs + 1000 * seconds).length;
+      announcements.forAddress(ip).filter(({ atMs }) => atMs >= beforeStartMs + 1000 * seconds).length;
     // A busy machine may delay an announcement, but none is early or missing.
     const complete = (ip: string) => [30, 5, 1, 0].every((seconds, later) => countAfter(ip, seconds) > later);
     await eventually("announcements after 0, 1, 5 and 30 s", () => ips.every(complete), 120_000);

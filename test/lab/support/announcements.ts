@@ -13,7 +13,7 @@ export interface Announcement {
 
 export class Announcements {
   /** Oldest first. */
-  readonly heard: Announcement[] = [];
+  readonly received: Announcement[] = [];
 
   private constructor(private readonly stopListening: () => void) {}
 
@@ -25,16 +25,16 @@ export class Announcements {
     const lines = createInterface({ input: monitor.stdout ?? process.stdin });
     lines.on("line", (line) => {
       const address = / rule .*saddr (?:ip )?(\S+) .*nftrace set 1/.exec(line)?.[1];
-      if (address) announcements.heard.push({ address, atMs: monotonicMs() });
+      if (address) announcements.received.push({ address, atMs: monotonicMs() });
     });
     await eventually("nft monitor is listening", async () =>
-      traces(await machine.runOrFail(["cat", "/proc/net/netlink"])),
+      isTracing(await machine.runOrFail(["cat", "/proc/net/netlink"])),
     );
     return announcements;
   }
 
-  of(address: string, fromMs = 0): readonly Announcement[] {
-    return this.heard.filter((each) => each.address === address && each.atMs >= fromMs);
+  forAddress(address: string, fromMs = 0): readonly Announcement[] {
+    return this.received.filter((each) => each.address === address && each.atMs >= fromMs);
   }
 
   stop(): void {
@@ -43,7 +43,7 @@ export class Announcements {
 }
 
 /** True if a socket listens to NETLINK_NETFILTER (12), group NFNLGRP_NFTRACE (9). */
-function traces(sockets: string): boolean {
+function isTracing(sockets: string): boolean {
   const rows = sockets.split("\n").map((line) => line.trim().split(/\s+/));
   return rows.some(
     ([, protocol, , groups = "0"]) => protocol === "12" && (Number.parseInt(groups, 16) & (1 << 8)) !== 0,
@@ -67,6 +67,6 @@ function rules(addresses: readonly string[]): string {
 }
 
 function table(family: string, lines: readonly string[]): string {
-  const anew = `table ${family} announcements\ndelete table ${family} announcements\n`;
-  return `${anew}table ${family} announcements {\n  chain heard {\n    type filter hook input priority 0\n${lines.join("")}  }\n}\n`;
+  const reset = `table ${family} announcements\ndelete table ${family} announcements\n`;
+  return `${reset}table ${family} announcements {\n  chain heard {\n    type filter hook input priority 0\n${lines.join("")}  }\n}\n`;
 }

@@ -7,10 +7,10 @@ import { runOrFail } from "../../../lab/common/command.js";
 import { PROJECT } from "../../../lab/common/project.js";
 
 /** Fast compression, because the package size does not matter here. */
-const QUICKLY = { DPKG_DEB_COMPRESSOR_TYPE: "gzip", DPKG_DEB_COMPRESSOR_LEVEL: "1" };
+const FAST_COMPRESSION = { DPKG_DEB_COMPRESSOR_TYPE: "gzip", DPKG_DEB_COMPRESSOR_LEVEL: "1" };
 
 /** Returns why the package cannot be installed in the lab, or false if it can. */
-export function packageObstacle(): string | false {
+export function whyPackageUnavailable(): string | false {
   if (!/^\s*0\s+0\s+4294967295/.test(readFileSync("/proc/self/uid_map", "utf8")))
     return "installing packages requires root";
   const nodejs = spawnSync("dpkg-query", ["--show", "nodejs"]);
@@ -21,6 +21,6 @@ export function packageObstacle(): string | false {
 export async function makePackage(): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-package-"));
   process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
-  const said = await runOrFail([join(PROJECT, "scripts/package.sh"), folder], { env: QUICKLY });
-  return /in '(.*)'/.exec(said)?.[1] ?? "";
+  const output = await runOrFail([join(PROJECT, "scripts/package.sh"), folder], { env: FAST_COMPRESSION });
+  return /in '(.*)'/.exec(output)?.[1] ?? "";
 }

@@ -27,14 +27,14 @@ function nodejsIn(directory: string): string {
   const tree = join(directory, "nodejs");
   for (const folder of ["DEBIAN", "usr/bin"]) mkdirSync(join(tree, folder), { recursive: true });
   copyFileSync(process.execPath, join(tree, "usr/bin/node"));
-  const about = {
+  const control = {
     Package: "nodejs",
     Version: process.versions.node,
     Architecture: "all",
     Maintainer: "none",
     Description: "stand-in",
   };
-  const lines = Object.entries(about).map(([name, value]) => `${name}: ${value}\n`);
+  const lines = Object.entries(control).map(([name, value]) => `${name}: ${value}\n`);
   writeFileSync(join(tree, "DEBIAN/control"), lines.join(""));
   return tree;
 }

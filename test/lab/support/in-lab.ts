@@ -8,16 +8,16 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { Lab, type LabSettings } from "../../../lab/lab.js";
-import { insideLab, labObstacle, runEnclosed } from "../../../lab/namespaces/isolation.js";
+import { insideLab, runIsolated, whyLabUnavailable } from "../../../lab/namespaces/isolation.js";
 
 export async function inLab(url: string, tests: () => void): Promise<void> {
   if (insideLab()) return tests();
-  const obstacle = labObstacle();
-  if (obstacle) {
-    test("lab tests", { skip: obstacle });
+  const reason = whyLabUnavailable();
+  if (reason) {
+    test("lab tests", { skip: reason });
     return;
   }
-  process.exitCode = await runEnclosed(fileURLToPath(url), [], { graceMs: 0 });
+  process.exitCode = await runIsolated(fileURLToPath(url), [], { graceMs: 0 });
 }
 
 /** Opens one lab for all tests of the file, and removes its directory afterwards. */

@@ -1,7 +1,7 @@
 /** Starts a lab with one machine and a recognisable process, for the test that no process outlives its lab. */
 import { mkdirSync } from "node:fs";
 import { Lab } from "../../../lab/lab.js";
-import { insideLab, runEnclosed } from "../../../lab/namespaces/isolation.js";
+import { insideLab, runIsolated } from "../../../lab/namespaces/isolation.js";
 
 const [directory = ""] = process.argv.slice(2);
 
@@ -13,5 +13,5 @@ if (insideLab()) {
   machine.spawn(["setsid", "sh", "-c", "trap '' TERM INT HUP; while :; do sleep 1000; done", directory], "ignore");
   console.log("ready");
 } else {
-  process.exitCode = await runEnclosed(process.argv[1] ?? "", [directory], { graceMs: 0 });
+  process.exitCode = await runIsolated(process.argv[1] ?? "", [directory], { graceMs: 0 });
 }

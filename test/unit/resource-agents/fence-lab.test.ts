@@ -41,7 +41,7 @@ const plugs = new Map([
   ["lb1", lamp],
   ["lb2", new Lamp()],
 ]);
-const powerSwitch = new PowerSwitch({ directory, plugs, bootDelayMs: 60_000, onTrouble: () => undefined });
+const powerSwitch = new PowerSwitch({ directory, plugs, bootDelayMs: 60_000, onError: () => undefined });
 after(() => {
   powerSwitch.close();
   for (const each of directories) rmSync(each, { recursive: true });

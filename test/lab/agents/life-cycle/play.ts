@@ -135,7 +135,7 @@ export class Play {
   private nextPicture(): Promise<StatusModel | undefined> {
     this.look ??= delay(POLL_MS).then(() => {
       this.look = undefined;
-      return this.cluster.picture();
+      return this.cluster.dcStatus();
     });
     return this.look;
   }

@@ -5,8 +5,8 @@ import { defineBench } from "../../../../lab/bench/bench.js";
 import { parseOptions } from "../../../../lab/bench/options.js";
 
 const SETTINGS = {
-  tokens: { about: "in ms", byDefault: [250, 500], least: 50, most: 60_000 },
-  nodes: { about: "how many", byDefault: [3], least: 2, most: 40 },
+  tokens: { description: "in ms", defaults: [250, 500], min: 50, max: 60_000 },
+  nodes: { description: "how many", defaults: [3], min: 2, max: 40 },
 };
 
 const bench = defineBench("a sample", SETTINGS, async () => ({ series: [], problems: [] }));

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { summarize, tableLines } from "../../../../lab/bench/series.js";
+import { formatTable, summarize } from "../../../../lab/bench/series.js";
 
 test("summarize handles odd, even and empty lists", () => {
   assert.deepEqual(summarize([5, 1, 9]), { median: 5, min: 1, max: 9 });
@@ -10,10 +10,10 @@ test("summarize handles odd, even and empty lists", () => {
 });
 
 test("a table aligns the label, summary, unit and count in columns", () => {
-  const lines = tableLines([
-    { what: "token 250 ms", unit: "ms", values: [251.23, 260] },
-    { what: "memory", unit: "MiB", values: [63.55] },
-    { what: "never", unit: "", values: [] },
+  const lines = formatTable([
+    { label: "token 250 ms", unit: "ms", values: [251.23, 260] },
+    { label: "memory", unit: "MiB", values: [63.55] },
+    { label: "never", unit: "", values: [] },
   ]);
   assert.deepEqual(lines, [
     "              median   min   max       n",

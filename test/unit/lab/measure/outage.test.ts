@@ -24,8 +24,8 @@ test("without an outage the gap is the time between two requests", () => {
   assert.deepEqual(outage, {
     requests: 400,
     failed: 0,
-    awayMs: 5,
-    returned: true,
+    downtimeMs: 5,
+    recovered: true,
     slowestMs: 1,
     proberLateMs: 0,
   });
@@ -35,31 +35,31 @@ test("an outage lasts from the last response before it to the first response aft
   const results = requests(2000, (at) => (at >= 500 && at < 800 ? failed(at) : good(at)));
   const outage = measureOutage(results, { fromMs: 0, toMs: 2000 });
   assert.equal(outage.failed, 60);
-  assert.equal(outage.awayMs, 305);
+  assert.equal(outage.downtimeMs, 305);
   assert.equal(outage.firstError, "refused");
-  assert.equal(outage.returned, true);
+  assert.equal(outage.recovered, true);
 });
 
 test("delayed responses count as downtime but not as failures", () => {
   const results = requests(2000, (at) => (at >= 500 && at < 800 ? good(at, 801 - at) : good(at)));
   const outage = measureOutage(results, { fromMs: 0, toMs: 2000 });
   assert.equal(outage.failed, 0);
-  assert.equal(outage.awayMs, 305);
+  assert.equal(outage.downtimeMs, 305);
   assert.equal(outage.slowestMs, 301);
 });
 
 test("an ongoing outage counts up to the end of the window", () => {
   const results = requests(3000, (at) => (at >= 1000 ? failed(at) : good(at)));
   const outage = measureOutage(results, { fromMs: 0, toMs: 3000 });
-  assert.equal(outage.returned, false);
-  assert.equal(outage.awayMs, 3000 - 996);
+  assert.equal(outage.recovered, false);
+  assert.equal(outage.downtimeMs, 3000 - 996);
 });
 
 test("a stalled prober reports its delay", () => {
   const results = requests(2000, (at) => (at >= 500 && at < 900 ? { ...good(900), dueMs: at } : good(at)));
   const outage = measureOutage(results, { fromMs: 0, toMs: 2000 });
   assert.equal(outage.proberLateMs, 400);
-  assert.equal(outage.awayMs, 405);
+  assert.equal(outage.downtimeMs, 405);
 });
 
 test("only requests sent in the window count", () => {

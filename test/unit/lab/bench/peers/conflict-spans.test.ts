@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sharedSpans } from "../../../../../lab/bench/peers/conflict-spans.js";
+import { conflictSpans } from "../../../../../lab/bench/peers/conflict-spans.js";
 
 test("consecutive samples merge into one span, and a long gap starts a new one", () => {
   const at = (...times: readonly number[]) => times.map((atMs) => ({ atMs }));
-  assert.deepEqual(sharedSpans([]), []);
-  assert.deepEqual(sharedSpans(at(100)), [{ fromMs: 50, toMs: 100 }]);
-  assert.deepEqual(sharedSpans(at(100, 300, 700)), [{ fromMs: 50, toMs: 700 }]);
+  assert.deepEqual(conflictSpans([]), []);
+  assert.deepEqual(conflictSpans(at(100)), [{ fromMs: 50, toMs: 100 }]);
+  assert.deepEqual(conflictSpans(at(100, 300, 700)), [{ fromMs: 50, toMs: 700 }]);
   const apart = [
     { fromMs: 50, toMs: 300 },
     { fromMs: 8950, toMs: 9000 },
   ];
-  assert.deepEqual(sharedSpans(at(100, 300, 9000)), apart, "one node held the address in between");
+  assert.deepEqual(conflictSpans(at(100, 300, 9000)), apart, "one node held the address in between");
 });

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readOrder, turnsLeft } from "../../../../../lab/bench/peers/options.js";
+import { parseOptions, remainingTurns } from "../../../../../lab/bench/peers/options.js";
 
 test("a name also selects all names that extend it after a dash", () => {
-  const { letters, contenders } = readOrder(["--only", "A,C", "--stacks", "keepalived,quorate-tuned"]);
+  const { letters, contenders } = parseOptions(["--only", "A,C", "--stacks", "keepalived,quorate-tuned"]);
   assert.deepEqual([...letters].sort(), ["A", "A-DC", "C"]);
   assert.deepEqual(
     contenders.map(({ name }) => name),
@@ -12,25 +12,25 @@ test("a name also selects all names that extend it after a dash", () => {
 });
 
 test("invalid values are rejected by name", () => {
-  assert.throws(() => readOrder(["--only", "A,Z"]), /--only .*Unknown name "Z"/);
-  assert.throws(() => readOrder(["--stacks", "heartbeat"]), /Unknown name "heartbeat"/);
-  assert.throws(() => readOrder(["--runs", "0"]), /--runs .*'0' is invalid/);
+  assert.throws(() => parseOptions(["--only", "A,Z"]), /--only .*Unknown name "Z"/);
+  assert.throws(() => parseOptions(["--stacks", "heartbeat"]), /Unknown name "heartbeat"/);
+  assert.throws(() => parseOptions(["--runs", "0"]), /--runs .*'0' is invalid/);
 });
 
 test("completed scenarios are not run again", () => {
-  const order = readOrder(["--only", "C,A", "--stacks", "quorate-tuned,keepalived-tuned", "--runs", "2"]);
+  const order = parseOptions(["--only", "C,A", "--stacks", "quorate-tuned,keepalived-tuned", "--runs", "2"]);
   const before = [
     { contender: "quorate-tuned", run: 1, scenario: "C" },
     { contender: "keepalived-tuned", run: 1, scenario: "C" },
     { contender: "keepalived-tuned", run: 1, scenario: "A" },
-  ].map((each) => ({ ...each, load: 0, figures: {} }));
+  ].map((each) => ({ ...each, load: 0, metrics: {} }));
   assert.deepEqual(
-    turnsLeft(order, before).map(({ run, contender, left }) => `${run} ${contender.name} ${left.join()}`),
+    remainingTurns(order, before).map(({ run, contender, left }) => `${run} ${contender.name} ${left.join()}`),
     ["1 quorate-tuned A,A-DC", "2 quorate-tuned C,A,A-DC", "2 keepalived-tuned C,A"],
   );
 });
 
 test("the long idle scenario runs only on request", () => {
-  assert.ok(!readOrder([]).letters.includes("I"));
-  assert.deepEqual(readOrder(["--only", "I"]).letters, ["I"]);
+  assert.ok(!parseOptions([]).letters.includes("I"));
+  assert.deepEqual(parseOptions(["--only", "I"]).letters, ["I"]);
 });
