@@ -30,7 +30,10 @@ function answer(request: Request): Response {
     case "fence":
       return done(`${request.node} will be fenced`);
     case "replace-configuration":
-      return refused("conflict", "the configuration has changed since: it was 1.4 and is 1.5; load it again");
+      return refused(
+        "conflict",
+        "the configuration has changed since it was read (revision 1.4, now 1.5): reload it and try again",
+      );
     case "edit":
       return done(request.edit.kind === "add-location" ? "Move constraint created for g-web to lb2" : "");
     case "change-membership":
@@ -184,7 +187,7 @@ exit 108
 test("configure reports conflicts and invalid arguments", async () => {
   await play(`
 $ crm configure property no-quorum-policy=freeze
-! ERROR: configure.property: the configuration has changed since: it was 1.4 and is 1.5; load it again
+! ERROR: configure.property: the configuration has changed since it was read (revision 1.4, now 1.5): reload it and try again
 > {"kind":"replace-configuration","comment":"crm configure property no-quorum-policy=freeze","resources":3}
 exit 103
 $ crm configure property no-quorum-polcy=freeze
@@ -228,7 +231,7 @@ $ crm configure load update -
 ! ERROR: configure.load: stdin:1:38: unknown parameter of ocf:quorate:Dummy "stat" (did you mean "state"?)
 exit 78
 $ crm -F configure load update -
-! ERROR: configure.load: the configuration has changed since: it was 1.4 and is 1.5; load it again
+! ERROR: configure.load: the configuration has changed since it was read (revision 1.4, now 1.5): reload it and try again
 > {"kind":"replace-configuration","comment":"crm configure load update -","resources":4}
 exit 103
 `,
@@ -242,7 +245,7 @@ test("load sends its base version and reports a concurrent change", async () => 
   const result = await runTool("crm", ["configure", "load", "update", "-"], daemon.socket, document);
   assert.equal(
     result.stderr.split("\n")[0],
-    "ERROR: configure.load: the configuration has changed since: it was 1.4 and is 1.5; load it again",
+    "ERROR: configure.load: the configuration has changed since it was read (revision 1.4, now 1.5): reload it and try again",
   );
   assert.equal(result.exitCode, 103);
   const [request] = daemon.requests.slice(asked);
@@ -318,7 +321,7 @@ $ crm -F configure import - --apply
 ! WARNING: stdin:7:1: no fence device is configured: the resources of a lost node are not recovered until an administrator confirms that it is off
 ! WARNING: stdin:8:3: skipped: bundle web: bundles are not supported; run the container with ocf:heartbeat:podman instead
 ! WARNING: stdin:14:35: skipped: unknown resource "web"
-! ERROR: configure.import: the configuration has changed since: it was 1.4 and is 1.5; load it again
+! ERROR: configure.import: the configuration has changed since it was read (revision 1.4, now 1.5): reload it and try again
 > {"kind":"replace-configuration","comment":"crm configure import - --apply","resources":1}
 exit 103
 `,

@@ -45,7 +45,7 @@ await inLab(import.meta.url, () => {
     assert.equal(readFileSync(join(notes, "failures"), "utf8"), "0\n");
 
     assert.match(await tool("crm_resource", "--force-check", "-r", "guest"), /^0: .* returned 0 \(ok\)\n$/);
-    assert.match(await tool("crm_resource", "-F", "-r", "guest", "-N", "lb1"), /^0: .*counts as failed\n$/);
+    assert.match(await tool("crm_resource", "-F", "-r", "guest", "-N", "lb1"), /^0: .*is marked as failed\n$/);
     await cluster.waitFor("guest has recovered", () => readFileSync(join(notes, "failures"), "utf8") === "1\n");
     await cluster.waitUntilSettled();
     assert.match(await tool("crm_failcount", "-D", "-r", "guest"), /^0: /);

@@ -68,7 +68,10 @@ await inLab(import.meta.url, () => {
     await takeAway(FIRST);
     await cluster.waitFor("it has failed", (picture) => failCounts(picture).some((name) => name.includes("vip1")));
     await cluster.waitUntilSettled();
-    assert.match(await cluster.crm("history", "log"), /vip1: .* not put back: it was put back 5 times within a minute/);
+    assert.match(
+      await cluster.crm("history", "log"),
+      /vip1: .* not put back: already restored 5 times within a minute/,
+    );
     await cluster.crm("resource", "cleanup", "vip1");
     await cluster.waitUntilSettled();
   });

@@ -91,7 +91,8 @@ export function applyDampenedChanges(context: StepContext): void {
   });
   changeStatus(context, changes, { kind: "nothing" });
   const nodes = changes.map(({ node }) => node);
-  if (nodes.length > 0) requestRevalidation(context, cause("attributes", [nodes], `attributes of ${nodes.join(" ")}`));
+  if (nodes.length > 0)
+    requestRevalidation(context, cause("attributes", [nodes], `attributes changed on ${nodes.join(", ")}`));
 }
 
 function changedValues({ set, remove }: AttributeChange): readonly (readonly [string, DampenedValue])[] {

@@ -91,7 +91,7 @@ function failIfLeaseDenied(context: StepContext, { id, operation, resource, node
     "warn",
     "operation.lease-denied",
     { action: `${operation}:${resource}@${node}` },
-    `no ${operation} of ${resource} on ${node}: there is no quorum, so it gets no lease`,
+    `cannot run ${operation} of ${resource} on ${node}: a leased address needs quorum`,
   );
   completeAction(context, id, false);
   return true;
@@ -179,7 +179,7 @@ export function sendOperations(
       operation === "monitor" ? "debug" : "info",
       "operation.dispatched",
       fields,
-      `orders ${describeAction(action)}`,
+      `dispatching ${describeAction(action)}`,
     );
     context.send([action.node], {
       kind: "execute",

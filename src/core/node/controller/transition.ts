@@ -71,8 +71,8 @@ function finishTransition(context: StepContext, transition: Transition): void {
   const description = isComplete(transition)
     ? "complete"
     : transition.aborted === undefined
-      ? "ended with failures"
-      : `stopped: ${transition.aborted}`;
+      ? "finished with failures"
+      : `aborted: ${transition.aborted}`;
   const outcome = isComplete(transition) ? "complete" : transition.aborted === undefined ? "failed" : "aborted";
   const abortCause = outcome === "aborted" ? storedText(transition.aborted ?? "") : undefined;
   context.trace(
@@ -87,7 +87,7 @@ function finishTransition(context: StepContext, transition: Transition): void {
   const acted = transition.graph.actions.some((action) => action.kind !== "pseudo");
   const completionReason =
     isComplete(transition) && acted
-      ? traceCause(context, cause("transition-complete", [], "the transition is complete"))
+      ? traceCause(context, cause("transition-complete", [], "previous transition completed"))
       : undefined;
   setControllerState(context, {
     transition: undefined,
@@ -202,12 +202,13 @@ function logTransitionStart(context: StepContext, transition: Transition, plan: 
     ...plan.summary.map(changeCode),
     ...clears.map(({ what, resource, node }) => `clear-${what}:${resource}@${node}`),
   ];
-  const changes = [...plan.summary.map(formatSummaryLine), ...clearDescriptions].join("; ") || "look and watch";
+  const changes =
+    [...plan.summary.map(formatSummaryLine), ...clearDescriptions].join("; ") || "probes and monitors only";
   context.trace(
     "info",
     "transition.started",
     { id: transition.id, cause: storedText(reason), actions },
-    `${transition.id} begins (${reason}): ${changes}`,
+    `${transition.id} started (${reason}): ${changes}`,
   );
   for (const line of plan.summary) {
     const because = line.because.join("; ");
@@ -238,7 +239,7 @@ function formatSummaryLine(line: SummaryLine): string {
 function clearOneShotRequests(context: StepContext): boolean {
   if (context.state.status.oneShotRequests.length === 0) return false;
   changeStatus(context, [{ kind: "one-shot-requests", oneShotRequests: [] }], { kind: "nothing" });
-  abortTransition(context, cause("requests-done", [], "what was asked for is done"));
+  abortTransition(context, cause("requests-done", [], "pending move, restart and fence requests completed"));
   return true;
 }
 
@@ -267,12 +268,12 @@ export function handleControllerTimers(context: StepContext): void {
   if (fencerDeadline(context.state.fencer) <= mono) driveFencer(context, { kind: "time" });
   if (Math.abs(clockOffset(context) - context.dc.clockOffset) > CLOCK_JUMP_MS) {
     setControllerState(context, { clockOffset: clockOffset(context) });
-    abortTransition(context, cause("clock-changed", [], "the clock of the DC was set"));
+    abortTransition(context, cause("clock-changed", [], "the DC's system clock changed"));
   }
   if (context.dc.recheckAt <= mono) {
     setControllerState(context, { recheckAt: Number.POSITIVE_INFINITY });
-    abortTransition(context, cause("recheck-timer", [], "a timeout or a pin has run out"));
+    abortTransition(context, cause("recheck-timer", [], "recheck timer expired"));
   }
   if (nextRetryTime(context.state.fencer, context.state.steppedAt) <= mono)
-    abortTransition(context, cause("fencing-retry", [], "a node that could not be fenced is tried again"));
+    abortTransition(context, cause("fencing-retry", [], "retrying failed fencing"));
 }

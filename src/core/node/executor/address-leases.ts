@@ -111,14 +111,14 @@ function expireLease(context: StepContext, resource: ResourceId): void {
     "warn",
     "operation.lease-expired",
     { resource },
-    `${resource}: its lease has run out: nobody vouches for this node`,
+    `${resource}: address released because its lease expired: this node could not confirm its membership in a quorate partition`,
   );
 }
 
 /** This node stayed in its view, so the address is still assigned to it. */
 function restoreAddress(context: StepContext, resource: ResourceId): void {
   clearLease(context, resource);
-  repairAddress(context, resource, traceCause(context, cause("lease-expired", [], "its lease had run out")));
+  repairAddress(context, resource, traceCause(context, cause("lease-expired", [], "address lease expired")));
 }
 
 function clearLease(context: StepContext, resource: ResourceId): void {

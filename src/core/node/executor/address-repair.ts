@@ -82,7 +82,7 @@ export function handleRepairResult(context: StepContext, correlationId: number, 
     "warn",
     "operation.address-repair",
     { resource, result: outcome, rc: result.rc },
-    `${resource}: ${outcome}${error && `: ${error}`}`,
+    `${resource}: ${outcome === "repaired" ? "address restored" : "could not restore the address"}${error && `: ${error}`}`,
   );
   triggerMonitor(context, resource);
   return true;
@@ -111,13 +111,13 @@ function getMonitors(context: StepContext, resource: ResourceId): readonly Call[
 
 function findRepairBlocker(context: StepContext, resource: ResourceId): Cause | undefined {
   if (context.state.fenced || !actingView(context.state.membership))
-    return cause("no-view", [], "this node does not act in a view");
+    return cause("no-view", [], "this node is not an active cluster member");
   if (isPromoted(context, resource))
-    return cause("promoted", [], "it is promoted, which a start would not make it again");
-  if (hasFailed(context, resource)) return cause("monitor-failed", [], "its monitor has failed already");
-  if (!isManaged(context, resource)) return cause("unmanaged", [], "the cluster does not manage it");
+    return cause("promoted", [], "the resource is promoted, and a start would not restore that role");
+  if (hasFailed(context, resource)) return cause("monitor-failed", [], "the resource's monitor has already failed");
+  if (!isManaged(context, resource)) return cause("unmanaged", [], "the resource is unmanaged or blocked");
   if (recentRepairs(context, resource).length >= MAX_REPAIRS)
-    return cause("repair-limit", [MAX_REPAIRS], `it was put back ${MAX_REPAIRS} times within a minute`);
+    return cause("repair-limit", [MAX_REPAIRS], `already restored ${MAX_REPAIRS} times within a minute`);
   return undefined;
 }
 

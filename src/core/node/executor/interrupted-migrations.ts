@@ -19,8 +19,6 @@ export function reprobeMigrationTargets(
 ): readonly StatusChange[] {
   const nodes = sortedNames(new Set(migrations.map(({ node }) => node)));
   if (nodes.length > 0)
-    context.abortTransition(
-      cause("migration-uncertain", [nodes], `${nodes.join(" and ")} may have got what was migrating`),
-    );
+    context.abortTransition(cause("migration-uncertain", [nodes], `migration state on ${nodes.join(", ")} unknown`));
   return migrations.flatMap(reprobeChanges);
 }

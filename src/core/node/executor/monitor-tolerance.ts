@@ -38,7 +38,8 @@ export function withTolerance(
   const limit = readOption(OPERATION_OPTIONS, { [kind]: params[`CRM_meta_${kind}`] ?? "" }, kind);
   if (!(failures[kind] < limit)) return { result, failures };
   const rc = expectedRc === OcfRc.promoted ? OcfRc.degradedPromoted : OcfRc.degraded;
-  const exitReason = `${failures[kind]} of ${limit} ${kind} in a row: ${result.exitReason || `exit code ${result.rc}`}`;
+  const detail = result.exitReason || `exit code ${result.rc}`;
+  const exitReason = `tolerated ${kind === "fails" ? "error" : "timeout"} ${failures[kind]} (limit ${limit}): ${detail}`;
   const tolerated = cause("tolerated", [kind, `${failures[kind]}/${limit}`], exitReason);
   return { result: { ...result, kind: "exited", rc, exitReason }, failures, tolerated };
 }

@@ -17,11 +17,15 @@ export function queryDevice(context: StepContext, id: number, { device: name, qu
   const configuration = withSecretValues(newestRevision(context.state));
   const device = fenceDevices(configuration).find((each) => each.id === name);
   if (!device) {
-    context.reply(id, { kind: "refused", code: "no-such-object", message: `there is no fence device '${name}'` });
+    context.reply(id, {
+      kind: "refused",
+      code: "no-such-object",
+      message: `fence device '${name}' not found; list the devices with: stonith_admin --list-registered`,
+    });
     return;
   }
   if (query === "status" && node === undefined) {
-    context.reply(id, { kind: "refused", code: "invalid", message: "status of which node?" });
+    context.reply(id, { kind: "refused", code: "invalid", message: "a status query needs a node name" });
     return;
   }
   const correlationId = context.allocateCorrelationId();

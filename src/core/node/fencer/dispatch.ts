@@ -30,7 +30,12 @@ import { setFencerState } from "./writer.js";
 
 export function dispatchFenceAction(context: StepContext, action: FenceAction, schedulerInput: TableFacts): void {
   if (action.node === context.self && isLastUnfencedMember(context)) {
-    context.trace("warn", "fencing.no-peer-left", {}, `nobody is left to fence ${context.self}: it stops what it runs`);
+    context.trace(
+      "warn",
+      "fencing.no-peer-left",
+      {},
+      `cannot fence ${context.self}: it is the last member, so it stops its resources instead`,
+    );
     context.completeAction(action.id, false);
     return;
   }
@@ -144,8 +149,8 @@ function handleFencingEnded(context: StepContext, end: Extract<FencerEffect, { k
     context.dc.transition && runningActions(context.dc.transition).find((a: Action) => isFencingOf(a, target));
   if (action) context.completeAction(action.id, end.succeeded && !restartedSince);
   if (action && restartedSince)
-    context.abortTransition(cause("rejoined-after-fencing", [target], `${target} came back after it was shot`));
-  if (!action && end.succeeded) context.abortTransition(cause("fenced", [target], `${target} is fenced`));
+    context.abortTransition(cause("rejoined-after-fencing", [target], `${target} restarted while it was being fenced`));
+  if (!action && end.succeeded) context.abortTransition(cause("fenced", [target], `${target} was fenced`));
 }
 
 function isFencingOf(action: Action, target: NodeName): boolean {

@@ -52,7 +52,7 @@ export function notifyIfFenced(context: StepContext, node: NodeName, { incarnati
     "error",
     "fencing.target-alive",
     { node },
-    `${node} counts as fenced and is alive: it is told to stop everything`,
+    `${node} was fenced but still sends heartbeats: telling it to stop all resources`,
   );
   context.send([node], { kind: "notify-fenced", incarnation });
   if (context.state.dc) recordFalseSuccess(context, node);
@@ -63,11 +63,11 @@ function recordFalseSuccess(context: StepContext, node: NodeName): void {
   const record = context.state.status.fencing.findLast(({ target, action }) => target === node && action !== "on");
   if (record?.state !== "succeeded") return;
   const source = record.device === "" ? record.origin : record.device;
-  const claim = source === WATCHDOG ? "its watchdog was to have reset it" : `${source} said that it is off`;
+  const claim = source === WATCHDOG ? "its watchdog should have reset it" : `${source} reported it as off`;
   const corrected: FencingRecord = {
     ...record,
     state: "failed",
-    reason: traceCause(context, cause("target-alive", [source], `${node} is alive, though ${claim}`)),
+    reason: traceCause(context, cause("target-alive", [source], `${node} is still running, although ${claim}`)),
   };
   journalFencing(context, corrected);
   changeStatus(context, [{ kind: "fencing", record: corrected }], { kind: "nothing" });
@@ -85,7 +85,7 @@ export function reactToOwnFencing(context: StepContext, from: NodeName): void {
     "error",
     "fencing.self-fenced",
     { by: from },
-    `${from} says that this node was fenced: it stops everything, and ends`,
+    `${from} reports that this node was fenced: stopping all resources and exiting`,
   );
   if (isPanicConfigured(newestRevision(context.state).configuration)) panic(context);
   stopAllResources(context);
@@ -97,7 +97,7 @@ function panic(context: StepContext): void {
   else context.trace("error", "fencing.cannot-reboot", {}, NO_REBOOT);
 }
 
-const NO_REBOOT = "fence-reaction is panic, but quorate.yaml does not say how this machine is reset (reboot)";
+const NO_REBOOT = "cannot reboot for fence-reaction=panic: `reboot` is not set in quorate.yaml";
 
 function isPanicConfigured(configuration: Configuration): boolean {
   return clusterProperty(configuration, "fence-reaction") === "panic";
@@ -109,7 +109,10 @@ function isPanicConfigured(configuration: Configuration): boolean {
 export function panicConfigError(context: StepContext, configuration: Configuration): string | undefined {
   const isNew = isPanicConfigured(configuration) && !isPanicConfigured(context.dc.revision.configuration);
   if (!isNew || context.state.settings.canReboot) return undefined;
-  return `fence-reaction: panic needs \`reboot\` in quorate.yaml on every node, such as \`reboot: systemctl reboot --force --force\`; ${context.self} has none`;
+  return (
+    `fence-reaction=panic needs a reboot command, but ${context.self} has none: ` +
+    "add `reboot: systemctl reboot --force --force` to quorate.yaml on every node and restart quorated"
+  );
 }
 
 /**
@@ -137,7 +140,7 @@ export function exitIfStopped(context: StepContext): void {
   context.emit({
     kind: "exit",
     code: "fenced",
-    reason: "this node was fenced, and is not to run before somebody has seen why",
+    reason: "this node was fenced but is still running; check the fence device before you start quorated again",
     final: true,
   });
 }

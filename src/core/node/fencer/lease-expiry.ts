@@ -53,7 +53,7 @@ export function updateLeaseStatus(context: StepContext): void {
   changeStatus(context, [{ kind: "leases", ...(leaseStatus ? { status: leaseStatus } : {}) }], { kind: "nothing" });
   if (!leaseStatus?.over) return;
   const nodes = absentNodes(context.state, context.dc);
-  context.abortTransition(cause("leases-expired", [nodes], `the leases of ${nodes.join(" and ")} have run out`));
+  context.abortTransition(cause("leases-expired", [nodes], `address leases of ${nodes.join(", ")} expired`));
 }
 
 /** Returns undefined if no node outside the view can hold a lease. */

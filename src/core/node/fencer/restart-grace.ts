@@ -55,7 +55,12 @@ export function handleConnectionClosed(context: StepContext, { node, incarnation
   const known = context.state.peerExits[node];
   if (known && known.incarnation >= incarnation) return;
   const at = context.now.mono;
-  context.trace("debug", "node.peer-exited", { node }, `${node} has closed its connections: its daemon has ended`);
+  context.trace(
+    "debug",
+    "node.peer-exited",
+    { node },
+    `quorated on ${node} closed its connections and is assumed to have exited`,
+  );
   recordPeerExit(context, node, { incarnation, at, since: known?.since ?? at });
 }
 
@@ -204,11 +209,11 @@ function awaitedChanges(context: StepContext, node: NodeName, graces: readonly G
 function abortForGraceChange(context: StepContext, node: NodeName, graces: readonly GracePeriod[]): void {
   if (graces.some((grace) => grace.node === node)) {
     logGracePeriod(context, node, graces, false);
-    context.abortTransition(cause("awaiting-restart", [node], `${node} may come back`));
+    context.abortTransition(cause("awaiting-restart", [node], `waiting for quorated on ${node} to restart`));
   } else if (context.state.status.nodes[node]?.state === "lost") {
     const exit = context.state.peerExits[node];
     const late = exit !== undefined && gracePeriodEnd(context, exit) <= context.now.mono;
-    const text = late ? `${node} has not come back in time` : `${node} is not waited for any longer`;
+    const text = late ? `quorated on ${node} did not restart in time` : `no longer waiting for ${node} to restart`;
     context.abortTransition(cause(late ? "restart-timeout" : "restart-wait-ended", [node], text));
   }
 }
@@ -224,8 +229,8 @@ function logGracePeriod(
   if (!alreadyJournaled) appendEntry(context, { kind: "awaited", peer: node, forMs: Math.round(until - mono) });
   const seconds = (ms: Millis) => `${(ms / 1000).toFixed(1)} s`;
   const fields = { node, downMs: Math.round(mono - since), remainingMs: Math.round(until - mono) };
-  const text = `the daemon of ${node} ended ${seconds(mono - since)} ago, and its machine lives`;
-  context.trace("warn", "dc.awaiting-restart", fields, `${text}: it has ${seconds(until - mono)} to come back`);
+  const text = `quorated on ${node} exited ${seconds(mono - since)} ago, but the machine is still up`;
+  context.trace("warn", "dc.awaiting-restart", fields, `${text}: waiting ${seconds(until - mono)} for it to restart`);
 }
 
 export function hasPeerExits({ peerExits }: Pick<NodeState, "peerExits">): boolean {

@@ -107,7 +107,7 @@ function openDevice(context: StepContext, deviceMs: Millis): void {
       "error",
       "fencing.watchdog-unusable",
       { cause: problem },
-      `the watchdog is not used, so nobody will count on it: ${problem.text}`,
+      `watchdog fencing is unavailable for this node: ${problem.text}`,
     );
   }
 }
@@ -119,13 +119,13 @@ export function handleWatchdogOpened(context: StepContext, error: string | undef
       "error",
       "fencing.watchdog-open-failed",
       { error },
-      `the watchdog is not used, so nobody will count on it: ${error}`,
+      `watchdog fencing is unavailable for this node: cannot open the device: ${error}`,
     );
     return;
   }
   const { mono } = context.now;
   setWatchdogState(context, { device: "armed", fedAt: mono, leaseHeldAt: mono });
-  context.trace("info", "fencing.watchdog-armed", {}, "guarded by its watchdog from now on");
+  context.trace("info", "fencing.watchdog-armed", {}, "watchdog armed");
 }
 
 function feedIfAllowed(context: StepContext, timeoutMs: Millis): void {
@@ -149,10 +149,10 @@ function handleLeaseLost(context: StepContext): void {
     context.emit({
       kind: "exit",
       code: "membership-lease-lost",
-      reason: "nobody vouches for this node, and nothing runs on it: it starts anew, unguarded",
+      reason: "lost quorate membership with no resources running: disarming the watchdog and restarting quorated",
     });
   } else if (context.state.watchdog.lastError === "") {
-    const lastError = "nobody vouches for this node: it is not fed, and its watchdog is about to reset it";
+    const lastError = "lost quorate membership: no longer feeding the watchdog, which will reset this node";
     setWatchdogState(context, { lastError });
     context.trace("error", "fencing.watchdog-starved", {}, lastError);
   }
@@ -176,7 +176,7 @@ function disarmIfReleased(context: StepContext): void {
   if (watchdog.releasing && recordedMs === undefined && watchdog.timeoutMs === 0) {
     setWatchdogState(context, { device: "closed", releasing: false });
     context.emit({ kind: "watchdog", action: "disarm" });
-    context.trace("info", "fencing.watchdog-disarmed", {}, "nobody counts on its watchdog any more: it is stopped");
+    context.trace("info", "fencing.watchdog-disarmed", {}, "watchdog disarmed: watchdog fencing was turned off");
   } else if (watchdog.releasing !== (recordedMs === RELEASED))
     setWatchdogState(context, { releasing: recordedMs === RELEASED });
 }

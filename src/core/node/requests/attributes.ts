@@ -46,7 +46,7 @@ export function setAttributes(
     to: client,
     message: "",
   });
-  requestRevalidation(context, cause("attributes", [node], `attributes of ${node}`));
+  requestRevalidation(context, cause("attributes", [node], `attributes changed on ${node}`));
   return undefined;
 }
 

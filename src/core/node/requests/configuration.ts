@@ -22,7 +22,8 @@ export function replaceConfiguration(
 ): Refusal | undefined {
   const { version } = context.dc.revision;
   if (request.base && compareVersions(request.base, version) !== 0) {
-    const message = `the configuration has changed since: it was ${formatVersion(request.base)} and is ${formatVersion(version)}; load it again`;
+    const versions = `revision ${formatVersion(request.base)}, now ${formatVersion(version)}`;
+    const message = `the configuration has changed since it was read (${versions}): reload it and try again`;
     return { code: "conflict", message };
   }
   return writeConfiguration(context, queued, request.configuration, request.comment, "");
@@ -60,7 +61,7 @@ function writeConfiguration(
   secrets = context.dc.revision.secrets,
 ): Refusal | undefined {
   const blocker = findWriteObstacle(context);
-  if (blocker) return { code: "no-quorum", message: `${blocker}: the configuration cannot be changed now` };
+  if (blocker) return { code: "no-quorum", message: `cannot change the configuration: ${blocker}` };
   const nodeCount = Object.keys(context.state.nodeIds).length;
   const [exceeded] = limitIssues(withSecretValues({ configuration, ...(secrets && { secrets }) }), nodeCount);
   if (exceeded) return { code: "invalid", message: exceeded.message };
@@ -68,7 +69,9 @@ function writeConfiguration(
   if (invalid) return invalid;
   const { missing } = referencedSecrets(configuration, secrets);
   if (missing !== undefined) {
-    const message = `${missing} is a secret that this cluster does not have: write its value, then \`crm resource secret RSC stash\``;
+    const message =
+      `${missing} refers to a secret that is not stored in this cluster: ` +
+      "give the parameter its real value, then run `crm resource secret RESOURCE stash PARAMETER`";
     return { code: "invalid", message };
   }
   const fencingError = watchdogConfigError(context, configuration) ?? panicConfigError(context, configuration);

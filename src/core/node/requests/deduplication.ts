@@ -31,7 +31,7 @@ export function findEarlierAttempt(context: StepContext, request: Request): "non
   if (found) return revisionOutcome(found, chain.slice(0, index));
   const firstMissing = chain.at(-1)?.parent ?? NO_REVISION.version;
   if (compareVersions(firstMissing, retrySince) <= 0) return "none";
-  return { code: "outcome-unknown", message: "the DC's history does not reach back to the first attempt" };
+  return { code: "outcome-unknown", message: "the first attempt is older than the DC's revision history" };
 }
 
 /** `later` holds the descendants of the revision, newest first. */
@@ -40,7 +40,7 @@ function revisionOutcome(revision: Revision, later: readonly Revision[]): "appli
   if (later.at(-1)?.revertsParent) return reverted;
   if (!revision.layoutBefore) return "applied";
   const completion = later.findLast(({ layoutBefore }, index) => !layoutBefore && !later[index - 1]?.revertsParent);
-  if (!completion) return { code: "outcome-unknown", message: "the change of the nodes or votes is not complete yet" };
+  if (!completion) return { code: "outcome-unknown", message: "the membership change is still in progress" };
   return nodesToRemove(revision).some(([node]) => completion.layout?.nodes[node]) ? reverted : "applied";
 }
 

@@ -92,7 +92,7 @@ function executeRequest(
     case "get-join-tokens":
     case "query-device":
     case "force-operation":
-      return { code: "invalid", message: `${request.kind} is answered by each node itself` };
+      return { code: "invalid", message: `${request.kind} is a local request and cannot be sent to the DC` };
     case "replace-configuration":
       return replaceConfiguration(context, queued, request);
     case "edit":

@@ -39,7 +39,7 @@ export function fenceNode(
 
 function unfence(context: StepContext, queued: QueuedRequest, target: NodeName): Refusal | undefined {
   const incarnation = context.state.status.nodes[target]?.incarnation ?? 0;
-  const request = { target, incarnation, action: "on", reason: `${queued.author} asked for it` } as const;
+  const request = { target, incarnation, action: "on", reason: `requested by ${queued.author}` } as const;
   driveFencer(context, { kind: "request", request: { ...request, origin: `${queued.author}@${queued.from}` } });
   replyToClient(context, clientOf(queued), { kind: "done", message: `${target} will be turned on` });
   return undefined;
@@ -71,7 +71,7 @@ export function confirmFenced(
   const status = context.state.status.nodes[node];
   if (!status || !isNode(context, node)) return nodeNotFound(node);
   if (memberNames(context.dc.view).includes(node)) {
-    return { code: "unsafe", message: `${node} is a member of the cluster right now: it is not off` };
+    return { code: "unsafe", message: `cannot confirm that ${node} is down: it is a member of the cluster right now` };
   }
   markFenced(context, node, status.incarnation);
   const record = {
@@ -89,8 +89,8 @@ export function confirmFenced(
   changeStatus(context, [{ kind: "fencing", record }], {
     kind: "reply",
     to: client,
-    message: `${node} is taken to be off`,
+    message: `${node} is now marked as fenced`,
   });
-  abortTransition(context, cause("confirmed-off", [node, author], `${author} confirms that ${node} is off`));
+  abortTransition(context, cause("confirmed-off", [node, author], `${author} confirmed that ${node} is down`));
   return undefined;
 }

@@ -12,7 +12,7 @@ export function forwardToDc(
 ): void {
   const view = actingView(context.state.membership);
   if (!view) {
-    const message = "this node is in no view of the cluster yet: try again when `crm status` shows a DC";
+    const message = "this node has not joined the cluster yet: try again when `crm status` shows a DC";
     context.reply(id, { kind: "refused", code: "not-connected", message });
     return;
   }

@@ -82,7 +82,7 @@ export function restartResource(context: StepContext, client: Client, id: Resour
   if (!known) return resourceNotFound(id);
   const nodes = sortedKeys(context.state.status.nodes);
   const after = Object.fromEntries(nodes.map((node) => [node, lastCallId(context.state.status.nodes[node])]));
-  addOneShotRequest(context, client, { kind: "restart", resource: id, after }, `${id} restarts`);
+  addOneShotRequest(context, client, { kind: "restart", resource: id, after }, `${id} will be restarted`);
   return undefined;
 }
 
@@ -150,10 +150,13 @@ export function failResource(
     ({ resource: id, interval }) => interval > 0 && instances.some(({ historyId }) => historyId === id),
   );
   if (!monitor)
-    return { code: "no-such-object", message: `${resource} is not active on ${node}, or nothing monitors it there` };
-  const exitReason = traceCause(context, cause("failed-by", [queued.author], `${queued.author} says so`));
+    return {
+      code: "no-such-object",
+      message: `${resource} is not active on ${node} or has no recurring monitor there`,
+    };
+  const exitReason = traceCause(context, cause("failed-by", [queued.author], `marked as failed by ${queued.author}`));
   handleOperationResult(context, node, { ...monitor, rc: OcfRc.error, exitReason, lastRcChange: context.now.wall });
-  const message = `${monitor.resource} on ${node} counts as failed`;
+  const message = `${monitor.resource} on ${node} is marked as failed`;
   changeStatus(context, [], { kind: "reply", to: clientOf(queued), message });
   return undefined;
 }

@@ -28,9 +28,9 @@ test("errors and timeouts are tolerated up to separate limits and reported as de
   assert.deepEqual(
     reported({ CRM_meta_fails: "2", CRM_meta_timeouts: "3" }, [ERROR, TIMEOUT, TIMEOUT, ERROR, TIMEOUT]),
     [
-      "exited 190: 1 of 2 fails in a row: exit code 1",
-      "exited 190: 1 of 3 timeouts in a row: killed after 5000 ms",
-      "exited 190: 2 of 3 timeouts in a row: killed after 5000 ms",
+      "exited 190: tolerated error 1 (limit 2): exit code 1",
+      "exited 190: tolerated timeout 1 (limit 3): killed after 5000 ms",
+      "exited 190: tolerated timeout 2 (limit 3): killed after 5000 ms",
       "exited 1",
       "timed-out 1: killed after 5000 ms",
     ],

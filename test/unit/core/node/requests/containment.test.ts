@@ -139,7 +139,7 @@ test("a scheduler failure is reported on every node, changes nothing, and ends w
 test("a failed verification is critical until a run passes, and the verified actions are executed", () => {
   const { scheduler, load, state } = cluster();
   scheduler.violation = "unsafe start";
-  assert.match(load({ properties: { "stop-all-resources": "true" } }), /orders stop web/);
+  assert.match(load({ properties: { "stop-all-resources": "true" } }), /dispatching stop web/);
   assert.match(simpleStatus(takePicture(state(), 0)).text, /CRIT: scheduler failed: unsafe start/);
   scheduler.violation = undefined;
   assert.match(load({}), /scheduler has recovered/);
