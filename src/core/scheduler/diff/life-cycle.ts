@@ -31,7 +31,7 @@ const UNFINISHED_MIGRATION: Cause = { kind: "unfinished-migration" };
 export function lifeCycleSteps(change: Change): Step[] {
   const { model, instance } = change;
   if (at(model.instances, instance.index).fixed) return [];
-  const dangling = instance.danglingSources.map((node) => step(change, "stop", node, UNFINISHED_MIGRATION));
+  const dangling = instance.danglingSources.map((node) => step(change, "stop", node, { kind: "migration-cleanup" }));
   return [...dangling, ...(migrationSteps(change) ?? ordinarySteps(change))];
 }
 

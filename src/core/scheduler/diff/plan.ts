@@ -42,6 +42,8 @@ export type Cause =
   | { readonly kind: "requested" }
   /** An earlier transition began a live migration and did not finish it. */
   | { readonly kind: "unfinished-migration" }
+  /** A live migration has succeeded, and only the stop on its source remains. */
+  | { readonly kind: "migration-cleanup" }
   /** The node must be unfenced again, and the instance requires unfencing. */
   | { readonly kind: "unfencing"; readonly node: number }
   /** The mandatory order `model.orders[order]` ties the step to `operation` of another instance. */

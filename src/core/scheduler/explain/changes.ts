@@ -109,7 +109,7 @@ export const VERBS: Readonly<Record<InstanceChange["change"], string>> = {
   demote: "be demoted",
 };
 
-function describeCause(context: Context, { instance, cause }: Step): Point[] {
+function describeCause(context: Context, { instance, node, cause }: Step): Point[] {
   const name = context.name(instance);
   const { resource } = context.observed(instance);
   switch (cause.kind) {
@@ -125,6 +125,13 @@ function describeCause(context: Context, { instance, cause }: Step): Point[] {
       return [{ code: causeCode("restart-requested"), text: `an administrator asked to restart ${name}` }];
     case "unfinished-migration":
       return [{ code: causeCode(cause.kind), text: `an earlier live migration of ${name} did not finish` }];
+    case "migration-cleanup":
+      return [
+        {
+          code: causeCode(cause.kind),
+          text: `${name} has migrated away from ${context.nodeName(node)}, and only the cleanup stop there remains`,
+        },
+      ];
     case "unfencing":
       return [
         {

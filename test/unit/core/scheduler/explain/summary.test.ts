@@ -104,6 +104,18 @@ test("a failed migration is blamed on the operation that failed and the node tha
   }
 });
 
+test("the stop on the source of a successful migration is explained as a cleanup", () => {
+  const resources = [primitive("vm", { meta: { "allow-migrate": "true", "resource-stickiness": "100" } })];
+  const before = settled(cluster(NODES, { properties, resources }));
+  const route = { migrateSource: "lb1", migrateTarget: "lb2" };
+  const sent = withOperation(before, "lb1", "vm", "migrate_to", route);
+  const received = withOperation(sent, "lb2", "vm", "migrate_from", { ...route, callId: 100 });
+
+  for (const state of [received, withOperation(received, "lb1", "vm", "stop", { outcome: "pending", callId: 101 })]) {
+    assert.deepEqual(reasonsOf(state), ["vm has migrated away from lb1, and only the cleanup stop there remains"]);
+  }
+});
+
 test("a report says what rules out the other nodes", () => {
   const resources = [primitive("a", { params: { need: "6" } })];
   const condition = {
