@@ -3,7 +3,7 @@
  * destroyed when the shell exits.
  *
  * In the shell, `on MACHINE COMMAND...` runs a command on a machine, and `power on|off|reboot|status NODE` controls the
- * power switch. `quorated`, `crm` and `crm_mon` run this checkout.
+ * power switch. `quorated`, `quorate-witness`, `crm` and `crm_mon` run this checkout.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -89,7 +89,7 @@ function writeCommands(directory: string): void {
   const bin = join(directory, "bin");
   mkdirSync(bin);
   const scripts: Record<string, string> = { on: ON, power: POWER };
-  for (const program of ["quorated", "crm", "crm_mon"] as const) {
+  for (const program of ["quorated", "quorate-witness", "crm", "crm_mon"] as const) {
     const line = programArgv(program).map((word) => `'${word}'`);
     scripts[program] = `#!/bin/sh\nexec ${line.join(" ")} "$@"\n`;
   }
