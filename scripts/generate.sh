@@ -1,5 +1,6 @@
 #!/bin/sh
-# Writes proto/generated from proto/*.proto. With --check it writes nothing and fails when what is there is not current.
+# Writes proto/generated from proto/*.proto, and the generated pages of docs/reference from the code.
+# With --check it writes neither, and fails if they are out of date.
 set -eu
 cd "$(dirname "$0")/.."
 
@@ -36,3 +37,7 @@ if [ "$out" != proto/generated ]; then
     cmp -s "$out/$file" "proto/generated/$file" || { echo "proto/generated/$file is not current: run npm run generate" >&2; exit 1; }
   done
 fi
+
+# The reference pages are generated from the compiled code, which imports proto/generated.
+npm run --silent compile
+node dist/scripts/reference/main.js "$@"

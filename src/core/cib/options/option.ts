@@ -131,7 +131,8 @@ function atLeast(number: number | undefined, min: number): number | undefined {
   return number !== undefined && number >= min ? number : undefined;
 }
 
-function describeExpected(value: ValueKind): string {
+/** The accepted values, as a phrase that completes "must be ...". */
+export function describeExpected(value: ValueKind): string {
   switch (value.kind) {
     case "boolean":
       return "true or false";

@@ -1,0 +1,79 @@
+/** The reference pages for `crm` and for the other programs. */
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { type Command, commandName } from "../../src/cli/crm/command.js";
+import { LEVELS, TOP_COMMANDS } from "../../src/cli/crm/command-line/command-table.js";
+import { EXAMPLES } from "../../src/cli/crm/command-line/examples.js";
+import { loadLevel, SUPPORTED_LEVELS } from "../../src/cli/crm/command-line/levels.js";
+import { globalHelp } from "../../src/cli/crm/command-line/parser.js";
+import { unsupportedCommandError } from "../../src/cli/crm/command-line/unsupported.js";
+import { code, codeBlock, headingLink, prose, table } from "./markdown.js";
+
+/** `crm` has its own page. The other two only report that they are not supported. */
+const OMITTED_PROGRAMS = ["crm", "crm_ticket", "crm_rule"];
+
+export async function crmPage(): Promise<string[]> {
+  const levels = Object.entries(SUPPORTED_LEVELS);
+  const blocks = [
+    "# crm",
+    "`crm` configures and controls the cluster. `crm help LEVEL COMMAND` shows the same information as this page.",
+    "See also [exit codes](exit-codes.md) and [the shell](../how-to/change-configuration.md#use-the-shell).",
+    codeBlock("text", globalHelp()),
+    table(
+      ["Level", "Purpose"],
+      levels.map(([level, { description }]) => [headingLink(`crm ${level}`), prose(description)]),
+    ),
+    "## Top-level commands",
+    ...(await levelBlocks(undefined)),
+  ];
+  for (const [level, { description }] of levels) {
+    blocks.push(`## crm ${level}`, prose(description), ...(await levelBlocks(level)));
+  }
+  return [...blocks, "## Unsupported crmsh commands", await unsupportedCommandList()];
+}
+
+async function levelBlocks(level: string | undefined): Promise<string[]> {
+  return Object.entries(await loadLevel(level)).flatMap(([name, command]) => commandBlocks(level, name, command));
+}
+
+function commandBlocks(level: string | undefined, name: string, command: Command): string[] {
+  const fullName = commandName(level, name);
+  const [summary = "", syntax] = command.summary.split(" Syntax: ");
+  const aliases = (level === undefined ? TOP_COMMANDS : LEVELS[level])?.[name] ?? [];
+  const options = (command.options ?? []).map((option) => [code(option.flags), prose(option.summary)]);
+  const examples = EXAMPLES[[level, name].filter(Boolean).join(" ")];
+  return [
+    `### ${fullName}`,
+    codeBlock("text", `${fullName} ${syntax ?? command.arguments}`),
+    prose(summary),
+    ...(aliases.length > 0 ? [`Aliases: ${aliases.map(code).join(", ")}`] : []),
+    ...(options.length > 0 ? [table(["Option", "Description"], options)] : []),
+    ...(examples ? ["Examples:", codeBlock("sh", examples.join("\n"))] : []),
+  ];
+}
+
+async function unsupportedCommandList(): Promise<string> {
+  const messages: string[] = [];
+  for (const [level, names] of Object.entries(LEVELS)) {
+    const commands = await loadLevel(level);
+    const unsupported = level in SUPPORTED_LEVELS ? Object.keys(names).filter((name) => !commands[name]) : [""];
+    messages.push(...unsupported.map((name) => unsupportedCommandError(level, name).message));
+  }
+  return messages.map((message) => `- ${prose(message)}`).join("\n");
+}
+
+export function programsPage(): string[] {
+  const manifest: { bin: Record<string, string> } = JSON.parse(readFileSync("package.json", "utf8"));
+  const programs = Object.keys(manifest.bin)
+    .filter((name) => !OMITTED_PROGRAMS.includes(name))
+    .sort();
+  return [
+    "# Programs",
+    "The `--help` output of the daemons and of the Pacemaker-compatible tools. [crm](crm.md) has its own page.",
+    programs.map((name) => `- ${headingLink(name)}`).join("\n"),
+    ...programs.flatMap((name) => [
+      `## ${name}`,
+      codeBlock("text", execFileSync(process.execPath, ["bin/tool.js", name, "--help"], { encoding: "utf8" })),
+    ]),
+  ];
+}
