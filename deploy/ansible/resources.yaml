@@ -1,4 +1,4 @@
-# What the cluster runs: a start. Fence devices and services: README.md, "Configuration", and examples/.
+# What the cluster runs: a start. Fence devices and services: docs/reference/cluster-yaml.md and examples/.
 properties:
   stonith-enabled: false # until your fence devices are here; without them no lost node is recovered safely
 rsc_defaults:

@@ -9,8 +9,8 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { labObstacle } from "../../lab/namespaces/isolation.js";
 import { PROJECT } from "../../lab/common/project.js";
+import { whyLabUnavailable } from "../../lab/namespaces/isolation.js";
 
 const TUTORIALS = join(PROJECT, "docs/tutorials");
 const LAB_SHELL = join(PROJECT, "dist/lab/shell/main.js");
@@ -39,7 +39,7 @@ function linePattern(line: string): RegExp {
 }
 
 for (const file of readdirSync(TUTORIALS)) {
-  test(`the commands in ${file} succeed and print the documented output`, { skip: labObstacle() }, () => {
+  test(`the commands in ${file} succeed and print the documented output`, { skip: whyLabUnavailable() }, () => {
     const steps = parseSteps(readFileSync(join(TUTORIALS, file), "utf8"));
     assert.ok(
       steps.some((step) => step.expectedLines.length > 0),

@@ -1,0 +1,77 @@
+/**
+ * `npm run picture`: regenerates docs/failover.svg, the picture in README.md. It runs a failover in the lab shell and
+ * draws the commands and their real output as a terminal window.
+ */
+import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { PROJECT } from "../common/project.js";
+
+const PROMPT = "$ ";
+
+/** Standard output becomes the picture. Setup and waiting write to standard error. */
+const SESSION = `
+set -e
+show() { echo "${PROMPT}$*"; on lb1 "$@"; }
+{
+  join_command=$(on lb1 crm cluster init --yes --name web)
+  on lb2 $join_command
+  on lb3 $join_command
+  for node in lb1 lb2 lb3; do on $node cp examples/three-nodes/haproxy.cfg /etc/haproxy/; done
+  on lb1 crm --wait configure load update examples/three-nodes/web.yaml
+  on lb1 crm --wait resource move web lb3
+} >&2
+show crm resource locate vip
+echo "${PROMPT}power off lb3"
+power off lb3
+on client curl -fs --max-time 1 --retry 60 --retry-delay 1 --retry-all-errors http://198.18.0.100/ >&2
+until on lb1 crm history latest | grep complete >&2; do sleep 1; done
+show crm history latest
+show crm resource locate vip
+`;
+
+const FONT_SIZE = 13;
+const CHARACTER_WIDTH = 0.605 * FONT_SIZE;
+const LINE_HEIGHT = 19;
+const PADDING = 16;
+const COLUMNS = 112;
+/** Continuation lines align with the text of a journal entry, after its time and node. */
+const CONTINUATION_INDENT = " ".repeat(32);
+
+function recordSession(): string[] {
+  const shell = join(PROJECT, "dist/lab/shell/main.js");
+  const output = execFileSync(process.execPath, [shell, "-c", SESSION], { cwd: PROJECT, encoding: "utf8" });
+  const lines = output.trimEnd().split("\n");
+  return lines.slice(lines.findIndex((line) => line.startsWith(PROMPT)));
+}
+
+function wrapLine(line: string): string[] {
+  const end = line.lastIndexOf(" ", COLUMNS);
+  if (line.length <= COLUMNS || end <= CONTINUATION_INDENT.length) return [line];
+  return [line.slice(0, end), ...wrapLine(CONTINUATION_INDENT + line.slice(end + 1))];
+}
+
+function lineColor(line: string): string {
+  if (line.startsWith(PROMPT)) return "#79c0ff";
+  if (/ succeeded | ok after /.test(line)) return "#7ee787";
+  return /\blost\b/.test(line) ? "#ffa198" : "#d0d7de";
+}
+
+function drawTerminal(lines: readonly string[]): string {
+  const width = Math.ceil(Math.max(...lines.map((line) => line.length)) * CHARACTER_WIDTH) + 2 * PADDING;
+  const height = lines.length * LINE_HEIGHT + 2 * PADDING;
+  const rows = lines.map((line, index) => {
+    // Browsers collapse ordinary spaces in SVG text.
+    const text = line.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(" ", "\u00a0");
+    return `<text x="${PADDING}" y="${PADDING + FONT_SIZE + index * LINE_HEIGHT}" fill="${lineColor(line)}">${text}</text>`;
+  });
+  const font = `font-family="DejaVu Sans Mono, Menlo, Consolas, monospace" font-size="${FONT_SIZE}"`;
+  return [
+    `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" ${font}>`,
+    '<rect width="100%" height="100%" rx="8" fill="#0d1117"/>',
+    ...rows,
+    "</svg>\n",
+  ].join("\n");
+}
+
+writeFileSync(join(PROJECT, "docs/failover.svg"), drawTerminal(recordSession().flatMap(wrapLine)));
