@@ -33,7 +33,7 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
   const { configuration } = context.dc.revision;
   const timeout = isFailedOperation(record) ? getFailureTimeout(context, record.resource) : 0;
   const failures = failureChanges(configuration, node, status, record, timeout, context.now.wall);
-  // A failed probe has no fail count, so it expires by its own timestamp, which the scheduler compares with the DC's clock.
+  // A failed probe has no fail count, so it expires by its own timestamp, which must use the DC's clock.
   const stored =
     isProbe(record) && record.rc !== record.expectedRc ? { ...record, lastRcChange: context.now.wall } : record;
   changeStatus(context, [{ kind: "operation", node, key, record: stored }, ...failures], { kind: "nothing" });

@@ -111,7 +111,7 @@ function expireLease(context: StepContext, resource: ResourceId): void {
     "warn",
     "operation.lease-expired",
     { resource },
-    `${resource}: address released because its lease expired: this node could not confirm its membership in a quorate partition`,
+    `${resource}: lease expired, address released: this node could not confirm that it is in a quorate partition`,
   );
 }
 

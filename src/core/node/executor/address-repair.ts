@@ -78,11 +78,12 @@ export function handleRepairResult(context: StepContext, correlationId: number, 
     why: error,
     tookMs: Math.round(context.now.mono - startedAt),
   });
+  const summary = outcome === "repaired" ? "address restored" : "could not restore the address";
   context.trace(
     "warn",
     "operation.address-repair",
     { resource, result: outcome, rc: result.rc },
-    `${resource}: ${outcome === "repaired" ? "address restored" : "could not restore the address"}${error && `: ${error}`}`,
+    `${resource}: ${summary}${error && `: ${error}`}`,
   );
   triggerMonitor(context, resource);
   return true;

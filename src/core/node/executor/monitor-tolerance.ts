@@ -39,7 +39,8 @@ export function withTolerance(
   if (!(failures[kind] < limit)) return { result, failures };
   const rc = expectedRc === OcfRc.promoted ? OcfRc.degradedPromoted : OcfRc.degraded;
   const detail = result.exitReason || `exit code ${result.rc}`;
-  const exitReason = `tolerated ${kind === "fails" ? "error" : "timeout"} ${failures[kind]} (limit ${limit}): ${detail}`;
+  const noun = kind === "fails" ? "error" : "timeout";
+  const exitReason = `tolerated ${noun} ${failures[kind]} (limit ${limit}): ${detail}`;
   const tolerated = cause("tolerated", [kind, `${failures[kind]}/${limit}`], exitReason);
   return { result: { ...result, kind: "exited", rc, exitReason }, failures, tolerated };
 }

@@ -1,8 +1,8 @@
 /**
  * How the DC relates a request to what is already stored: retries of a write, and reads that a client wants confirmed.
  *
- * A request id is stored in the same record as its change (the revision, or the status), so that both survive a change of
- * the view or neither does.
+ * A request ID is stored in the same record as its change (the revision, or the status), so that a view change
+ * keeps both or neither.
  */
 import { findRevision, NO_REVISION, revisionChain } from "../../cib/history.js";
 import { compareVersions, formatVersion, isSameVersion, type Revision } from "../../cib/revision.js";
