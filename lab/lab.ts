@@ -19,7 +19,7 @@ import { Machine } from "./namespaces/machine.js";
 import { LabNetwork } from "./namespaces/network.js";
 import { WebServer } from "./services/web-server.js";
 
-export const SUBNET = "198.18.0";
+const SUBNET = "198.18.0";
 /** One subnet per link. */
 const SUBNETS = [SUBNET, "198.18.1", "198.18.2", "198.18.3"];
 

@@ -180,7 +180,7 @@ export function isMember(model: StatusModel, node: NodeName): boolean {
   return model.state.status.nodes[node]?.state === "member";
 }
 
-export function isIdle(model: StatusModel): boolean {
+function isIdle(model: StatusModel): boolean {
   return model.state.activity === "";
 }
 

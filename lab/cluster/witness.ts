@@ -7,7 +7,7 @@ import { programArgv } from "../common/project.js";
 import type { Machine } from "../namespaces/machine.js";
 import type { LabNode } from "./node.js";
 
-export const WITNESS_PORT = 5403;
+const WITNESS_PORT = 5403;
 
 export class LabWitness {
   constructor(readonly machine: Machine) {}

@@ -30,8 +30,8 @@ export interface LoadSettings {
 }
 
 /** Starts the load and returns a function that stops it. */
-export function startLoad({ machine, host, port, rate, keepAlive: kept }: LoadSettings): () => Promise<LoadResult> {
-  const args = [host, port, rate, kept].map(String);
+export function startLoad({ machine, host, port, rate, keepAlive }: LoadSettings): () => Promise<LoadResult> {
+  const args = [host, port, rate, keepAlive].map(String);
   const load = machine.spawn([process.execPath, PROGRAM, ...args], ["pipe", "pipe", "inherit"]);
   let text = "";
   load.stdout?.on("data", (part) => {

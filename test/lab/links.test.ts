@@ -86,8 +86,8 @@ await inLab(import.meta.url, () => {
     const names = cluster.nodes.map((node) => node.name);
     await cluster.waitFor("all are members", (model) => names.every((name) => isMember(model, name)));
     await cluster.load(configuration(lab(), names));
-    const { dc: leader } = await settledState();
-    dc = cluster.node(leader ?? "");
+    const { dc: dcName } = await settledState();
+    dc = cluster.node(dcName ?? "");
     const rest = cluster.nodes.filter((node) => node !== dc);
     others = [rest[0] as LabNode, rest[1] as LabNode];
     for (const node of cluster.nodes) await waitForFailedLinks(node, []);

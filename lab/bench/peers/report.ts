@@ -14,7 +14,7 @@ export interface RunResult extends Outcome {
   readonly load: number;
 }
 
-export interface Row {
+interface Row {
   readonly contender: string;
   readonly median: number;
   readonly min: number;
