@@ -11,7 +11,7 @@ import type { LabNode } from "../cluster/node.js";
 export interface DispatchedAction {
   /** The DC that dispatched the action. */
   readonly node: NodeName;
-  /** The log message. */
+  /** For example `start vip on lb2`. */
   readonly text: string;
 }
 
@@ -20,9 +20,12 @@ export function readDispatchedActions(
   resources: readonly ResourceId[],
   nodes: readonly LabNode[],
 ): readonly DispatchedAction[] {
-  const pattern = new RegExp(`"msg":"(orders (?:start|stop) (?:${resources.join("|")}) on [^"]*)"`);
-  return nodes.flatMap(({ name, logFile }) => {
-    const lines = readFileSync(logFile, "utf8").split("\n");
-    return lines.flatMap((line) => pattern.exec(line)?.[1] ?? []).map((text) => ({ node: name, text }));
-  });
+  const pattern = new RegExp(`\\b(?:start|stop) (?:${resources.join("|")}) on [^"]*`);
+  return nodes.flatMap(({ name, logFile }) =>
+    readFileSync(logFile, "utf8")
+      .split("\n")
+      .filter((line) => line.includes('"event":"operation.dispatched"'))
+      .flatMap((line) => pattern.exec(line)?.[0] ?? [])
+      .map((text) => ({ node: name, text })),
+  );
 }

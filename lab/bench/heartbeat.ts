@@ -1,6 +1,7 @@
 /**
- * The worst heartbeat delay on three nodes while a large configuration is loaded and changed, and while a node catches up
- * on the history. An anonymous client floods the DC's read-only socket throughout. See programs/loop-delay.ts for the probe.
+ * Measures the worst heartbeat delay on three nodes while a large configuration is loaded and changed, and while a node
+ * catches up on the history. An anonymous client floods the DC's read-only socket throughout. See
+ * programs/loop-delay.ts for the probe.
  */
 import { readFileSync } from "node:fs";
 import { text } from "node:stream/consumers";

@@ -66,7 +66,7 @@ async function checkProxy(site: Site): Promise<void> {
   const jar = join(site.lab.settings.directory, "cookies");
   const first = await server("/", "--cookie-jar", jar);
   const next = [await server("/", "--cookie", jar), await server("/", "--cookie", jar)];
-  site.expect("a cookie pins the client to one server", next, [first, first]);
+  site.expect("a cookie keeps the client on one server", next, [first, first]);
   site.expect(
     "/static/ uses its own backend",
     [await server("/static/a.css"), await server("/static/b.css")],

@@ -1,6 +1,6 @@
 /**
- * Preloaded into a daemon (`node --import`). Logs how long its main thread was unable to run a timer, which is how late a
- * heartbeat would have been had it become due at the worst moment.
+ * Preloaded into a daemon (`node --import`). Logs how long its main thread was unable to run a timer, which is the
+ * worst-case delay of a heartbeat.
  */
 import { Socket } from "node:dgram";
 import { write } from "node:fs";

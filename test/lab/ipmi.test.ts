@@ -94,7 +94,7 @@ else
         await admin("-K", "-a", "fence_ipmilan", "-o", "ipp=1"),
         /^1: .*Validation of fence_ipmilan failed/s,
       );
-      assert.match(await admin("-R", "x"), /^64: .*which agent/);
+      assert.match(await admin("-R", "x"), /^64: .*no agent given/);
       assert.match(await admin("-F", "lb2", "-t", "60"), /^0: /);
       assert.equal(cluster.node("lb2").machine.powered, false);
       assert.match(await admin("-U", "lb2", "-t", "60"), /^0: /);

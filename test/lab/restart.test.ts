@@ -51,7 +51,7 @@ await inLab(import.meta.url, () => {
         const inside = cluster.node(serving).machine.processes();
         return inside.filter((each) => each.command.includes("web-server.js")).map((each) => each.pid);
       };
-      const before = { pids: webServer(), orders: readDispatchedActions(["vip", "web"], cluster.nodes) };
+      const before = { pids: webServer(), actions: readDispatchedActions(["vip", "web"], cluster.nodes) };
       const addresses = lab().watchAddress(SITE_ADDRESS, machines);
       const fromMs = monotonicMs();
       const killed = new Set<string>();
@@ -66,10 +66,11 @@ await inLab(import.meta.url, () => {
       assert.ok(killed.has(serving) && killed.size >= 2, `killed: ${[...killed].join(" ")}`);
       assert.equal(cluster.unexpectedExits.length, 3);
       assert.equal(before.pids.length, 1);
+      assert.ok(before.actions.length > 0, "the initial starts are in the log");
       assert.deepEqual(webServer(), before.pids, "the web server was not restarted");
       assert.deepEqual(
         readDispatchedActions(["vip", "web"], cluster.nodes),
-        before.orders,
+        before.actions,
         "nothing was started or stopped",
       );
       assert.deepEqual([...new Set(addresses.holderChanges.map((each) => each.holder))], [serving]);

@@ -97,7 +97,7 @@ await inLab(import.meta.url, () => {
     await eventually("lb2 is quorate alone", () => isLone("lb2", true));
     context.diagnostic(`quorate ${Math.round(monotonicMs() - cutAt)} ms after the power cut (token 1000 ms)`);
     const log = readFileSync(cluster.node("lb2").logFile, "utf8");
-    const [viewAt, quorateAt] = [loggedAt(log, /^view .*@lb2: lb2 /), loggedAt(log, /^quorate: 2 of 3 votes \(1 of/)];
+    const [viewAt, quorateAt] = [loggedAt(log, /^view .*@lb2: lb2 /), loggedAt(log, /^quorate: 2 of 3 votes \(1 from/)];
     assert.ok(viewAt <= quorateAt, "the votes are those of the new view");
     context.diagnostic(`the vote came ${quorateAt - viewAt} ms after the view`);
     await cluster.waitFor("lb1 fenced, and everything on lb2", (model) => {

@@ -26,7 +26,7 @@ export function parseOptions(args: readonly string[]): SchedulerBenchOptions {
     "Compare our crm_simulate with Pacemaker's.",
   )
     .addOption(sizes.argParser(parseSizes).default(parseSizes(DEFAULT_SIZES), DEFAULT_SIZES))
-    .option("--no-growth", "do not measure reason time grows with nodes, resources and constraints")
+    .option("--no-growth", "do not measure how time grows with nodes, resources and constraints")
     .option("--repetitions <count>", "maximum number of rounds; none starts after 30 s", parsePositiveInteger, 15)
     .option("--timeout <seconds>", "time limit for Pacemaker's program", parsePositiveInteger, 120)
     .option("--peer <file>", "Pacemaker's program; empty to skip it", "/usr/sbin/crm_simulate")

@@ -7,18 +7,18 @@ const WIDTHS = [12, 4, 7, 11, 11, 9, 7, 18, 7, 11, 11];
 
 export const HEADER = [
   "                       Quorate (whole command)                     Pacemaker                  Pacemaker / Quorate",
-  cells(["size", "mode", "turns", "s", "s -Node", "ms warm", "MiB", "s", "MiB", "time", "memory"]),
+  cells(["size", "mode", "rounds", "s", "s -Node", "ms warm", "MiB", "s", "MiB", "time", "memory"]),
 ] as const;
 
 export const LEGEND = "Medians. s -Node: excluding Node.js start-up. ms warm: the scheduler alone, after JIT warm-up.";
 
 export function formatRow(row: Row): string {
-  const turns = String(Math.max(row.ours.length, row.theirs.length));
+  const rounds = String(Math.max(row.ours.length, row.theirs.length));
   const beyond = timeWithoutStartup(row);
   return cells([
     row.size,
     row.mode,
-    turns,
+    rounds,
     seconds(row.ours),
     beyond === undefined ? "-" : short(beyond / 1000),
     row.warmMs === undefined ? "" : short(row.warmMs),

@@ -68,5 +68,5 @@ function rules(addresses: readonly string[]): string {
 
 function table(family: string, lines: readonly string[]): string {
   const reset = `table ${family} announcements\ndelete table ${family} announcements\n`;
-  return `${reset}table ${family} announcements {\n  chain heard {\n    type filter hook input priority 0\n${lines.join("")}  }\n}\n`;
+  return `${reset}table ${family} announcements {\n  chain received {\n    type filter hook input priority 0\n${lines.join("")}  }\n}\n`;
 }
