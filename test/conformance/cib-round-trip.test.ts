@@ -21,7 +21,7 @@ function readableFiles(): string[] {
   return readdirSync(SUITE).filter((file) => !readFileSync(path.join(SUITE, file), "utf8").includes("<bundle "));
 }
 
-test("every file of the public suite", { skip }, () => {
+test("every CIB of the corpus survives a round trip through XML", { skip }, () => {
   const files = readableFiles();
   assert.ok(files.length > 500);
   for (const file of files) {
@@ -32,7 +32,7 @@ test("every file of the public suite", { skip }, () => {
   }
 });
 
-/** By id, as the crm lines are printed. */
+/** Sorts objects by id, which is the order in which crm syntax is printed. */
 function sorted({ xmlNotes: _, ...whole }: Configuration): Configuration {
   const byId = <T extends { readonly id?: string }>(list: readonly T[]) =>
     [...list].sort((a, b) => compareNames(a.id ?? "", b.id ?? ""));
@@ -47,7 +47,7 @@ function sorted({ xmlNotes: _, ...whole }: Configuration): Configuration {
   };
 }
 
-test("every configuration of the public suite as YAML and as crm lines", { skip }, () => {
+test("every configuration of the corpus survives a round trip through YAML and crm syntax", { skip }, () => {
   for (const file of readableFiles()) {
     const { xmlNotes: _, ...whole } = readValidCib(readFileSync(path.join(SUITE, file), "utf8"), file);
     const yaml = readClusterYaml(printClusterYaml(whole), file);

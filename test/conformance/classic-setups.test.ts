@@ -1,8 +1,7 @@
 /**
- * Clusters that real people run with keepalived, imported: who holds the address at the start, when the proxy dies, when a node is lost and
- * when it returns. What is expected is what keepalived 2.2.7 did with the same priorities, weights and states.
- *
- * The simulator plays it with the production core.
+ * Imports published keepalived configurations and simulates failovers. Each test lists the node that holds the address
+ * at the start and after each step. The expected nodes are those that keepalived 2.2.7 chose with the same priorities,
+ * weights and states.
  */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -22,8 +21,8 @@ function configurationOf({ files, scripts }: ClassicSetup): Configuration {
   return runImport(files, { scripts }).configuration;
 }
 
-describe("the classic setups behave as before", { skip: noArticles }, () => {
-  test("haproxy, without failback: a dead proxy has a second chance, then the address moves, and it stays where it is", () => {
+describe("imported keepalived setups fail over as keepalived does", { skip: noArticles }, () => {
+  test("haproxy without failback: the first failure restarts the proxy, the second moves the address for good", () => {
     const configuration = configurationOf(haproxyWithoutFailback());
     const story = (...steps: string[]) => holders(configuration, "haproxy_ha", ...steps);
     assert.equal(story("kill-resource haproxy on lb1", "kill-resource haproxy on lb1"), "lb1 lb1 lb2");
@@ -32,7 +31,7 @@ describe("the classic setups behave as before", { skip: noArticles }, () => {
     assert.equal(story("crash lb1", "boot lb1", "crash lb2", "boot lb2"), "lb1 lb2 lb2 lb1 lb1");
   });
 
-  test("before MySQL: haproxy is where the address is, and both stay after a node has returned", () => {
+  test("MySQL proxy: haproxy follows the address, and neither fails back when a node returns", () => {
     const configuration = configurationOf(mysqlProxy());
     assert.equal(
       holders(configuration, "VI_1-ip", "crash lb2", "boot lb2", "crash lb1", "boot lb1"),
@@ -44,7 +43,7 @@ describe("the classic setups behave as before", { skip: noArticles }, () => {
     assert.equal(holders(configuration, "haproxy", ...alone), "lb2 lb1 nobody");
   });
 
-  test("nginx: the first node takes the address back; one check alone has too little weight to move it, two have enough", () => {
+  test("nginx: the address fails back; one failed check has too little weight to move it, but two have enough", () => {
     const configuration = configurationOf(nginxWithWeights());
     const allWell = "attribute lb1 chk_down 1\nattribute lb2 chk_down 1";
     const story = (...steps: string[]) => holders(configuration, "myr", allWell, ...steps);
@@ -54,7 +53,7 @@ describe("the classic setups behave as before", { skip: noArticles }, () => {
     assert.equal(story(down, dies, up, "crm resource cleanup nginx"), "lb1 lb1 lb1 lb2 lb2 lb1");
   });
 
-  test("haproxy, several instances: each goes where its proxy is well, and comes back", () => {
+  test("haproxy with several VRRP instances: each address moves to a healthy proxy, and fails back", () => {
     const { files, scripts, second } = severalInstances();
     const asBackup = second.replace("MASTER", "BACKUP").replace("priority 101", "priority 100");
     const both = files.map((file) => ({ ...file, text: `${file.text}\n${file.node === "lb2" ? second : asBackup}` }));

@@ -1,8 +1,8 @@
 /**
- * What an operator reads must be what the hands expect: `crm_mon -1` of Pacemaker and ours, of the same clusters, with each option.
+ * Compares our `crm_mon -1` with Pacemaker's, for the same clusters and with each option.
  *
- * Theirs reads the cluster from a file (CIB_file). Where it is not installed everything here is skipped. Where we differ on purpose,
- * `DIFFERENT` says why, and takes the difference out of both texts.
+ * Pacemaker's crm_mon reads the cluster from a file (CIB_file). The tests are skipped if it is not installed.
+ * `KNOWN_DIFFERENCES` lists the deliberate differences, which are removed from both outputs.
  */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
@@ -35,7 +35,7 @@ import {
 const DB = primitive("db-p", "ocf:pacemaker:Stateful");
 
 const CLUSTERS: Readonly<Record<string, ClusterState>> = {
-  "in health": clusterState(),
+  "that is healthy": clusterState(),
   "with a failure": clusterState({
     nodes: {
       lb1: member(
@@ -54,7 +54,7 @@ const CLUSTERS: Readonly<Record<string, ClusterState>> = {
       ),
     },
   }),
-  "half stopped, a node on standby, one in maintenance": clusterState({
+  "with stopped resources, a node in standby and a node in maintenance": clusterState({
     nodes: {
       lb1: member([...running(FENCE, VIP, API), record(HAPROXY, "stop")]),
       lb2: member([...stopped(FENCE, VIP, HAPROXY), ...running(API)], { attributes: { standby: "on" } }),
@@ -66,7 +66,7 @@ const CLUSTERS: Readonly<Record<string, ClusterState>> = {
       constraints: [{ kind: "location", id: "l-ban", resource: "cl-api", node: "lb3", score: -1_000_000 }],
     },
   }),
-  "with a promoted copy, one that starts, something on two nodes": clusterState({
+  "with a promoted instance, a pending start and a multiply active resource": clusterState({
     nodes: {
       lb1: member([
         ...running(FENCE, VIP),
@@ -114,22 +114,25 @@ const OPTIONS = [
 ];
 
 const DIFFERENT: readonly (readonly [why: string, what: RegExp])[] = [
+  ["timestamps and program names in the XML", /^(<\?xml| {4}<(stack|current_dc|last_update|last_change) ).*\n/gm],
+  ["timestamps and program names", /^ {2}\* (Stack|Current DC|Last updated|Last change):.*\n/gm],
+  ["Quorate adds the state of fencing and quorum", /^ {2}\* (Fencing|Quorum):.*\n/gm],
+  ["Quorate says why a node is not recovered", /^ {4}\* (waiting for fencing:|nothing is fenced).*\n/gm],
+  ["Quorate also marks resources as UNCLEAN when they are grouped by node", /(?<=^ {6}\* .*) \(UNCLEAN\)$/gm],
+  ["Quorate's nodes have no feature set", /, feature set \S+$| feature_set="[^"]*"/gm],
+  ["a CIB file has no fencing history", /^ {2}<fence_history(.*\n)+? {2}<\/fence_history>\n/gm],
   [
-    "the XML of both names its own times and programs",
-    /^(<\?xml| {4}<(stack|current_dc|last_update|last_change) ).*\n/gm,
-  ],
-  ["the time, and the names of the programs", /^ {2}\* (Stack|Current DC|Last updated|Last change):.*\n/gm],
-  ["we say how far fencing can be trusted", /^ {2}\* (Fencing|Quorum):.*\n/gm],
-  ["we say why a node is not recovered", /^ {4}\* (waiting for fencing:|nothing is fenced).*\n/gm],
-  ["below its node, too, we say of what may still run that this is not certain", /(?<=^ {6}\* .*) \(UNCLEAN\)$/gm],
-  ["our nodes have no feature set", /, feature set \S+$| feature_set="[^"]*"/gm],
-  ["a file holds no fencing", /^ {2}<fence_history(.*\n)+? {2}<\/fence_history>\n/gm],
-  [
-    "a failure that is remembered twice is listed twice there",
+    "Pacemaker lists a failure twice if it has two records",
     /^( {6}\* \(\d+\) monitor: .*\n| {8}<operation_history .*\n)(?=\1)/gm,
   ],
-  ["an operation under way is called done there", /^ {2}\* Node: lb3:\n {4}\* db-p: .*\n {6}\* \(\d+\) start.*\n/gm],
-  ["and in the XML, too", /^ {4}<node name="lb3">\n {6}<resource_history id="db-p"(.*\n)+? {4}<\/node>\n/gm],
+  [
+    "Pacemaker lists a pending operation as complete",
+    /^ {2}\* Node: lb3:\n {4}\* db-p: .*\n {6}\* \(\d+\) start.*\n/gm,
+  ],
+  [
+    "Pacemaker lists a pending operation as complete in the XML",
+    /^ {4}<node name="lb3">\n {6}<resource_history id="db-p"(.*\n)+? {4}<\/node>\n/gm,
+  ],
 ];
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-crm-mon-"));
@@ -153,7 +156,7 @@ function cibOf(state: ClusterState): string {
   const { revision, status, layout, quorate, dc } = state;
   const facts = { configuration: revision.configuration, status, nodeIds: nodeIdsByName(layout), quorate, now: NOW };
   const question = { ...tableInput(facts), ...(dc === undefined ? {} : { dc }) };
-  // as Debian's Pacemaker would have written it
+  // Use the schema and feature set of Debian's Pacemaker.
   const version = { epoch: "4", num_updates: "0", admin_epoch: "0" };
   return printSchedulerInput(question, { "validate-with": "pacemaker-3.9", crm_feature_set: "3.16.2", ...version });
 }

@@ -1,4 +1,4 @@
-/** Every supported cluster of the scheduler corpus settles. Skipped if the corpus is not installed (suite.ts). */
+/** Every supported cluster of the scheduler corpus converges. Skipped if the corpus is not installed (suite.ts). */
 import { test } from "node:test";
 import { readSimulateOptions } from "../../src/cli/operations/simulation/options.js";
 import { readSource } from "../../src/cli/operations/simulation/source.js";

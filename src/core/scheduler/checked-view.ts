@@ -11,6 +11,7 @@ import type { TableFacts } from "./table-input.js";
 
 const withinLimits = new WeakSet<Configuration>();
 
+/** Throws a RangeError if the configuration exceeds a size limit. */
 export function assertWithinLimits({ configuration }: TableFacts): void {
   if (withinLimits.has(configuration)) return;
   // Counted for one node, so that adding a node cannot make an accepted configuration unusable.
@@ -25,7 +26,7 @@ export function checkedView(facts: TableFacts): ClusterView {
   return currentView(facts);
 }
 
-/** Undefined instead of an exception. The DC's scheduler run hits the same error and reports it. */
+/** Like `checkedView`, but returns undefined on error. The DC's scheduler run hits the same error and reports it. */
 export function tryView(facts: TableFacts): ClusterView | undefined {
   try {
     return checkedView(facts);

@@ -36,7 +36,7 @@ export function inputView(input: ScheduleInput, rows: StatusRows = {}): ClusterV
   return observedView({ settings, observation: observe(input, settings) }, rows);
 }
 
-/** `rows` supply the details that only a live cluster has. */
+/** `statuses` supply the details that only a live cluster has. */
 export function observedView({ settings, observation }: Observed, rows: StatusRows = {}): ClusterView {
   const observed = { settings, observation };
   const busy = new Set(observation.instances.flatMap(({ active }) => active.map(({ node }) => node)));
@@ -64,7 +64,7 @@ export function placesOf(resource: ResourceView): NodeName[] {
   return sortedNames(new Set(instanceViews(resource).flatMap(({ on }) => on.map(({ node }) => node))));
 }
 
-/** The remarks that status displays put in parentheses after an instance. */
+/** The flags that status displays put in parentheses after an instance. */
 export function instanceFlags(instance: InstanceView, on: ActiveView | undefined): string[] {
   const { disabled, targetRole, blocked, maintenance, managed } = instance;
   const flags = {

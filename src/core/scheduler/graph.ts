@@ -9,7 +9,7 @@ import { type Cause } from "../model/trace.js";
 import type { Reason } from "./reason.js";
 
 export interface TransitionGraph {
-  /** Acyclic; ids are unique, and small. */
+  /** The actions form no cycle. Their ids are small unique integers. */
   readonly actions: readonly Action[];
   /** `batch-limit`: the maximum number of concurrent agent operations. Absent means unlimited. */
   readonly atOnce?: number;
@@ -31,7 +31,7 @@ interface ActionBase {
 export interface ResourceAction extends ActionBase {
   readonly kind: "resource";
   readonly node: NodeName;
-  /** The instance, as in `api:1`, for people. */
+  /** The instance's display name, such as `api:1`. */
   readonly instance: string;
   /** The id in the node's operation history (see OperationRecord). */
   readonly resource: ResourceId;
@@ -41,17 +41,17 @@ export interface ResourceAction extends ActionBase {
   readonly interval: Millis;
   readonly timeoutMs: Millis;
   readonly expectedRc: ExitCode;
-  /** Parameters as the agent's environment takes them, without prefix: `ip`, `CRM_meta_timeout`, `OCF_CHECK_LEVEL`. */
+  /** The agent's environment, without the `OCF_RESKEY_` prefix: `ip`, `CRM_meta_timeout`, `OCF_CHECK_LEVEL`. */
   readonly params: Values;
   readonly digest: string;
   /** On a stop that locks the resource to its node: when (seconds since the epoch) the node's shutdown began. */
   readonly shutdownLock?: number;
 }
 
-/** A barrier: it does nothing, and lets many actions wait for many others. */
+/** A barrier that executes nothing. It lets many actions wait for many others with few edges. */
 export interface PseudoAction extends ActionBase {
   readonly kind: "pseudo";
-  /** A label for logs and drawings. */
+  /** A label for logs and DOT graphs. */
   readonly task: string;
 }
 
@@ -70,7 +70,7 @@ export interface FenceAction extends ActionBase {
 export interface ForgetAction extends ActionBase {
   readonly kind: "forget";
   readonly node: NodeName;
-  /** As in OperationRecord. */
+  /** The id in the node's operation history (see OperationRecord). */
   readonly resource: ResourceId;
   /** `failures`: the fail counts and the last failure. `history`: those and all operation records. */
   readonly what: "failures" | "history";
@@ -90,10 +90,10 @@ export type Change =
   | "migrate"
   | "reload";
 
-/** Only this many lines of a summary get reasons. */
+/** The number of summary lines that carry reasons. */
 export const LINES_TOLD = 100;
 
-/** One line of the summary: what becomes of one instance, or of one node, and what decided it. */
+/** One line of the transition summary: the change to one instance or node, and the reasons for it. */
 export interface SummaryLine {
   readonly change: Change;
   /** An instance, or the node that is fenced. */

@@ -1,6 +1,6 @@
 /**
  * The scheduler's input: the configuration, the status and the time. It is plain data, so it can be sent to a worker,
- * saved and replayed. Both the daemon's status table (table-input.ts) and a Pacemaker CIB are converted to this form.
+ * saved and replayed. Both a snapshot of a live cluster (snapshot.ts) and a Pacemaker CIB are converted to this form.
  */
 import type { AgentName, Configuration, Values } from "../cib/configuration.js";
 import type { OneShotRequest } from "../cib/status.js";
@@ -46,9 +46,12 @@ export interface NodeStateInput {
   readonly peerOnline?: boolean | number;
   readonly join?: "down" | "pending" | "member" | "banned";
   readonly expected?: "down" | "member";
-  /** Its daemon exited and may return. Meanwhile the node is not fenced and its resources are not recovered. */
+  /** The node's daemon exited and may return. Meanwhile the node is not fenced and its resources are not recovered. */
   readonly awaited?: boolean;
-  /** Whether it has had quorum since it joined. If not, `suicide` does not fence it and `freeze` moves nothing to it. */
+  /**
+   * Whether the node has had quorum since it joined. If not, `suicide` does not fence it and `freeze` moves nothing to
+   * it.
+   */
   readonly hadQuorum?: boolean;
   /** Transient attributes. */
   readonly attributes: Values;
@@ -67,7 +70,7 @@ export interface ResourceHistory {
   readonly operations: readonly OperationHistory[];
 }
 
-/** How the execution of an operation went, whatever its exit code. The numbers are those of `op-status` in a CIB. */
+/** The execution status of an operation, independent of its exit code. The numbers are those of a CIB's `op-status`. */
 export const Status = {
   pending: -1,
   done: 0,
@@ -91,7 +94,7 @@ export interface OperationHistory {
   /** Increases with each operation on a node. -1 if the node has not executed the operation. */
   readonly callId: number;
   readonly rc: ExitCode;
-  /** See `Status`. */
+  /** See `ExecutionStatus`. */
   readonly status: number;
   readonly expectedRc?: ExitCode;
   /** The transition that requested the operation, the action within it, and the DC that ran it. */

@@ -1,4 +1,4 @@
-/** The scheduler as the DC sees it: the status table in, and plain data that can cross a thread boundary out. */
+/** The DC's entry point to the scheduler. Input and result are plain data, so both can cross a thread boundary. */
 import { errorSummary } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import { instanceLabel } from "./diff/numbers.js";
@@ -15,7 +15,10 @@ export interface Schedule {
   readonly error: string | undefined;
   /** Where each instance should run, by instance label. */
   readonly placements: Readonly<Record<string, Placement>>;
-  /** The wall-clock time (ms) at which the result can change without an event, as when a failure or a pin expires. */
+  /**
+   * The wall-clock time (ms) at which the result can change without an event, as when a failure or a timed constraint
+   * expires.
+   */
   readonly recheckAt: number | undefined;
 }
 

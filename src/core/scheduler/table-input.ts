@@ -1,4 +1,4 @@
-/** Converts the daemon's status table (cib/status.ts) to the scheduler's input. */
+/** Converts a snapshot of a live cluster, with its status (cib/status.ts), to the scheduler's input. */
 import { type Configuration, isSameAgent } from "../cib/configuration.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
 import { usesWatchdogFencing } from "../cib/options/registry.js";
@@ -21,6 +21,7 @@ import {
   Status,
 } from "./input.js";
 
+/** The state of a live cluster at one moment. The DC saves it as JSON, so the field names are a stored format. */
 export interface TableFacts {
   readonly configuration: Configuration;
   readonly status: ClusterStatus;
@@ -34,7 +35,10 @@ export interface TableFacts {
   readonly now: number;
 }
 
-/** The DC's verdict on leases. They are unusable with `two_node`, where both partitions can have quorum. */
+/**
+ * The state of the leases as the DC reports it. Leases are unusable with `two_node`, where both partitions can have
+ * quorum.
+ */
 export function leasesSeen({ leases }: ClusterStatus, { quorum }: MembershipConfig): Pick<TableFacts, "leases"> {
   if (quorum.twoNode) return {};
   return { leases: leases ? (leases.over ? "over" : "running") : "none" };
@@ -121,7 +125,7 @@ const STATUS: Readonly<Record<OperationRecord["outcome"], number>> = {
   "not-run": Status.error,
 };
 
-/** The record's execution status (see `Status`). */
+/** The record's execution status (see `ExecutionStatus`). */
 export function statusOf({ outcome, rc }: OperationRecord): number {
   return outcome === "not-run" && rc === OcfRc.notInstalled ? Status.notInstalled : STATUS[outcome];
 }

@@ -21,9 +21,9 @@ export interface NodeView {
   readonly online: boolean;
   /** In the membership, but not ready to run resources. */
   readonly pending: boolean;
-  /** Its daemon exited and may return, so its resources are left alone. */
+  /** The node's daemon exited and may return, so its resources are left alone. */
   readonly awaited?: RestartGrace;
-  /** Why it must be fenced. */
+  /** The reason why the node must be fenced. */
   readonly unclean?: string;
   readonly standby: boolean;
   /** An operation with `on-fail: standby` failed here. */
@@ -33,7 +33,7 @@ export interface NodeView {
   readonly shutdown: boolean;
   /** The status text, such as `online`, `OFFLINE (standby)` or `UNCLEAN (offline)`. */
   readonly words: string;
-  /** A resource is or may be active on it. */
+  /** A resource is or may be active on the node. */
   readonly active: boolean;
 }
 
@@ -46,15 +46,15 @@ export interface InstanceView {
   /** The id in operation records and fail counts: `api`. */
   readonly historyId: ResourceId;
   readonly agent: AgentName;
-  /** Where it is, or may be, active; empty: stopped. Sorted by node. */
+  /** The nodes on which the instance is or may be active, sorted by name. Empty if it is stopped. */
   readonly on: readonly ActiveView[];
   /** A probe in flight on a node where the instance is not active. */
   readonly pending?: { readonly task: PendingTask; readonly node: NodeName };
   readonly managed: boolean;
   readonly maintenance: boolean;
-  /** The cluster leaves it alone until an administrator intervenes. */
+  /** The cluster leaves the instance alone until an administrator intervenes. */
   readonly blocked: boolean;
-  /** Its `target-role` is Stopped. */
+  /** `target-role` is Stopped. */
   readonly disabled: boolean;
   readonly targetRole?: Role;
   readonly orphan: boolean;
@@ -69,7 +69,7 @@ export interface ActiveView {
   readonly pending?: PendingTask;
   readonly failed: boolean;
   readonly failureIgnored: boolean;
-  /** Its node is unclean, so it may or may not be running. */
+  /** The node is unclean, so the instance may or may not be running. */
   readonly unclean: boolean;
 }
 

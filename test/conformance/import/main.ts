@@ -1,9 +1,10 @@
 /**
- * `npm run conformance -- import [FILE...]`: how much of a keepalived.conf the importer understands, line by line. By default of all samples
- * that Debian's keepalived has in its documentation, and of the classic setups where they lie beside the checkout.
+ * `npm run conformance -- import [FILE...]`: counts the lines of each keepalived.conf that the importer understands.
+ * The default files are the samples in Debian's keepalived package, and the published setups if they are installed
+ * beside the checkout.
  *
- * A line is understood when the importer knows what it says and either uses it or says what serves instead. Comments, blank lines and braces
- * by themselves do not count.
+ * A line is understood if the importer uses it, does not need it, or suggests an alternative. Comments, blank lines and
+ * lone braces are not counted.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -23,7 +24,7 @@ const SAMPLES = "/usr/share/doc/keepalived/samples";
 
 type Fate = "used" | "unneeded" | "unsupported" | "unknown";
 
-/** Of each line that says something. */
+/** Classifies each statement of the file, by line number. */
 function fatesOf(file: NodeFile): ReadonlyMap<number, Fate> {
   const context = { include: () => [], readScript: () => undefined, alertAgents: "/usr/lib/quorate/alert-agents" };
   const { notes: remarks, problems } = importKeepalived([file], context);
@@ -69,13 +70,13 @@ function filesToRead(): readonly (readonly [string, NodeFile])[] {
   const samples = readdirSync(SAMPLES).filter((name) => name.startsWith("keepalived.conf"));
   const setups = noArticles ? [] : [haproxyWithoutFailback, mysqlProxy, nginxWithWeights, severalInstances];
   return [
-    // of the two machines that one of them is for
+    // One sample has conditional lines for two hosts; "high" is one of them.
     ...samples.map((name) => [name, { ...read(join(SAMPLES, name)), node: "high" }] as const),
     ...setups.flatMap((setup) => setup().files.map((file) => [`${setup.name} ${file.node}`, file] as const)),
   ];
 }
 
 const rows = filesToRead().map(([name, file]) => row(name, file));
-for (const line of alignedLines([["file", "understood", "used", "not needed", "something else serves"], ...rows]))
+for (const line of alignedLines([["file", "understood", "used", "not needed", "alternative"], ...rows]))
   console.log(line);
 console.log(`\n${total.understood} of ${total.of} lines understood`);

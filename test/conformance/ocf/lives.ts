@@ -1,11 +1,11 @@
-/** `--life`: every story that this machine has the programs for is played to its end, and what came of each is told. */
+/** `--life`: runs the life cycle test of every agent whose programs are installed, and prints a table of results. */
 import type { Lab } from "../../../lab/lab.js";
 import { Play } from "../../lab/agents/life-cycle/play.js";
 import { STORIES } from "../../lab/agents/life-cycle/stories.js";
 import type { Story } from "../../lab/agents/life-cycle/story.js";
 import { alignedLines } from "./table.js";
 
-/** Returns whether all of them started, recovered and stopped. */
+/** Returns whether all of those agents started, recovered and stopped. */
 export async function playAll(lab: Lab, say: (line: string) => void): Promise<boolean> {
   const possible = STORIES.filter(({ obstacle }) => obstacle === false);
   const lives = new Map(possible.map((story) => [story, new Life(story)]));
@@ -19,7 +19,7 @@ export async function playAll(lab: Lab, say: (line: string) => void): Promise<bo
   await play.stopEverything();
   await all((life) => life.end(play));
 
-  const head = ["agent", "found", "recovered", "after a node's death", "stopped", ""];
+  const head = ["agent", "failure detected", "recovered", "failed over", "stopped", ""];
   const rows = STORIES.map(
     (story) => lives.get(story)?.row() ?? [story.agent, "-", "-", "-", "-", String(story.obstacle)],
   );
@@ -50,7 +50,7 @@ class Life {
 
   async end(play: Play): Promise<void> {
     const left = await play.leftOver(this.story);
-    if (left.length > 0) throw new Error(`still there on ${left.join(", ")}`);
+    if (left.length > 0) throw new Error(`still running on ${left.join(", ")}`);
     this.steps.push("yes");
   }
 

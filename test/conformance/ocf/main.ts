@@ -1,9 +1,10 @@
 /**
- * `npm run conformance -- ocf`: a table of all OCF agents of other packages on this machine, what came of their meta-data and of
- * `validate-all`, and totals. With `--life`: some of them live on a cluster in the lab, with failure and recovery, instead.
+ * `npm run conformance -- ocf`: runs `meta-data` and `validate-all` of every third-party OCF agent on this machine, and
+ * prints the results. With `--life`, it instead takes selected agents through start, failure and recovery on a lab
+ * cluster.
  *
- * Both run in the lab's namespaces, over a private /etc, /var and /run, so that nothing of an agent stays behind. Exit code: 0 when it could
- * be found out; of `--life`: when all of them recovered. What agents of others do wrong is a finding, not a failure.
+ * Both modes run in the lab's namespaces with a private /etc, /var and /run, so agents leave nothing behind. The survey
+ * exits with 0 even if agents misbehave. `--life` exits with 0 only if every agent recovered.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -22,9 +23,10 @@ const GRACE_MS = 5000;
 const DISMISSED = 128 + 15;
 
 async function launch(life: boolean): Promise<number> {
-  const obstacle = process.getuid?.() === 0 ? (labToolsMissing() ?? whyLabUnavailable()) : "agents are run as root";
+  const obstacle =
+    process.getuid?.() === 0 ? (labToolsMissing() ?? whyLabUnavailable()) : "root privileges are required";
   if (obstacle) {
-    console.error(`agents cannot be run here: ${obstacle}`);
+    console.error(`cannot run the agents: ${obstacle}`);
     return 1;
   }
   const directory = mkdtempSync(join(tmpdir(), "quorate-conformance-"));

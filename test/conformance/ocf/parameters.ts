@@ -1,6 +1,6 @@
 /**
- * Parameters for `validate-all`, for agents whose programs this machine is likely to have: with them the agent can be content. All others
- * are asked without any, and most of them then say what they miss.
+ * Valid parameters for `validate-all`, for agents whose programs are likely to be installed. All other agents are run
+ * without parameters, and most of them then report what is missing.
  */
 import type { Values } from "../../../src/core/cib/configuration.js";
 

@@ -1,11 +1,10 @@
 /**
- * What an OCF agent of somebody else makes of us, and we of it: its meta-data by our parser, and its answer to `validate-all`, run by our
- * executor in the environment that we give every agent.
+ * Checks third-party OCF agents: parses their meta-data, and runs `validate-all` through Quorate's executor.
  *
- * An agent passes when its meta-data is read and its answer is orderly: `validate-all` ends by itself in time and says yes (0), or
- * says no with a code that the standard has for it: 2 or 6 for parameters that are wrong or missing, 5 for a program that is not
- * installed, 4 for rights that are missing, and 3 where the meta-data does not promise this action. Any other code, also a plain
- * error (1), passes no judgement on the parameters, and so does not pass (OCF Resource Agent API 1.1, "Return codes").
+ * An agent passes if its meta-data parses and `validate-all` exits in time with a code that the standard defines for it
+ * (OCF Resource Agent API 1.1, "Return codes"): 0 for success, 2 or 6 for invalid or missing parameters, 4 for missing
+ * privileges, 5 for a missing program, or 3 if the meta-data does not advertise the action. Any other code, including
+ * the generic error 1, says nothing about the parameters and fails.
  */
 import { installedAgents } from "../../../src/agents/agent-files.js";
 import type { AgentMetadata, MetadataLookup } from "../../../src/agents/metadata.js";
@@ -18,8 +17,8 @@ import { PARAMETERS } from "./parameters.js";
 
 const TIME_LIMIT_MS = 20_000;
 
-/** Valid: the agent is content. Orderly: it says no, as the standard wants it. */
-export type Verdict = "valid" | "orderly" | "failed";
+/** `valid`: the agent accepts the parameters. `rejected`: it rejects them with a standard exit code. */
+export type Verdict = "valid" | "rejected" | "failed";
 
 export interface Finding {
   /** `ocf:heartbeat:IPaddr2`. */
@@ -36,12 +35,12 @@ const ORDERLY: readonly number[] = [
   OcfRc.notConfigured,
 ];
 
-/** Those of other providers than ourselves. */
+/** The installed OCF agents of providers other than Quorate. */
 export function agentsOfOthers(): readonly AgentName[] {
   return installedAgents().filter((agent) => agent.class === "ocf" && agent.provider !== "quorate");
 }
 
-/** As the daemon makes it, on a machine's private /run and /var. */
+/** Creates an executor with the daemon's paths. The caller must have a private /run and /var. */
 export function privateExecutor(): Executor {
   const [runDirectory, stateDirectory] = ["/run/quorate", "/var/lib/quorate"];
   const nothing = () => undefined;
@@ -68,13 +67,13 @@ export function judge({ kind, rc }: Pick<OperationResult, "kind" | "rc">, { acti
   if (kind !== "exited") return "failed";
   if (rc === OcfRc.ok) return "valid";
   const promised = actions.some(({ name }) => name === "validate-all");
-  return ORDERLY.includes(rc) || (rc === OcfRc.unimplemented && !promised) ? "orderly" : "failed";
+  return ORDERLY.includes(rc) || (rc === OcfRc.unimplemented && !promised) ? "rejected" : "failed";
 }
 
-/** `6 not configured: Please set OCF_RESKEY_device`. */
+/** Formats a result as `6 not configured: Please set OCF_RESKEY_device`. */
 export function answerInWords({ kind, rc, exitReason }: OperationResult): string {
   const code =
-    kind === "exited" ? `${rc} ${describeExitCode(rc)}` : kind === "timed-out" ? "did not end" : "could not be run";
+    kind === "exited" ? `${rc} ${describeExitCode(rc)}` : kind === "timed-out" ? "timed out" : "could not be run";
   return exitReason ? `${code}: ${exitReason}` : code;
 }
 

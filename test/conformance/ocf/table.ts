@@ -1,4 +1,4 @@
-/** The findings of the survey as lines: columns aligned by blanks, and totals. */
+/** Formats the results of the agent survey as an aligned table with totals. */
 import { answerInWords, type Finding, metadataInWords, type Verdict } from "./survey.js";
 
 export function surveyLines(findings: readonly Finding[]): readonly string[] {
@@ -10,12 +10,12 @@ export function surveyLines(findings: readonly Finding[]): readonly string[] {
   ]);
   const count = (wanted: Verdict) => findings.filter(({ verdict }) => verdict === wanted).length;
   const parsed = findings.filter(({ metadata }) => metadata.kind === "metadata").length;
-  const [all, valid, orderly] = [findings.length, count("valid"), count("orderly")];
+  const [all, valid, rejected] = [findings.length, count("valid"), count("rejected")];
   return [
     ...alignedLines([["agent", "meta-data", "verdict", "validate-all"], ...rows]),
     "",
     `meta-data parsed: ${parsed} of ${all}`,
-    `passed: ${valid + orderly} of ${all} (${valid} valid; ${orderly} orderly refused: not installed, not configured...)`,
+    `passed: ${valid + rejected} of ${all} (${valid} valid; ${rejected} rejected with a standard exit code)`,
   ];
 }
 

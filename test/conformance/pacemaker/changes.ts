@@ -1,6 +1,6 @@
 /**
- * Small changes to a cluster, at random: a node leaves or is lost, an operation ended otherwise, an option or a score is another one, a
- * constraint comes or goes. By them a cluster of the scheduler suite becomes one that nobody has thought of, and is still like a real one.
+ * Mutates a CIB at random: a node leaves or is lost, an operation gets another result, an option or score changes, or a
+ * constraint is added or removed. This turns a corpus case into a new but still realistic input.
  */
 import type { Values } from "../../../src/core/cib/configuration.js";
 import { childOf, element, type XmlElement } from "../../../src/formats/xml/element.js";
@@ -9,7 +9,7 @@ import type { Random } from "../../../src/sim/random.js";
 
 export interface ChangedCluster {
   readonly cib: XmlElement;
-  /** The changed elements, as they are now, for people. */
+  /** A short description of each changed element, in its new form. */
   readonly what: readonly string[];
 }
 
@@ -31,7 +31,7 @@ export function changedAtRandom(original: XmlElement, random: Random): ChangedCl
   return { cib, what };
 }
 
-/** What was put into it comes first, and nothing in it is looked into. */
+/** Prints the element and its first child, which is where mutations insert. Deeper levels are omitted. */
 function inShort(changed: XmlElement): string {
   return printXmlFlat({
     ...changed,
@@ -41,7 +41,7 @@ function inShort(changed: XmlElement): string {
 
 interface Kind {
   readonly tags: readonly string[];
-  /** Undefined: it is gone. The same: there is nothing to change about it. */
+  /** Returns undefined to delete the element, or `before` itself if the mutation does not apply. */
   readonly becomes: (before: XmlElement, random: Random, cib: XmlElement) => XmlElement | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** Which answers of an agent count as passed: the standard's own, and none that says nothing about the parameters. */
+/** Which results of `validate-all` pass the agent survey: only the exit codes that the OCF standard defines for it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { AgentMetadata } from "../../../src/agents/metadata.js";
@@ -11,10 +11,10 @@ function metadata(...actions: readonly string[]): AgentMetadata {
 
 const CASES: readonly (readonly [kind: "exited" | "timed-out" | "not-run", rc: number, verdict: Verdict])[] = [
   ["exited", 0, "valid"],
-  ["exited", 2, "orderly"],
-  ["exited", 4, "orderly"],
-  ["exited", 5, "orderly"],
-  ["exited", 6, "orderly"],
+  ["exited", 2, "rejected"],
+  ["exited", 4, "rejected"],
+  ["exited", 5, "rejected"],
+  ["exited", 6, "rejected"],
   ["exited", 1, "failed"],
   ["exited", 3, "failed"],
   ["exited", 7, "failed"],
@@ -29,6 +29,6 @@ for (const [kind, rc, verdict] of CASES) {
   });
 }
 
-test("an agent that never promised validate-all may say that it has none", () => {
-  assert.equal(judge({ kind: "exited", rc: 3 }, metadata("start")), "orderly");
+test("an agent that does not advertise validate-all may report it as unimplemented", () => {
+  assert.equal(judge({ kind: "exited", rc: 3 }, metadata("start")), "rejected");
 });

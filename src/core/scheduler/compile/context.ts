@@ -1,4 +1,4 @@
-/** What every part of the compile stage reads, and how the names in a constraint map to resources and instances. */
+/** The shared input of the compile stage, and lookups from the names in a constraint to resources and instances. */
 import type { ResourceSet } from "../../cib/configuration.js";
 import type { ScheduleInput } from "../input.js";
 import type { Observation, ObservedInstance } from "../observe/observation.js";

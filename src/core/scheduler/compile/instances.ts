@@ -53,7 +53,7 @@ export function compileInstances(context: Context, tickets: TicketRestrictions):
   });
 }
 
-/** Of several nodes, the target of a partial migration, or else a healthy one where the cluster started it. */
+/** Picks one of several nodes: the target of a partial migration, or a healthy node where the cluster started it. */
 function currentActivity(context: Context, instance: ObservedInstance): Activity | undefined {
   const { active, migration } = instance;
   if (active.length < 2) return active[0];

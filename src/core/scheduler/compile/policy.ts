@@ -8,7 +8,7 @@ import { lastStart } from "./history.js";
 import type { InstancePolicy } from "./model.js";
 import type { Source } from "./source.js";
 
-/** Facts about the whole cluster that the policy of each instance depends on. */
+/** Cluster-wide conditions that the policy of each instance depends on. */
 const clusterFacts = memoize((context: Context) => ({
   lacksFenceDevice:
     context.settings.options["stonith-enabled"] &&

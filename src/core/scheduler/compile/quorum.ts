@@ -1,4 +1,4 @@
-/** What `no-quorum-policy` leaves an instance free to do (Pacemaker Explained, "Cluster Options"). */
+/** The restrictions that `no-quorum-policy` puts on an instance (Pacemaker Explained, "Cluster Options"). */
 import type { ObservedInstance } from "../observe/observation.js";
 import { type Context, isActiveOn, isPromoted } from "./context.js";
 import { lastStart, stateOf } from "./history.js";

@@ -7,11 +7,11 @@ import { isStopImplied, needsUnfencing } from "./fencing.js";
 import { activityOn } from "./lookup.js";
 import type { Cause, Step, StepOperation } from "./plan.js";
 
-/** What other instances impose on an instance, beyond its placement. */
+/** The demands that other instances make on an instance, beyond its placement. */
 export interface Demands {
-  /** It must stop and start again, even if it stays on its node. */
+  /** The instance must stop and start again, even if it stays on its node. */
   readonly restart?: Cause;
-  /** It must be demoted and promoted again, even if it stays promoted. */
+  /** The instance must be demoted and promoted again, even if it stays promoted. */
   readonly repromote?: Cause;
   /** If it moves, it must stop and start instead of migrating. */
   readonly noMigration?: true;

@@ -10,7 +10,7 @@ import { activityOn, instanceAt, isMigrating, isOnSide, type Steps, stepsOf, ste
 import { countSatisfied, unexpectedStops } from "./order-dependencies.js";
 import type { Step } from "./plan.js";
 
-/** What happens to the first side of an order. */
+/** The changes to the first side of an order. */
 interface Disruption {
   /** The steps after which dependents begin anew. */
   readonly triggers: readonly Step[];
@@ -20,7 +20,7 @@ interface Disruption {
   readonly preventsMigration: boolean;
 }
 
-/** What an earlier attempt at the plan has shown to be impossible. */
+/** The steps that an earlier attempt at the plan has shown to be impossible. */
 export interface Obstacles {
   /** The instances that must stop and start if they move. */
   readonly unmigratable: ReadonlySet<number>;

@@ -27,7 +27,7 @@ export interface InstanceChange {
   readonly blocked: boolean;
 }
 
-/** What the transition does to an instance, followed by what it cannot do yet. Empty if the instance is settled. */
+/** The changes to an instance, followed by those that are blocked. Empty if the instance needs none. */
 export function changesOf(context: Context, instance: number): InstanceChange[] {
   return [false, true].flatMap((blocked) => {
     const steps = context.steps(instance).filter((step) => (step.blocked !== undefined) === blocked);

@@ -1,4 +1,4 @@
-/** What explanations are made of, and indexed read access to the scheduler run that they describe. */
+/** The building blocks of explanations, and indexed read access to the scheduler run that they describe. */
 import type { Constraint } from "../../cib/configuration.js";
 import { at } from "../../model/collections.js";
 import type { Model, Source } from "../compile/model.js";

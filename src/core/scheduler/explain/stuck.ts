@@ -14,7 +14,7 @@ export function isStuck(context: Context, instance: number): boolean {
   });
 }
 
-/** What is wrong with an instance, followed by why the cluster leaves it alone. Empty unless the instance is fixed. */
+/** Describes the problem of an instance, then why the cluster leaves it alone. Empty unless the instance is fixed. */
 export function whyLeftAlone(context: Context, instance: number): Point[] {
   const fixed = context.model.instances[instance]?.fixed;
   if (!fixed) return [];

@@ -15,7 +15,7 @@ const MAX_REASONS = 6;
 /** How often a report may solve again to explain resources that have no node. */
 const SOLVER_RUNS = 4;
 
-/** What the transition does. Blocked changes are omitted, and only the first `LINES_TOLD` lines have reasons. */
+/** The transition's changes, without blocked ones. Only the first `LINES_TOLD` lines have reasons. */
 export function summarize(run: Run): ExplainedLine[] {
   const context = new Context(run, false);
 

@@ -13,7 +13,9 @@ import type { Activity } from "./observation.js";
 /** Used where a record does not list its sensitive parameters. */
 const CREDENTIALS: readonly string[] = ["user", "password", "passwd"];
 
-/** How to apply the current parameters of a recorded operation. Undefined if they are unchanged or were not recorded. */
+/**
+ * How to apply the current parameters of a recorded operation. Undefined if they are unchanged or were not recorded.
+ */
 export function driftOf(record: OperationHistory, resource: PrimitiveSettings, node: NodeSettings): Activity["drift"] {
   if (record.digest === undefined || resource.orphan) return undefined;
   const operation = resource.operation(record.operation, record.interval);

@@ -18,7 +18,7 @@ import { foldHistory, type LocalState, NO_HISTORY } from "./history.js";
 import type { Activity, Cleanup, FailCount, FailureBan, Monitor, ObservedNode } from "./observation.js";
 import { resultOf } from "./results.js";
 
-/** What one node reports about one instance. */
+/** The report of one node about one instance. */
 export interface Report {
   readonly node: ObservedNode;
   readonly nodeSettings: NodeSettings;
@@ -52,7 +52,7 @@ export function localStatus(resource: PrimitiveSettings, report: Report, now: nu
     (resultOf(record) === "unusable" && isOutdated(resource, report, record));
   const folded = history ? foldHistory(history.operations, { resource, isExpired }) : NO_HISTORY;
   const agent = history?.agent ?? resource.agent;
-  // What another agent reported says nothing about the configured one, but what it started must still be stopped.
+  // Results of a previous agent say nothing about the configured one, but a service it started must still be stopped.
   const state = folded.role === "Stopped" && isReplaced(resource, agent) ? NO_HISTORY : folded;
   const monitors = state.monitors.map((record) => {
     const expired = resultOf(record) === "failure" && isExpired(record);

@@ -64,7 +64,9 @@ function membershipWithFencing(settings: Settings, state: NodeStateInput | undef
   return { presence: "pending", unclean: timedOut ? { kind: "pending-timeout" } : undefined };
 }
 
-/** Pacemaker Explained, "Cluster Options" (`stonith-enabled`): a node that does not respond counts as running nothing. */
+/**
+ * Pacemaker Explained, "Cluster Options" (`stonith-enabled`): a node that does not respond counts as running nothing.
+ */
 function membershipWithoutFencing(state: NodeStateInput | undefined): Membership {
   if (state?.awaited) return { presence: "awaited" };
   return { presence: state?.inCluster && state.peerOnline && state.join === "member" ? "online" : "offline" };
@@ -77,7 +79,9 @@ export function joinDeadline({ options }: Settings, { inCluster, peerOnline }: N
   return waiting && timeout > 0 ? inCluster * 1000 + timeout : Infinity;
 }
 
-/** Quorate rule: a node that never had quorum has started nothing, and fencing it would keep the cluster from forming. */
+/**
+ * Quorate rule: a node that never had quorum has started nothing, and fencing it would keep the cluster from forming.
+ */
 function fencesOnQuorumLoss(input: ScheduleInput, { options }: Settings, state: NodeStateInput | undefined): boolean {
   if (input.quorate || !options["stonith-enabled"] || options["maintenance-mode"]) return false;
   return ["fence", "suicide"].includes(options["no-quorum-policy"]) && (state?.hadQuorum ?? input.hadQuorum ?? false);

@@ -19,8 +19,8 @@ export interface Observation {
   /** Configuration order of the primitives (the instances of each are adjacent), then orphans. */
   readonly instances: readonly ObservedInstance[];
   /**
-   * The instances of each configured primitive, without orphans: exactly one outside a clone, indexed by instance number
-   * in a unique clone, and indexed by node in an anonymous clone.
+   * The instances of each configured primitive, without orphans: exactly one outside a clone, indexed by instance
+   * number in a unique clone, and indexed by node in an anonymous clone.
    */
   readonly instancesOf: ReadonlyMap<ResourceId, readonly ObservedInstance[]>;
   /** Status entries to delete. The observation already disregards them. */
@@ -74,7 +74,9 @@ export interface InstanceIdentity {
   /** `orphan`: found in the history but not configured. This includes unique instances beyond `clone-max`. */
   readonly kind: "primitive" | "unique" | "anonymous" | "orphan";
   readonly resource: PrimitiveSettings;
-  /** The id that nodes use in records and fail counts: `ip:1` in a unique clone, otherwise usually the primitive's id. */
+  /**
+   * The id that nodes use in records and fail counts: `ip:1` in a unique clone, otherwise usually the primitive's id.
+   */
   readonly historyId: ResourceId;
   /** The instance number in a unique clone. */
   readonly number: number | undefined;
@@ -118,15 +120,15 @@ export interface Activity {
   readonly failure: Failure | undefined;
   /** An operation failed, but `on-fail=ignore` applies. */
   readonly failureIgnored: boolean;
-  /** What a change of the definition since the start requires if the instance stays on this node. */
+  /** The action that a definition changed since the start requires if the instance stays on this node. */
   readonly drift: "restart" | "reload" | undefined;
   /** The agent it was started with, which must also stop it. */
   readonly agent: AgentName;
 }
 
 /**
- * `demote` needs only a demotion, `block` forbids all actions, and the rest need a stop. Their other effects are already in
- * `ObservedInstance.bans` (`stop`) and in the node's state (`standby`, `fence`).
+ * `demote` needs only a demotion, `block` forbids all actions, and the rest need a stop. Their other effects are
+ * already in `ObservedInstance.bans` (`stop`) and in the node's state (`standby`, `fence`).
  */
 export type Recovery = "demote" | "restart" | "stop" | "standby" | "block" | "fence";
 
@@ -139,7 +141,7 @@ export interface Monitor {
   readonly node: NodeIndex;
   readonly operation: string;
   readonly interval: Millis;
-  /** It must be armed again, because its definition changed or its failure expired. */
+  /** The monitor must be armed again, because its definition changed or its failure expired. */
   readonly stale: boolean;
 }
 

@@ -57,7 +57,9 @@ interface Context {
   readonly cloneBans: ReadonlyMap<ResourceId, FailureBan>;
 }
 
-/** Quorate rule: a failed start does not expire while the resource works elsewhere, as each retry would be an outage. */
+/**
+ * Quorate rule: a failed start does not expire while the resource works elsewhere, as each retry would be an outage.
+ */
 function keepStartFailures(instance: ReportedInstance, now: number): ReportedInstance {
   const failedToStart = ({ activity, report }: LocalStatus) =>
     !activity && report.counters.some(({ operation }) => operation === "start");

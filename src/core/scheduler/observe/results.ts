@@ -1,4 +1,4 @@
-/** What a single operation record means, and the order in which records happened. */
+/** Interprets single operation records, and sorts records chronologically. */
 import { isProbe, withoutDegraded } from "../../cib/operation-result.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { type OperationHistory, Status } from "../input.js";
@@ -39,7 +39,8 @@ export function severityOf({ status, rc, interval }: OperationHistory): "soft" |
   if (HARD_STATUSES.has(status)) return "hard";
   if (status === Status.timedOut) return "soft";
   if (status === Status.fatalError || rc === OcfRc.notConfigured) return "fatal";
-  // Quorate rule: from a monitor, 3 is usually the LSB status "not running" passed through, so it is recovered in place.
+  // Quorate rule: from a monitor, 3 is usually the LSB status "not running" passed through, so it is recovered in
+  // place.
   if (interval > 0 && rc === OcfRc.unimplemented) return "soft";
   return HARD_CODES.has(rc) ? "hard" : "soft";
 }

@@ -9,7 +9,7 @@ import { evaluatePerNode, evaluateSets, NO_VALUES, override, setsOf, type Values
 import type { OnFail, OperationSettings, PrimitiveSettings } from "./settings.js";
 import { optionReader } from "./typed-values.js";
 
-/** What the operations of one primitive depend on. */
+/** The settings that the operations of one primitive depend on. */
 export interface OperationScope {
   readonly now: number;
   readonly fencingEnabled: boolean;
@@ -167,7 +167,9 @@ function defaultOnFail(name: string, definitions: readonly Definition[]): OnFail
   return monitorPolicies.find((policy) => policy !== undefined && policy !== "demote") ?? "restart";
 }
 
-/** Quorate rule: if the node cannot be fenced, the resource is stopped instead, or blocked if the stop is what failed. */
+/**
+ * Quorate rule: if the node cannot be fenced, the resource is stopped instead, or blocked if the stop is what failed.
+ */
 function withoutFencing(policy: OnFail, name: string): OnFail {
   if (policy !== "fence") return policy;
   return name === "stop" ? "block" : "stop";

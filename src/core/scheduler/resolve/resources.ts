@@ -22,7 +22,7 @@ import type {
 } from "./settings.js";
 import { optionReader, readUtilization } from "./typed-values.js";
 
-/** What all resources depend on. */
+/** The cluster-wide settings that all resources depend on. */
 export interface ClusterScope {
   readonly input: ScheduleInput;
   readonly options: ClusterOptions;

@@ -13,7 +13,10 @@ import { memoize } from "../../model/records.js";
 import { nextDateChange } from "./dates.js";
 import { leafConditions } from "./rules.js";
 
-/** The first time after `now` at which a date condition can change or a pin expires, or undefined if there is none. */
+/**
+ * The first time after `now` at which a date condition can change or a timed constraint expires, or undefined if there
+ * is none.
+ */
 export function nextRuleChange(configuration: Configuration, now: number): number | undefined {
   const next = [
     ...dateConditions(configuration).map((condition) => nextDateChange(condition, now)),

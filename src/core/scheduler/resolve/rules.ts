@@ -6,7 +6,7 @@ import { comparisonHolds } from "./comparison.js";
 import { dateHolds } from "./dates.js";
 import type { NodeSettings, ResourceSettings } from "./settings.js";
 
-/** What conditions are tested against. Without a node, every node attribute is undefined. */
+/** The values that conditions are tested against. Without a node, every node attribute is undefined. */
 export interface RuleContext {
   /** Milliseconds since the epoch. */
   readonly now: number;

@@ -29,7 +29,10 @@ export interface Settings {
   readonly hasFenceDevice: boolean;
   /** Fencing is enabled, and a fence device provides unfencing or a resource requires it. */
   readonly unfencing: boolean;
-  /** The next time after `now` at which a date rule (of options or constraints) can change or a pin expires. */
+  /**
+   * The next time after `now` at which a date rule (of options or constraints) can change or a timed constraint
+   * expires.
+   */
   readonly nextRuleChange: number | undefined;
   /** Settings for a resource that has history but is no longer configured. Only defaults apply to it. */
   orphan(id: ResourceId, agent: AgentName): PrimitiveSettings;

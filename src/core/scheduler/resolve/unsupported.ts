@@ -1,4 +1,6 @@
-/** Refuses configurations that need Pacemaker Remote. Validation keeps them out of a live cluster, but not out of files. */
+/**
+ * Refuses configurations that need Pacemaker Remote. Validation keeps them out of a live cluster, but not out of files.
+ */
 import type { NodeStateInput } from "../input.js";
 import type { PrimitiveSettings } from "./settings.js";
 

@@ -61,7 +61,7 @@ export class Domains {
     return this.counters[constraint.offset + (constraint.classes[node] as number)] as number;
   }
 
-  /** What is left of a quota in the class that `node` belongs to. */
+  /** The remainder of a quota in the class that `node` belongs to. */
   remaining(quota: Constraint, node: number): number {
     return (quota.maximum[quota.classes[node] as number] as number) - this.count(quota, node);
   }

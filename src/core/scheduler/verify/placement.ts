@@ -11,8 +11,8 @@ interface Place extends Value {
 }
 
 /**
- * No action may create a breach. An existing breach must be repaired, unless an instance that takes part in it is fixed,
- * is in `blocked` or has an operation in flight.
+ * No action may create a breach. An existing breach must be repaired, unless an instance that takes part in it is
+ * fixed, is in `blocked` or has an operation in flight.
  */
 export function* checkPlacement(replay: Replay, blocked: ReadonlySet<number>): Iterable<Violation> {
   const { variables, relations } = replay.model.problem;

@@ -1,9 +1,9 @@
 /**
  * The verify stage: checks that a transition graph is safe in every execution order that it allows.
  *
- * It shares no logic with the solve, diff and sequence stages. It takes the most common rules from the configuration and
- * the operation history instead of the model, so it also catches some errors of the compile and observe stages.
- * A false alarm would block a recovery, so it demands only what is certainly required.
+ * It shares no logic with the solve, diff and sequence stages. It takes the most common rules from the configuration
+ * and the operation history instead of the model, so it also catches some errors of the compile and observe stages. A
+ * false alarm would block a recovery, so it demands only what is certainly required.
  */
 import type { Model } from "../compile/model.js";
 import type { TransitionGraph } from "../graph.js";

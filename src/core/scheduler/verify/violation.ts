@@ -1,4 +1,4 @@
-/** What the verifier reports. */
+/** The verifier's findings. */
 import { type Action, describeAction } from "../graph.js";
 
 /** The safety properties that every transition must have. */

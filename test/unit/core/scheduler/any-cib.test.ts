@@ -19,7 +19,7 @@ const RUNS = {
 };
 const NOW = Date.UTC(2026, 0, 1);
 
-/** An action that fails in a transition, and what happens to a node afterwards. */
+/** An action that fails in a transition, and a membership change that follows. */
 const anyFault = fc.record({
   failingAction: fc.nat(40),
   rc: fc.constantFrom(undefined, 1, 5, 7),
@@ -29,14 +29,14 @@ const anyFault = fc.record({
 
 type Fault = typeof anyFault extends fc.Arbitrary<infer T> ? T : never;
 
-test("a new cluster settles", () => {
+test("a new cluster converges", () => {
   fc.assert(
     fc.property(anyCib, (xml) => void assertSettles(inputOf(xml))),
     RUNS,
   );
 });
 
-test("after any faults, transitions are valid and deterministic, and the cluster settles", () => {
+test("after any faults, transitions are valid and deterministic, and the cluster converges", () => {
   const anyFaults = fc.array(anyFault, { minLength: 1, maxLength: 3 });
   fc.assert(
     fc.property(anyCib, anyFaults, (xml, faults) => void assertSettles(faults.reduce(runWithFault, inputOf(xml)))),

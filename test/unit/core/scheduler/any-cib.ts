@@ -1,6 +1,6 @@
 /**
- * Random clusters in Pacemaker's own words: valid CIBs with everything that a configuration can say (rules, sets, tags, templates,
- * promotable clones, tickets, utilization, migration), so that the reader is tried with them.
+ * Generates random valid CIBs in Pacemaker's XML. They use every configuration feature (rules, sets, tags, templates,
+ * promotable clones, tickets, utilization, migration), so they exercise the XML reader too.
  */
 import fc from "fast-check";
 
@@ -8,7 +8,7 @@ const NODES = ["n1", "n2", "n3"];
 const SCORES = ["INFINITY", "-INFINITY", "100", "-100", "5", "1"];
 const ROLES = ["Started", "Promoted", "Unpromoted"];
 
-/** Of the arbitrary that is given to it; smaller ones are tried when something is found. */
+/** Chooses one element. The choice comes from fast-check, which shrinks it when a test fails. */
 type Pick = <T>(from: readonly T[]) => T;
 
 class CibText {

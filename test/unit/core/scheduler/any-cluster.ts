@@ -1,6 +1,6 @@
 /**
- * Random clusters for property tests: valid configurations with every kind of constraint, and histories as real nodes
- * leave them, failed and pending operations included.
+ * Generates random clusters for property tests: valid configurations with every kind of constraint, and realistic
+ * operation histories that include failed and pending operations.
  */
 import fc from "fast-check";
 import type { Configuration, Constraint, Primitive, Resource, Values } from "../../../../src/core/cib/configuration.js";
@@ -119,7 +119,7 @@ function withUniqueIds(constraints: readonly Constraint[]): readonly Constraint[
   return constraints.map((constraint, index) => ({ ...constraint, id: `${constraint.id}-${index}` }));
 }
 
-/** A cluster in which nothing has happened yet, but nodes can be in standby or maintenance. */
+/** A cluster without any history. Nodes may be in standby or maintenance. */
 export const anyNewCluster: fc.Arbitrary<Cluster> = fc
   .record({
     configuration: anyConfiguration,
@@ -133,7 +133,7 @@ export const anyNewCluster: fc.Arbitrary<Cluster> = fc
     return made;
   });
 
-/** Something that happens to a running cluster. */
+/** An event in a running cluster. */
 export interface Event {
   readonly what: string;
   readonly apply: (before: Cluster) => Cluster;
@@ -203,7 +203,7 @@ export const anyEvent: fc.Arbitrary<Event> = fc.oneof(
   quorum,
 );
 
-/** Its new daemon knows nothing of what runs there: it has to be asked. */
+/** A lost node rejoins. Its new daemon has no operation history, so the node must be probed. */
 const back: fc.Arbitrary<Event> = anyNode.map((node) =>
   event(`${node} is back`, (before) =>
     before.status.nodes[node]?.state === "lost" ? withNode(before, node, { state: "member", operations: {} }) : before,
@@ -216,5 +216,5 @@ const standby: fc.Arbitrary<Event> = fc
     event(`standby ${value} for ${node}`, (before) => withNodeAttribute(before, node, { standby: value })),
   );
 
-/** What can happen without a history that lies: what a record says really happened. */
+/** Events that invent no operation records, so that the histories still match what really runs. */
 export const anyHonestEvent: fc.Arbitrary<Event> = fc.oneof(becomes("lost"), awaited, back, counts, standby, quorum);

@@ -7,7 +7,7 @@ import type { NodeStateInput } from "../../../../src/core/scheduler/input.js";
 import { tableInput } from "../../../../src/core/scheduler/table-input.js";
 import { actionNames, type Cluster, decide, input, withNode } from "./small-cluster.js";
 
-/** What is really running, as `resource@node`. Probes report it, and the other actions change it. */
+/** The resources that really run, as `resource@node`. Probes report this set, and the other actions change it. */
 export type World = Set<string>;
 
 /** Runs one transition. `pick` chooses among the ready actions, and `watch` is called after each action. */

@@ -1,4 +1,4 @@
-/** The cluster as it is shown: node words, where instances are, flags. */
+/** The view behind status displays: the status text of nodes, and the locations and flags of instances. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import {
@@ -49,7 +49,7 @@ function flags(before: Cluster, id: string): string {
   return instanceFlags(view, view.on[0]).join(", ");
 }
 
-describe("node words", () => {
+describe("node status text", () => {
   test("member, standby, maintenance", () => {
     assert.equal(words(running(), "lb3"), "online");
     assert.equal(words(withNodeAttribute(running(), "lb3", { standby: "on" }), "lb3"), "standby");
@@ -60,7 +60,7 @@ describe("node words", () => {
     assert.equal(words(withNodeAttribute(running(), "lb3", { maintenance: "true" }), "lb3"), "maintenance");
   });
 
-  test("lost, left; without fencing nobody is unclean", () => {
+  test("lost and departed nodes; without fencing no node is unclean", () => {
     assert.equal(words(withState(running(), "lb3", "lost"), "lb3"), "UNCLEAN (offline)");
     assert.equal(words(withState(running(), "lb3", "left"), "lb3"), "OFFLINE");
     const off = withProperty(withState(running(), "lb3", "lost"), { "stonith-enabled": "false" });
@@ -75,7 +75,7 @@ describe("node words", () => {
 });
 
 describe("instances", () => {
-  test("where they are, and what is under way", () => {
+  test("locations and pending operations are shown", () => {
     assert.deepEqual(
       instance(running(), "vip").on.map(({ node, role, pending }) => [node, role, pending]),
       [["lb2", "Started", undefined]],
@@ -108,12 +108,12 @@ describe("instances", () => {
     assert.equal(flags(failed, "vip"), "failure ignored");
   });
 
-  test("what runs but is no longer configured is an orphan", () => {
+  test("a running resource that is no longer configured is an orphan", () => {
     const without = withConfiguration(running(), { resources: [fenceDevice()] });
     assert.equal(instance(without, "vip").orphan, true);
   });
 
-  test("copies take the numbers of the nodes they run on, in the order of nodes", () => {
+  test("anonymous clone instances are numbered in node order", () => {
     const api = clone("apis", group("web", [primitive("ip"), primitive("api")]));
     const copies = settled(cluster(LBS, { resources: [fenceDevice(), api] }));
     assert.deepEqual(

@@ -1,4 +1,4 @@
-/** What a partition without quorum does, by `no-quorum-policy`: lb1 (the DC) and lb2 are in it, lb3 is unreachable. */
+/** Each `no-quorum-policy` in a partition without quorum. lb1 (the DC) and lb2 are in it, and lb3 is unreachable. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import type { Primitive, Resource } from "../../../../src/core/cib/configuration.js";
@@ -78,7 +78,7 @@ describe("requires", () => {
   const free = primitive("free", { meta: { requires: "nothing" } });
   const simple = primitive("simple", { meta: { requires: "quorum" } });
 
-  test("nothing: starts and goes on whatever the policy", () => {
+  test("nothing: the resource starts and keeps running under every policy", () => {
     for (const policy of ["stop", "freeze", "demote"] as const) {
       const lines = summary(decide(withNew(partition(policy, [], [vip]), free)));
       assert.ok(
@@ -89,11 +89,11 @@ describe("requires", () => {
     }
   });
 
-  test("nothing: not on a node that is about to be fenced", () => {
+  test("nothing: the resource does not start on a node that is about to be fenced", () => {
     assert.ok(!actionNames(decide(withNew(partition("suicide"), free))).some((name) => name.startsWith("start")));
   });
 
-  test("quorum: like fencing", () => {
+  test("quorum: the resource is treated as with requires=fencing", () => {
     for (const policy of ["stop", "freeze", "demote"] as const) {
       assert.ok(
         !actionNames(decide(withNew(partition(policy), simple))).some((name) => name.startsWith("start simple")),
@@ -233,7 +233,7 @@ describe("suicide", () => {
     assert.ok(!summary(decide(leaving)).includes("fence lb2"));
   });
 
-  test("without fencing it is stop; without a device nothing is touched", () => {
+  test("with fencing disabled the policy acts like stop; without a fence device nothing changes", () => {
     expect(withProperty(partition("suicide"), { "stonith-enabled": "false" }), STOPS);
     const [, ...others] = partition("suicide").configuration.resources;
     const lines = summary(decide(withConfiguration(partition("suicide"), { resources: others })));
@@ -247,11 +247,11 @@ describe("suicide", () => {
     assert.ok(summary(answer).includes("fence lb2"));
   });
 
-  test("with quorum again nobody is fenced", () => {
+  test("no member is fenced once quorum is back", () => {
     expect({ ...partition("suicide"), quorate: true }, ["fence lb3", "move app lb3 -> lb2"]);
   });
 
-  test("displays call them unclean", () => {
+  test("the status shows all nodes as unclean", () => {
     const { nodes } = currentView(input(partition("suicide")));
     assert.deepEqual(
       nodes.map((node) => node.words),

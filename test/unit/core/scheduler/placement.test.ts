@@ -1,4 +1,4 @@
-/** Where instances go: location, stickiness, colocation, priority, groups, clones, failures, and node states. */
+/** Placement of instances: location, stickiness, colocation, priority, groups, clones, failures, and node states. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { INFINITY } from "../../../../src/core/model/score.js";
@@ -51,7 +51,7 @@ describe("location", () => {
     assert.match(because(before, "vip"), /constraint ban /);
   });
 
-  test("a pin ends at its time, and a recheck is scheduled for then", () => {
+  test("a timed location constraint expires, and a recheck is scheduled for that time", () => {
     const pin = location("vip", "lb3", INFINITY, "2027-01-15T08:00:10Z");
     const before = cluster(LBS, { resources: [fenceDevice(), vip], constraints: [pin] });
     assert.equal(decide(before).recheckAt, NOW + 10_000);
@@ -94,7 +94,7 @@ describe("stickiness and moves", () => {
     assert.deepEqual(summary(decide(stronger)), ["move vip lb2 -> lb3"]);
   });
 
-  test("a move that was asked for beats stickiness, and a ban beats the move", () => {
+  test("a requested move overrides stickiness, and a ban overrides the move", () => {
     const start = settled(cluster(LBS, { resources: [fenceDevice(), sticky] }));
     assert.deepEqual(summary(decide(withWish(start, { kind: "move", resource: "vip", to: "lb3" }))), [
       "move vip lb2 -> lb3",
@@ -117,7 +117,7 @@ describe("stickiness and moves", () => {
     assert.ok(summary(decide(withNodeAttribute(fresh, "lb2", { maintenance: "true" }))).includes("start vip lb3"));
   });
 
-  test("target-role Stopped stops it, and says so", () => {
+  test("target-role=Stopped stops the resource and is given as the reason", () => {
     const start = settled(cluster(LBS, { resources: [fenceDevice(), sticky] }));
     const stopped = withMeta(start, "vip", { "target-role": "Stopped" });
     assert.deepEqual(summary(decide(stopped)), ["stop vip lb2"]);
@@ -155,7 +155,7 @@ describe("failures", () => {
     assert.match(because(twice, "vip", "lb2"), /migration-threshold/);
   });
 
-  test("failures end after the failure-timeout, and the schedule says when", () => {
+  test("failures expire after the failure-timeout, and a recheck is scheduled for that time", () => {
     const start = settled(cluster(LBS, { resources: [fenceDevice(), fragile] }));
     assert.equal(decide(withStatusAttributes(start, "lb2", failed("2", 5))).recheckAt, NOW + 55_000);
     const expired = decide(withStatusAttributes(start, "lb2", failed("2", 61)));
@@ -176,7 +176,7 @@ describe("failures", () => {
 describe("colocation", () => {
   const db = primitive("db");
 
-  test("the dependent goes where the primary is, and nowhere when that is nowhere", () => {
+  test("the dependent follows its primary, and stays stopped if the primary does", () => {
     const resources = [fenceDevice(), vip, db];
     const constraints = [colocation("vip", "db"), location("db", "lb3", 100)];
     const before = cluster(LBS, { resources, constraints });
@@ -233,7 +233,7 @@ describe("colocation", () => {
     assert.deepEqual(summary(decide(before)).slice(1), ["start db lb3", "start ip lb3", "start proxy lb3"]);
   });
 
-  test("-INFINITY keeps apart; a finite negative score gives way where there is no other node", () => {
+  test("-INFINITY keeps resources apart; a finite negative score is overridden if there is no other node", () => {
     const apart = (score: number) => ({
       resources: [fenceDevice(), db, vip],
       constraints: [colocation("vip", "db", score)],
@@ -246,7 +246,7 @@ describe("colocation", () => {
     ]);
   });
 
-  test("of two that exclude each other the one with the higher priority runs", () => {
+  test("of two mutually exclusive resources, the one with the higher priority runs", () => {
     const low = primitive("low");
     const high = primitive("high", { meta: { priority: "10" } });
     const before = cluster(["lb1"], {
@@ -268,7 +268,7 @@ describe("groups and clones", () => {
     ]);
   });
 
-  test("members behind one that cannot run do not run either", () => {
+  test("group members after a stopped member stay stopped", () => {
     const web = group("web", [
       primitive("ip"),
       primitive("proxy", { meta: { "target-role": "Stopped" } }),
@@ -303,7 +303,7 @@ describe("groups and clones", () => {
     assert.deepEqual(summary(decide(fewer)), ["stop api:1 lb3"]);
   });
 
-  test("where another node would be better a spare replica goes there, and the one that runs stays", () => {
+  test("a spare replica starts on the preferred node, and the running replica stays", () => {
     const meta = { "clone-max": "2" };
     const running = settled(
       cluster(["lb1", "lb2"], { resources: [fenceDevice(), clone("apis", primitive("api"), meta)] }),
@@ -315,7 +315,7 @@ describe("groups and clones", () => {
     assert.deepEqual(summary(decide(back)), ["start api:1 lb2"]);
   });
 
-  test("two replicas that would both like the same full node stay where they are", () => {
+  test("two replicas that prefer the same full node do not move", () => {
     const meta = { "clone-max": "2" };
     const running = settled(cluster(LBS, { resources: [fenceDevice(), clone("apis", primitive("api"), meta)] }));
     const liked = withConfiguration(running, { constraints: [location("apis", "lb3", 100)] });

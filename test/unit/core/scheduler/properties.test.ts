@@ -1,4 +1,4 @@
-/** What holds for every cluster, found or not by the hand-written cases. */
+/** Properties that the scheduler must have on every cluster, checked on random ones. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -35,7 +35,7 @@ function afterAll(fresh: Cluster, events: readonly Event[]): Cluster {
   return events.reduce((so, { apply }) => apply(so), fresh);
 }
 
-test("a schedule is always found, without a cycle, and the same for the same input", () => {
+test("the graph is always acyclic and deterministic", () => {
   fc.assert(
     fc.property(anyCluster, (any) => {
       const answer = decide(any);
@@ -56,7 +56,7 @@ function assertNoCycle({ graph }: Schedule): void {
   }
 }
 
-test("a cluster settles", () => {
+test("a new cluster converges", () => {
   fc.assert(
     fc.property(anyNewCluster, (fresh) => {
       settled(fresh);
@@ -65,7 +65,7 @@ test("a cluster settles", () => {
   );
 });
 
-test("a cluster settles after anything that can happen to it", () => {
+test("a cluster converges after any sequence of events", () => {
   fc.assert(
     fc.property(anyCluster, (any) => {
       settled(any, believed(any));
@@ -74,7 +74,7 @@ test("a cluster settles after anything that can happen to it", () => {
   );
 });
 
-/** What the histories say: a world in which nobody is wrong. */
+/** The resources that are running according to the operation histories. */
 function believed(any: Cluster): World {
   const world: World = new Set();
   for (const instance of currentView(input(any)).resources.flatMap(instanceViews)) {
@@ -83,7 +83,7 @@ function believed(any: Cluster): World {
   return world;
 }
 
-test("no primitive is ever started where a second one could be, in whatever order the graph is carried out", () => {
+test("a primitive never runs twice, in whatever order the graph is executed", () => {
   fc.assert(
     fc.property(
       anyNewCluster,
@@ -118,7 +118,7 @@ function assertOnlyOne(now: Cluster, world: World, before: World, resource: stri
   assert.ok(holders.length <= 1, `${holders.join(" and ")}; before: ${[...before].join(" ")}`);
 }
 
-test("nothing that could be active on an unclean node is started elsewhere before that node is fenced", () => {
+test("a resource that could be active on an unclean node is not started elsewhere before that node is fenced", () => {
   fc.assert(
     fc.property(anyCluster, (any) => {
       const answer = decide(any);

@@ -1,4 +1,4 @@
-/** Checks that a cluster settles: running its transitions one after another ends in an empty graph. */
+/** Checks that a cluster converges: running its transitions one after another ends in an empty graph. */
 import assert from "node:assert/strict";
 import { applyGraph } from "../../../../src/core/planner/apply-graph.js";
 import { describeAction } from "../../../../src/core/scheduler/graph.js";
@@ -7,7 +7,7 @@ import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
 
 const MAX_TRANSITIONS = 6;
 
-/** Returns the settled cluster. Fails if it does not settle, or if a transition is invalid or cannot be completed. */
+/** Returns the idle cluster. Fails if it does not converge, or if a transition is invalid or cannot be completed. */
 export function assertSettles(initial: ScheduleInput): ScheduleInput {
   let input = initial;
   for (let transition = 1; ; transition++) {
@@ -18,7 +18,7 @@ export function assertSettles(initial: ScheduleInput): ScheduleInput {
       `transition ${transition}: ${violations.map(({ message }) => message).join("; ")}`,
     );
     if (graph.actions.length === 0) return input;
-    if (transition > MAX_TRANSITIONS) assert.fail(`does not settle: ${graph.actions.map(describeAction).join(", ")}`);
+    if (transition > MAX_TRANSITIONS) assert.fail(`does not converge: ${graph.actions.map(describeAction).join(", ")}`);
     const applied = applyGraph(input, graph);
     assert.equal(applied.executed.length, graph.actions.length, `transition ${transition} cannot be completed`);
     input = applied.input;

@@ -1,9 +1,8 @@
 /**
- * Small clusters for scheduler tests, in few words: what is configured, what ran so far, and what the answer is as lines
- * that a person can read.
+ * Builders for small test clusters, and helpers that format the scheduler's result as short lines.
  *
- * Histories are built by carrying out a graph: `settled(...)` runs transitions until nothing is left to do, so a test
- * starts from a cluster that really came to be, and then changes one thing.
+ * Tests get realistic operation histories from `settled` (run-transitions.ts), which runs transitions until the cluster
+ * is idle. They then change one thing and check the next transition.
  */
 import type {
   Clone,
@@ -95,7 +94,7 @@ export function configure(more: Partial<Configuration>): Configuration {
   return { ...EMPTY_CONFIGURATION, ...more };
 }
 
-/** A cluster at one moment; everything about it can be changed by `with...`, which leaves the old one as it is. */
+/** A cluster at one moment. The `with...` functions return modified copies. */
 export interface Cluster {
   readonly configuration: Configuration;
   readonly status: ClusterStatus;
@@ -144,7 +143,7 @@ export function withState(before: Cluster, node: string, state: NodeState): Clus
   return withNode(before, node, { state });
 }
 
-/** Lost, and its daemon has ended: it may come back. */
+/** Marks the node as lost because its daemon exited. The daemon may still return. */
 export function withAwaited(before: Cluster, node: string): Cluster {
   return withNode(before, node, { state: "lost", awaited: { since: before.now - 1000, until: before.now + 2000 } });
 }
@@ -157,7 +156,7 @@ export function withWish(before: Cluster, wish: OneShotRequest): Cluster {
   return { ...before, status: { ...before.status, oneShotRequests: [...before.status.oneShotRequests, wish] } };
 }
 
-/** An operation that happened after everything else on its node. */
+/** Records an operation as the latest on its node. */
 export function withOperation(
   before: Cluster,
   node: string,
@@ -209,7 +208,7 @@ function summaryLine({ change, subject, from, to }: SummaryLine): string {
   return `${change} ${subject} ${where}`;
 }
 
-/** `start vip on lb2`, `monitor_10000 vip on lb2`, `fence lb1`; points in the order of groups and clones by their name. */
+/** `start vip on lb2`, `monitor_10000 vip on lb2`, `fence lb1`, or the label of a pseudo-action. */
 export function actionName(action: Action): string {
   switch (action.kind) {
     case "resource": {

@@ -1,3 +1,4 @@
+/** Conversion of a live cluster's status to the scheduler's input. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
@@ -42,7 +43,7 @@ function stateOf(row: Partial<NodeStatus>): NodeStateInput | undefined {
 
 const operations = { vip_start_0: STARTED };
 
-test("each node state of the table is observed correctly", () => {
+test("each node state is observed correctly", () => {
   const seen = (row: Partial<NodeStatus>) => {
     const [node] = inputView(asked({ n1: row })).observation.nodes;
     return [node?.presence, node?.unclean?.kind];
@@ -63,7 +64,7 @@ test("the history of a node that was fenced or has left is dropped", () => {
   assert.equal(stateOf({ state: "left", operations })?.histories.length, 0);
 });
 
-test("a record keeps its key, its call and how it ended; times are whole seconds", () => {
+test("a record keeps its key, call id and execution status; times are whole seconds", () => {
   const kept = { ...STARTED, outcome: "timed-out", rc: 1 } as const;
   const [history] =
     stateOf({ state: "member", operations: { vip_last_failure_0: kept, ...operations } })?.histories ?? [];

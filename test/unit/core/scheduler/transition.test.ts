@@ -1,4 +1,4 @@
-/** What is done, in which order: stops and starts, orders, probes, monitors, recovery, fencing. */
+/** The actions of a transition and their order: stops and starts, probes, monitors, recovery and fencing. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { currentView } from "../../../../src/core/scheduler/current.js";
@@ -73,7 +73,7 @@ describe("probes", () => {
     }
   });
 
-  test("multiple-active: stop_unexpected stops only what should not be there, stop_only everything, block nothing", () => {
+  test("multiple-active: stop_unexpected stops the extra instance, stop_only stops all, and block stops none", () => {
     const found = (multiple: string) => {
       const resources = [fenceDevice(), primitive("vip", { meta: { "multiple-active": multiple } })];
       const start = settled(cluster(LBS, { resources, constraints: [location("vip", "lb2", 100)] }));
@@ -85,7 +85,7 @@ describe("probes", () => {
     assert.deepEqual(actionNames(found("stop_start")), ["stop vip on lb2", "stop vip on lb3", "start vip on lb2"]);
   });
 
-  test("what is found running on two nodes is stopped on both and started once", () => {
+  test("a resource found on two nodes is stopped on both and started once", () => {
     const world = new Set(["vip@lb1", "vip@lb3"]);
     const end = settled(cluster(LBS, { resources: [fenceDevice(), vip] }), world);
     assert.equal([...world].filter((where) => where.startsWith("vip@")).length, 1);
@@ -107,12 +107,12 @@ describe("probes", () => {
 });
 
 describe("monitors", () => {
-  test("begin after the start", () => {
+  test("a monitor is armed after the start", () => {
     const answer = decide(cluster(LBS, { resources: [fenceDevice(), vip] }));
     assert.ok(waitsFor(answer, "monitor_10000 vip on lb2", "start vip on lb2"));
   });
 
-  test("a new interval: the old monitor is cancelled, the new one begins", () => {
+  test("a new interval cancels the old monitor and arms a new one", () => {
     const changed = { ...vip, operations: [monitor(5_000)] };
     const later = withConfiguration(running(), { resources: [fenceDevice(), changed] });
     assert.deepEqual(actionNames(decide(later)), ["monitor_5000 vip on lb2", "cancel_10000 vip on lb2"]);
@@ -125,7 +125,7 @@ describe("monitors", () => {
     assert.deepEqual(actionNames(decide(later)), ["monitor_10000 vip on lb2"]);
   });
 
-  test("maintenance pauses them, but is-managed=false does not", () => {
+  test("maintenance pauses monitors, but is-managed=false does not", () => {
     const maintained = withProperty(running(), { "maintenance-mode": "true" });
     assert.deepEqual(actionNames(decide(maintained)), ["cancel_10000 vip on lb2"]);
     const after = withProperty(settled(maintained), { "maintenance-mode": "false" });
@@ -168,7 +168,7 @@ describe("recovery", () => {
   const withOnFail = (value: string) =>
     failsOnLb2(settled(cluster(LBS, { resources: [fenceDevice(), onFail(value)] })));
 
-  test("a failed monitor: stop, start, and the monitor again", () => {
+  test("a failed monitor leads to a stop, a start and a new monitor", () => {
     const failed = failsOnLb2(running());
     assert.deepEqual(summary(decide(failed)), ["recover vip lb2"]);
     assert.deepEqual(why(failed, "vip"), ["the monitor of vip failed on lb2 (not running)"]);
@@ -202,7 +202,7 @@ describe("recovery", () => {
     assert.deepEqual([view.on.length, view.managed], [0, false]);
   });
 
-  test("a failed stop: fence the node, and block where there is no fencing", () => {
+  test("a failed stop fences the node, or blocks the resource if fencing is disabled", () => {
     const failed = withOperation(running(), "lb2", "vip", "stop", { rc: 1 });
     assert.deepEqual(summary(decide(failed)), ["fence lb2", "recover vip lb2 -> lb3"]);
     assert.ok(waitsFor(decide(failed), "start vip on lb3", "fence lb2"));
@@ -217,7 +217,7 @@ describe("recovery", () => {
     assert.deepEqual(summary(decide({ ...failed, now: NOW + 60_000 })), []);
   });
 
-  test("what cannot work on a node (not installed) goes elsewhere at once", () => {
+  test("a resource that is not installed on a node moves at once", () => {
     const failed = withOperation(running(), "lb2", "vip", "start", { rc: 5 });
     assert.deepEqual(summary(decide(failed)), ["recover vip lb2 -> lb3"]);
   });
@@ -229,7 +229,7 @@ describe("recovery", () => {
     assert.deepEqual(actionNames(decide(stopping)), []);
   });
 
-  test("changed parameters restart it", () => {
+  test("changed parameters restart the resource", () => {
     const changed = { ...vip, params: { ip: "198.18.0.11" } };
     const later = withConfiguration(running(), { resources: [fenceDevice(), changed] });
     assert.deepEqual(summary(decide(later)), ["restart vip lb2"]);
@@ -237,7 +237,7 @@ describe("recovery", () => {
     assert.deepEqual(summary(decide(settled(later))), []);
   });
 
-  test("a restart that was asked for is done once", () => {
+  test("a requested restart happens once", () => {
     const before = running();
     const callId = before.status.nodes.lb2?.operations.vip_start_0?.callId ?? 0;
     const asked = withWish(before, { kind: "restart", resource: "vip", after: { lb2: callId } });
@@ -259,7 +259,7 @@ describe("orders", () => {
   const ordered = (more = {}) =>
     cluster(["lb1"], { resources: [fenceDevice(), db, web], constraints: [order("db", "web", more)] });
 
-  test("mandatory: starts one after the other, stops the other way round", () => {
+  test("mandatory: resources start in order and stop in reverse", () => {
     const before = ordered();
     assert.ok(waitsFor(decide(before), "start web on lb1", "start db on lb1"));
     const all = decide(withProperty(settled(before), { "stop-all-resources": "true" }));
@@ -277,13 +277,13 @@ describe("orders", () => {
     ]);
   });
 
-  test("mandatory: without the first the second does not run", () => {
+  test("mandatory: stopping the first resource stops the second", () => {
     const before = withMeta(settled(ordered()), "db", { "target-role": "Stopped" });
     assert.deepEqual(summary(decide(before)), ["stop db lb1", "stop web lb1"]);
     assert.deepEqual(summary(decide(settled(before))), []);
   });
 
-  test("optional: only the order in time", () => {
+  test("optional: actions are ordered, but stopping the first resource leaves the second running", () => {
     const optional = { orderKind: "Optional" as const };
     assert.ok(waitsFor(decide(ordered(optional)), "start web on lb1", "start db on lb1"));
     const before = settled(ordered(optional));
@@ -310,7 +310,7 @@ describe("orders", () => {
     assert.deepEqual(summary(answer), ["start fence lb1"]);
   });
 
-  test("a group starts member by member, and a restart of one restarts those behind it", () => {
+  test("a group starts in order, and restarting a member restarts the later ones", () => {
     const chain = group("chain", [primitive("ip"), primitive("proxy"), primitive("log")]);
     const before = cluster(["lb1"], { resources: [fenceDevice(), chain] });
     assert.ok(waitsFor(decide(before), "start log on lb1", "start ip on lb1"));
@@ -359,7 +359,7 @@ describe("orders", () => {
 });
 
 describe("fencing", () => {
-  test("nothing of a lost node is recovered before it is fenced", () => {
+  test("the resources of a lost node are recovered only after it is fenced", () => {
     const lost = withState(running(), "lb2", "lost");
     const answer = decide(lost);
     assert.deepEqual(summary(answer), ["fence lb2", "move vip lb2 -> lb3"]);
@@ -378,7 +378,7 @@ describe("fencing", () => {
     assert.ok(waitsFor(answer, "start vip on lb2", "fence lb3"));
   });
 
-  test("without quorum nobody is fenced; where it is ignored, everybody unclean", () => {
+  test("a partition without quorum fences unclean nodes only with no-quorum-policy=ignore", () => {
     const lost = { ...withState(running(), "lb2", "lost"), quorate: false };
     assert.deepEqual(summary(decide(withProperty(lost, { "no-quorum-policy": "freeze" }))), []);
     assert.deepEqual(summary(decide(withProperty(lost, { "no-quorum-policy": "ignore" }))), [
@@ -387,7 +387,7 @@ describe("fencing", () => {
     ]);
   });
 
-  test("without a fence device a lost node blocks what it ran, and the reason names it", () => {
+  test("without a fence device, the resources of a lost node are not recovered", () => {
     const before = settled(cluster(LBS, { resources: [fenceDevice(), vip] }));
     const lost = withState(withConfiguration(before, { resources: [vip] }), "lb2", "lost");
     assert.ok(!actionNames(decide(lost)).some((name) => name.startsWith("start vip")));
@@ -398,7 +398,7 @@ describe("fencing", () => {
     assert.deepEqual(summary(decide(lost)), ["start vip lb3"]);
   });
 
-  test("a node whose daemon may come back is not fenced, and what it runs stays, and what depends on that", () => {
+  test("a node whose daemon may return is not fenced, and its resources and their dependents stay in place", () => {
     const web = primitive("web", { operations: [monitor(10_000)] });
     const constraints = [order("vip", "web"), colocation("web", "vip", -1000)];
     const before = settled(cluster(LBS, { resources: [fenceDevice(), vip, web], constraints }));
@@ -424,7 +424,7 @@ describe("fencing", () => {
     assert.deepEqual(summary(decide({ ...unseen, quorate: false })), []);
   });
 
-  test("a healthy node is fenced when somebody asked, and the DC last", () => {
+  test("a healthy node is fenced on request, and the DC is fenced last", () => {
     const asked = withWish(withWish(running(), { kind: "fence", node: "lb1" }), { kind: "fence", node: "lb2" });
     const answer = decide(asked);
     assert.deepEqual(summary(answer), ["fence lb1", "fence lb2", "move fence lb1 -> lb3", "move vip lb2 -> lb3"]);
@@ -432,7 +432,7 @@ describe("fencing", () => {
     assert.deepEqual(why(asked, "lb1"), ["an administrator asked for it to be fenced"]);
   });
 
-  test("a node that left, or was fenced, holds nothing back", () => {
+  test("a node that has left or was fenced does not delay recovery", () => {
     for (const state of ["left", "fenced"] as const) {
       assert.deepEqual(summary(decide(withState(running(), "lb2", state))), ["start vip lb3"]);
     }

@@ -63,7 +63,7 @@ test("without quorum, a stop does not wait for a dependent on a lost node", () =
   ]);
 });
 
-test("a cycle is told apart from the resources that only depend on it", () => {
+test("a cycle is distinguished from the resources that only depend on it", () => {
   const constraints = [order("a", "b"), order("b", "a"), order("b", "c")];
   const fresh = cluster(NODES, { properties, resources: [a, b, c, primitive("d")], constraints });
   assert.deepEqual(steps(fresh), ["start a (cycle)", "start b (cycle)", "start c (order)", "start d"]);

@@ -92,7 +92,7 @@ function check(cases: readonly Case[]): void {
   }
 }
 
-describe("why it is here", () => {
+describe("why a resource is on its node", () => {
   check([
     {
       name: "it is there already",
@@ -111,7 +111,7 @@ describe("why it is here", () => {
       ],
     },
     {
-      name: "a pin",
+      name: "a constraint made by crm resource move",
       before: settled(
         withConfiguration(calm, { constraints: [{ ...location("vip", "lb3", INFINITY), id: "cli-prefer-vip" }] }),
       ),
@@ -122,7 +122,7 @@ describe("why it is here", () => {
       ],
     },
     {
-      name: "it must be with something",
+      name: "it is colocated with another resource",
       before: together,
       says: [
         "vip is running on lb3 and stays there.",
@@ -144,14 +144,14 @@ describe("why it is here", () => {
       ],
     },
     {
-      name: "a move was asked for",
+      name: "a move was requested",
       before: withWish(calm, { kind: "move", resource: "vip", to: "lb3" }),
       says: ["vip is running on lb2 and will move to lb3.", "  an administrator asked to move vip to lb3"],
     },
   ]);
 });
 
-describe("why it leaves, or is restarted", () => {
+describe("why a resource moves, stops or restarts", () => {
   check([
     {
       name: "standby",
@@ -226,7 +226,7 @@ describe("why it leaves, or is restarted", () => {
       says: ["vip is running on lb2 and will restart.", "  the parameters of vip have changed"],
     },
     {
-      name: "what it needs stops",
+      name: "a resource that it depends on stops",
       before: withMeta(ordered, "db", { "target-role": "Stopped" }),
       says: [
         "vip is running on lb3 and will stop.",
@@ -247,15 +247,15 @@ describe("why it leaves, or is restarted", () => {
   ]);
 });
 
-describe("why it is not running", () => {
+describe("why a resource is not running", () => {
   check([
     {
-      name: "somebody stopped it",
+      name: "it is disabled",
       before: settled(withMeta(calm, "vip", { "target-role": "Stopped" })),
       says: ["vip is not running and stays stopped.", "  vip has target-role=Stopped -> crm resource start vip"],
     },
     {
-      name: "somebody stopped its group",
+      name: "its group is disabled",
       before: settled(withMeta(grouped, "g-web", { "target-role": "Stopped" })),
       resource: "haproxy",
       says: [
@@ -264,7 +264,7 @@ describe("why it is not running", () => {
       ],
     },
     {
-      name: "somebody stopped everything",
+      name: "stop-all-resources is set",
       before: settled(withProperty(calm, { "stop-all-resources": "true" })),
       says: [
         "vip is not running and stays stopped.",
@@ -272,7 +272,7 @@ describe("why it is not running", () => {
       ],
     },
     {
-      name: "what it must be with runs nowhere",
+      name: "its colocation primary is stopped",
       before: settled(withMeta(together, "db", { "target-role": "Stopped" })),
       says: [
         "vip is not running and stays stopped.",
@@ -335,7 +335,7 @@ describe("why nothing is done", () => {
       ],
     },
     {
-      name: "it could not be stopped, and nobody can fence",
+      name: "it could not be stopped, and fencing is not possible",
       before: withOperation(unfenced, "lb1", "vip", "stop", { rc: 1 }),
       says: [
         "vip has failed on lb1 and is left alone.",
@@ -359,10 +359,10 @@ describe("why nothing is done", () => {
   ]);
 });
 
-describe("why it is not on that node", () => {
+describe("why a resource is not on a given node", () => {
   check([
     {
-      name: "another one scores more",
+      name: "another node scores higher",
       before: calm,
       node: "lb1",
       says: [
@@ -372,7 +372,7 @@ describe("why it is not on that node", () => {
       ],
     },
     {
-      name: "it may not be with something that is there",
+      name: "it is anti-colocated with a resource on that node",
       before: settled(
         cluster(LBS, {
           resources: [power, db, vip],

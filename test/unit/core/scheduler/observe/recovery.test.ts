@@ -110,7 +110,7 @@ describe("nodes", () => {
   expectAfter("a:start", "c:fence", { nodes: { c: joining }, properties: { "node-pending-timeout": "60s" } });
 });
 
-describe("resources that are stopped by hand", () => {
+describe("resources that are stopped manually", () => {
   const history = "a:start a:monitor@10=7";
   expectAfter(history, "", { nodes: { a: { attributes: { maintenance: "true" } } } });
 

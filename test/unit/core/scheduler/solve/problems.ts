@@ -77,7 +77,7 @@ export function withStickiness<S>(problem: Problem<S>, stickiness: number): Prob
   return { ...problem, variables: problem.variables.map((variable) => ({ ...variable, stickiness })) };
 }
 
-/** A problem without stickiness in its scores, once a placement has been carried out and optionally a node has been lost. */
+/** The problem after a placement has been applied and, optionally, a node has been lost. Its scores omit stickiness. */
 export function after<S>(problem: Problem<S>, placement: Placement, lost?: number): Problem<S> {
   const variables = problem.variables.map((variable, index) => {
     const current = placement[index];
