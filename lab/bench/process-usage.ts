@@ -36,7 +36,7 @@ export function memoryBytes(pid: number, measure: "Rss" | "Pss"): number {
 
 /** Returns the voluntary context switches of all threads of a process, or 0 if it has exited. */
 export function wakeUps(pid: number): number {
-  const threads = unlessGone(() => readdirSync(`/proc/${pid}/task`)) ?? [];
+  const threads = unlessExited(() => readdirSync(`/proc/${pid}/task`)) ?? [];
   return threads.reduce((all, thread) => {
     const status = readIfExists(`/proc/${pid}/task/${thread}/status`) ?? "";
     return all + Number(/^voluntary_ctxt_switches:\s*(\d+)$/m.exec(status)?.[1] ?? 0);
@@ -51,10 +51,10 @@ function statFields(pid: number): readonly string[] | undefined {
 }
 
 function readIfExists(file: string): string | undefined {
-  return unlessGone(() => readFileSync(file, "utf8"));
+  return unlessExited(() => readFileSync(file, "utf8"));
 }
 
-function unlessGone<T>(read: () => T): T | undefined {
+function unlessExited<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch (error) {

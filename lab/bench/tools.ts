@@ -21,7 +21,7 @@ import { cpuMsWithChildren } from "./process-usage.js";
 import type { Series } from "./series.js";
 
 /** The address of the Quorate cluster. The Pacemaker cluster uses SITE_ADDRESS. */
-const OWN_ADDRESS = "198.18.0.101";
+const QUORATE_ADDRESS = "198.18.0.101";
 const TIMEOUT_MS: Millis = 60_000;
 /** Time for the live screen to load and draw its first frame. */
 const DRAWN_MS: Millis = 5000;
@@ -55,11 +55,11 @@ export const tools = defineBench(
     const settings = { lab, profile: "unfenced", haproxyFile } as const;
     // Start Pacemaker first, because only machines created later share its overlay mounts.
     const peer = await startPacemaker(settings, log);
-    const own = await startQuorate(lab, settings);
+    const quorate = await startQuorate(lab, settings);
     const commands: readonly TimedCommand[] = [
-      { label: "crm status", machine: own, argv: programArgv("crm", "status") },
-      { label: "crm_mon -1", machine: own, argv: programArgv("crm_mon", "-1") },
-      { label: "Node.js start-up", machine: own, argv: [process.execPath, "-e", "0"] },
+      { label: "crm status", machine: quorate, argv: programArgv("crm", "status") },
+      { label: "crm_mon -1", machine: quorate, argv: programArgv("crm_mon", "-1") },
+      { label: "Node.js start-up", machine: quorate, argv: [process.execPath, "-e", "0"] },
       ...(peer
         ? [
             { label: "Pacemaker's crm_mon -1", machine: peer, argv: ["/usr/sbin/crm_mon", "-1"] },
@@ -68,7 +68,7 @@ export const tools = defineBench(
         : []),
     ];
     const screens: readonly TimedCommand[] = [
-      { label: "live crm_mon, idle", machine: own, argv: programArgv("crm_mon") },
+      { label: "live crm_mon, idle", machine: quorate, argv: programArgv("crm_mon") },
       ...(peer ? [{ label: "Pacemaker's live crm_mon, idle", machine: peer, argv: ["/usr/sbin/crm_mon"] }] : []),
     ];
     const times = await timeCommands(commands, runs);
@@ -90,12 +90,12 @@ async function startPacemaker(settings: StackSettings, log: Log): Promise<Machin
 
 async function startQuorate(lab: Lab, settings: StackSettings): Promise<Machine> {
   const cluster = await Cluster.start(lab, { prefix: "q" });
-  const own = {
+  const dialect = {
     addressAgent: "ocf:quorate:vip",
     unfencedAddress: "meta requires=lease",
     unfencedOthers: "meta requires=quorum",
   };
-  await cluster.load(serviceLines(settings, own).join("\n").replace(SITE_ADDRESS, OWN_ADDRESS), "service.crm");
+  await cluster.load(serviceLines(settings, dialect).join("\n").replace(SITE_ADDRESS, QUORATE_ADDRESS), "service.crm");
   await cluster.waitUntilSettled(TIMEOUT_MS);
   return cluster.node("q1").machine;
 }

@@ -98,8 +98,8 @@ async function checkUpload(site: Site): Promise<void> {
 }
 
 async function checkErrorPages(site: Site): Promise<void> {
-  const unwelcome = await site.lab.startClient("unwelcome");
-  const denied = await site.get(`http://${VIP}/`, ["--location"], unwelcome);
+  const deniedClient = await site.lab.startClient("unwelcome");
+  const denied = await site.get(`http://${VIP}/`, ["--location"], deniedClient);
   site.expect("page for a denied client", denied, "sorry");
   const [, withPhp] = site.servers as [Machine, Machine];
   withPhp.signalByName("apache2", "SIGKILL");

@@ -88,12 +88,12 @@ class Connection {
   }
 }
 
-function sendWhatIsDue(): void {
+function sendDueRequests(): void {
   if (ended) return;
   const now = monotonicMs();
   result.lateMs = Math.max(result.lateMs, now - firstMs - due * periodMs);
   for (; firstMs + due * periodMs <= now; due++) takeConnection().sendRequest();
-  setTimeout(sendWhatIsDue, firstMs + due * periodMs - monotonicMs());
+  setTimeout(sendDueRequests, firstMs + due * periodMs - monotonicMs());
 }
 
 /** Returns the longest-idle connection, or opens a new one. */
@@ -109,4 +109,4 @@ process.stdin.on("end", () => {
   }, TIMEOUT_MS);
 });
 process.stdin.resume();
-sendWhatIsDue();
+sendDueRequests();

@@ -15,10 +15,10 @@ const periodMs = 1000 / Number(rate);
 const firstMs = monotonicMs();
 let sent = 0;
 
-function sendWhatIsDue(): void {
+function sendDueRequests(): void {
   const now = monotonicMs();
   for (; firstMs + sent * periodMs <= now; sent++) probe(firstMs + sent * periodMs);
-  setTimeout(sendWhatIsDue, firstMs + sent * periodMs - monotonicMs());
+  setTimeout(sendDueRequests, firstMs + sent * periodMs - monotonicMs());
 }
 
 function probe(dueMs: number): void {
@@ -55,4 +55,4 @@ function parseResponse(response: string): Pick<ProbeResult, "servedBy" | "error"
 }
 
 process.stdin.on("end", () => process.exit(0)).resume();
-sendWhatIsDue();
+sendDueRequests();

@@ -10,9 +10,9 @@ const [name = "web", port = "8080"] = process.argv.slice(2);
 
 createServer((request, response) => {
   const client = request.headers["x-forwarded-for"] ?? request.socket.remoteAddress?.replace(/^::ffff:/, "");
-  const asksForHealth = request.url === "/health";
-  const body = asksForHealth ? "ok\n" : `${name} to ${client}\n`;
-  const status = asksForHealth && existsSync(UNHEALTHY_FILE) ? 503 : 200;
+  const isHealthCheck = request.url === "/health";
+  const body = isHealthCheck ? "ok\n" : `${name} to ${client}\n`;
+  const status = isHealthCheck && existsSync(UNHEALTHY_FILE) ? 503 : 200;
   response.writeHead(status, { "content-type": "text/plain", "content-length": Buffer.byteLength(body) });
   setTimeout(() => response.end(body), request.url === "/slow" ? 1000 : 0);
 }).listen(Number(port));

@@ -42,7 +42,7 @@ await inLab(import.meta.url, () => {
 
     await restartAfter((state) => flipBit(join(state, "history")));
     assert.match(readFileSync(third.logFile, "utf8"), /history is damaged at byte \d+/);
-    assert.match(readFileSync(third.logFile, "utf8"), /has got back all that its disk had lost/);
+    assert.match(readFileSync(third.logFile, "utf8"), /"event":"node\.storage-recovered"/);
 
     await Promise.all(cluster.nodes.map((node) => node.machine.cutPower()));
     await Promise.all(cluster.nodes.map((node) => node.machine.powerOn()));

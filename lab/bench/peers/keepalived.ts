@@ -25,7 +25,7 @@ export class Keepalived implements Stack {
     this.machines = MACHINE_NAMES.map((name) => settings.lab.addMachine(name, "node"));
     for (const [index, machine] of this.machines.entries()) {
       writeFileSync(configFile(machine), keepalivedConf(settings.profile, index));
-      machine.boot = () => this.startWhatIsMissing(machine);
+      machine.boot = () => this.startMissingDaemons(machine);
     }
   }
 
@@ -35,7 +35,7 @@ export class Keepalived implements Stack {
 
   /** Preemption is on, so in the steady state only the first machine holds the address. */
   async settle(): Promise<void> {
-    for (const machine of this.machines) await this.startWhatIsMissing(machine);
+    for (const machine of this.machines) await this.startMissingDaemons(machine);
     const isSteady = () =>
       this.machines.every((machine, index) => holdsAddress(machine, SITE_ADDRESS) === (index === 0));
     for (const deadline = monotonicMs() + TIMEOUT_MS; monotonicMs() < deadline; await delay(POLL_MS)) {
@@ -49,7 +49,7 @@ export class Keepalived implements Stack {
     from.signalByPidFile("/run/keepalived.pid", "SIGTERM");
   }
 
-  private async startWhatIsMissing(machine: Machine): Promise<void> {
+  private async startMissingDaemons(machine: Machine): Promise<void> {
     const runs = (program: string) => machine.processes().some(({ name }) => name === program);
     if (!runs("haproxy")) {
       await machine.runOrFail(["haproxy", "-W", "-D", "-f", this.settings.haproxyFile, "-p", "/run/haproxy.pid"]);
