@@ -196,7 +196,7 @@ function instancesIn(model: StatusModel): readonly InstanceView[] {
 
 function summary(model: StatusModel | undefined): string {
   if (!model) return "no DC in a quorate partition";
-  const nodes = model.view.nodes.map((node) => `${node.name} ${node.words}`);
+  const nodes = model.view.nodes.map((node) => `${node.name} ${node.statusText}`);
   const resources = instancesIn(model).map((each) => {
     const placements = each.on.map(
       (on) => `${on.node}${on.pending ? ` ${on.pending}` : ""}${on.failed ? " FAILED" : ""}`,

@@ -89,11 +89,11 @@ async function standby(demo: DemoEnvironment): Promise<string> {
 
 async function online(demo: DemoEnvironment): Promise<string> {
   const { view } = await demo.cluster.waitUntilSettled();
-  const waiting = view.nodes.find((node) => node.words.startsWith("standby"));
+  const waiting = view.nodes.find((node) => node.statusText.startsWith("standby"));
   if (!waiting) throw new LabError("no node is in standby");
   await demo.cluster.crm("node", "online", waiting.name);
   await demo.cluster.waitFor(`${waiting.name} is online`, (model) =>
-    model.view.nodes.some((node) => node.name === waiting.name && node.words === "online"),
+    model.view.nodes.some((node) => node.name === waiting.name && node.statusText === "online"),
   );
   return `${waiting.name} is online again, and the service stayed on ${await activeWhenSettled(demo)}`;
 }

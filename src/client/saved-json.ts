@@ -5,7 +5,7 @@
 import * as z from "zod/mini";
 import type { JournalEntry } from "../core/journal/entry.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
-import type { TableFacts } from "../core/scheduler/table-input.js";
+import type { ClusterSnapshot } from "../core/scheduler/snapshot.js";
 import { type Codec, DecodeError } from "../wire/codec.js";
 import { view } from "../wire/codecs/common.js";
 import { configuration } from "../wire/codecs/configuration.js";
@@ -55,7 +55,7 @@ const savedStatusSchema = z.object({
 
 const journalSchema = z.array(codecSchema(journalEntry, upgradeSavedEntry));
 
-export function parseSchedulerInput(json: string): TableFacts {
+export function parseSchedulerInput(json: string): ClusterSnapshot {
   return parse(schedulerInputSchema, json);
 }
 

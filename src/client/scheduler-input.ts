@@ -3,11 +3,11 @@ import { withSecretValues } from "../core/cib/secret-values.js";
 import { extractSchedulerInput } from "../core/client/scheduler-input.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import type { ScheduleInput } from "../core/scheduler/input.js";
-import { tableInput } from "../core/scheduler/table-input.js";
+import { snapshotToInput } from "../core/scheduler/snapshot.js";
 
 export function buildSchedulerInput(state: ClusterState, now: number): ScheduleInput {
   const { revision, dc } = state;
-  return tableInput({
+  return snapshotToInput({
     ...extractSchedulerInput(state, now),
     configuration: withSecretValues(revision),
     ...(dc ? { dc } : {}),

@@ -45,8 +45,8 @@ function namedPart(resource: ResourceView, names: readonly string[]): ResourceVi
     }
     case "clone": {
       if (names.includes(resource.child)) return [resource];
-      const copies = resource.copies.flatMap((copy) => namedPart(copy, names)) as typeof resource.copies;
-      return copies.length > 0 ? [{ ...resource, copies }] : [];
+      const copies = resource.replicas.flatMap((copy) => namedPart(copy, names)) as typeof resource.replicas;
+      return copies.length > 0 ? [{ ...resource, replicas: copies }] : [];
     }
   }
 }
@@ -57,5 +57,5 @@ function partOn(resource: ResourceView, isShown: (node: string) => boolean): Res
   if (!instances.some(({ on }) => on.length > 0)) return [resource];
   if (!instances.some(isHere)) return [];
   if (resource.kind !== "clone") return [resource];
-  return [{ ...resource, copies: resource.copies.filter((copy) => instanceViews(copy).some(isHere)) }];
+  return [{ ...resource, replicas: resource.replicas.filter((copy) => instanceViews(copy).some(isHere)) }];
 }

@@ -88,7 +88,7 @@ function nodeJson(node: NodeView, picture: StatusModel) {
     name: node.name,
     id: state.layout.nodes[node.name]?.id ?? null,
     votes: state.layout.nodes[node.name]?.votes ?? 0,
-    words: node.words,
+    words: node.statusText,
     state: node.state,
     online: node.online,
     pending: node.pending,
@@ -130,8 +130,10 @@ function resourceJson(resource: ResourceView): object {
       return instanceJson(resource);
     case "group":
       return groupJson(resource);
-    case "clone":
-      return { ...resource, copies: resource.copies.map(resourceJson) };
+    case "clone": {
+      const { replicas, managed, disabled, ...clone } = resource;
+      return { ...clone, copies: replicas.map(resourceJson), managed, disabled };
+    }
   }
 }
 

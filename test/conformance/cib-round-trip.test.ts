@@ -33,12 +33,12 @@ test("every CIB of the corpus survives a round trip through XML", { skip }, () =
 });
 
 /** Sorts objects by id, which is the order in which crm syntax is printed. */
-function sorted({ xmlNotes: _, ...whole }: Configuration): Configuration {
+function sorted({ xmlNotes: _, ...configured }: Configuration): Configuration {
   const byId = <T extends { readonly id?: string }>(list: readonly T[]) =>
     [...list].sort((a, b) => compareNames(a.id ?? "", b.id ?? ""));
-  const { resources, constraints, fencingTopology, templates = [], tags = [] } = whole;
+  const { resources, constraints, fencingTopology, templates = [], tags = [] } = configured;
   return {
-    ...whole,
+    ...configured,
     resources: byId(resources),
     constraints: byId(constraints),
     fencingTopology: byId(fencingTopology),
@@ -49,11 +49,11 @@ function sorted({ xmlNotes: _, ...whole }: Configuration): Configuration {
 
 test("every configuration of the corpus survives a round trip through YAML and crm syntax", { skip }, () => {
   for (const file of readableFiles()) {
-    const { xmlNotes: _, ...whole } = readValidCib(readFileSync(path.join(SUITE, file), "utf8"), file);
-    const yaml = readClusterYaml(printClusterYaml(whole), file);
-    assert.deepEqual([yaml.problems, yaml.configuration], [[], whole], file);
-    const crm = readCrmText(printCrmText(whole, {}, { secrets: true }), file);
-    assert.deepEqual([crm.problems, sorted(restoreIds(crm.configuration, whole))], [[], sorted(whole)], file);
+    const { xmlNotes: _, ...configured } = readValidCib(readFileSync(path.join(SUITE, file), "utf8"), file);
+    const yaml = readClusterYaml(printClusterYaml(configured), file);
+    assert.deepEqual([yaml.problems, yaml.configuration], [[], configured], file);
+    const crm = readCrmText(printCrmText(configured, {}, { secrets: true }), file);
+    assert.deepEqual([crm.problems, sorted(restoreIds(crm.configuration, configured))], [[], sorted(configured)], file);
   }
 });
 
@@ -84,12 +84,12 @@ test("a damaged CIB is read or refused, and never throws", { skip }, () => {
     fc.property(damage, ({ text, cuts, swap }) => {
       const words = text.split(swap[0]);
       const swapped = words.length > 2 ? [words[0], words.slice(1).join(swap[1])].join(swap[1]) : text;
-      const damaged = cuts.reduce((now, [where, length, instead]) => {
-        const at = where % now.length;
-        return now.slice(0, at) + instead + now.slice(at + length);
+      const damaged = cuts.reduce((current, [position, length, replacement]) => {
+        const at = position % current.length;
+        return current.slice(0, at) + replacement + current.slice(at + length);
       }, swapped);
-      for (const any of [damaged, swapped]) {
-        const { configuration, problems } = readCib(any, "cib.xml");
+      for (const variant of [damaged, swapped]) {
+        const { configuration, problems } = readCib(variant, "cib.xml");
         if (problems.length === 0) printCib(configuration);
       }
     }),

@@ -24,11 +24,11 @@ function configurationOf({ files, scripts }: ClassicSetup): Configuration {
 describe("imported keepalived setups fail over as keepalived does", { skip: noArticles }, () => {
   test("haproxy without failback: the first failure restarts the proxy, the second moves the address for good", () => {
     const configuration = configurationOf(haproxyWithoutFailback());
-    const story = (...steps: string[]) => holders(configuration, "haproxy_ha", ...steps);
-    assert.equal(story("kill-resource haproxy on lb1", "kill-resource haproxy on lb1"), "lb1 lb1 lb2");
+    const holdersAfter = (...steps: string[]) => holders(configuration, "haproxy_ha", ...steps);
+    assert.equal(holdersAfter("kill-resource haproxy on lb1", "kill-resource haproxy on lb1"), "lb1 lb1 lb2");
     const broken = "op-fail haproxy start rc=1 on lb1 times=1\nkill-resource haproxy on lb1";
-    assert.equal(story(broken, "crm resource cleanup haproxy"), "lb1 lb2 lb2");
-    assert.equal(story("crash lb1", "boot lb1", "crash lb2", "boot lb2"), "lb1 lb2 lb2 lb1 lb1");
+    assert.equal(holdersAfter(broken, "crm resource cleanup haproxy"), "lb1 lb2 lb2");
+    assert.equal(holdersAfter("crash lb1", "boot lb1", "crash lb2", "boot lb2"), "lb1 lb2 lb2 lb1 lb1");
   });
 
   test("MySQL proxy: haproxy follows the address, and neither fails back when a node returns", () => {
@@ -45,12 +45,12 @@ describe("imported keepalived setups fail over as keepalived does", { skip: noAr
 
   test("nginx: the address fails back; one failed check has too little weight to move it, but two have enough", () => {
     const configuration = configurationOf(nginxWithWeights());
-    const allWell = "attribute lb1 chk_down 1\nattribute lb2 chk_down 1";
-    const story = (...steps: string[]) => holders(configuration, "myr", allWell, ...steps);
-    assert.equal(story("crash lb1", `boot lb1\nrun for=5s\n${allWell}`), "lb1 lb1 lb2 lb1");
+    const allHealthy = "attribute lb1 chk_down 1\nattribute lb2 chk_down 1";
+    const holdersAfter = (...steps: string[]) => holders(configuration, "myr", allHealthy, ...steps);
+    assert.equal(holdersAfter("crash lb1", `boot lb1\nrun for=5s\n${allHealthy}`), "lb1 lb1 lb2 lb1");
     const [down, up] = ["attribute lb1 chk_down 0", "attribute lb1 chk_down 1"];
     const dies = "kill-resource nginx on lb1";
-    assert.equal(story(down, dies, up, "crm resource cleanup nginx"), "lb1 lb1 lb1 lb2 lb2 lb1");
+    assert.equal(holdersAfter(down, dies, up, "crm resource cleanup nginx"), "lb1 lb1 lb1 lb2 lb2 lb1");
   });
 
   test("haproxy with several VRRP instances: each address moves to a healthy proxy, and fails back", () => {
@@ -58,7 +58,7 @@ describe("imported keepalived setups fail over as keepalived does", { skip: noAr
     const asBackup = second.replace("MASTER", "BACKUP").replace("priority 101", "priority 100");
     const both = files.map((file) => ({ ...file, text: `${file.text}\n${file.node === "lb2" ? second : asBackup}` }));
     const configuration = configurationOf({ files: both, scripts });
-    const story = (resource: string) =>
+    const holdersAfter = (resource: string) =>
       holders(
         configuration,
         resource,
@@ -67,7 +67,7 @@ describe("imported keepalived setups fail over as keepalived does", { skip: noAr
         "crash lb1",
         "boot lb1",
       );
-    assert.equal(story("VI_1"), "lb1 lb2 lb1 lb2 lb1");
+    assert.equal(holdersAfter("VI_1"), "lb1 lb2 lb1 lb2 lb1");
     assert.equal(holders(configuration, "VI_2", "crash lb2", "boot lb2"), "lb2 lb1 lb2");
   });
 });

@@ -13,7 +13,7 @@ import { after, test } from "node:test";
 import { readMonOptions } from "../../src/cli/crm-mon/options.js";
 import { nodeIdsByName } from "../../src/core/cib/membership-config.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
-import { tableInput } from "../../src/core/scheduler/table-input.js";
+import { snapshotToInput } from "../../src/core/scheduler/snapshot.js";
 import { printSchedulerInput } from "../../src/formats/cib-xml/print-status.js";
 import { statusOutput } from "../../src/status/render.js";
 import {
@@ -113,7 +113,7 @@ const OPTIONS = [
   "--output-as=xml",
 ];
 
-const DIFFERENT: readonly (readonly [why: string, what: RegExp])[] = [
+const KNOWN_DIFFERENCES: readonly (readonly [reason: string, pattern: RegExp])[] = [
   ["timestamps and program names in the XML", /^(<\?xml| {4}<(stack|current_dc|last_update|last_change) ).*\n/gm],
   ["timestamps and program names", /^ {2}\* (Stack|Current DC|Last updated|Last change):.*\n/gm],
   ["Quorate adds the state of fencing and quorum", /^ {2}\* (Fencing|Quorum):.*\n/gm],
@@ -144,33 +144,37 @@ const skip =
 for (const [name, state] of Object.entries(CLUSTERS)) {
   test(`a cluster ${name}`, { skip }, () => {
     const cib = join(directory, "cib.xml");
-    writeFileSync(cib, cibOf(state));
+    writeFileSync(cib, printStateAsCib(state));
     for (const option of OPTIONS) {
       const argv = ["-1", ...option.split(" ").filter(Boolean)];
-      assert.equal(comparable(ours(state, argv)), comparable(theirs(cib, argv)), `crm_mon ${argv.join(" ")}`);
+      assert.equal(
+        comparable(quorateOutput(state, argv)),
+        comparable(pacemakerOutput(cib, argv)),
+        `crm_mon ${argv.join(" ")}`,
+      );
     }
   });
 }
 
-function cibOf(state: ClusterState): string {
+function printStateAsCib(state: ClusterState): string {
   const { revision, status, layout, quorate, dc } = state;
-  const facts = { configuration: revision.configuration, status, nodeIds: nodeIdsByName(layout), quorate, now: NOW };
-  const question = { ...tableInput(facts), ...(dc === undefined ? {} : { dc }) };
+  const snapshot = { configuration: revision.configuration, status, nodeIds: nodeIdsByName(layout), quorate, now: NOW };
+  const input = { ...snapshotToInput(snapshot), ...(dc === undefined ? {} : { dc }) };
   // Use the schema and feature set of Debian's Pacemaker.
   const version = { epoch: "4", num_updates: "0", admin_epoch: "0" };
-  return printSchedulerInput(question, { "validate-with": "pacemaker-3.9", crm_feature_set: "3.16.2", ...version });
+  return printSchedulerInput(input, { "validate-with": "pacemaker-3.9", crm_feature_set: "3.16.2", ...version });
 }
 
-function theirs(cib: string, argv: readonly string[]): string {
+function pacemakerOutput(cib: string, argv: readonly string[]): string {
   const env = { ...process.env, CIB_file: cib, TZ: "UTC" };
   return spawnSync("crm_mon", argv, { env, encoding: "utf8" }).stdout;
 }
 
-function ours(state: ClusterState, argv: readonly string[]): string {
+function quorateOutput(state: ClusterState, argv: readonly string[]): string {
   const { display, form } = readMonOptions(argv, false);
   return `${statusOutput(state, NOW, { display, form, colour: false }).lines.join("\n")}\n`;
 }
 
 function comparable(text: string): string {
-  return DIFFERENT.reduce((so, [, what]) => so.replace(what, ""), text);
+  return KNOWN_DIFFERENCES.reduce((rest, [, pattern]) => rest.replace(pattern, ""), text);
 }

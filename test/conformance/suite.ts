@@ -32,7 +32,7 @@ export function suiteCases(): readonly Case[] | undefined {
 }
 
 /** The path of the case's CIB. */
-export function inputOf(name: string): string {
+export function inputPath(name: string): string {
   return path.join(SUITE, "xml", `${name}.xml`);
 }
 

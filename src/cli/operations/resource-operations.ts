@@ -6,7 +6,7 @@
 import { buildSchedulerInput } from "../../client/scheduler-input.js";
 import { formatAgent } from "../../core/cib/configuration.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { type OperationHistory, Status } from "../../core/scheduler/input.js";
+import { ExecutionStatus, type OperationHistory } from "../../core/scheduler/input.js";
 import type { ObservedInstance, ObservedNode } from "../../core/scheduler/observe/observation.js";
 import { element, type XmlElement } from "../../formats/xml/element.js";
 import { takePicture } from "../../status/model.js";
@@ -95,7 +95,7 @@ function operationElement({ instance, node, operation }: ListedOperation): XmlEl
 }
 
 function statusName({ status }: OperationHistory): string {
-  if (status === Status.pending) return "pending";
-  if (status === Status.done) return "complete";
-  return status === Status.timedOut ? "Timed Out" : "Error";
+  if (status === ExecutionStatus.pending) return "pending";
+  if (status === ExecutionStatus.done) return "complete";
+  return status === ExecutionStatus.timedOut ? "Timed Out" : "Error";
 }

@@ -12,7 +12,7 @@ import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import { describeExitCode } from "../model/ocf.js";
-import { statusOf } from "../scheduler/table-input.js";
+import { executionStatus } from "../scheduler/snapshot.js";
 
 export type AlertEvent =
   | {
@@ -158,7 +158,7 @@ function operationFields(record: OperationRecord): Values {
     task: operation,
     interval: String(interval),
     desc: descriptions[outcome],
-    status: String(statusOf(record)),
+    status: String(executionStatus(record)),
     rc: String(rc),
     target_rc: String(expectedRc),
     exec_time: String(execMs),

@@ -2,10 +2,13 @@
 
 import { nodeIdsByName } from "../cib/membership-config.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import { leasesSeen, type TableFacts } from "../scheduler/table-input.js";
+import { type ClusterSnapshot, leaseInput } from "../scheduler/snapshot.js";
 
 /** The result does not contain the values of secrets. `now` is wall-clock time. */
-export function extractSchedulerInput({ revision, status, layout, quorate }: ClusterState, now: number): TableFacts {
+export function extractSchedulerInput(
+  { revision, status, layout, quorate }: ClusterState,
+  now: number,
+): ClusterSnapshot {
   const { configuration } = revision;
-  return { configuration, status, nodeIds: nodeIdsByName(layout), quorate, ...leasesSeen(status, layout), now };
+  return { configuration, status, nodeIds: nodeIdsByName(layout), quorate, ...leaseInput(status, layout), now };
 }

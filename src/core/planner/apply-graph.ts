@@ -49,8 +49,10 @@ export function applyGraph(input: ScheduleInput, graph: TransitionGraph, options
     for (const position of progress.end(action.id, !unexpected)) queue.push(position);
   }
   const fenced = executed.flatMap((action) => (action.kind === "fence" && action.action !== "on" ? action.node : []));
-  const wishes = input.wishes.filter((request) => request.kind !== "fence" || !fenced.includes(request.node));
-  return { input: { ...status.result(), wishes }, executed, abortedBy };
+  const oneShotRequests = input.oneShotRequests.filter(
+    (request) => request.kind !== "fence" || !fenced.includes(request.node),
+  );
+  return { input: { ...status.result(), oneShotRequests }, executed, abortedBy };
 }
 
 function recordOperation(status: StatusEditor, action: ResourceAction, rc: ExitCode): void {

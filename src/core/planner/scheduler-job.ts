@@ -9,21 +9,21 @@ import { assertNever } from "../model/invariant.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Refusal } from "../model/refusal.js";
 import { assertWithinLimits } from "../scheduler/checked-view.js";
-import { inputView, placesOf } from "../scheduler/current.js";
+import { activeNodeNames, inputView } from "../scheduler/current.js";
 import { placementReasons } from "../scheduler/explain/explain.js";
 import type { ScheduleInput } from "../scheduler/input.js";
 import { runScheduler } from "../scheduler/pipeline.js";
 import { type Schedule, schedule, verificationError } from "../scheduler/schedule.js";
-import { type TableFacts, tableInput } from "../scheduler/table-input.js";
+import { type ClusterSnapshot, snapshotToInput } from "../scheduler/snapshot.js";
 import { applyGraph } from "./apply-graph.js";
 
 export type Move = Extract<OneShotRequest, { kind: "move" }>;
 
 export type SchedulerJob =
   /** Compute the next transition. */
-  | { readonly kind: "decide"; readonly input: TableFacts }
+  | { readonly kind: "decide"; readonly input: ClusterSnapshot }
   /** Check that a move request would succeed and would not be undone by the next run. */
-  | { readonly kind: "check-move"; readonly input: TableFacts; readonly move: Move };
+  | { readonly kind: "check-move"; readonly input: ClusterSnapshot; readonly move: Move };
 
 export type SchedulerResult =
   /** The scheduler threw, timed out or ran out of memory. */
@@ -42,7 +42,7 @@ export function runSchedulerJob(job: SchedulerJob): SchedulerResult {
       return { kind: "decided", decision };
     }
     case "check-move": {
-      const refusal = checkMove(tableInput(job.input), job.move);
+      const refusal = checkMove(snapshotToInput(job.input), job.move);
       return { kind: "move-checked", ...(refusal ? { refusal } : {}) };
     }
     default:
@@ -53,8 +53,8 @@ export function runSchedulerJob(job: SchedulerJob): SchedulerResult {
 /** Refuses a move that is impossible, or that the next scheduler run would undo unless a constraint is added. */
 function checkMove(before: ScheduleInput, move: Move): Refusal | undefined {
   const id = move.resource;
-  const run = runScheduler({ ...before, wishes: [...before.wishes, move] });
-  const moved = { ...applyGraph(run.input, run.graph).input, wishes: before.wishes };
+  const run = runScheduler({ ...before, oneShotRequests: [...before.oneShotRequests, move] });
+  const moved = { ...applyGraph(run.input, run.graph).input, oneShotRequests: before.oneShotRequests };
   const nodes = activeNodes(moved, id);
   if (move.to !== undefined ? !nodes.includes(move.to) : move.from !== undefined && nodes.includes(move.from)) {
     const where = move.to === undefined ? `leave ${move.from}` : `run on ${move.to}`;
@@ -70,5 +70,5 @@ function checkMove(before: ScheduleInput, move: Move): Refusal | undefined {
 
 function activeNodes(input: ScheduleInput, id: ResourceId): NodeName[] {
   const view = inputView(input).resources.find((resource) => resource.id === id);
-  return view ? placesOf(view) : [];
+  return view ? activeNodeNames(view) : [];
 }

@@ -8,13 +8,13 @@ import { lastFailureKey, operationKey } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
-import type { ForgetAction } from "../scheduler/graph.js";
+import type { ClearAction } from "../scheduler/graph.js";
 import {
+  ExecutionStatus,
   type NodeStateInput,
   type OperationHistory,
   type ResourceHistory,
   type ScheduleInput,
-  Status,
 } from "../scheduler/input.js";
 import { resourceFailureAttributes } from "../transition/clear-history.js";
 import { countFailure } from "../transition/fail-counts.js";
@@ -100,7 +100,7 @@ export class StatusEditor {
       id: key,
       key,
       callId: ++this.lastCallId,
-      status: Status.done,
+      status: ExecutionStatus.done,
       exitReason: "",
       lastRcChange: Math.floor(now / 1000),
     };
@@ -118,12 +118,12 @@ export class StatusEditor {
     this.removeRecords(name, resource, (record) => record.interval === interval && !isLastFailure(record));
   }
 
-  clearHistory({ node: name, resource, what }: ForgetAction): void {
+  clearHistory({ node: name, resource, scope }: ClearAction): void {
     const node = this.node(name);
     const counters = resourceFailureAttributes(node.state.attributes, resource);
     const attributes = Object.entries(node.state.attributes).filter(([key]) => !counters.includes(key));
     node.state = { ...node.state, attributes: Object.fromEntries(attributes) };
-    if (what === "failures") this.removeRecords(name, resource, isLastFailure);
+    if (scope === "failures") this.removeRecords(name, resource, isLastFailure);
     else node.histories.delete(resource);
   }
 
@@ -157,7 +157,7 @@ function supersedes(record: OperationHistory, old: OperationHistory): boolean {
   if (old.operation === operation && old.interval === interval) return true;
   if (interval > 0) return false;
   // A node runs a resource's operations one at a time, so a pending one has ended by now.
-  if (old.status === Status.pending) return true;
+  if (old.status === ExecutionStatus.pending) return true;
   // A change of role ends the recurring monitors.
   if (old.interval > 0) return operation === "promote" || operation === "demote";
   const endsMigration = ["stop", "start", "migrate_from"].includes(operation) && record.rc === record.expectedRc;

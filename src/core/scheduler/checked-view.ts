@@ -7,12 +7,12 @@
 import type { Configuration } from "../cib/configuration.js";
 import { limitIssues } from "../cib/validation/limits.js";
 import { type ClusterView, currentView } from "./current.js";
-import type { TableFacts } from "./table-input.js";
+import type { ClusterSnapshot } from "./snapshot.js";
 
 const withinLimits = new WeakSet<Configuration>();
 
 /** Throws a RangeError if the configuration exceeds a size limit. */
-export function assertWithinLimits({ configuration }: TableFacts): void {
+export function assertWithinLimits({ configuration }: ClusterSnapshot): void {
   if (withinLimits.has(configuration)) return;
   // Counted for one node, so that adding a node cannot make an accepted configuration unusable.
   const [issue] = limitIssues(configuration, 1);
@@ -21,15 +21,15 @@ export function assertWithinLimits({ configuration }: TableFacts): void {
 }
 
 /** Throws if the configuration exceeds a limit or the scheduler fails. */
-export function checkedView(facts: TableFacts): ClusterView {
-  assertWithinLimits(facts);
-  return currentView(facts);
+export function checkedView(snapshot: ClusterSnapshot): ClusterView {
+  assertWithinLimits(snapshot);
+  return currentView(snapshot);
 }
 
 /** Like `checkedView`, but returns undefined on error. The DC's scheduler run hits the same error and reports it. */
-export function tryView(facts: TableFacts): ClusterView | undefined {
+export function tryView(snapshot: ClusterSnapshot): ClusterView | undefined {
   try {
-    return checkedView(facts);
+    return checkedView(snapshot);
   } catch {
     return undefined;
   }

@@ -9,7 +9,7 @@ import type { Activity, Observation, ObservedInstance, ObservedNode } from "./ob
 import { observe } from "./observe/observe.js";
 import { resolve } from "./resolve/resolve.js";
 import { type CloneSettings, type GroupSettings, type PrimitiveSettings, primitivesIn } from "./resolve/settings.js";
-import { type TableFacts, tableInput } from "./table-input.js";
+import { type ClusterSnapshot, snapshotToInput } from "./snapshot.js";
 import type {
   ActiveView,
   CloneView,
@@ -24,23 +24,23 @@ import type {
 export type * from "./view.js";
 
 type Observed = Pick<ClusterView, "settings" | "observation">;
-type StatusRows = Readonly<Record<NodeName, NodeStatus>>;
+type NodeStatuses = Readonly<Record<NodeName, NodeStatus>>;
 
 /** The view of a live cluster. */
-export function currentView(facts: TableFacts): ClusterView {
-  return inputView(tableInput(facts), facts.status.nodes);
+export function currentView(snapshot: ClusterSnapshot): ClusterView {
+  return inputView(snapshotToInput(snapshot), snapshot.status.nodes);
 }
 
-export function inputView(input: ScheduleInput, rows: StatusRows = {}): ClusterView {
+export function inputView(input: ScheduleInput, statuses: NodeStatuses = {}): ClusterView {
   const settings = resolve(input);
-  return observedView({ settings, observation: observe(input, settings) }, rows);
+  return observedView({ settings, observation: observe(input, settings) }, statuses);
 }
 
 /** `statuses` supply the details that only a live cluster has. */
-export function observedView({ settings, observation }: Observed, rows: StatusRows = {}): ClusterView {
+export function observedView({ settings, observation }: Observed, statuses: NodeStatuses = {}): ClusterView {
   const observed = { settings, observation };
   const busy = new Set(observation.instances.flatMap(({ active }) => active.map(({ node }) => node)));
-  const nodes = observation.nodes.map((node) => nodeView(node, busy.has(node.index), rows[node.name]));
+  const nodes = observation.nodes.map((node) => nodeView(node, busy.has(node.index), statuses[node.name]));
   const orphans = observation.instances.filter(({ kind }) => kind === "orphan");
   const resources = settings.resources.map((resource) =>
     resource.kind === "clone" ? cloneView(observed, resource, orphans) : replicaView(observed, resource, 0, ""),
@@ -55,12 +55,12 @@ export function observedView({ settings, observation }: Observed, rows: StatusRo
 
 /** The primitive instances at or below a resource. */
 export function instanceViews(resource: ResourceView): readonly InstanceView[] {
-  if (resource.kind === "clone") return resource.copies.flatMap(instanceViews);
+  if (resource.kind === "clone") return resource.replicas.flatMap(instanceViews);
   return resource.kind === "group" ? resource.members : [resource];
 }
 
 /** The nodes on which any part of a resource is or may be active, sorted by name. */
-export function placesOf(resource: ResourceView): NodeName[] {
+export function activeNodeNames(resource: ResourceView): NodeName[] {
   return sortedNames(new Set(instanceViews(resource).flatMap(({ on }) => on.map(({ node }) => node))));
 }
 
@@ -79,21 +79,21 @@ export function instanceFlags(instance: InstanceView, on: ActiveView | undefined
   return Object.entries(flags).flatMap(([flag, applies]) => (applies ? flag : []));
 }
 
-function nodeView(node: ObservedNode, active: boolean, row: NodeStatus | undefined): NodeView {
+function nodeView(node: ObservedNode, active: boolean, status: NodeStatus | undefined): NodeView {
   const { name, presence, standby, maintenance, shutdown } = node;
   const unclean = presence === "awaited" ? ({ kind: "daemon-lost" } as const) : node.unclean;
   return {
     name,
-    state: row?.state ?? inferState(node),
+    state: status?.state ?? inferState(node),
     online: presence === "online",
     pending: presence === "pending",
-    ...(presence === "awaited" && row?.awaited ? { awaited: row.awaited } : {}),
+    ...(presence === "awaited" && status?.awaited ? { awaited: status.awaited } : {}),
     ...(unclean ? { unclean: describeUnclean(unclean) } : {}),
     standby,
     standbyOnFail: node.standbyOnFail !== undefined,
     maintenance,
     shutdown,
-    words: statusText(node, active),
+    statusText: statusText(node, active),
     active,
   };
 }
@@ -120,18 +120,18 @@ function statusText(node: ObservedNode, active: boolean): string {
 
 function cloneView(observed: Observed, clone: CloneSettings, orphans: readonly ObservedInstance[]): CloneView {
   const { id, child, promotable, unique, managed } = clone;
-  const replicas = replicaPositions(observed.observation, clone).map((position, number) =>
+  const configured = replicaPositions(observed.observation, clone).map((position, number) =>
     replicaView(observed, child, position, `:${number}`),
   );
   const surplus = orphans.filter(({ resource }) => resource.clone === clone);
-  const copies = [...replicas, ...surplus.map((orphan) => instanceView(observed, orphan, orphan.historyId))];
+  const replicas = [...configured, ...surplus.map((orphan) => instanceView(observed, orphan, orphan.historyId))];
   return {
     kind: "clone",
     id,
     child: child.id,
     promotable,
     unique,
-    copies,
+    replicas,
     managed,
     disabled: clone.targetRole === "Stopped",
   };

@@ -12,12 +12,12 @@ export interface TransitionGraph {
   /** The actions form no cycle. Their ids are small unique integers. */
   readonly actions: readonly Action[];
   /** `batch-limit`: the maximum number of concurrent agent operations. Absent means unlimited. */
-  readonly atOnce?: number;
+  readonly batchLimit?: number;
   /** `migration-limit`: the maximum number of concurrent migrations per node. Absent means unlimited. */
-  readonly migrationsAtOnce?: number;
+  readonly migrationLimit?: number;
 }
 
-export type Action = ResourceAction | PseudoAction | FenceAction | ForgetAction;
+export type Action = ResourceAction | PseudoAction | FenceAction | ClearAction;
 
 interface ActionBase {
   readonly id: number;
@@ -67,13 +67,13 @@ export interface FenceAction extends ActionBase {
 }
 
 /** Deletes obsolete entries from the status. The DC executes it itself. */
-export interface ForgetAction extends ActionBase {
+export interface ClearAction extends ActionBase {
   readonly kind: "forget";
   readonly node: NodeName;
   /** The id in the node's operation history (see OperationRecord). */
   readonly resource: ResourceId;
   /** `failures`: the fail counts and the last failure. `history`: those and all operation records. */
-  readonly what: "failures" | "history";
+  readonly scope: "failures" | "history";
 }
 
 export type Change =
@@ -91,7 +91,7 @@ export type Change =
   | "reload";
 
 /** The number of summary lines that carry reasons. */
-export const LINES_TOLD = 100;
+export const MAX_EXPLAINED_LINES = 100;
 
 /** One line of the transition summary: the change to one instance or node, and the reasons for it. */
 export interface SummaryLine {
@@ -100,20 +100,20 @@ export interface SummaryLine {
   readonly subject: string;
   readonly from?: NodeName;
   readonly to?: NodeName;
-  /** Empty beyond `LINES_TOLD`. */
+  /** Empty beyond `MAX_EXPLAINED_LINES`. */
   readonly because: readonly Reason[];
 }
 
 export function describeAction(action: Action): string {
   switch (action.kind) {
     case "resource": {
-      const every = action.interval > 0 ? `=${action.interval}` : "";
-      return `${action.operation}${every} ${action.instance} on ${action.node}`;
+      const interval = action.interval > 0 ? `=${action.interval}` : "";
+      return `${action.operation}${interval} ${action.instance} on ${action.node}`;
     }
     case "pseudo":
       return action.task;
     case "forget":
-      return `forget ${action.what} of ${action.resource} on ${action.node}`;
+      return `forget ${action.scope} of ${action.resource} on ${action.node}`;
     case "fence":
       return `fence ${action.node} (${action.action})`;
   }

@@ -9,7 +9,7 @@ import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
 
 /** The state of the address leases that unreachable nodes may hold. `none`: there is no such node. */
-export type Leases = "none" | "running" | "over";
+export type LeaseExpiry = "none" | "running" | "over";
 
 export interface ScheduleInput {
   readonly configuration: Configuration;
@@ -19,7 +19,7 @@ export interface ScheduleInput {
   readonly states: readonly NodeStateInput[];
   readonly tickets: Readonly<Record<string, TicketState>>;
   /** Unfinished moves, restarts and fencing that an operator requested. */
-  readonly wishes: readonly OneShotRequest[];
+  readonly oneShotRequests: readonly OneShotRequest[];
   readonly quorate: boolean;
   /** The default for `NodeStateInput.hadQuorum`. */
   readonly hadQuorum?: boolean;
@@ -29,7 +29,7 @@ export interface ScheduleInput {
   /** Call ids come from one cluster-wide sequence. Otherwise only clocks can order the records of different nodes. */
   readonly globalCallIds?: boolean;
   /** Absent if leases cannot be relied on (core/lease/lease.ts). Then `requires=lease` means `fencing`. */
-  readonly leases?: Leases;
+  readonly leases?: LeaseExpiry;
   /** Milliseconds since the epoch. */
   readonly now: number;
 }
@@ -71,7 +71,7 @@ export interface ResourceHistory {
 }
 
 /** The execution status of an operation, independent of its exit code. The numbers are those of a CIB's `op-status`. */
-export const Status = {
+export const ExecutionStatus = {
   pending: -1,
   done: 0,
   cancelled: 1,

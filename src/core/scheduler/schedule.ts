@@ -5,7 +5,7 @@ import { instanceLabel } from "./diff/numbers.js";
 import { summarize } from "./explain/summary.js";
 import type { ExplainedLine, TransitionGraph } from "./graph.js";
 import { runScheduler, type SchedulerRun } from "./pipeline.js";
-import { type TableFacts, tableInput } from "./table-input.js";
+import { type ClusterSnapshot, snapshotToInput } from "./snapshot.js";
 
 export interface Schedule {
   readonly graph: TransitionGraph;
@@ -27,15 +27,15 @@ export interface Placement {
   readonly node?: NodeName;
 }
 
-export function schedule(facts: TableFacts): Schedule {
-  return scheduleOf(runScheduler(tableInput(facts)));
+export function schedule(snapshot: ClusterSnapshot): Schedule {
+  return toSchedule(runScheduler(snapshotToInput(snapshot)));
 }
 
-export function scheduleOf(run: SchedulerRun): Schedule {
+export function toSchedule(run: SchedulerRun): Schedule {
   const { graph, warnings, settings, observation } = run;
   const times = [settings.nextRuleChange, observation.recheckAt].filter((time) => time !== undefined);
   const recheckAt = times.length > 0 ? Math.min(...times) : undefined;
-  const result = { graph, warnings, placements: placementsOf(run), recheckAt };
+  const result = { graph, warnings, placements: collectPlacements(run), recheckAt };
   const error = verificationError(run);
   try {
     return { ...result, summary: executedSummary(run), error };
@@ -61,7 +61,7 @@ function executedSummary(run: SchedulerRun): readonly ExplainedLine[] {
   return summarize(run).filter(({ subject }) => subjects.has(subject));
 }
 
-function placementsOf({ model, plan, solution }: SchedulerRun): Schedule["placements"] {
+function collectPlacements({ model, plan, solution }: SchedulerRun): Schedule["placements"] {
   const { nodes, instances } = model.observation;
   const placements = new Map<string, Placement>();
   for (const { index, kind } of instances) {

@@ -32,7 +32,7 @@ export interface NodeView {
   /** The node has asked to shut down. */
   readonly shutdown: boolean;
   /** The status text, such as `online`, `OFFLINE (standby)` or `UNCLEAN (offline)`. */
-  readonly words: string;
+  readonly statusText: string;
   /** A resource is or may be active on the node. */
   readonly active: boolean;
 }
@@ -88,7 +88,7 @@ export interface CloneView {
   readonly child: ResourceId;
   readonly promotable: boolean;
   readonly unique: boolean;
-  readonly copies: readonly (InstanceView | GroupView)[];
+  readonly replicas: readonly (InstanceView | GroupView)[];
   readonly managed: boolean;
   readonly disabled: boolean;
 }

@@ -3,15 +3,15 @@ import { failureAttributeResource, isForOperation } from "../cib/failure-attribu
 import { lastFailureKey, type NodeStatus } from "../cib/status.js";
 import type { RecordsToClear } from "../cib/status-changes.js";
 import type { ResourceId } from "../model/names.js";
-import type { ForgetAction } from "../scheduler/graph.js";
+import type { ClearAction } from "../scheduler/graph.js";
 
 export function recordsToClear(
-  { resource, what }: ForgetAction,
+  { resource, scope }: ClearAction,
   { attributes, operations }: NodeStatus,
 ): RecordsToClear {
   const keys = Object.keys(operations).filter((key) => {
     const record = operations[key];
-    return record?.resource === resource && (what === "history" || key === lastFailureKey(resource));
+    return record?.resource === resource && (scope === "history" || key === lastFailureKey(resource));
   });
   return { attributes: resourceFailureAttributes(attributes, resource), operations: keys };
 }

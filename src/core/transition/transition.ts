@@ -34,18 +34,18 @@ export function readyActions(transition: Transition, isDelayed?: (action: Action
     .filter((action) => !isDelayed?.(action));
   const eligible =
     transition.aborted === undefined ? ready : ready.filter(({ kind, urgent }) => urgent || kind === "pseudo");
-  const { atOnce, migrationsAtOnce } = transition.graph;
-  return atOnce === undefined && migrationsAtOnce === undefined ? eligible : withinLimits(transition, eligible);
+  const { batchLimit, migrationLimit } = transition.graph;
+  return batchLimit === undefined && migrationLimit === undefined ? eligible : withinLimits(transition, eligible);
 }
 
 /** Applies `batch-limit` and `migration-limit`. Actions over a limit stay ready for a later call. */
 function withinLimits(transition: Transition, ready: readonly Action[]): readonly Action[] {
-  const { atOnce = Number.POSITIVE_INFINITY, migrationsAtOnce = Number.POSITIVE_INFINITY } = transition.graph;
+  const { batchLimit = Number.POSITIVE_INFINITY, migrationLimit = Number.POSITIVE_INFINITY } = transition.graph;
   const inFlight = runningActions(transition).filter(({ kind }) => kind === "resource");
   return ready.filter((action) => {
     if (action.kind !== "resource") return true;
     const migrations = inFlight.filter((other) => isMigration(other) && other.node === action.node).length;
-    if (inFlight.length >= atOnce || (isMigration(action) && migrations >= migrationsAtOnce)) return false;
+    if (inFlight.length >= batchLimit || (isMigration(action) && migrations >= migrationLimit)) return false;
     inFlight.push(action);
     return true;
   });

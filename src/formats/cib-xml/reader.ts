@@ -88,7 +88,7 @@ export function toSchedulerInput(document: CibDocument, now: number): ScheduleIn
     nodes,
     states,
     tickets,
-    wishes: [],
+    oneShotRequests: [],
     quorate,
     hadQuorum: parseBoolean(attributes["no-quorum-panic"] ?? "") ?? false,
     haveWatchdog,

@@ -121,7 +121,7 @@ function formatAction(action: Action): string {
     case "resource":
       return `${action.operation} ${action.instance} on ${action.node}`;
     case "forget":
-      return `forget ${action.what} of ${action.resource} on ${action.node}`;
+      return `forget ${action.scope} of ${action.resource} on ${action.node}`;
     case "fence":
       return `fence ${action.node}`;
     case "pseudo":

@@ -19,7 +19,7 @@ import { counted } from "./summary-lines.js";
 export function nodeLines(picture: ViewPicture, options: DisplayOptions): Line[] {
   const nodes = shownNodes(picture, options);
   const together = (words: string) =>
-    options.detail || options.nodeFacts ? [] : nodes.filter((node) => node.words === words);
+    options.detail || options.nodeFacts ? [] : nodes.filter((node) => node.statusText === words);
   const [online, offline] = [together("online"), together("OFFLINE")];
   const alone = nodes.filter((node) => !online.includes(node) && !offline.includes(node));
   return [
@@ -59,7 +59,7 @@ export function nodeName(node: NodeView, picture: ViewPicture, options: DisplayO
 }
 
 export function nodeWords(node: NodeView): Span {
-  return styled(node.words, wordStyle(node.words));
+  return styled(node.statusText, wordStyle(node.statusText));
 }
 
 /** Of a member, where watchdogs are counted on; only where details are asked for. */

@@ -62,7 +62,7 @@ export function childViews(resource: ResourceView): readonly ResourceView[] {
     case "group":
       return resource.members;
     case "clone":
-      return resource.copies;
+      return resource.replicas;
   }
 }
 
@@ -142,8 +142,8 @@ function managementFlags(resource: GroupView | CloneView): string[] {
 }
 
 function cloneLines(clone: CloneView, depth: number, picture: ViewPicture, options: DisplayOptions): Line[] {
-  const plain = clone.unique || options.detail ? [] : clone.copies.filter((copy) => isPlain(copy, clone));
-  const apart = clone.copies.filter((copy) => !plain.includes(copy));
+  const plain = clone.unique || options.detail ? [] : clone.replicas.filter((copy) => isPlain(copy, clone));
+  const apart = clone.replicas.filter((copy) => !plain.includes(copy));
   const stopped = apart.filter((copy) => !isActive(copy) && !isUnderWay(copy));
   const listed = clone.unique || options.detail ? [] : stopped;
   return [

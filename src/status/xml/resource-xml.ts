@@ -20,7 +20,7 @@ function resourceXml(resource: ResourceView, picture: StatusModel, promotable = 
   if (resource.kind === "primitive") return instanceXml(resource, picture, promotable);
   if (resource.kind === "group") return groupXml(resource, picture, promotable);
   const { id, promotable: multi_state, unique, managed, disabled } = resource;
-  const copies = resource.copies.map((copy) => resourceXml(copy, picture, multi_state));
+  const copies = resource.replicas.map((copy) => resourceXml(copy, picture, multi_state));
   return element("clone", { id, multi_state, unique, managed, disabled, ...failureOf(resource) }, copies);
 }
 

@@ -72,8 +72,8 @@ const MUTATIONS: readonly Mutation[] = [
 ];
 
 /** Applies one mutation each to a third of the scenario's lines. */
-function badLines(story: string): readonly BadLine[] {
-  return readScenario(story).flatMap(({ text, exitCode }, index) => {
+function badLines(scenario: string): readonly BadLine[] {
+  return readScenario(scenario).flatMap(({ text, exitCode }, index) => {
     const words = splitWords(text);
     if (exitCode === null || (index + SEED) % 3 !== 0 || words[0]?.includes("=")) return [];
     const variant = Math.floor((index + SEED) / 3);

@@ -5,9 +5,9 @@ import { splitWords } from "./scenario-files.js";
 import type { LineResult } from "./scenario-runner.js";
 
 export interface ItemCoverage extends ContractItem {
-  readonly verdict: "supported" | "instead" | "missing";
+  readonly verdict: "supported" | "refused" | "missing";
   /** The reason, if the item is missing. */
-  readonly why?: string;
+  readonly reason?: string;
 }
 
 export function computeCoverage(
@@ -40,11 +40,11 @@ function splitByLevel(text: string, levels: ReadonlySet<string>): readonly Comma
   return [part(tool, words.slice(0, at)), part(`${tool} ${words[at]}`, words.slice(at))];
 }
 
-function evaluate(lines: readonly LineResult[]): Pick<ItemCoverage, "verdict" | "why"> {
+function evaluate(lines: readonly LineResult[]): Pick<ItemCoverage, "verdict" | "reason"> {
   // A usage error does not show that the item is supported.
   const passed = lines.filter(({ mismatch, exitCode }) => mismatch === undefined && exitCode !== ExitCode.usage);
   if (passed.some(({ exitCode }) => exitCode !== ExitCode.unimplemented)) return { verdict: "supported" };
-  if (passed.length > 0) return { verdict: "instead" };
+  if (passed.length > 0) return { verdict: "refused" };
   const [line] = lines.filter(({ mismatch }) => mismatch !== undefined);
-  return { verdict: "missing", why: line ? `\`${line.text}\` ${line.mismatch}` : "not in any scenario" };
+  return { verdict: "missing", reason: line ? `\`${line.text}\` ${line.mismatch}` : "not in any scenario" };
 }

@@ -2,7 +2,7 @@
  * `npm run conformance -- contract`: runs the scenarios on a simulated cluster and prints the contract's coverage per
  * command.
  *
- * `supported`: a line with that command or option passed. `instead`: it is refused with an alternative. `missing`:
+ * `supported`: a line with that command or option passed. `refused`: it is refused with an alternative. `missing`:
  * neither; these are listed individually.
  */
 import { alignedLines } from "../ocf/table.js";
@@ -22,12 +22,12 @@ const count = (verdict: ItemCoverage["verdict"], items: readonly ItemCoverage[])
   String(items.filter((each) => each.verdict === verdict).length);
 const row = (name: string, items: readonly ItemCoverage[]) => [
   name,
-  ...(["supported", "instead", "missing"] as const).map((verdict) => count(verdict, items)),
+  ...(["supported", "refused", "missing"] as const).map((verdict) => count(verdict, items)),
   String(items.length),
 ];
 const commands = [...new Set(coverage.map(({ command }) => command))];
 const rows = [
-  ["command", "supported", "instead", "missing", "of"],
+  ["command", "supported", "refused", "missing", "total"],
   ...commands.map((name) =>
     row(
       name,
@@ -39,5 +39,5 @@ const rows = [
 console.log(alignedLines(rows).join("\n"));
 
 const missing = coverage.filter(({ verdict }) => verdict === "missing");
-for (const { command, word, why } of missing) console.log(`missing: ${command} ${word}: ${why}`);
+for (const { command, word, reason } of missing) console.log(`missing: ${command} ${word}: ${reason}`);
 console.log(`${results.length} commands run`);

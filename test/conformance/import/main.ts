@@ -22,43 +22,43 @@ import { alignedLines } from "../ocf/table.js";
 
 const SAMPLES = "/usr/share/doc/keepalived/samples";
 
-type Fate = "used" | "unneeded" | "unsupported" | "unknown";
+type LineClass = "used" | "unneeded" | "unsupported" | "unknown";
 
 /** Classifies each statement of the file, by line number. */
-function fatesOf(file: NodeFile): ReadonlyMap<number, Fate> {
+function classifyLines(file: NodeFile): ReadonlyMap<number, LineClass> {
   const context = { include: () => [], readScript: () => undefined, alertAgents: "/usr/lib/quorate/alert-agents" };
-  const { notes: remarks, problems } = importKeepalived([file], context);
+  const { notes, problems } = importKeepalived([file], context);
   const statements = readStatements(file, { node: file.node, include: () => [], reportError: () => undefined });
   const unknown = new Set(
-    [...problems, ...remarks.filter(({ kind }) => kind === "unknown").map(({ at }) => at)].map(({ line }) => line),
+    [...problems, ...notes.filter(({ kind }) => kind === "unknown").map(({ at }) => at)].map(({ line }) => line),
   );
-  const fates = new Map<number, Fate>();
-  const judged = new Map(checkKeywords(statements).map(({ at, kind }) => [at.line, kind]));
-  const judge = (all: readonly Statement[], around: Fate) => {
+  const classes = new Map<number, LineClass>();
+  const keywordKinds = new Map(checkKeywords(statements).map(({ at, kind }) => [at.line, kind]));
+  const classify = (all: readonly Statement[], inherited: LineClass) => {
     for (const { at, block = [] } of all) {
-      const own = judged.get(at.line);
-      const fate = own === "unneeded" || own === "unsupported" ? own : around;
-      fates.set(at.line, unknown.has(at.line) ? "unknown" : fate);
-      judge(block, fate);
+      const own = keywordKinds.get(at.line);
+      const lineClass = own === "unneeded" || own === "unsupported" ? own : inherited;
+      classes.set(at.line, unknown.has(at.line) ? "unknown" : lineClass);
+      classify(block, lineClass);
     }
   };
-  judge(statements, "used");
-  return fates;
+  classify(statements, "used");
+  return classes;
 }
 
 function row(name: string, file: NodeFile): readonly string[] {
-  const fates = [...fatesOf(file).values()];
-  const count = (fate: Fate) => fates.filter((each) => each === fate).length;
-  total.understood += fates.length - count("unknown");
-  total.of += fates.length;
+  const classes = [...classifyLines(file).values()];
+  const count = (lineClass: LineClass) => classes.filter((each) => each === lineClass).length;
+  total.understood += classes.length - count("unknown");
+  total.lines += classes.length;
   return [
     name,
-    `${fates.length - count("unknown")}/${fates.length}`,
-    ...(["used", "unneeded", "unsupported"] as const).map((fate) => String(count(fate))),
+    `${classes.length - count("unknown")}/${classes.length}`,
+    ...(["used", "unneeded", "unsupported"] as const).map((lineClass) => String(count(lineClass))),
   ];
 }
 
-const total = { understood: 0, of: 0 };
+const total = { understood: 0, lines: 0 };
 
 function read(file: string): TextFile {
   return { file, text: readFileSync(file, "utf8") };
@@ -79,4 +79,4 @@ function filesToRead(): readonly (readonly [string, NodeFile])[] {
 const rows = filesToRead().map(([name, file]) => row(name, file));
 for (const line of alignedLines([["file", "understood", "used", "not needed", "alternative"], ...rows]))
   console.log(line);
-console.log(`\n${total.understood} of ${total.of} lines understood`);
+console.log(`\n${total.understood} of ${total.lines} lines understood`);

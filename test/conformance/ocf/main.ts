@@ -14,13 +14,13 @@ import { labToolsMissing } from "../../../lab/common/tools.js";
 import { Lab } from "../../../lab/lab.js";
 import { insideLab, onShutdownRequest, runIsolated, whyLabUnavailable } from "../../../lab/namespaces/isolation.js";
 import { overlaySystemDirectories } from "../../../lab/namespaces/system-overlay.js";
-import { playAll } from "./lives.js";
-import { agentsOfOthers, examine, type Finding, privateExecutor } from "./survey.js";
-import { surveyLines } from "./table.js";
+import { runLifeCycles } from "./life-cycles.js";
+import { checkAgent, type Finding, privateExecutor, thirdPartyAgents } from "./survey.js";
+import { formatSurvey } from "./table.js";
 
-const DIRECTORY = "QUORATE_CONFORMANCE_DIRECTORY";
+const DIRECTORY_VARIABLE = "QUORATE_CONFORMANCE_DIRECTORY";
 const GRACE_MS = 5000;
-const DISMISSED = 128 + 15;
+const EXIT_SIGTERM = 128 + 15;
 
 async function launch(life: boolean): Promise<number> {
   const obstacle =
@@ -30,7 +30,7 @@ async function launch(life: boolean): Promise<number> {
     return 1;
   }
   const directory = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
-  const env = { [DIRECTORY]: directory };
+  const env = { [DIRECTORY_VARIABLE]: directory };
   const code = await runIsolated(fileURLToPath(import.meta.url), process.argv.slice(2), { env, graceMs: GRACE_MS });
   if (code === 0 || !life) rmSync(directory, { recursive: true, force: true });
   else console.log(`logs: ${directory}`);
@@ -40,18 +40,18 @@ async function launch(life: boolean): Promise<number> {
 async function survey(): Promise<number> {
   const executor = privateExecutor();
   const findings: Finding[] = [];
-  for (const agent of agentsOfOthers()) findings.push(await examine(agent, executor));
+  for (const agent of thirdPartyAgents()) findings.push(await checkAgent(agent, executor));
   executor.close();
-  console.log(surveyLines(findings).join("\n"));
+  console.log(formatSurvey(findings).join("\n"));
   if (findings.length > 0) return 0;
   console.error("no agents are installed: apt-get install resource-agents pacemaker-resource-agents");
   return 1;
 }
 
-async function live(directory: string): Promise<number> {
+async function testLifeCycles(directory: string): Promise<number> {
   const lab = await Lab.open({ directory, bootDelayMs: 200 });
   try {
-    return (await playAll(lab, (line) => console.log(line))) ? 0 : 1;
+    return (await runLifeCycles(lab, (line) => console.log(line))) ? 0 : 1;
   } finally {
     await lab.close();
   }
@@ -64,6 +64,6 @@ if (name !== "ocf" || options.some((option) => option !== "--life")) {
 }
 const life = options.length > 0;
 if (!insideLab()) process.exit(await launch(life));
-onShutdownRequest(() => process.exit(DISMISSED));
+onShutdownRequest(() => process.exit(EXIT_SIGTERM));
 await overlaySystemDirectories();
-process.exit(await (life ? live(process.env[DIRECTORY] ?? "") : survey()));
+process.exit(await (life ? testLifeCycles(process.env[DIRECTORY_VARIABLE] ?? "") : survey()));

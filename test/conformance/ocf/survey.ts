@@ -24,11 +24,11 @@ export interface Finding {
   /** `ocf:heartbeat:IPaddr2`. */
   readonly agent: string;
   readonly metadata: MetadataLookup;
-  readonly answer: OperationResult;
+  readonly result: OperationResult;
   readonly verdict: Verdict;
 }
 
-const ORDERLY: readonly number[] = [
+const REJECTION_CODES: readonly number[] = [
   OcfRc.invalidParameter,
   OcfRc.insufficientPrivileges,
   OcfRc.notInstalled,
@@ -36,22 +36,22 @@ const ORDERLY: readonly number[] = [
 ];
 
 /** The installed OCF agents of providers other than Quorate. */
-export function agentsOfOthers(): readonly AgentName[] {
+export function thirdPartyAgents(): readonly AgentName[] {
   return installedAgents().filter((agent) => agent.class === "ocf" && agent.provider !== "quorate");
 }
 
 /** Creates an executor with the daemon's paths. The caller must have a private /run and /var. */
 export function privateExecutor(): Executor {
   const [runDirectory, stateDirectory] = ["/run/quorate", "/var/lib/quorate"];
-  const nothing = () => undefined;
-  const nobody = { processGone: nothing, addressGone: nothing, handoverData: nothing, warn: nothing };
-  return new Executor({ runDirectory, stateDirectory, socket: `${runDirectory}/quorated.sock` }, nobody);
+  const ignore = () => undefined;
+  const listeners = { processGone: ignore, addressGone: ignore, handoverData: ignore, warn: ignore };
+  return new Executor({ runDirectory, stateDirectory, socket: `${runDirectory}/quorated.sock` }, listeners);
 }
 
-export async function examine(agent: AgentName, executor: Executor): Promise<Finding> {
+export async function checkAgent(agent: AgentName, executor: Executor): Promise<Finding> {
   const metadata = await readAgentMetadata(agent);
   const name = formatAgent(agent);
-  const answer = await executor.runOperation({
+  const result = await executor.runOperation({
     resource: "conformance",
     agent,
     operation: "validate-all",
@@ -59,25 +59,28 @@ export async function examine(agent: AgentName, executor: Executor): Promise<Fin
     timeoutMs: TIME_LIMIT_MS,
     params: PARAMETERS[name] ?? {},
   });
-  const verdict = metadata.kind === "metadata" ? judge(answer, metadata.metadata) : "failed";
-  return { agent: name, metadata, answer, verdict };
+  const verdict = metadata.kind === "metadata" ? classifyResult(result, metadata.metadata) : "failed";
+  return { agent: name, metadata, result, verdict };
 }
 
-export function judge({ kind, rc }: Pick<OperationResult, "kind" | "rc">, { actions }: AgentMetadata): Verdict {
+export function classifyResult(
+  { kind, rc }: Pick<OperationResult, "kind" | "rc">,
+  { actions }: AgentMetadata,
+): Verdict {
   if (kind !== "exited") return "failed";
   if (rc === OcfRc.ok) return "valid";
-  const promised = actions.some(({ name }) => name === "validate-all");
-  return ORDERLY.includes(rc) || (rc === OcfRc.unimplemented && !promised) ? "rejected" : "failed";
+  const advertised = actions.some(({ name }) => name === "validate-all");
+  return REJECTION_CODES.includes(rc) || (rc === OcfRc.unimplemented && !advertised) ? "rejected" : "failed";
 }
 
 /** Formats a result as `6 not configured: Please set OCF_RESKEY_device`. */
-export function answerInWords({ kind, rc, exitReason }: OperationResult): string {
+export function formatResult({ kind, rc, exitReason }: OperationResult): string {
   const code =
     kind === "exited" ? `${rc} ${describeExitCode(rc)}` : kind === "timed-out" ? "timed out" : "could not be run";
   return exitReason ? `${code}: ${exitReason}` : code;
 }
 
-export function metadataInWords(metadata: MetadataLookup): string {
+export function formatMetadata(metadata: MetadataLookup): string {
   if (metadata.kind === "unreadable") return metadata.reason;
   return metadata.kind === "metadata" ? "parsed" : "not installed";
 }

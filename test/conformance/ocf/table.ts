@@ -1,14 +1,14 @@
 /** Formats the results of the agent survey as an aligned table with totals. */
-import { answerInWords, type Finding, metadataInWords, type Verdict } from "./survey.js";
+import { type Finding, formatMetadata, formatResult, type Verdict } from "./survey.js";
 
-export function surveyLines(findings: readonly Finding[]): readonly string[] {
-  const rows = findings.map(({ agent, metadata, answer, verdict }) => [
+export function formatSurvey(findings: readonly Finding[]): readonly string[] {
+  const rows = findings.map(({ agent, metadata, result, verdict }) => [
     agent.replace(/^ocf:/, ""),
-    metadataInWords(metadata),
+    formatMetadata(metadata),
     verdict === "failed" ? "FAILED" : verdict,
-    answerInWords(answer),
+    formatResult(result),
   ]);
-  const count = (wanted: Verdict) => findings.filter(({ verdict }) => verdict === wanted).length;
+  const count = (kind: Verdict) => findings.filter(({ verdict }) => verdict === kind).length;
   const parsed = findings.filter(({ metadata }) => metadata.kind === "metadata").length;
   const [all, valid, rejected] = [findings.length, count("valid"), count("rejected")];
   return [

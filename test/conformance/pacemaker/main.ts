@@ -21,8 +21,8 @@ import { readXml } from "../../../src/formats/xml/reader.js";
 import { Random } from "../../../src/sim/random.js";
 import { readCase } from "../scheduler/compare.js";
 import { graphOutcome, outcomeDifference, printedOutcome } from "../scheduler/outcome.js";
-import { type Case, inputOf, isSupported, SUITE, suiteCases } from "../suite.js";
-import { changedAtRandom } from "./changes.js";
+import { type Case, inputPath, isSupported, SUITE, suiteCases } from "../suite.js";
+import { mutateCib } from "./mutations.js";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -46,17 +46,17 @@ for (const one of cases) await compareMutants(one);
 console.log(`same: ${counts.same}, different: ${counts.different} (saved in ${out}), invalid: ${counts.invalid}`);
 
 async function compareMutants(one: Case): Promise<void> {
-  const original = withLegacyNames(readFileSync(inputOf(one.name), "utf8"));
+  const original = withLegacyNames(readFileSync(inputPath(one.name), "utf8"));
   const parsed = readXml(original);
   if (parsed.kind === "error" || (await compare(one, original))?.length !== 0) return;
   for (let seed = Number(values.from); seed < Number(values.from) + Number(values.seeds); seed++) {
-    const { cib, what } = changedAtRandom(parsed.root, new Random(seed, one.name));
+    const { cib, descriptions } = mutateCib(parsed.root, new Random(seed, one.name));
     const text = withLegacyNames(printXml(cib));
     const findings = await compare(one, text);
     counts[findings === undefined ? "invalid" : findings.length === 0 ? "same" : "different"]++;
     if (!findings?.length) continue;
     writeFileSync(join(out, `${one.name}-${seed}.xml`), text);
-    console.log(`${one.name}-${seed}: ${what.join(" ")}\n  ${findings.join("; ")}`);
+    console.log(`${one.name}-${seed}: ${descriptions.join(" ")}\n  ${findings.join("; ")}`);
   }
 }
 

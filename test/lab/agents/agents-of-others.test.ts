@@ -4,7 +4,7 @@ import { before, test } from "node:test";
 import { overlaySystemDirectories } from "../../../lab/namespaces/system-overlay.js";
 import { readAgentMetadata } from "../../../src/agents/metadata-run.js";
 import { formatAgent } from "../../../src/core/cib/configuration.js";
-import { agentsOfOthers, answerInWords, examine, privateExecutor } from "../../conformance/ocf/survey.js";
+import { checkAgent, formatResult, privateExecutor, thirdPartyAgents } from "../../conformance/ocf/survey.js";
 import { inLab } from "../support/in-lab.js";
 import { onlyOneUser } from "./server-fixtures.js";
 
@@ -20,7 +20,7 @@ const ANSWERS: Readonly<Record<string, RegExp>> = {
 };
 
 await inLab(import.meta.url, () => {
-  const agents = agentsOfOthers();
+  const agents = thirdPartyAgents();
   const skip = agents.length === 0 ? "no agents of other packages are installed" : onlyOneUser();
   before(() => (skip ? undefined : overlaySystemDirectories()));
 
@@ -37,7 +37,7 @@ await inLab(import.meta.url, () => {
     const executor = privateExecutor();
     for (const agent of agents) {
       const expected = ANSWERS[formatAgent(agent)];
-      if (expected) assert.match(answerInWords((await examine(agent, executor)).answer), expected);
+      if (expected) assert.match(formatResult((await checkAgent(agent, executor)).result), expected);
     }
     executor.close();
   });

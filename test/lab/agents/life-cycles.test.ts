@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { overlaySystemDirectories } from "../../../lab/namespaces/system-overlay.js";
-import { agentsOfOthers } from "../../conformance/ocf/survey.js";
+import { thirdPartyAgents } from "../../conformance/ocf/survey.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 import { Play } from "./life-cycle/play.js";
 import { STORIES } from "./life-cycle/stories.js";
@@ -11,7 +11,7 @@ import { onlyOneUser } from "./server-fixtures.js";
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
-  const skip = agentsOfOthers().length === 0 ? "no agents of other packages are installed" : onlyOneUser();
+  const skip = thirdPartyAgents().length === 0 ? "no agents of other packages are installed" : onlyOneUser();
 
   test("agents of Debian's packages", { skip, concurrency: true }, async (context: TestContext) => {
     const quick = STORIES.filter(({ slow }) => !slow);

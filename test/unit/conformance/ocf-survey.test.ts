@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { AgentMetadata } from "../../../src/agents/metadata.js";
-import { judge, type Verdict } from "../../conformance/ocf/survey.js";
+import { classifyResult, type Verdict } from "../../conformance/ocf/survey.js";
 
 function metadata(...actions: readonly string[]): AgentMetadata {
   const named = actions.map((name) => ({ name }));
@@ -25,10 +25,10 @@ const CASES: readonly (readonly [kind: "exited" | "timed-out" | "not-run", rc: n
 
 for (const [kind, rc, verdict] of CASES) {
   test(`validate-all ${kind} with ${rc}: ${verdict}`, () => {
-    assert.equal(judge({ kind, rc }, metadata("validate-all")), verdict);
+    assert.equal(classifyResult({ kind, rc }, metadata("validate-all")), verdict);
   });
 }
 
 test("an agent that does not advertise validate-all may report it as unimplemented", () => {
-  assert.equal(judge({ kind: "exited", rc: 3 }, metadata("start")), "rejected");
+  assert.equal(classifyResult({ kind: "exited", rc: 3 }, metadata("start")), "rejected");
 });

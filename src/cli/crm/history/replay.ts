@@ -4,7 +4,7 @@
  */
 import { readSavedSchedulerInput } from "../../../client/saved-scheduler-input.js";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";
-import { tableInput } from "../../../core/scheduler/table-input.js";
+import { snapshotToInput } from "../../../core/scheduler/snapshot.js";
 import { CommandError, noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Invocation } from "../command.js";
@@ -49,7 +49,7 @@ async function loadSchedulerInput(reference: string, { session }: Invocation): P
     if (error.code === undefined) throw new CommandError(ExitCode.data, error.message);
     throw new CommandError(ExitCode.notPermitted, `only root can read saved scheduler inputs: ${error.message}`);
   });
-  if (saved) return tableInput(saved);
+  if (saved) return snapshotToInput(saved);
   const { self } = await session.liveState();
   const remedy =
     entry.node === self ? "only the last 100 are kept" : `run this command on ${entry.node}, which was the DC`;

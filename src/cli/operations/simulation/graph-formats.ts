@@ -29,7 +29,7 @@ function attributesOf(action: Action): Values {
     case "fence":
       return { operation: action.action, node: action.node, reason: action.reason };
     case "forget":
-      return { what: action.what, resource: action.resource, node: action.node };
+      return { what: action.scope, resource: action.resource, node: action.node };
     case "pseudo":
       return { name: action.task };
   }

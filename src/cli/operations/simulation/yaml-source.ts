@@ -26,7 +26,7 @@ export function readYamlCluster(text: string, file: string, now: number): YamlCl
     nodes: names,
     states: names.map(onlineNodeState),
     tickets: {},
-    wishes: [],
+    oneShotRequests: [],
     quorate: true,
     haveWatchdog: false,
     now,

@@ -8,7 +8,7 @@ import { leavesRecord, migrationEndpoints } from "../../cib/operation-result.js"
 import { lastFailureKey, type OperationRecord, operationKey } from "../../cib/status.js";
 import { clearingChanges, type StatusChange } from "../../cib/status-changes.js";
 import { invariant } from "../../model/invariant.js";
-import { describeAction, type ForgetAction, type ResourceAction } from "../../scheduler/graph.js";
+import { type ClearAction, describeAction, type ResourceAction } from "../../scheduler/graph.js";
 import { recordsToClear } from "../../transition/clear-history.js";
 import { actionStarted, readyActions, type Transition } from "../../transition/transition.js";
 import { isQuorate } from "../context/queries.js";
@@ -119,7 +119,7 @@ function clearCancelledMonitors(
   return clearingChanges(node, { attributes: [], operations: keys });
 }
 
-function dispatchClear(context: StepContext, action: ForgetAction): void {
+function dispatchClear(context: StepContext, action: ClearAction): void {
   const status = context.state.status.nodes[action.node];
   if (status) changeStatus(context, clearingChanges(action.node, recordsToClear(action, status)), { kind: "nothing" });
   completeAction(context, action.id, true);

@@ -4,20 +4,20 @@ import { isProbe } from "../../cib/operation-result.js";
 import { withSecretValues } from "../../cib/secret-values.js";
 import type { ClusterStatus, NodeStatus } from "../../cib/status.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
-import { leasesSeen, type TableFacts } from "../../scheduler/table-input.js";
+import { type ClusterSnapshot, leaseInput } from "../../scheduler/snapshot.js";
 import { isQuorate } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { findUncommittedMembers } from "../quorum/uncommitted-members.js";
 
 const INACTIVE_CODES: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.notInstalled];
 
-export function currentSchedulerInput(context: StepContext): TableFacts {
+export function currentSchedulerInput(context: StepContext): ClusterSnapshot {
   return {
     configuration: withSecretValues(context.dc.revision),
     status: withUncommittedInStandby(context),
     nodeIds: context.state.nodeIds,
     quorate: isQuorate(context.state),
-    ...leasesSeen(context.state.status, context.state.membershipConfig),
+    ...leaseInput(context.state.status, context.state.membershipConfig),
     dc: context.self,
     now: context.now.wall,
   };

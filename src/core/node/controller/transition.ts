@@ -18,7 +18,7 @@ import { cause, storedText, traceCause } from "../../model/trace.js";
 import type { TransitionPlan } from "../../planner/scheduler-job.js";
 import { type Change, changeCode, describeAction, type SummaryLine } from "../../scheduler/graph.js";
 import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
-import type { TableFacts } from "../../scheduler/table-input.js";
+import type { ClusterSnapshot } from "../../scheduler/snapshot.js";
 import {
   anyReady,
   beginTransition,
@@ -188,7 +188,7 @@ function logNewWarnings(context: StepContext, { warnings }: TransitionPlan): voi
  * Returns the remaining dc-deadtime in ms, or at most 0 if there is no need to wait. After a full cluster start, slow
  * nodes get this long to join before they are fenced and resources that they might be running are started elsewhere.
  */
-function remainingDeadtime(context: StepContext, { configuration, status, quorate, now }: TableFacts): number {
+function remainingDeadtime(context: StepContext, { configuration, status, quorate, now }: ClusterSnapshot): number {
   const unseen = Object.values(status.nodes).some((node) => node.state === "unseen");
   const until = context.state.startedAt + clusterProperty(configuration, "dc-deadtime");
   const mayRecover = quorate || clusterOptions(configuration, now)["no-quorum-policy"] === "ignore";
@@ -200,7 +200,7 @@ function logTransitionStart(context: StepContext, transition: Transition, plan: 
   const clearDescriptions = clears.map(describeAction);
   const actions = [
     ...plan.summary.map(changeCode),
-    ...clears.map(({ what, resource, node }) => `clear-${what}:${resource}@${node}`),
+    ...clears.map(({ scope, resource, node }) => `clear-${scope}:${resource}@${node}`),
   ];
   const changes =
     [...plan.summary.map(formatSummaryLine), ...clearDescriptions].join("; ") || "probes and monitors only";

@@ -15,7 +15,7 @@ import { tryView } from "../../scheduler/checked-view.js";
 import { instanceViews } from "../../scheduler/current.js";
 import { nodePriority } from "../../scheduler/diff/fencing.js";
 import type { FenceAction } from "../../scheduler/graph.js";
-import type { TableFacts } from "../../scheduler/table-input.js";
+import type { ClusterSnapshot } from "../../scheduler/snapshot.js";
 import type { ClusterView } from "../../scheduler/view.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
@@ -26,7 +26,7 @@ const DURATION_SAMPLES = 10;
 export function fenceDelays(
   context: StepContext,
   { node: target, action, delayMs = 0 }: FenceAction,
-  schedulerInput: TableFacts,
+  schedulerInput: ClusterSnapshot,
 ): readonly FencingDelay[] {
   const priorityDelays =
     delayMs > 0 ? [{ ms: delayMs, code: "priority-fencing-delay", reason: "priority-fencing-delay" }] : [];
@@ -43,7 +43,7 @@ function canFenceEachOther(context: StepContext, target: NodeName): boolean {
   return membershipConfig.quorum.twoNode || noQuorumPolicy === "ignore";
 }
 
-function raceDelays(context: StepContext, target: NodeName, schedulerInput: TableFacts): readonly FencingDelay[] {
+function raceDelays(context: StepContext, target: NodeName, schedulerInput: ClusterSnapshot): readonly FencingDelay[] {
   const { configuration } = context.dc.revision;
   const view = tryView(schedulerInput);
   return raceDelay({

@@ -15,7 +15,7 @@ import type { RefusalCode } from "../../model/refusal.js";
 import type { TransitionPlan } from "../../planner/scheduler-job.js";
 import { type QueuedRequest, REQUEST_CLASSES, type Request } from "../../protocol/client-api.js";
 import type { NodeInput } from "../../protocol/host-io.js";
-import { type Action, LINES_TOLD } from "../../scheduler/graph.js";
+import { type Action, MAX_EXPLAINED_LINES } from "../../scheduler/graph.js";
 import { isComplete, type Transition } from "../../transition/transition.js";
 import type { StepContext } from "../context/step-context.js";
 import {
@@ -44,12 +44,12 @@ export function journalTransitionStart(
   why: string,
 ): void {
   const { trigger, ...writer } = context.dc.journal;
-  const more = Math.max(0, summary.length - LINES_TOLD);
+  const more = Math.max(0, summary.length - MAX_EXPLAINED_LINES);
   const event: JournalEvent = {
     kind: "decided",
     transition: transition.id,
     why,
-    summary: summary.slice(0, LINES_TOLD).map(({ causes: _causes, ...line }) => line),
+    summary: summary.slice(0, MAX_EXPLAINED_LINES).map(({ causes: _causes, ...line }) => line),
     more,
   };
   const entryId = appendEntry(context, event, trigger);

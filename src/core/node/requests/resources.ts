@@ -11,7 +11,7 @@ import { cause, traceCause } from "../../model/trace.js";
 import type { Move } from "../../planner/scheduler-job.js";
 import type { Client, QueuedRequest, Request } from "../../protocol/client-api.js";
 import { checkedView } from "../../scheduler/checked-view.js";
-import { instanceViews, placesOf } from "../../scheduler/current.js";
+import { activeNodeNames, instanceViews } from "../../scheduler/current.js";
 import type { ResourceView } from "../../scheduler/view.js";
 import { failCountAttributes } from "../../transition/clear-history.js";
 import type { StepContext } from "../context/step-context.js";
@@ -49,7 +49,7 @@ function resolveMove(context: StepContext, request: MoveRequest): Move | ({ read
   if (!top) return { kind: "refused", ...resourceNotFound(request.resource) };
   const node = to ?? from;
   if (node === undefined || !isNode(context, node)) return { kind: "refused", ...nodeNotFound(node ?? "") };
-  const activeNodes = placesOf(top);
+  const activeNodes = activeNodeNames(top);
   if (to !== undefined && activeNodes.length === 1 && activeNodes[0] === to) {
     return { kind: "refused", code: "already-exists", message: `${request.resource} is already on ${to}` };
   }

@@ -114,11 +114,12 @@ function ticketBan({ source, effect }: TicketRestriction): Preference {
 /** Quorate rule: a requested move acts as a location constraint and suspends stickiness until it is done. */
 function requestedMoves({ input, settings }: Context, instance: ObservedInstance): Preference[] {
   const moves: Preference[] = [];
-  for (const wish of input.wishes) {
-    if (wish.kind !== "move" || !belongsTo(instance, wish.resource)) continue;
-    const source: Source = { kind: "move", resource: wish.resource };
-    if (wish.to !== undefined) moves.push(preferNode(source, settings.nodesByName.get(wish.to)?.index, INFINITY));
-    if (wish.from !== undefined) moves.push(preferNode(source, settings.nodesByName.get(wish.from)?.index, -INFINITY));
+  for (const request of input.oneShotRequests) {
+    if (request.kind !== "move" || !belongsTo(instance, request.resource)) continue;
+    const source: Source = { kind: "move", resource: request.resource };
+    if (request.to !== undefined) moves.push(preferNode(source, settings.nodesByName.get(request.to)?.index, INFINITY));
+    if (request.from !== undefined)
+      moves.push(preferNode(source, settings.nodesByName.get(request.from)?.index, -INFINITY));
   }
   return moves;
 }

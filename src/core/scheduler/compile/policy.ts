@@ -9,7 +9,7 @@ import type { InstancePolicy } from "./model.js";
 import type { Source } from "./source.js";
 
 /** Cluster-wide conditions that the policy of each instance depends on. */
-const clusterFacts = memoize((context: Context) => ({
+const clusterConditions = memoize((context: Context) => ({
   lacksFenceDevice:
     context.settings.options["stonith-enabled"] &&
     !context.input.haveWatchdog &&
@@ -24,7 +24,7 @@ const clusterFacts = memoize((context: Context) => ({
 /** Why no action may change the instance (Pacemaker Explained, "Resource Meta-Attributes"). */
 export function fixedBy(context: Context, instance: ObservedInstance): Source | undefined {
   const { resource, active } = instance;
-  const { lacksFenceDevice, blockedGroups } = clusterFacts(context);
+  const { lacksFenceDevice, blockedGroups } = clusterConditions(context);
   if (instance.blocked) {
     return { kind: "failure", node: (active.find(({ failure }) => failure) ?? active[0])?.node ?? 0 };
   }
@@ -73,10 +73,10 @@ export function multipleActivePolicy(
 
 export function restartOf(context: Context, instance: ObservedInstance): InstancePolicy["restart"] {
   if (multipleActivePolicy(context, instance) === "stop_start") return "multiple-active";
-  for (const wish of context.input.wishes) {
-    if (wish.kind !== "restart" || !belongsTo(instance, wish.resource)) continue;
+  for (const request of context.input.oneShotRequests) {
+    if (request.kind !== "restart" || !belongsTo(instance, request.resource)) continue;
     for (const { node } of instance.active) {
-      const requestedAt = wish.after[context.settings.nodes[node]?.name ?? ""];
+      const requestedAt = request.after[context.settings.nodes[node]?.name ?? ""];
       if (requestedAt !== undefined && lastStart(context, instance, node) <= requestedAt) return "requested";
     }
   }

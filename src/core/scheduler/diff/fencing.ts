@@ -5,7 +5,7 @@
 import { at } from "../../model/collections.js";
 import { memoize } from "../../model/records.js";
 import type { Model } from "../compile/model.js";
-import { Status } from "../input.js";
+import { ExecutionStatus } from "../input.js";
 import { describeUnclean } from "../observe/nodes.js";
 import type { Activity, Observation, ObservedInstance, ObservedNode } from "../observe/observation.js";
 import { activityOn, instanceAt, isActivation } from "./lookup.js";
@@ -75,7 +75,7 @@ function mayOutliveLease({ input, observation }: Model, instance: ObservedInstan
   const state = input.states.find(({ name }) => name === at(observation.nodes, node).name);
   const records = state?.histories.find(({ resource }) => resource === instance.historyId)?.operations ?? [];
   return records.some(
-    ({ operation, status }) => status === Status.pending && ["start", "migrate_from"].includes(operation),
+    ({ operation, status }) => status === ExecutionStatus.pending && ["start", "migrate_from"].includes(operation),
   );
 }
 
@@ -132,7 +132,7 @@ function blockerOf(model: Model, step: Step, { index, presence, unclean }: Obser
   return { kind: unclean && presence !== "awaited" ? "unfenced" : "unreachable", node: index };
 }
 
-/** Quorate rule: what could be active on a suspect node without our knowledge is not started or promoted elsewhere. */
+/** Quorate rule: a resource that could be active on a suspect node is not started or promoted elsewhere. */
 function mayRunUnnoticed(model: Model, step: Step, { node, reported }: Suspect): boolean {
   const instance = instanceAt(model, step.instance);
   const { requires, isFenceDevice } = instance.resource;

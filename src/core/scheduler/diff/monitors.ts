@@ -69,19 +69,19 @@ function changesOn(model: Model, instance: ObservedInstance, node: number, steps
   const activity = activityOn(instance, node);
   const role = steps.reduce<Role>((before, step) => ROLE_AFTER[step.operation] ?? before, activity?.role ?? "Stopped");
   const isPaused = maintenance || at(model.observation.nodes, node).maintenance;
-  const wanted = isPaused ? [] : recurring.filter((operation) => appliesTo(operation, instance, role));
+  const required = isPaused ? [] : recurring.filter((operation) => appliesTo(operation, instance, role));
   // The executor cancels all recurring operations when it stops an instance.
   const isStopping = steps.some(({ operation }) => operation === "stop");
   const armed = isStopping ? [] : instance.monitors.filter((monitor) => monitor.node === node);
   const mayCancelRemoved = isPaused || model.settings.options["stop-orphan-actions"];
   // An unmanaged resource that was stopped by hand keeps its monitors, which will notice when it is started again.
-  const kept = !isPaused && !instance.resource.managed && role === "Stopped" ? recurring : wanted;
+  const kept = !isPaused && !instance.resource.managed && role === "Stopped" ? recurring : required;
   const obsolete = armed
     .filter((monitor) => !kept.some((each) => isSame(each, monitor)))
     .filter((monitor) => mayCancelRemoved || recurring.some((each) => isSame(each, monitor)));
   // Without a step, a failed instance or one with a pending operation has no role that a monitor could expect.
   const isSettled = !activity?.failure && !activity?.pending && !instance.blocked && !instance.migration;
-  const missing = wanted.filter(
+  const missing = required.filter(
     (each) => steps.length > 0 || (isSettled && !armed.some((monitor) => !monitor.stale && isSame(each, monitor))),
   );
   const where = { instance: instance.index, node };

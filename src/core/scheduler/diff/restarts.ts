@@ -12,7 +12,7 @@ import type { Step } from "./plan.js";
 
 /** The changes to the first side of an order. */
 interface Disruption {
-  /** The steps after which dependents begin anew. */
+  /** The steps after which dependents must start again. */
   readonly triggers: readonly Step[];
   /** Fewer instances than the order needs stay in their state throughout the transition. */
   readonly isOutage: boolean;

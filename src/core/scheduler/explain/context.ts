@@ -28,7 +28,7 @@ export interface Point {
 }
 
 /** A further question about `instance`, on `node` if it concerns one. `points` answers it. */
-export interface FollowUp {
+interface FollowUp {
   readonly instance: number;
   readonly node?: number;
   readonly points: () => readonly Point[];

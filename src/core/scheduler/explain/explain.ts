@@ -6,7 +6,7 @@ import { Context, type Point, type Run, withRootCauses } from "./context.js";
 import { topLevelId } from "./sources.js";
 import { whyLeftAlone } from "./stuck.js";
 import { whyHere } from "./why-here.js";
-import { judge, whyNot, whyNowhere } from "./why-not.js";
+import { evaluateCandidate, whyNot, whyNowhere } from "./why-not.js";
 
 export interface Paragraph {
   readonly heading: string;
@@ -75,13 +75,13 @@ function explainAbsence(context: Context, resource: ResourceId, node: number): P
   const instance = all.find((each) => !present.has(context.observed(each).resource));
   if (instance === undefined) return [];
   const name = context.nodeName(node);
-  const wanted = { instance, node, promoted: false };
-  const { kind } = judge(context, wanted);
+  const candidate = { instance, node, promoted: false };
+  const { kind } = evaluateCandidate(context, candidate);
   const command = `crm resource move ${topLevelId(context, instance)} ${name}`;
   const movable = (kind === "tie" || kind === "lower-score") && !context.observed(instance).resource.clone;
   const preference = movable ? [{ text: `${name} is eligible, but not preferred`, command }] : [];
   const heading = `${present.size > 0 ? context.name(instance) : resource} is not placed on ${name}:`;
-  return [{ heading, points: withRootCauses([...preference, ...whyNot(context, wanted)]) }];
+  return [{ heading, points: withRootCauses([...preference, ...whyNot(context, candidate)]) }];
 }
 
 function statePoints(context: Context, instance: number): readonly Point[] {

@@ -212,8 +212,8 @@ export function describeNode(context: Context, node: number, state: Unavailabili
   }
   if (state === "unclean" && unclean && context.detailed)
     return { text: `${name} is unclean (${describeUnclean(unclean)})` };
-  const [words, command] = NODE_STATES[state];
-  return { code: causeCode(state, name), text: `${name} ${words}`, command: command && `${command} ${name}` };
+  const [description, command] = NODE_STATES[state];
+  return { code: causeCode(state, name), text: `${name} ${description}`, command: command && `${command} ${name}` };
 }
 
 function describeFailCount(context: Context, at: Assignment, source: Source & { kind: "fail-count" }): Point {

@@ -3,7 +3,7 @@ import { type Cause, cause, causeCode } from "../../model/trace.js";
 import { isAbandoned } from "../diff/fencing.js";
 import { instanceLabel } from "../diff/numbers.js";
 import type { Fencing } from "../diff/plan.js";
-import { type ExplainedLine, LINES_TOLD } from "../graph.js";
+import { type ExplainedLine, MAX_EXPLAINED_LINES } from "../graph.js";
 import { changesOf, type InstanceChange, whyChanged } from "./changes.js";
 import { Context, type Point, type Run, withRootCauses } from "./context.js";
 import { isStuck, whyLeftAlone } from "./stuck.js";
@@ -15,7 +15,7 @@ const MAX_REASONS = 6;
 /** How often a report may solve again to explain resources that have no node. */
 const SOLVER_RUNS = 4;
 
-/** The transition's changes, without blocked ones. Only the first `LINES_TOLD` lines have reasons. */
+/** The transition's changes, without blocked ones. Only the first `MAX_EXPLAINED_LINES` lines have reasons. */
 export function summarize(run: Run): ExplainedLine[] {
   const context = new Context(run, false);
 
@@ -30,7 +30,7 @@ export function summarize(run: Run): ExplainedLine[] {
   for (const each of allChanges(context)) {
     // Nothing executes or confirms an abandoned stop, so it would be listed again in every transition.
     if (each.blocked || (each.change === "stop" && each.steps.every((step) => isAbandoned(run.model, step)))) continue;
-    const causes = lines.length < LINES_TOLD ? reasonsFor(context, each) : [];
+    const causes = lines.length < MAX_EXPLAINED_LINES ? reasonsFor(context, each) : [];
     lines.push({
       change: each.change,
       subject: each.label,

@@ -3,7 +3,7 @@ import { causeCode } from "../../model/trace.js";
 import { type Assignment, type Context, listed, type Point, selects } from "./context.js";
 import { describeDependency } from "./relations.js";
 import { isDependency, Trial } from "./trial.js";
-import { describeTie, judge } from "./why-not.js";
+import { describeTie, evaluateCandidate } from "./why-not.js";
 
 export function whyHere(context: Context, at: Assignment): readonly Point[] {
   const leader = followedPrimary(context, at);
@@ -46,7 +46,10 @@ function followedPrimary(context: Context, at: Assignment): Point | undefined {
 }
 
 function compareNodes(context: Context, at: Assignment): readonly Point[] {
-  const verdicts = alternatives(context, at).map((other) => ({ node: other.node, ...judge(context, other) }));
+  const verdicts = alternatives(context, at).map((other) => ({
+    node: other.node,
+    ...evaluateCandidate(context, other),
+  }));
   const open = verdicts.filter(({ kind, lost }) => kind === "tie" || lost > 0).sort((a, b) => a.lost - b.lost);
   // A node with a better score needs an explanation even if another one is the runner-up.
   const better = verdicts.filter(({ lost }) => lost < 0).flatMap(({ points }) => points());

@@ -17,7 +17,7 @@ import { tradeOff } from "./trade-off.js";
 import { type Arrival, type Dependency, Trial, tryAssignment } from "./trial.js";
 
 /** Why an assignment was not chosen. The points are computed on demand. */
-export interface Verdict {
+export interface Rejection {
   readonly kind: "forbidden" | "lower-score" | "occupied" | "tie" | "trade-off";
   /** How much lower the total score would be. */
   readonly lost: number;
@@ -28,43 +28,43 @@ export interface Verdict {
  * `neededBy` is a dependent that cannot run without the assignment. Keeping a resource running outranks all scores, so
  * scores are then never the cause.
  */
-export function whyNot(context: Context, wanted: Assignment, neededBy?: Assignment): readonly Point[] {
-  if (sameValue(context.placed(wanted.instance), wanted)) return [];
-  const { kind, points } = judge(context, wanted, neededBy);
-  const limit = kind === "forbidden" ? undefined : exhaustedLimit(context, wanted);
+export function whyNot(context: Context, candidate: Assignment, neededBy?: Assignment): readonly Point[] {
+  if (sameValue(context.placed(candidate.instance), candidate)) return [];
+  const { kind, points } = evaluateCandidate(context, candidate, neededBy);
+  const limit = kind === "forbidden" ? undefined : exhaustedLimit(context, candidate);
   if (!limit) return points();
   const immovable = new Trial(context).matching(limit.members).filter((each) => context.variable(each).fixed);
   return [
     describeLimit(limit),
-    ...immovable.flatMap((instance) => bans(context, { ...wanted, instance })),
+    ...immovable.flatMap((instance) => bans(context, { ...candidate, instance })),
     ...points(),
   ];
 }
 
 /** In a clone that is at its limit, the assignment is tried in exchange for the instance with the lowest score. */
-export function judge(context: Context, wanted: Assignment, neededBy?: Assignment): Verdict {
-  if (isBanned(context, wanted)) return forbidden(() => bans(context, wanted));
-  const limit = exhaustedLimit(context, wanted);
-  const rival = new Trial(context).assignment((limit && weakestHolder(context, limit)) ?? wanted.instance);
-  const isExchange = rival !== undefined && (rival.promoted || !wanted.promoted);
-  const trial = tryAssignment(context, wanted, rival?.instance);
-  const unmet = trial.unmetDependencies(wanted);
+export function evaluateCandidate(context: Context, candidate: Assignment, neededBy?: Assignment): Rejection {
+  if (isBanned(context, candidate)) return forbidden(() => bans(context, candidate));
+  const limit = exhaustedLimit(context, candidate);
+  const rival = new Trial(context).assignment((limit && weakestHolder(context, limit)) ?? candidate.instance);
+  const isExchange = rival !== undefined && (rival.promoted || !candidate.promoted);
+  const trial = tryAssignment(context, candidate, rival?.instance);
+  const unmet = trial.unmetDependencies(candidate);
   if (unmet.length > 0) {
     return forbidden(() =>
-      unmet.map((each) => missingPrimary(context, each, wanted, neededBy ?? (isExchange ? undefined : wanted))),
+      unmet.map((each) => missingPrimary(context, each, candidate, neededBy ?? (isExchange ? undefined : candidate))),
     );
   }
   const stuck = trial.arrivals.find((each) => isBanned(context, each) || trial.unmetDependencies(each).length > 0);
   if (stuck) return forbidden(() => whyCannotFollow(context, trial, stuck));
-  return compare(context, trial, neededBy ?? wanted, isExchange && !neededBy ? rival : undefined);
+  return compare(context, trial, neededBy ?? candidate, isExchange && !neededBy ? rival : undefined);
 }
 
-function forbidden(points: Verdict["points"]): Verdict {
+function forbidden(points: Rejection["points"]): Rejection {
   return { kind: "forbidden", lost: 0, points };
 }
 
 /** Judges a trial that breaks no ban and no dependency. Scores count only if it competes with a `rival`. */
-function compare(context: Context, trial: Trial, wanted: Assignment, rival: Assignment | undefined): Verdict {
+function compare(context: Context, trial: Trial, candidate: Assignment, rival: Assignment | undefined): Rejection {
   const lost = rival ? scoreLost(context, trial) : 0;
   const conflicts = trial.changed().flatMap((at) => trial.violatedBy(at).map((relation) => ({ at, relation })));
   const scores = () => (lost > 0 ? scoreDifferences(context, trial) : []);
@@ -73,13 +73,13 @@ function compare(context: Context, trial: Trial, wanted: Assignment, rival: Assi
     return {
       kind: "occupied",
       lost,
-      points: () => [...scores(), ...rivals(), ...(lost > 0 ? [] : tradeOff(context, wanted))],
+      points: () => [...scores(), ...rivals(), ...(lost > 0 ? [] : tradeOff(context, candidate))],
     };
   }
   if (lost > 0) return { kind: "lower-score", lost, points: scores };
   if (rival && lost === 0)
-    return { kind: "tie", lost, points: () => [describeTie(context, rival, context.nodeName(wanted.node))] };
-  return { kind: "trade-off", lost, points: () => whyPassedOver(context, trial, wanted) };
+    return { kind: "tie", lost, points: () => [describeTie(context, rival, context.nodeName(candidate.node))] };
+  return { kind: "trade-off", lost, points: () => whyPassedOver(context, trial, candidate) };
 }
 
 /** Pacemaker Explained, "Placement Strategy". */
@@ -104,11 +104,11 @@ export function describeTie(context: Context, winner: Assignment, losers: string
 }
 
 /** The trial is valid and better, so something that outranks scores decided. */
-function whyPassedOver(context: Context, trial: Trial, wanted: Assignment): readonly Point[] {
-  const name = context.name(wanted.instance);
+function whyPassedOver(context: Context, trial: Trial, candidate: Assignment): readonly Point[] {
+  const name = context.name(candidate.instance);
   const anchored = trial.arrivals.find(({ replaces }) => context.variable(replaces).anchored);
   if (anchored) return [{ text: `${context.name(anchored.replaces)} has infinite stickiness` }];
-  if (context.run.solution.exhausted.includes(wanted.instance)) {
+  if (context.run.solution.exhausted.includes(candidate.instance)) {
     return [{ text: `the search for a better placement of ${name} reached its step limit` }];
   }
   const relations = trial.arrivals.flatMap(({ replaces }) => context.relationsOf(replaces));
@@ -119,13 +119,13 @@ function whyPassedOver(context: Context, trial: Trial, wanted: Assignment): read
       ? selectorName(context, each.dependent)
       : [],
   );
-  if (powerless.length === 0) return tradeOff(context, wanted);
-  const held = context.name(trial.arrivals[0]?.instance ?? wanted.instance);
+  if (powerless.length === 0) return tradeOff(context, candidate);
+  const held = context.name(trial.arrivals[0]?.instance ?? candidate.instance);
   return [{ text: `${held} is not moved for ${listed(powerless)} (critical=false or influence=false)` }];
 }
 
-function isBanned(context: Context, wanted: Assignment): boolean {
-  return context.variable(wanted.instance).fixed || context.score(wanted) === undefined;
+function isBanned(context: Context, candidate: Assignment): boolean {
+  return context.variable(candidate.instance).fixed || context.score(candidate) === undefined;
 }
 
 /** Bans that apply to every node, and so make the state of any one node irrelevant. */
@@ -139,10 +139,10 @@ const GLOBAL_BANS: readonly Source["kind"][] = [
   "multiple-active",
 ];
 
-function bans(context: Context, wanted: Assignment): Point[] {
-  const fixed = context.model.instances[wanted.instance]?.fixed;
-  if (fixed) return [describeRestriction(context, wanted.instance, fixed)];
-  const negative = termsOf(context, wanted).filter(({ score }) => score < 0);
+function bans(context: Context, candidate: Assignment): Point[] {
+  const fixed = context.model.instances[candidate.instance]?.fixed;
+  if (fixed) return [describeRestriction(context, candidate.instance, fixed)];
+  const negative = termsOf(context, candidate).filter(({ score }) => score < 0);
   // A ban that only results from the sum of the other terms is explained by listing them.
   const direct = negative.filter(
     ({ score, source }) => score <= -INFINITY && source.kind !== "promotion-score" && source.kind !== "negative-score",
@@ -221,11 +221,12 @@ function narrow(context: Context, relation: Dependency, { instance, node }: Assi
 }
 
 /** The total limit of a clone that has no room for one more instance. */
-function exhaustedLimit(context: Context, wanted: Assignment): Limit<Source> | undefined {
-  return context.relationsOf(wanted.instance).find((relation): relation is Limit<Source> => {
-    if (relation.kind !== "limit" || relation.total === undefined || !selects(relation.members, wanted)) return false;
+function exhaustedLimit(context: Context, candidate: Assignment): Limit<Source> | undefined {
+  return context.relationsOf(candidate.instance).find((relation): relation is Limit<Source> => {
+    if (relation.kind !== "limit" || relation.total === undefined || !selects(relation.members, candidate))
+      return false;
     const holders = new Trial(context).matching(relation.members);
-    return holders.length >= relation.total && !holders.includes(wanted.instance);
+    return holders.length >= relation.total && !holders.includes(candidate.instance);
   });
 }
 
@@ -244,16 +245,16 @@ export function whyNowhere(context: Context, instance: number, promoted: boolean
     .toSorted((a, b) => Number(b === current?.node) - Number(a === current?.node));
   const [node] = nodes;
   if (node === undefined) return [{ text: "the cluster has no nodes" }];
-  const wanted = { instance, node, promoted };
-  if (fixed) return bans(context, wanted);
-  const global = termsOf(context, wanted).filter(({ source }) => GLOBAL_BANS.includes(source.kind));
+  const candidate = { instance, node, promoted };
+  if (fixed) return bans(context, candidate);
+  const global = termsOf(context, candidate).filter(({ source }) => GLOBAL_BANS.includes(source.kind));
   if (global.length > 0) return global.map((term) => describeTerm(context, term.subject, term));
   const solution = new Trial(context);
   const stoppedPrimaries = solution
-    .unmetDependencies(wanted)
+    .unmetDependencies(candidate)
     .filter(({ kind, primary }) => kind === "requirement" || solution.matching(primary).length === 0);
   if (stoppedPrimaries.length > 0 && candidates.some((each) => each.promoted === promoted)) {
-    return stoppedPrimaries.map((relation) => missingPrimary(context, relation, wanted, wanted));
+    return stoppedPrimaries.map((relation) => missingPrimary(context, relation, candidate, candidate));
   }
   return nodes.flatMap((each) => whyNot(context, { instance, node: each, promoted }));
 }

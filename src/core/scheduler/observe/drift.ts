@@ -5,7 +5,7 @@
 import type { Values } from "../../cib/configuration.js";
 import { OBSCURED } from "../../cib/passwords.js";
 import { SECRET_PLACEHOLDER } from "../../cib/secret-values.js";
-import { type OperationHistory, Status } from "../input.js";
+import { ExecutionStatus, type OperationHistory } from "../input.js";
 import { digestOf, digestOfNamed, operationDigest } from "../resolve/digest.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
 import type { Activity } from "./observation.js";
@@ -24,7 +24,7 @@ export function driftOf(record: OperationHistory, resource: PrimitiveSettings, n
   // Only saved CIBs have this digest, and their sensitive values may have been masked.
   if (record.secureDigest && record.secureDigest === publicDigest(parameters, record.secureNames)) return undefined;
   // A resource that has not finished starting cannot be reloaded.
-  if (record.status === Status.pending && record.operation === "start") return "restart";
+  if (record.status === ExecutionStatus.pending && record.operation === "start") return "restart";
   // Parameters that were added to the operation itself, such as tracing, take effect only if it runs again.
   if (digestOf(resource.parametersOn(node)) === record.digest) return "restart";
   const { restartDigest, restartNames = [] } = record;

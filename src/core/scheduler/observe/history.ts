@@ -1,7 +1,7 @@
 /** Folds the operation history of one resource on one node into its state there. */
 import { isProbe, withoutDegraded } from "../../cib/operation-result.js";
 import { OcfRc } from "../../model/ocf.js";
-import { type OperationHistory, Status } from "../input.js";
+import { ExecutionStatus, type OperationHistory } from "../input.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
 import type { Failure, Recovery } from "./observation.js";
 import { chronological, resultOf } from "./results.js";
@@ -146,7 +146,7 @@ function provesRecovery(success: OperationHistory, failure: Failure, last: Opera
 function applyFailure(state: LocalState, record: OperationHistory, { resource }: HistoryPolicy): void {
   const { onFail } = resource.operation(record.operation, record.interval);
   // Quorate rule: a missing agent cannot be ignored, because the node can no longer manage the resource at all.
-  const agentMissing = record.status === Status.notInstalled && record.operation !== "stop";
+  const agentMissing = record.status === ExecutionStatus.notInstalled && record.operation !== "stop";
   const recovery = onFail === "ignore" && agentMissing ? "restart" : onFail;
   if (recovery === "ignore") {
     state.failureIgnored = true;

@@ -2,7 +2,7 @@
 import { type AgentName, isSameAgent } from "../../cib/configuration.js";
 import { isProbe } from "../../cib/operation-result.js";
 import { OcfRc } from "../../model/ocf.js";
-import { type OperationHistory, type ResourceHistory, Status } from "../input.js";
+import { ExecutionStatus, type OperationHistory, type ResourceHistory } from "../input.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
 import { driftOf, hasHiddenValues } from "./drift.js";
 import {
@@ -75,7 +75,7 @@ export function isNeverStarted(
   { operations, agent, shutdownLock }: ResourceHistory,
 ): boolean {
   const only = operations.length === 1 ? operations[0] : undefined;
-  if (only?.rc !== OcfRc.notRunning || only.status !== Status.done || !isProbe(only)) return false;
+  if (only?.rc !== OcfRc.notRunning || only.status !== ExecutionStatus.done || !isProbe(only)) return false;
   return shutdownLock === undefined && isSameAgent(resource.agent, agent);
 }
 

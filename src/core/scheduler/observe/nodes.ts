@@ -21,7 +21,7 @@ export function observeNode(
   const fencing = settings.options["stonith-enabled"];
   const membership = fencing ? membershipWithFencing(settings, state, shutdown) : membershipWithoutFencing(state);
   let { presence, unclean } = membership;
-  if (fencing && (isFencingWished(input, name) || (presence !== "offline" && isSet(attributes.terminate)))) {
+  if (fencing && (isFencingRequested(input, name) || (presence !== "offline" && isSet(attributes.terminate)))) {
     unclean = { kind: "requested" };
     if (presence === "awaited") presence = "offline";
   } else if (presence === "online" && !shutdown && !maintenance && fencesOnQuorumLoss(input, settings, state)) {
@@ -87,8 +87,8 @@ function fencesOnQuorumLoss(input: ScheduleInput, { options }: Settings, state: 
   return ["fence", "suicide"].includes(options["no-quorum-policy"]) && (state?.hadQuorum ?? input.hadQuorum ?? false);
 }
 
-function isFencingWished({ wishes }: ScheduleInput, name: string): boolean {
-  return wishes.some((wish) => wish.kind === "fence" && wish.node === name);
+function isFencingRequested({ oneShotRequests }: ScheduleInput, name: string): boolean {
+  return oneShotRequests.some((request) => request.kind === "fence" && request.node === name);
 }
 
 /** Whether this partition may fence a node now (Pacemaker Explained, "Fencing and Quorum"). */

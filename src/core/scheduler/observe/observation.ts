@@ -11,7 +11,7 @@ import type { OperationHistory } from "../input.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
 
 export type NodeIndex = number;
-export type InstanceIndex = number;
+type InstanceIndex = number;
 
 export interface Observation {
   /** Same order as `Settings.nodes`. */
@@ -107,7 +107,7 @@ export interface ObservedInstance extends InstanceIdentity {
   readonly lockedTo: NodeIndex | undefined;
 }
 
-export type ActiveRole = Exclude<Role, "Stopped">;
+type ActiveRole = Exclude<Role, "Stopped">;
 
 /** An instance on one node where it is or may be active. */
 export interface Activity {
@@ -120,7 +120,7 @@ export interface Activity {
   readonly failure: Failure | undefined;
   /** An operation failed, but `on-fail=ignore` applies. */
   readonly failureIgnored: boolean;
-  /** The action that a definition changed since the start requires if the instance stays on this node. */
+  /** How to apply a definition that has changed since the start, if the instance stays on this node. */
   readonly drift: "restart" | "reload" | undefined;
   /** The agent it was started with, which must also stop it. */
   readonly agent: AgentName;
@@ -160,7 +160,7 @@ export type FailureBan = { readonly node: NodeIndex; readonly everywhere: boolea
   | { readonly kind: "hard-error" | "fatal-error" | "on-fail-stop"; readonly record: OperationHistory }
 );
 
-export interface Migration {
+interface Migration {
   readonly source: NodeIndex;
   readonly target: NodeIndex;
   /**
@@ -175,7 +175,7 @@ export interface Cleanup {
   readonly node: NodeIndex;
   /** A history id. */
   readonly resource: ResourceId;
-  /** As in `ForgetAction`. */
-  readonly what: "failures" | "history";
+  /** As in `ClearAction`. */
+  readonly scope: "failures" | "history";
   readonly cause: "expired" | "definition-changed" | "orphan" | "lock-expired";
 }

@@ -189,12 +189,12 @@ function cleanupsOf({ settings, nodes }: Context, instance: ReportedInstance): r
   for (const { report, penalties } of statuses) {
     const { index: node, presence } = report.node;
     if (presence !== "online" || nodes[node]?.unclean) continue;
-    if (obsolete) cleanups.push({ node, resource, what: "history", cause: "orphan" });
-    else if (penalties?.reset) cleanups.push({ node, resource, what: "failures", cause: penalties.reset });
+    if (obsolete) cleanups.push({ node, resource, scope: "history", cause: "orphan" });
+    else if (penalties?.reset) cleanups.push({ node, resource, scope: "failures", cause: penalties.reset });
   }
   const lock = shutdownLockOf(settings, instance);
   if (lock && lock.expiresAt <= settings.now && lock.node.presence === "offline") {
-    cleanups.push({ node: lock.node.index, resource, what: "history", cause: "lock-expired" });
+    cleanups.push({ node: lock.node.index, resource, scope: "history", cause: "lock-expired" });
   }
   return cleanups;
 }

@@ -1,7 +1,7 @@
 /** Interprets single operation records, and sorts records chronologically. */
 import { isProbe, withoutDegraded } from "../../cib/operation-result.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
-import { type OperationHistory, Status } from "../input.js";
+import { ExecutionStatus, type OperationHistory } from "../input.js";
 
 /** `unusable`: a probe showed that the resource cannot run on this node, so it is not running there either. */
 export type Result = "pending" | "success" | "failure" | "unusable" | "irrelevant";
@@ -13,20 +13,24 @@ const HARD_CODES: ReadonlySet<ExitCode> = new Set([
   OcfRc.unimplemented,
   OcfRc.insufficientPrivileges,
 ]);
-const HARD_STATUSES: ReadonlySet<number> = new Set([Status.notSupported, Status.hardError, Status.notInstalled]);
+const HARD_STATUSES: ReadonlySet<number> = new Set([
+  ExecutionStatus.notSupported,
+  ExecutionStatus.hardError,
+  ExecutionStatus.notInstalled,
+]);
 
 /** Pacemaker Administration, "How Are OCF Return Codes Interpreted?" and "OCF Return Codes". */
 export function resultOf(record: OperationHistory): Result {
   const { operation, interval, status } = record;
-  if (operation === "notify" || status === Status.cancelled) return "irrelevant";
-  if (status === Status.pending) return "pending";
+  if (operation === "notify" || status === ExecutionStatus.cancelled) return "irrelevant";
+  if (status === ExecutionStatus.pending) return "pending";
   // Pacemaker Explained, "Custom Recurring Operations": their failures cause no recovery.
   if (interval > 0 && operation !== "monitor") return "success";
   const rc = withoutDegraded(record.rc);
   // Old CIBs have the status `error` on every record with a nonzero exit code.
-  const exited = status === Status.done || status === Status.error;
+  const exited = status === ExecutionStatus.done || status === ExecutionStatus.error;
   if (isProbe(record)) {
-    if (status === Status.notInstalled || (exited && UNUSABLE_CODES.has(rc))) return "unusable";
+    if (status === ExecutionStatus.notInstalled || (exited && UNUSABLE_CODES.has(rc))) return "unusable";
     return exited && STATE_CODES.has(rc) ? "success" : "failure";
   }
   if (!exited) return "failure";
@@ -37,8 +41,8 @@ export function resultOf(record: OperationHistory): Result {
 /** Whether a failure rules out its node (`hard`), all nodes (`fatal`) or none (`soft`). */
 export function severityOf({ status, rc, interval }: OperationHistory): "soft" | "hard" | "fatal" {
   if (HARD_STATUSES.has(status)) return "hard";
-  if (status === Status.timedOut) return "soft";
-  if (status === Status.fatalError || rc === OcfRc.notConfigured) return "fatal";
+  if (status === ExecutionStatus.timedOut) return "soft";
+  if (status === ExecutionStatus.fatalError || rc === OcfRc.notConfigured) return "fatal";
   // Quorate rule: from a monitor, 3 is usually the LSB status "not running" passed through, so it is recovered in
   // place.
   if (interval > 0 && rc === OcfRc.unimplemented) return "soft";

@@ -30,11 +30,11 @@ const RULES: readonly ((transition: Transition) => void)[] = [
 export function sequence(model: Model, plan: Plan): TransitionGraph {
   const transition = new Transition(model, plan, variablesByInstance(model, plan));
   for (const rule of RULES) rule(transition);
-  const { "batch-limit": atOnce, "migration-limit": migrationsAtOnce } = model.settings.options;
+  const { "batch-limit": batchLimit, "migration-limit": migrationLimit } = model.settings.options;
   return {
     actions: transition.graph.build(),
-    ...(atOnce > 0 ? { atOnce } : {}),
-    ...(migrationsAtOnce > 0 ? { migrationsAtOnce } : {}),
+    ...(batchLimit > 0 ? { batchLimit } : {}),
+    ...(migrationLimit > 0 ? { migrationLimit } : {}),
   };
 }
 
@@ -148,13 +148,13 @@ function addCleanups(transition: Transition): void {
   const { model, plan, graph } = transition;
   if (model.observation.cleanups.length === 0) return;
   const byHistoryId = groupBy(model.observation.instances, ({ historyId }) => historyId);
-  for (const { node, resource, what } of model.observation.cleanups) {
+  for (const { node, resource, scope } of model.observation.cleanups) {
     const instances = (byHistoryId.get(resource) ?? []).map(({ index }) => index);
     const steps = instances.flatMap((index) => at(plan.steps, index)).filter((step) => step.node === node);
-    const stops = steps.filter(({ operation }) => what === "history" && !isActivation(operation));
+    const stops = steps.filter(({ operation }) => scope === "history" && !isActivation(operation));
     if (stops.some(({ blocked }) => blocked)) continue;
     const probes = transition.probesOf(instances).filter((probe) => probe.node === node);
-    const vertex = graph.add({ kind: "forget", node: at(model.settings.nodes, node).name, resource, what });
+    const vertex = graph.add({ kind: "forget", node: at(model.settings.nodes, node).name, resource, scope });
     graph.require(transition.vertices(stops), [vertex]);
     graph.prefer([vertex], transition.vertices([...probes, ...steps.filter((step) => !stops.includes(step))]));
   }

@@ -8,10 +8,10 @@ import type { Constraint, Primitive, Resource } from "../../../../src/core/cib/c
 import { at } from "../../../../src/core/model/collections.js";
 import { INFINITY } from "../../../../src/core/model/score.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
+import { snapshotToInput } from "../../../../src/core/scheduler/snapshot.js";
 import type { Placement, Problem, Selector } from "../../../../src/core/scheduler/solve/problem.js";
-import { tableInput } from "../../../../src/core/scheduler/table-input.js";
 import { Random } from "../../../../src/sim/random.js";
-import { carryOut, type World } from "../../../unit/core/scheduler/carry-out.js";
+import { type RunningResources, runTransition } from "../../../unit/core/scheduler/run-transitions.js";
 import * as small from "../../../unit/core/scheduler/small-cluster.js";
 import { isValid, judge, optimum } from "../../../unit/core/scheduler/solve/brute-force.js";
 import {
@@ -41,7 +41,7 @@ class RandomCluster {
   /** The primitive of each variable, and its node if it is cloned. */
   private readonly instances: { id: string; demand: number; node?: number }[] = [];
   private readonly attributes: Record<string, string>[];
-  private readonly running: World = new Set();
+  private readonly running: RunningResources = new Set();
   private readonly promotions = new Set<string>();
 
   constructor(
@@ -83,12 +83,12 @@ class RandomCluster {
 
   /** Runs one transition, checks that it was the last, and returns what its actions left running. */
   transition(label: string): Placement {
-    this.cluster = carryOut(this.cluster, this.running, undefined, (action) => {
+    this.cluster = runTransition(this.cluster, this.running, undefined, (action) => {
       if (action.kind !== "resource") return;
       if (action.operation === "promote") this.promotions.add(`${action.resource}@${action.node}`);
       if (action.operation === "demote") this.promotions.delete(`${action.resource}@${action.node}`);
     });
-    assert.deepEqual(small.actionNames(small.decide(this.cluster)), [], `${label}: second transition`);
+    assert.deepEqual(small.actionNames(small.scheduleFor(this.cluster)), [], `${label}: second transition`);
     return this.instances.map(({ id, node: only }) => {
       const node = this.nodes.findIndex(
         (name, index) => (only ?? index) === index && this.running.has(`${id}@${name}`),
@@ -185,7 +185,7 @@ test("a cluster that is too hard for the budget is placed validly, and needs no 
     const subject = new RandomCluster(new Random(seed, "hard cluster"), 5, 60, 60);
     for (const standby of [false, true]) {
       subject.setStandby(1, standby);
-      if (runScheduler(tableInput(small.input(subject.cluster))).solution.exhausted.length > 0) exhausted++;
+      if (runScheduler(snapshotToInput(small.toSnapshot(subject.cluster))).solution.exhausted.length > 0) exhausted++;
       assert.ok(isValid(subject.reference, subject.transition(`seed ${seed}`)), `seed ${seed}: invalid`);
     }
   }

@@ -3,11 +3,11 @@ import { test } from "node:test";
 import { applyGraph } from "../../../../src/core/planner/apply-graph.js";
 import type { Action, ResourceAction } from "../../../../src/core/scheduler/graph.js";
 import type { ScheduleInput } from "../../../../src/core/scheduler/input.js";
-import { tableInput } from "../../../../src/core/scheduler/table-input.js";
-import { cluster, input, primitive, withStatusAttributes, withWish } from "../scheduler/small-cluster.js";
+import { snapshotToInput } from "../../../../src/core/scheduler/snapshot.js";
+import { cluster, primitive, toSnapshot, withRequest, withStatusAttributes } from "../scheduler/small-cluster.js";
 
 const CLUSTER = cluster(["n1"], {});
-const EMPTY = tableInput(input(CLUSTER));
+const EMPTY = snapshotToInput(toSnapshot(CLUSTER));
 
 function action(id: number, operation: string, more: Partial<ResourceAction> = {}): ResourceAction {
   const target = { node: "n1", instance: "a", resource: "a", agent: primitive("a").agent };
@@ -59,15 +59,17 @@ test("a reload updates the digest of the start", () => {
 });
 
 test("fencing clears the node's history and fulfils the request to fence it", () => {
-  const requested = tableInput(input(withWish(CLUSTER, { kind: "fence", node: "n1" })));
+  const requested = snapshotToInput(toSnapshot(withRequest(CLUSTER, { kind: "fence", node: "n1" })));
   const fence: Action = { kind: "fence", id: 2, after: [], node: "n1", action: "off", reason: "" };
   const after = applyGraph(requested, { actions: [action(1, "start"), fence] }).input;
-  assert.deepEqual([records(after), after.wishes, after.states[0]?.expected], [[], [], "down"]);
+  assert.deepEqual([records(after), after.oneShotRequests, after.states[0]?.expected], [[], [], "down"]);
 });
 
 test("clearing the failures of a unique clone instance keeps those of the others", () => {
   const other = { "fail-count-a:11#start_0": "1" };
-  const failed = tableInput(input(withStatusAttributes(CLUSTER, "n1", { "fail-count-a:1#start_0": "1", ...other })));
-  const forget: Action = { kind: "forget", id: 1, after: [], node: "n1", resource: "a:1", what: "failures" };
+  const failed = snapshotToInput(
+    toSnapshot(withStatusAttributes(CLUSTER, "n1", { "fail-count-a:1#start_0": "1", ...other })),
+  );
+  const forget: Action = { kind: "forget", id: 1, after: [], node: "n1", resource: "a:1", scope: "failures" };
   assert.deepEqual(applyGraph(failed, { actions: [forget] }).input.states[0]?.attributes, other);
 });

@@ -9,7 +9,7 @@ import type { ScheduleInput } from "../../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
 import { readCib, toSchedulerInput } from "../../../../src/formats/cib-xml/reader.js";
 import { anyCib } from "./any-cib.js";
-import { assertSettles } from "./settle.js";
+import { assertConverges } from "./convergence.js";
 
 // A fixed seed keeps the test suite reproducible. Set SCHEDULER_SEED to explore other cases.
 const RUNS = {
@@ -31,7 +31,7 @@ type Fault = typeof anyFault extends fc.Arbitrary<infer T> ? T : never;
 
 test("a new cluster converges", () => {
   fc.assert(
-    fc.property(anyCib, (xml) => void assertSettles(inputOf(xml))),
+    fc.property(anyCib, (xml) => void assertConverges(inputOf(xml))),
     RUNS,
   );
 });
@@ -39,7 +39,7 @@ test("a new cluster converges", () => {
 test("after any faults, transitions are valid and deterministic, and the cluster converges", () => {
   const anyFaults = fc.array(anyFault, { minLength: 1, maxLength: 3 });
   fc.assert(
-    fc.property(anyCib, anyFaults, (xml, faults) => void assertSettles(faults.reduce(runWithFault, inputOf(xml)))),
+    fc.property(anyCib, anyFaults, (xml, faults) => void assertConverges(faults.reduce(runWithFault, inputOf(xml)))),
     RUNS,
   );
 });

@@ -42,17 +42,17 @@ ${NODES.map((name, index) => this.state(name, index + 1)).join("\n")}
 </status></cib>`;
   }
 
-  private chance(of: number): boolean {
-    return this.pick(Array.from({ length: of }, (_, index) => index === of - 1));
+  private chance(oneIn: number): boolean {
+    return this.pick(Array.from({ length: oneIn }, (_, index) => index === oneIn - 1));
   }
 
-  private some<T>(most: number, make: () => T): T[] {
-    const count = this.pick(Array.from({ length: most + 1 }, (_, index) => index));
+  private some<T>(max: number, make: () => T): T[] {
+    const count = this.pick(Array.from({ length: max + 1 }, (_, index) => index));
     return Array.from({ length: count }, make);
   }
 
-  private id(of: string): string {
-    return `${of}-${++this.ids}`;
+  private id(prefix: string): string {
+    return `${prefix}-${++this.ids}`;
   }
 
   private maybe(choices: Readonly<Record<string, readonly string[]>>): Record<string, string> {
@@ -228,7 +228,7 @@ ${NODES.map((name, index) => this.state(name, index + 1)).join("\n")}
 }
 
 /** A random CIB whose choices are made by `pick`. */
-export function randomCib(pick: Pick): string {
+function randomCib(pick: Pick): string {
   return new CibText(pick).text();
 }
 

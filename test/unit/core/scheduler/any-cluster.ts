@@ -44,11 +44,11 @@ function anyPrimitive(id: string): fc.Arbitrary<Primitive> {
   return fc
     .record({
       meta: anyMeta,
-      monitored: fc.boolean(),
+      hasMonitor: fc.boolean(),
       onFail: fc.constantFrom("restart", "stop", "block", "fence", "standby"),
     })
-    .map(({ meta, monitored, onFail }) =>
-      primitive(id, { meta, operations: monitored ? [monitor(10_000, { "on-fail": onFail })] : [] }),
+    .map(({ meta, hasMonitor, onFail }) =>
+      primitive(id, { meta, operations: hasMonitor ? [monitor(10_000, { "on-fail": onFail })] : [] }),
     );
 }
 
@@ -58,7 +58,7 @@ const anyResources: fc.Arbitrary<readonly Resource[]> = fc
     b: anyPrimitive("b"),
     c: anyPrimitive("c"),
     members: fc.tuple(anyPrimitive("g1"), anyPrimitive("g2"), anyPrimitive("g3")),
-    copied: anyPrimitive("x"),
+    cloned: anyPrimitive("x"),
     second: anyPrimitive("y"),
     cloneMeta: fc.record(
       {
@@ -72,12 +72,12 @@ const anyResources: fc.Arbitrary<readonly Resource[]> = fc
     fencing: fc.constantFrom(true, true, true, true, true, true, false),
     size: fc.integer({ min: 1, max: 6 }),
   })
-  .map(({ a, b, c, members, copied, second, cloneMeta, fencing, size }) => [
+  .map(({ a, b, c, members, cloned, second, cloneMeta, fencing, size }) => [
     ...(fencing ? [fenceDevice()] : []),
     ...[
       a,
       group("g", members),
-      clone("cx", copied, cloneMeta),
+      clone("cx", cloned, cloneMeta),
       b,
       clone("cy", second, { interleave: "true" }),
       c,
@@ -127,33 +127,33 @@ export const anyNewCluster: fc.Arbitrary<Cluster> = fc
     maintenance: fc.option(fc.constantFrom(...NODES), { freq: 6 }),
   })
   .map(({ configuration, standby, maintenance }) => {
-    let made = cluster(NODES, configuration);
-    if (standby) made = withNodeAttribute(made, standby, { standby: "on" });
-    if (maintenance) made = withNodeAttribute(made, maintenance, { maintenance: "true" });
-    return made;
+    let result = cluster(NODES, configuration);
+    if (standby) result = withNodeAttribute(result, standby, { standby: "on" });
+    if (maintenance) result = withNodeAttribute(result, maintenance, { maintenance: "true" });
+    return result;
   });
 
 /** An event in a running cluster. */
 export interface Event {
-  readonly what: string;
+  readonly description: string;
   readonly apply: (before: Cluster) => Cluster;
 }
 
-function event(what: string, apply: Event["apply"]): Event {
-  return { what, apply };
+function event(description: string, apply: Event["apply"]): Event {
+  return { description, apply };
 }
 
-const HISTORY_IDS = ["a", "b", "c", "g1", "g2", "x", "y", "stranger"];
+const HISTORY_IDS = ["a", "b", "c", "g1", "g2", "x", "y", "orphan"];
 
 const anyNode = fc.constantFrom(...NODES);
 const anyId = fc.constantFrom(...HISTORY_IDS);
 
-const becomes = (...states: readonly NodeState[]): fc.Arbitrary<Event> =>
+const stateChange = (...states: readonly NodeState[]): fc.Arbitrary<Event> =>
   fc
     .tuple(anyNode, fc.constantFrom(...states))
     .map(([node, state]) => event(`${node} is ${state}`, (before) => withState(before, node, state)));
 
-const counts: fc.Arbitrary<Event> = fc
+const failCountChange: fc.Arbitrary<Event> = fc
   .tuple(anyNode, anyId, fc.constantFrom("1", "3", "INFINITY"))
   .map(([node, id, count]) =>
     event(`${id} failed ${count} on ${node}`, (before) =>
@@ -163,13 +163,13 @@ const counts: fc.Arbitrary<Event> = fc
 
 const quorum: fc.Arbitrary<Event> = fc
   .boolean()
-  .map((quorate) => event(quorate ? "quorum" : "no quorum", (before) => ({ ...afterQuorum(before), quorate })));
+  .map((quorate) => event(quorate ? "quorum" : "no quorum", (before) => ({ ...withQuorumHistory(before), quorate })));
 
-function afterQuorum(before: Cluster): Cluster {
-  return NODES.reduce((so, node) => withNode(so, node, { wasQuorate: true }), before);
+function withQuorumHistory(before: Cluster): Cluster {
+  return NODES.reduce((current, node) => withNode(current, node, { wasQuorate: true }), before);
 }
 
-const monitored: fc.Arbitrary<Event> = fc
+const monitorResult: fc.Arbitrary<Event> = fc
   .tuple(anyNode, anyId, fc.constantFrom(1, 5, 6, 7, 0))
   .map(([node, id, rc]) =>
     event(`monitor of ${id} on ${node}: ${rc}`, (before) =>
@@ -177,7 +177,7 @@ const monitored: fc.Arbitrary<Event> = fc
     ),
   );
 
-const operated: fc.Arbitrary<Event> = fc
+const operationResult: fc.Arbitrary<Event> = fc
   .tuple(
     anyNode,
     anyId,
@@ -196,15 +196,15 @@ const awaited: fc.Arbitrary<Event> = anyNode.map((node) =>
 
 export const anyEvent: fc.Arbitrary<Event> = fc.oneof(
   awaited,
-  becomes("lost", "left", "unseen", "fenced", "member"),
-  monitored,
-  operated,
-  counts,
+  stateChange("lost", "left", "unseen", "fenced", "member"),
+  monitorResult,
+  operationResult,
+  failCountChange,
   quorum,
 );
 
-/** A lost node rejoins. Its new daemon has no operation history, so the node must be probed. */
-const back: fc.Arbitrary<Event> = anyNode.map((node) =>
+/** A lost node rejoins. Its new daemon has no operation history, current the node must be probed. */
+const rejoin: fc.Arbitrary<Event> = anyNode.map((node) =>
   event(`${node} is back`, (before) =>
     before.status.nodes[node]?.state === "lost" ? withNode(before, node, { state: "member", operations: {} }) : before,
   ),
@@ -216,5 +216,12 @@ const standby: fc.Arbitrary<Event> = fc
     event(`standby ${value} for ${node}`, (before) => withNodeAttribute(before, node, { standby: value })),
   );
 
-/** Events that invent no operation records, so that the histories still match what really runs. */
-export const anyHonestEvent: fc.Arbitrary<Event> = fc.oneof(becomes("lost"), awaited, back, counts, standby, quorum);
+/** Events that invent no operation records, current that the histories still match description really runs. */
+export const anyConsistentEvent: fc.Arbitrary<Event> = fc.oneof(
+  stateChange("lost"),
+  awaited,
+  rejoin,
+  failCountChange,
+  standby,
+  quorum,
+);

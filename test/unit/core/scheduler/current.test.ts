@@ -7,16 +7,16 @@ import {
   instanceFlags,
   instanceViews,
 } from "../../../../src/core/scheduler/current.js";
-import { settled } from "./carry-out.js";
+import { converged } from "./run-transitions.js";
 import {
   type Cluster,
   clone,
   cluster,
   fenceDevice,
   group,
-  input,
   monitor,
   primitive,
+  toSnapshot,
   withConfiguration,
   withMeta,
   withNodeAttribute,
@@ -29,15 +29,15 @@ const LBS = ["lb1", "lb2", "lb3"];
 const vip = primitive("vip", { operations: [monitor(10_000)] });
 
 function running(): Cluster {
-  return settled(cluster(LBS, { resources: [fenceDevice(), vip] }));
+  return converged(cluster(LBS, { resources: [fenceDevice(), vip] }));
 }
 
-function words(before: Cluster, node: string): string | undefined {
-  return currentView(input(before)).nodes.find((view) => view.name === node)?.words;
+function statusText(before: Cluster, node: string): string | undefined {
+  return currentView(toSnapshot(before)).nodes.find((view) => view.name === node)?.statusText;
 }
 
 function instance(before: Cluster, id: string): InstanceView {
-  const found = currentView(input(before))
+  const found = currentView(toSnapshot(before))
     .resources.flatMap(instanceViews)
     .find((view) => view.id === id);
   assert.ok(found, `no instance ${id}`);
@@ -51,26 +51,26 @@ function flags(before: Cluster, id: string): string {
 
 describe("node status text", () => {
   test("member, standby, maintenance", () => {
-    assert.equal(words(running(), "lb3"), "online");
-    assert.equal(words(withNodeAttribute(running(), "lb3", { standby: "on" }), "lb3"), "standby");
+    assert.equal(statusText(running(), "lb3"), "online");
+    assert.equal(statusText(withNodeAttribute(running(), "lb3", { standby: "on" }), "lb3"), "standby");
     assert.equal(
-      words(withNodeAttribute(running(), "lb2", { standby: "on" }), "lb2"),
+      statusText(withNodeAttribute(running(), "lb2", { standby: "on" }), "lb2"),
       "standby (with active resources)",
     );
-    assert.equal(words(withNodeAttribute(running(), "lb3", { maintenance: "true" }), "lb3"), "maintenance");
+    assert.equal(statusText(withNodeAttribute(running(), "lb3", { maintenance: "true" }), "lb3"), "maintenance");
   });
 
   test("lost and departed nodes; without fencing no node is unclean", () => {
-    assert.equal(words(withState(running(), "lb3", "lost"), "lb3"), "UNCLEAN (offline)");
-    assert.equal(words(withState(running(), "lb3", "left"), "lb3"), "OFFLINE");
+    assert.equal(statusText(withState(running(), "lb3", "lost"), "lb3"), "UNCLEAN (offline)");
+    assert.equal(statusText(withState(running(), "lb3", "left"), "lb3"), "OFFLINE");
     const off = withProperty(withState(running(), "lb3", "lost"), { "stonith-enabled": "false" });
-    assert.equal(words(off, "lb3"), "OFFLINE");
-    assert.equal(words(withNodeAttribute(off, "lb3", { standby: "on" }), "lb3"), "OFFLINE (standby)");
+    assert.equal(statusText(off, "lb3"), "OFFLINE");
+    assert.equal(statusText(withNodeAttribute(off, "lb3", { standby: "on" }), "lb3"), "OFFLINE (standby)");
   });
 
   test("a node on which a stop failed", () => {
     const failed = withOperation(running(), "lb2", "vip", "stop", { rc: 1 });
-    assert.equal(words(failed, "lb2"), "UNCLEAN (online)");
+    assert.equal(statusText(failed, "lb2"), "UNCLEAN (online)");
   });
 });
 
@@ -115,11 +115,11 @@ describe("instances", () => {
 
   test("anonymous clone instances are numbered in node order", () => {
     const api = clone("apis", group("web", [primitive("ip"), primitive("api")]));
-    const copies = settled(cluster(LBS, { resources: [fenceDevice(), api] }));
+    const started = converged(cluster(LBS, { resources: [fenceDevice(), api] }));
     assert.deepEqual(
-      ["api:0", "api:1", "api:2"].map((id) => instance(copies, id).on.map(({ node }) => node)),
+      ["api:0", "api:1", "api:2"].map((id) => instance(started, id).on.map(({ node }) => node)),
       [["lb1"], ["lb2"], ["lb3"]],
     );
-    assert.equal(instance(copies, "api:1").historyId, "api");
+    assert.equal(instance(started, "api:1").historyId, "api");
   });
 });

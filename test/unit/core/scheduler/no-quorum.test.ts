@@ -3,18 +3,18 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import type { Primitive, Resource } from "../../../../src/core/cib/configuration.js";
 import { currentView } from "../../../../src/core/scheduler/current.js";
-import { settled } from "./carry-out.js";
+import { converged } from "./run-transitions.js";
 import {
   actionNames,
   type Cluster,
   clone,
   cluster,
-  decide,
   fenceDevice,
-  input,
   location,
   primitive,
+  scheduleFor,
   summary,
+  toSnapshot,
   waitsFor,
   withConfiguration,
   withMeta,
@@ -34,19 +34,23 @@ const vip = primitive("vip");
 const db = primitive("db");
 
 /** fence and vip on lb1, db on lb2, app on lb3; then lb3 is lost, and the quorum with it. */
-function partition(policy: Policy, more: readonly Resource[] = [], of: readonly Primitive[] = [vip, db]): Cluster {
+function partition(
+  policy: Policy,
+  more: readonly Resource[] = [],
+  primitives: readonly Primitive[] = [vip, db],
+): Cluster {
   const app = primitive("app");
-  const places = [location("fence", "lb1", 10), location("vip", "lb1", 10), location("db", "lb2", 10)];
+  const locations = [location("fence", "lb1", 10), location("vip", "lb1", 10), location("db", "lb2", 10)];
   const before = cluster(LBS, {
-    resources: [fenceDevice(), ...of, app, ...more],
-    constraints: [...places, location("app", "lb3", 10)],
+    resources: [fenceDevice(), ...primitives, app, ...more],
+    constraints: [...locations, location("app", "lb3", 10)],
     properties: { "no-quorum-policy": policy },
   });
-  return withoutQuorum(settled(before));
+  return withoutQuorum(converged(before));
 }
 
 function withoutQuorum(before: Cluster): Cluster {
-  const known = LBS.reduce((so, node) => withNode(so, node, { wasQuorate: true }), before);
+  const known = LBS.reduce((current, node) => withNode(current, node, { wasQuorate: true }), before);
   return { ...withState(known, "lb3", "lost"), quorate: false };
 }
 
@@ -55,14 +59,14 @@ function withNew(before: Cluster, ...resources: readonly Resource[]): Cluster {
 }
 
 function expect(before: Cluster, lines: readonly string[]): void {
-  assert.deepEqual(summary(decide(before)), lines);
+  assert.deepEqual(summary(scheduleFor(before)), lines);
 }
 
 const STOPS = ["stop fence lb1", "stop vip lb1", "stop db lb2"];
 const FENCING = ["fence lb1", "fence lb2"];
 
 describe("running, lost and new resources", () => {
-  const wanted: Record<Policy, readonly string[]> = {
+  const expected: Record<Policy, readonly string[]> = {
     stop: STOPS,
     freeze: [],
     ignore: ["fence lb3", "move app lb3 -> lb2", "start new lb1"],
@@ -70,7 +74,7 @@ describe("running, lost and new resources", () => {
     suicide: [...FENCING, ...STOPS],
   };
   for (const policy of POLICIES) {
-    test(policy, () => expect(withNew(partition(policy), primitive("new")), wanted[policy]));
+    test(policy, () => expect(withNew(partition(policy), primitive("new")), expected[policy]));
   }
 });
 
@@ -80,26 +84,26 @@ describe("requires", () => {
 
   test("nothing: the resource starts and keeps running under every policy", () => {
     for (const policy of ["stop", "freeze", "demote"] as const) {
-      const lines = summary(decide(withNew(partition(policy, [], [vip]), free)));
+      const lines = summary(scheduleFor(withNew(partition(policy, [], [vip]), free)));
       assert.ok(
         lines.some((line) => line.startsWith("start free ")),
         `${policy}: ${lines.join(", ")}`,
       );
-      expect(settled(withNew(partition(policy), free)), []);
+      expect(converged(withNew(partition(policy), free)), []);
     }
   });
 
   test("nothing: the resource does not start on a node that is about to be fenced", () => {
-    assert.ok(!actionNames(decide(withNew(partition("suicide"), free))).some((name) => name.startsWith("start")));
+    assert.ok(!actionNames(scheduleFor(withNew(partition("suicide"), free))).some((name) => name.startsWith("start")));
   });
 
   test("quorum: the resource is treated as with requires=fencing", () => {
     for (const policy of ["stop", "freeze", "demote"] as const) {
       assert.ok(
-        !actionNames(decide(withNew(partition(policy), simple))).some((name) => name.startsWith("start simple")),
+        !actionNames(scheduleFor(withNew(partition(policy), simple))).some((name) => name.startsWith("start simple")),
       );
     }
-    const ignoring = decide(withNew(partition("ignore"), simple, primitive("new")));
+    const ignoring = scheduleFor(withNew(partition("ignore"), simple, primitive("new")));
     assert.ok(waitsFor(ignoring, "start simple on lb1", "fence lb3"), "it could be active there");
     assert.ok(waitsFor(ignoring, "start new on lb2", "fence lb3"));
   });
@@ -119,14 +123,14 @@ describe("freeze", () => {
       constraints: [location("simple", "lb3", 10)],
       properties: { "no-quorum-policy": "freeze" },
     });
-    const lines = actionNames(decide(withoutQuorum(settled(before))));
+    const lines = actionNames(scheduleFor(withoutQuorum(converged(before))));
     assert.ok(!lines.some((line) => line.startsWith("start")), lines.join(", "));
   });
 
   test("a resource whose probe failed is stopped but not started, because it may run elsewhere", () => {
     const returned = withNode(partition("freeze"), "lb2", { operations: {} });
-    const doubtful = withOperation(returned, "lb2", "db", "monitor", { outcome: "timed-out", rc: 1, expectedRc: 7 });
-    expect(doubtful, ["stop db lb2"]);
+    const probeFailed = withOperation(returned, "lb2", "db", "monitor", { outcome: "timed-out", rc: 1, expectedRc: 7 });
+    expect(probeFailed, ["stop db lb2"]);
   });
 
   test("a resource found by a probe keeps running, but is not restarted after a failure", () => {
@@ -143,7 +147,7 @@ describe("freeze", () => {
 
   test("a pending start is repeated, and a pending stop is awaited", () => {
     const starting = withOperation(partition("freeze"), "lb2", "db", "start", { outcome: "pending" });
-    assert.ok(actionNames(decide(starting)).includes("start db on lb2"));
+    assert.ok(actionNames(scheduleFor(starting)).includes("start db on lb2"));
     const stopping = withOperation(partition("freeze"), "lb2", "db", "stop", { outcome: "pending" });
     expect(stopping, []);
   });
@@ -162,23 +166,23 @@ describe("pending operations", () => {
 });
 
 describe("demote", () => {
-  const promotable = clone("dbs", primitive("copy"), { promotable: "true", "clone-max": "2" });
+  const promotable = clone("dbs", primitive("store"), { promotable: "true", "clone-max": "2" });
 
   test("unpromoted replicas keep running; nothing new starts", () => {
     const before = partition("demote", [promotable]);
-    const copies = decide(before).summary.filter(({ subject }) => subject.startsWith("copy"));
-    assert.deepEqual(copies, []);
+    const changes = scheduleFor(before).summary.filter(({ subject }) => subject.startsWith("store"));
+    assert.deepEqual(changes, []);
     const fresh = withNew(partition("demote"), promotable);
-    assert.ok(!actionNames(decide(fresh)).some((name) => name.startsWith("start copy")));
+    assert.ok(!actionNames(scheduleFor(fresh)).some((name) => name.startsWith("start store")));
   });
 
   test("a promoted replica is demoted", () => {
     const before = partition("demote", [promotable]);
-    const node = LBS.find((name) => before.status.nodes[name]?.operations.copy_start_0) ?? "";
-    const lines = summary(decide(withOperation(before, node, "copy", "promote")));
+    const node = LBS.find((name) => before.status.nodes[name]?.operations.store_start_0) ?? "";
+    const lines = summary(scheduleFor(withOperation(before, node, "store", "promote")));
     assert.deepEqual(
-      lines.filter((line) => line.includes("copy")),
-      [`demote copy:0 ${node}`],
+      lines.filter((line) => line.includes("store")),
+      [`demote store:0 ${node}`],
     );
   });
 });
@@ -187,9 +191,9 @@ describe("maintenance", () => {
   for (const policy of ["stop", "demote", "suicide"] as const) {
     test(`${policy}: a resource in maintenance is left as it is, and its node is not fenced`, () => {
       expect(withProperty(partition(policy), { "maintenance-mode": "true" }), []);
-      const lines = summary(decide(withNodeAttribute(partition(policy), "lb2", { maintenance: "true" })));
+      const lines = summary(scheduleFor(withNodeAttribute(partition(policy), "lb2", { maintenance: "true" })));
       assert.ok(!lines.some((line) => line.endsWith("lb2")), lines.join(", "));
-      const unmanaged = summary(decide(withMeta(partition(policy), "db", { "is-managed": "false" })));
+      const unmanaged = summary(scheduleFor(withMeta(partition(policy), "db", { "is-managed": "false" })));
       assert.ok(!unmanaged.includes("stop db lb2"));
     });
   }
@@ -204,47 +208,47 @@ describe("nodes never seen", () => {
 
   test("only ignore fences them, and before anything is started", () => {
     for (const policy of POLICIES) {
-      const answer = decide(withProperty(alone(policy), { "no-quorum-policy": policy }));
-      const fencing = summary(answer).filter((line) => line.startsWith("fence "));
+      const result = scheduleFor(withProperty(alone(policy), { "no-quorum-policy": policy }));
+      const fencing = summary(result).filter((line) => line.startsWith("fence "));
       assert.deepEqual(fencing, policy === "ignore" ? ["fence lb2", "fence lb3"] : [], policy);
-      if (policy === "ignore") assert.ok(waitsFor(answer, "start vip on lb1", "fence lb3"));
-      else assert.ok(!actionNames(answer).some((name) => name.startsWith("start")), policy);
+      if (policy === "ignore") assert.ok(waitsFor(result, "start vip on lb1", "fence lb3"));
+      else assert.ok(!actionNames(result).some((name) => name.startsWith("start")), policy);
     }
   });
 });
 
 describe("suicide", () => {
   test("every member is fenced, the DC last; resources are stopped without waiting for that", () => {
-    const answer = decide(partition("suicide"));
-    assert.ok(waitsFor(answer, "fence lb1", "fence lb2"));
-    assert.ok(actionNames(answer).includes("stop db on lb2"), "executed, not implied by fencing");
-    assert.ok(!waitsFor(answer, "stop db on lb2", "fence lb2"));
+    const result = scheduleFor(partition("suicide"));
+    assert.ok(waitsFor(result, "fence lb1", "fence lb2"));
+    assert.ok(actionNames(result).includes("stop db on lb2"), "executed, not implied by fencing");
+    assert.ok(!waitsFor(result, "stop db on lb2", "fence lb2"));
   });
 
-  test("the last node cannot be fenced, so it stops its resources", () => {
+  test("the last node cannot be fenced, current it stops its resources", () => {
     expect(withState(partition("suicide"), "lb2", "fenced"), ["stop fence lb1", "stop vip lb1"]);
   });
 
   test("a node that never had quorum, or is shutting down, is not fenced", () => {
     const restarted = withNode(partition("suicide"), "lb2", { wasQuorate: false, operations: {} });
-    assert.deepEqual(summary(decide(restarted))[0], "fence lb1");
-    assert.ok(!summary(decide(restarted)).includes("fence lb2"));
+    assert.deepEqual(summary(scheduleFor(restarted))[0], "fence lb1");
+    assert.ok(!summary(scheduleFor(restarted)).includes("fence lb2"));
     const leaving = withStatusAttributes(partition("suicide"), "lb2", { shutdown: "1" });
-    assert.ok(!summary(decide(leaving)).includes("fence lb2"));
+    assert.ok(!summary(scheduleFor(leaving)).includes("fence lb2"));
   });
 
   test("with fencing disabled the policy acts like stop; without a fence device nothing changes", () => {
     expect(withProperty(partition("suicide"), { "stonith-enabled": "false" }), STOPS);
     const [, ...others] = partition("suicide").configuration.resources;
-    const lines = summary(decide(withConfiguration(partition("suicide"), { resources: others })));
+    const lines = summary(scheduleFor(withConfiguration(partition("suicide"), { resources: others })));
     assert.deepEqual(lines, []);
   });
 
   test("a stop that fails is not repeated: fencing is scheduled", () => {
     const failed = withOperation(partition("suicide"), "lb2", "db", "stop", { rc: 1 });
-    const answer = decide(failed);
-    assert.ok(!actionNames(answer).includes("stop db on lb2"));
-    assert.ok(summary(answer).includes("fence lb2"));
+    const result = scheduleFor(failed);
+    assert.ok(!actionNames(result).includes("stop db on lb2"));
+    assert.ok(summary(result).includes("fence lb2"));
   });
 
   test("no member is fenced once quorum is back", () => {
@@ -252,9 +256,9 @@ describe("suicide", () => {
   });
 
   test("the status shows all nodes as unclean", () => {
-    const { nodes } = currentView(input(partition("suicide")));
+    const { nodes } = currentView(toSnapshot(partition("suicide")));
     assert.deepEqual(
-      nodes.map((node) => node.words),
+      nodes.map((node) => node.statusText),
       ["UNCLEAN (online)", "UNCLEAN (online)", "UNCLEAN (offline)"],
     );
   });

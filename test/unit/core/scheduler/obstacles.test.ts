@@ -4,17 +4,17 @@ import { test } from "node:test";
 import { INFINITY } from "../../../../src/core/model/score.js";
 import { transitionSummary } from "../../../../src/core/scheduler/explain/summary.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
-import { tableInput } from "../../../../src/core/scheduler/table-input.js";
-import { settled } from "./carry-out.js";
+import { snapshotToInput } from "../../../../src/core/scheduler/snapshot.js";
+import { converged } from "./run-transitions.js";
 import {
   type Cluster,
   clone,
   cluster,
   colocation,
-  input,
   location,
   order,
   primitive,
+  toSnapshot,
   withConfiguration,
   withNodeAttribute,
   withOperation,
@@ -24,7 +24,7 @@ import {
 const NODES = ["lb1", "lb2"];
 const properties = { "stonith-enabled": "false" };
 const resources = ["db", "app", "vip", "other"].map((id) => primitive(id));
-const runOf = (before: Cluster) => runScheduler(tableInput(input(before)));
+const runOf = (before: Cluster) => runScheduler(snapshotToInput(toSnapshot(before)));
 
 for (const [purpose, score] of [
   ["follow", INFINITY],
@@ -37,7 +37,7 @@ for (const [purpose, score] of [
       location("db", "lb1", 9),
       location("app", "lb1", 9),
     ];
-    const running = settled(cluster(NODES, { properties, resources, constraints }));
+    const running = converged(cluster(NODES, { properties, resources, constraints }));
     const failed = withOperation(running, "lb1", "app", "stop", { rc: 1 });
     const run = runOf(withConfiguration(failed, { constraints: [...constraints, location("db", "lb2", 500)] }));
     assert.deepEqual(transitionSummary(run), []);
@@ -64,7 +64,7 @@ test("the summary says why no surviving replica is promoted", () => {
     resources: [clone("cl", primitive("db"), { promotable: "true" }), primitive("vip")],
     constraints: [order("cl", "vip", { firstAction: "promote", thenAction: "start" })],
   });
-  const running = settled(withStatusAttributes(unrated, "lb1", { "master-db": "10" }));
+  const running = converged(withStatusAttributes(unrated, "lb1", { "master-db": "10" }));
   const run = runOf(withNodeAttribute(running, "lb1", { standby: "on" }));
   assert.match(transitionSummary(run, { why: true }).join("\n"), /promotion score of db on lb2 is missing/);
 });
@@ -72,7 +72,7 @@ test("the summary says why no surviving replica is promoted", () => {
 test("a clone instance is not stopped to follow a resource in an ordering cycle", () => {
   const constraints = [order("db", "app"), colocation("cl", "db"), location("db", "lb1", 9)];
   const all = [...resources, clone("cl", primitive("api"))];
-  const running = settled(cluster(NODES, { properties, resources: all, constraints }));
+  const running = converged(cluster(NODES, { properties, resources: all, constraints }));
   const run = runOf(
     withConfiguration(running, { constraints: [...constraints, order("app", "db"), location("db", "lb2", 500)] }),
   );

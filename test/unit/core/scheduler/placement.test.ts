@@ -4,61 +4,61 @@ import { describe, test } from "node:test";
 import { INFINITY } from "../../../../src/core/model/score.js";
 import { placementReasons } from "../../../../src/core/scheduler/explain/explain.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
-import { tableInput } from "../../../../src/core/scheduler/table-input.js";
-import { settled } from "./carry-out.js";
+import { snapshotToInput } from "../../../../src/core/scheduler/snapshot.js";
+import { converged } from "./run-transitions.js";
 import {
   type Cluster,
   clone,
   cluster,
   colocation,
-  decide,
   fenceDevice,
   group,
-  input,
   location,
   monitor,
   NOW,
   primitive,
+  scheduleFor,
   summary,
+  toSnapshot,
   withConfiguration,
   withMeta,
   withNodeAttribute,
   withOperation,
   withProperty,
+  withRequest,
   withState,
   withStatusAttributes,
-  withWish,
 } from "./small-cluster.js";
 
 const LBS = ["lb1", "lb2", "lb3"];
 const vip = primitive("vip");
 
 function because(before: Cluster, instance: string, notOn?: string): string {
-  return placementReasons(runScheduler(tableInput(input(before))), instance, notOn).join("\n");
+  return placementReasons(runScheduler(snapshotToInput(toSnapshot(before))), instance, notOn).join("\n");
 }
 
 describe("location", () => {
   test("the highest score wins", () => {
     const before = cluster(LBS, { resources: [fenceDevice(), vip], constraints: [location("vip", "lb3", 50)] });
-    assert.ok(summary(decide(before)).includes("start vip lb3"));
+    assert.ok(summary(scheduleFor(before)).includes("start vip lb3"));
     assert.match(because(before, "vip"), /l-vip-lb3/);
   });
 
   test("a ban is stronger than any preference", () => {
     const constraints = [location("vip", "lb1", INFINITY), { ...location("vip", "lb1", -INFINITY), id: "ban" }];
     const before = cluster(["lb1"], { resources: [fenceDevice(), vip], constraints });
-    assert.deepEqual(summary(decide(before)), ["start fence lb1"]);
+    assert.deepEqual(summary(scheduleFor(before)), ["start fence lb1"]);
     assert.match(because(before, "vip"), /constraint ban /);
   });
 
   test("a timed location constraint expires, and a recheck is scheduled for that time", () => {
-    const pin = location("vip", "lb3", INFINITY, "2027-01-15T08:00:10Z");
-    const before = cluster(LBS, { resources: [fenceDevice(), vip], constraints: [pin] });
-    assert.equal(decide(before).recheckAt, NOW + 10_000);
-    assert.ok(summary(decide(before)).includes("start vip lb3"));
+    const timed = location("vip", "lb3", INFINITY, "2027-01-15T08:00:10Z");
+    const before = cluster(LBS, { resources: [fenceDevice(), vip], constraints: [timed] });
+    assert.equal(scheduleFor(before).recheckAt, NOW + 10_000);
+    assert.ok(summary(scheduleFor(before)).includes("start vip lb3"));
     const later = { ...before, now: NOW + 10_000 };
-    assert.ok(summary(decide(later)).includes("start vip lb2"));
-    assert.equal(decide(later).recheckAt, undefined);
+    assert.ok(summary(scheduleFor(later)).includes("start vip lb2"));
+    assert.equal(scheduleFor(later).recheckAt, undefined);
   });
 
   test("in an asymmetric cluster a resource runs only where a constraint lets it", () => {
@@ -67,7 +67,7 @@ describe("location", () => {
       resources: [fenceDevice(), vip],
       constraints: [location("fence", "lb2", 0)],
     });
-    assert.deepEqual(summary(decide(before)), ["start fence lb2"]);
+    assert.deepEqual(summary(scheduleFor(before)), ["start fence lb2"]);
     assert.match(because(before, "vip"), /symmetric-cluster/);
   });
 });
@@ -78,65 +78,65 @@ test("in an asymmetric cluster a dependent's preference does not enable a node",
     resources: [fenceDevice(), primitive("db"), vip],
     constraints: [location("fence", "lb2", 0), location("vip", "lb1", 100), colocation("vip", "db", 50)],
   });
-  assert.deepEqual(summary(decide(before)), ["start fence lb2", "start vip lb1"]);
+  assert.deepEqual(summary(scheduleFor(before)), ["start fence lb2", "start vip lb1"]);
 });
 
 describe("stickiness and moves", () => {
   const sticky = primitive("vip", { meta: { "resource-stickiness": "100" } });
 
   test("stickiness outweighs a smaller preference elsewhere", () => {
-    const start = settled(
+    const start = converged(
       cluster(LBS, { resources: [fenceDevice(), sticky], constraints: [location("vip", "lb2", 10)] }),
     );
     const later = withConfiguration(start, { constraints: [location("vip", "lb3", 99)] });
-    assert.deepEqual(summary(decide(later)), []);
+    assert.deepEqual(summary(scheduleFor(later)), []);
     const stronger = withConfiguration(start, { constraints: [location("vip", "lb3", 101)] });
-    assert.deepEqual(summary(decide(stronger)), ["move vip lb2 -> lb3"]);
+    assert.deepEqual(summary(scheduleFor(stronger)), ["move vip lb2 -> lb3"]);
   });
 
   test("a requested move overrides stickiness, and a ban overrides the move", () => {
-    const start = settled(cluster(LBS, { resources: [fenceDevice(), sticky] }));
-    assert.deepEqual(summary(decide(withWish(start, { kind: "move", resource: "vip", to: "lb3" }))), [
+    const start = converged(cluster(LBS, { resources: [fenceDevice(), sticky] }));
+    assert.deepEqual(summary(scheduleFor(withRequest(start, { kind: "move", resource: "vip", to: "lb3" }))), [
       "move vip lb2 -> lb3",
     ]);
     const banned = withConfiguration(start, { constraints: [location("vip", "lb3", -INFINITY)] });
-    assert.deepEqual(summary(decide(withWish(banned, { kind: "move", resource: "vip", to: "lb3" }))), []);
-    assert.deepEqual(summary(decide(withWish(start, { kind: "move", resource: "vip", from: "lb2" }))), [
+    assert.deepEqual(summary(scheduleFor(withRequest(banned, { kind: "move", resource: "vip", to: "lb3" }))), []);
+    assert.deepEqual(summary(scheduleFor(withRequest(start, { kind: "move", resource: "vip", from: "lb2" }))), [
       "move vip lb2 -> lb3",
     ]);
   });
 
   test("standby, maintenance and shutdown make a node unavailable", () => {
-    const start = settled(cluster(LBS, { resources: [fenceDevice(), sticky] }));
-    assert.deepEqual(summary(decide(withNodeAttribute(start, "lb2", { standby: "on" }))), ["move vip lb2 -> lb3"]);
-    assert.deepEqual(summary(decide(withStatusAttributes(start, "lb2", { shutdown: "1800000000" }))), [
+    const start = converged(cluster(LBS, { resources: [fenceDevice(), sticky] }));
+    assert.deepEqual(summary(scheduleFor(withNodeAttribute(start, "lb2", { standby: "on" }))), ["move vip lb2 -> lb3"]);
+    assert.deepEqual(summary(scheduleFor(withStatusAttributes(start, "lb2", { shutdown: "1800000000" }))), [
       "move vip lb2 -> lb3",
     ]);
-    assert.deepEqual(summary(decide(withNodeAttribute(start, "lb2", { maintenance: "true" }))), []);
+    assert.deepEqual(summary(scheduleFor(withNodeAttribute(start, "lb2", { maintenance: "true" }))), []);
     const fresh = cluster(LBS, { resources: [fenceDevice(), vip], constraints: [location("vip", "lb2", 100)] });
-    assert.ok(summary(decide(withNodeAttribute(fresh, "lb2", { maintenance: "true" }))).includes("start vip lb3"));
+    assert.ok(summary(scheduleFor(withNodeAttribute(fresh, "lb2", { maintenance: "true" }))).includes("start vip lb3"));
   });
 
   test("target-role=Stopped stops the resource and is given as the reason", () => {
-    const start = settled(cluster(LBS, { resources: [fenceDevice(), sticky] }));
+    const start = converged(cluster(LBS, { resources: [fenceDevice(), sticky] }));
     const stopped = withMeta(start, "vip", { "target-role": "Stopped" });
-    assert.deepEqual(summary(decide(stopped)), ["stop vip lb2"]);
+    assert.deepEqual(summary(scheduleFor(stopped)), ["stop vip lb2"]);
     assert.match(because(stopped, "vip"), /target-role=Stopped/);
   });
 
   test("stop-all-resources stops everything", () => {
-    const start = settled(cluster(LBS, { resources: [fenceDevice(), sticky] }));
-    assert.deepEqual(summary(decide(withProperty(start, { "stop-all-resources": "true" }))), [
+    const start = converged(cluster(LBS, { resources: [fenceDevice(), sticky] }));
+    assert.deepEqual(summary(scheduleFor(withProperty(start, { "stop-all-resources": "true" }))), [
       "stop fence lb1",
       "stop vip lb2",
     ]);
   });
 
   test("an orphan is stopped", () => {
-    const start = settled(cluster(LBS, { resources: [fenceDevice(), sticky] }));
+    const start = converged(cluster(LBS, { resources: [fenceDevice(), sticky] }));
     const without = withConfiguration(start, { resources: [fenceDevice()] });
-    assert.deepEqual(summary(decide(without)), ["stop vip lb2"]);
-    assert.deepEqual(summary(decide(withProperty(without, { "stop-orphan-resources": "false" }))), []);
+    assert.deepEqual(summary(scheduleFor(without)), ["stop vip lb2"]);
+    assert.deepEqual(summary(scheduleFor(withProperty(without, { "stop-orphan-resources": "false" }))), []);
   });
 });
 
@@ -148,28 +148,28 @@ describe("failures", () => {
   });
 
   test("a node is banned at the threshold, not before", () => {
-    const start = settled(cluster(LBS, { resources: [fenceDevice(), fragile] }));
-    assert.deepEqual(summary(decide(withStatusAttributes(start, "lb2", failed("1", 5)))), []);
+    const start = converged(cluster(LBS, { resources: [fenceDevice(), fragile] }));
+    assert.deepEqual(summary(scheduleFor(withStatusAttributes(start, "lb2", failed("1", 5)))), []);
     const twice = withStatusAttributes(start, "lb2", failed("2", 5));
-    assert.deepEqual(summary(decide(twice)), ["move vip lb2 -> lb3"]);
+    assert.deepEqual(summary(scheduleFor(twice)), ["move vip lb2 -> lb3"]);
     assert.match(because(twice, "vip", "lb2"), /migration-threshold/);
   });
 
   test("failures expire after the failure-timeout, and a recheck is scheduled for that time", () => {
-    const start = settled(cluster(LBS, { resources: [fenceDevice(), fragile] }));
-    assert.equal(decide(withStatusAttributes(start, "lb2", failed("2", 5))).recheckAt, NOW + 55_000);
-    const expired = decide(withStatusAttributes(start, "lb2", failed("2", 61)));
+    const start = converged(cluster(LBS, { resources: [fenceDevice(), fragile] }));
+    assert.equal(scheduleFor(withStatusAttributes(start, "lb2", failed("2", 5))).recheckAt, NOW + 55_000);
+    const expired = scheduleFor(withStatusAttributes(start, "lb2", failed("2", 61)));
     assert.deepEqual(summary(expired), []);
     assert.equal(expired.recheckAt, undefined);
   });
 
   test("INFINITY failures ban without a threshold, and the counts of all operations add up", () => {
-    const start = settled(cluster(LBS, { resources: [fenceDevice(), primitive("vip")] }));
+    const start = converged(cluster(LBS, { resources: [fenceDevice(), primitive("vip")] }));
     const fatal = withStatusAttributes(start, "lb2", { "fail-count-vip#start_0": "INFINITY" });
-    assert.deepEqual(summary(decide(fatal)), ["move vip lb2 -> lb3"]);
+    assert.deepEqual(summary(scheduleFor(fatal)), ["move vip lb2 -> lb3"]);
     const spread = { "fail-count-vip#start_0": "1", "fail-count-vip#monitor_10000": "1" };
-    const both = withStatusAttributes(settled(cluster(LBS, { resources: [fenceDevice(), fragile] })), "lb2", spread);
-    assert.deepEqual(summary(decide(both)), ["move vip lb2 -> lb3"]);
+    const both = withStatusAttributes(converged(cluster(LBS, { resources: [fenceDevice(), fragile] })), "lb2", spread);
+    assert.deepEqual(summary(scheduleFor(both)), ["move vip lb2 -> lb3"]);
   });
 });
 
@@ -180,16 +180,16 @@ describe("colocation", () => {
     const resources = [fenceDevice(), vip, db];
     const constraints = [colocation("vip", "db"), location("db", "lb3", 100)];
     const before = cluster(LBS, { resources, constraints });
-    assert.deepEqual(summary(decide(before)), ["start fence lb1", "start vip lb3", "start db lb3"]);
+    assert.deepEqual(summary(scheduleFor(before)), ["start fence lb1", "start vip lb3", "start db lb3"]);
     const without = withMeta(before, "db", { "target-role": "Stopped" });
-    assert.deepEqual(summary(decide(without)), ["start fence lb1"]);
+    assert.deepEqual(summary(scheduleFor(without)), ["start fence lb1"]);
     assert.match(because(without, "vip"), /c-vip-db/);
   });
 
   test("the primary follows the preferences of indirect dependents", () => {
     const resources = [fenceDevice(), db, vip, primitive("web")];
     const constraints = [colocation("vip", "db"), colocation("web", "vip"), location("web", "lb3", 10)];
-    assert.deepEqual(summary(decide(cluster(LBS, { resources, constraints }))), [
+    assert.deepEqual(summary(scheduleFor(cluster(LBS, { resources, constraints }))), [
       "start fence lb1",
       "start db lb3",
       "start vip lb3",
@@ -199,8 +199,8 @@ describe("colocation", () => {
 
   test("a dependent that can run nowhere else does not stop its primary", () => {
     const constraints = [colocation("vip", "db"), ...LBS.map((node) => location("vip", node, -INFINITY))];
-    const answer = decide(cluster(LBS, { resources: [fenceDevice(), db, vip], constraints }));
-    assert.deepEqual(summary(answer), ["start fence lb1", "start db lb2"]);
+    const result = scheduleFor(cluster(LBS, { resources: [fenceDevice(), db, vip], constraints }));
+    assert.deepEqual(summary(result), ["start fence lb1", "start db lb2"]);
   });
 
   test("a dependent that shares no node with its primary stays stopped alone", () => {
@@ -212,7 +212,7 @@ describe("colocation", () => {
       location("web", "lb3", -INFINITY),
     ];
     const before = cluster(LBS, { resources: [fenceDevice(), db, vip, primitive("web")], constraints });
-    assert.deepEqual(summary(decide(before)), ["start fence lb1", "start db lb2", "start vip lb2"]);
+    assert.deepEqual(summary(scheduleFor(before)), ["start fence lb1", "start db lb2", "start vip lb2"]);
   });
 
   test("a primary makes way for an anti-colocated group that has only one node", () => {
@@ -223,14 +223,14 @@ describe("colocation", () => {
       location("proxy", "lb1", -INFINITY),
     ];
     const before = cluster(["lb1", "lb2"], { resources: [fenceDevice(), db, web], constraints });
-    assert.deepEqual(summary(decide(before)).slice(1), ["start db lb1", "start ip lb2", "start proxy lb2"]);
+    assert.deepEqual(summary(scheduleFor(before)).slice(1), ["start db lb1", "start ip lb2", "start proxy lb2"]);
   });
 
   test("the colocation of a later member moves the whole group", () => {
     const web = group("web", [primitive("ip"), primitive("proxy")]);
     const constraints = [colocation("proxy", "db"), location("db", "lb3", 10)];
     const before = cluster(LBS, { resources: [fenceDevice(), db, web], constraints });
-    assert.deepEqual(summary(decide(before)).slice(1), ["start db lb3", "start ip lb3", "start proxy lb3"]);
+    assert.deepEqual(summary(scheduleFor(before)).slice(1), ["start db lb3", "start ip lb3", "start proxy lb3"]);
   });
 
   test("-INFINITY keeps resources apart; a finite negative score is overridden if there is no other node", () => {
@@ -238,8 +238,8 @@ describe("colocation", () => {
       resources: [fenceDevice(), db, vip],
       constraints: [colocation("vip", "db", score)],
     });
-    assert.deepEqual(summary(decide(cluster(["lb1"], apart(-INFINITY)))), ["start fence lb1", "start db lb1"]);
-    assert.deepEqual(summary(decide(cluster(["lb1"], apart(-500)))), [
+    assert.deepEqual(summary(scheduleFor(cluster(["lb1"], apart(-INFINITY)))), ["start fence lb1", "start db lb1"]);
+    assert.deepEqual(summary(scheduleFor(cluster(["lb1"], apart(-500)))), [
       "start fence lb1",
       "start db lb1",
       "start vip lb1",
@@ -253,7 +253,7 @@ describe("colocation", () => {
       resources: [fenceDevice(), low, high],
       constraints: [colocation("low", "high", -INFINITY)],
     });
-    assert.deepEqual(summary(decide(before)), ["start fence lb1", "start high lb1"]);
+    assert.deepEqual(summary(scheduleFor(before)), ["start fence lb1", "start high lb1"]);
   });
 });
 
@@ -261,7 +261,7 @@ describe("groups and clones", () => {
   test("a group runs where the scores of its members add up highest", () => {
     const web = group("web", [primitive("ip"), primitive("proxy")]);
     const constraints = [location("ip", "lb1", 10), location("proxy", "lb3", 30)];
-    assert.deepEqual(summary(decide(cluster(LBS, { resources: [fenceDevice(), web], constraints }))), [
+    assert.deepEqual(summary(scheduleFor(cluster(LBS, { resources: [fenceDevice(), web], constraints }))), [
       "start fence lb1",
       "start ip lb3",
       "start proxy lb3",
@@ -274,7 +274,7 @@ describe("groups and clones", () => {
       primitive("proxy", { meta: { "target-role": "Stopped" } }),
       primitive("log"),
     ]);
-    assert.deepEqual(summary(decide(cluster(LBS, { resources: [fenceDevice(), web] }))), [
+    assert.deepEqual(summary(scheduleFor(cluster(LBS, { resources: [fenceDevice(), web] }))), [
       "start fence lb1",
       "start ip lb2",
     ]);
@@ -282,14 +282,14 @@ describe("groups and clones", () => {
 
   test("a clone has one replica on every node, and replicas stay where they are", () => {
     const before = cluster(LBS, { resources: [fenceDevice(), clone("apis", primitive("api"))] });
-    assert.deepEqual(summary(decide(before)), [
+    assert.deepEqual(summary(scheduleFor(before)), [
       "start fence lb1",
       "start api:0 lb1",
       "start api:1 lb2",
       "start api:2 lb3",
     ]);
-    const running = settled(before);
-    assert.deepEqual(summary(decide(withNodeAttribute(running, "lb1", { standby: "on" }))), [
+    const running = converged(before);
+    assert.deepEqual(summary(scheduleFor(withNodeAttribute(running, "lb1", { standby: "on" }))), [
       "move fence lb1 -> lb2",
       "stop api:0 lb1",
     ]);
@@ -297,43 +297,43 @@ describe("groups and clones", () => {
 
   test("clone-max limits the replicas, and a free node takes over for a lost one", () => {
     const two = cluster(LBS, { resources: [fenceDevice(), clone("apis", primitive("api"), { "clone-max": "2" })] });
-    const running = settled(two);
-    assert.deepEqual(summary(decide(withState(running, "lb3", "lost"))), ["fence lb3", "move api:1 lb3 -> lb1"]);
+    const running = converged(two);
+    assert.deepEqual(summary(scheduleFor(withState(running, "lb3", "lost"))), ["fence lb3", "move api:1 lb3 -> lb1"]);
     const fewer = withMeta(running, "apis", { "clone-max": "1" });
-    assert.deepEqual(summary(decide(fewer)), ["stop api:1 lb3"]);
+    assert.deepEqual(summary(scheduleFor(fewer)), ["stop api:1 lb3"]);
   });
 
   test("a spare replica starts on the preferred node, and the running replica stays", () => {
     const meta = { "clone-max": "2" };
-    const running = settled(
+    const running = converged(
       cluster(["lb1", "lb2"], { resources: [fenceDevice(), clone("apis", primitive("api"), meta)] }),
     );
-    const one = settled(withNodeAttribute(running, "lb2", { standby: "on" }));
+    const one = converged(withNodeAttribute(running, "lb2", { standby: "on" }));
     const back = withConfiguration(withNodeAttribute(one, "lb2", { standby: "off" }), {
       constraints: [location("apis", "lb2", 100)],
     });
-    assert.deepEqual(summary(decide(back)), ["start api:1 lb2"]);
+    assert.deepEqual(summary(scheduleFor(back)), ["start api:1 lb2"]);
   });
 
   test("two replicas that prefer the same full node do not move", () => {
     const meta = { "clone-max": "2" };
-    const running = settled(cluster(LBS, { resources: [fenceDevice(), clone("apis", primitive("api"), meta)] }));
-    const liked = withConfiguration(running, { constraints: [location("apis", "lb3", 100)] });
-    assert.deepEqual(summary(decide(liked)), []);
+    const running = converged(cluster(LBS, { resources: [fenceDevice(), clone("apis", primitive("api"), meta)] }));
+    const preferred = withConfiguration(running, { constraints: [location("apis", "lb3", 100)] });
+    assert.deepEqual(summary(scheduleFor(preferred)), []);
   });
 
   test("a dependent of a clone leaves a replica that is blocked by a failure", () => {
     const failing = primitive("api", { operations: [monitor(10_000, { "on-fail": "block" })] });
     const resources = [fenceDevice(), clone("apis", failing), vip];
-    const running = settled(cluster(LBS, { resources, constraints: [colocation("vip", "apis")] }));
-    const where = decide(running).placements.vip?.node ?? "";
+    const running = converged(cluster(LBS, { resources, constraints: [colocation("vip", "apis")] }));
+    const where = scheduleFor(running).placements.vip?.node ?? "";
     const failed = withOperation(running, where, "api", "monitor", { interval: 10_000, rc: 1 });
-    assert.match(summary(decide(failed)).join(), new RegExp(`^move vip ${where} -> `));
+    assert.match(summary(scheduleFor(failed)).join(), new RegExp(`^move vip ${where} -> `));
   });
 
   test("a globally unique clone can have several replicas on one node", () => {
     const meta = { "globally-unique": "true", "clone-max": "2", "clone-node-max": "2" };
-    const running = settled(cluster(["lb1"], { resources: [fenceDevice(), clone("cips", primitive("cip"), meta)] }));
+    const running = converged(cluster(["lb1"], { resources: [fenceDevice(), clone("cips", primitive("cip"), meta)] }));
     assert.deepEqual(
       Object.keys(running.status.nodes.lb1?.operations ?? {}).filter((key) => key.includes("start")),
       ["fence_start_0", "cip:0_start_0", "cip:1_start_0"],
@@ -343,17 +343,14 @@ describe("groups and clones", () => {
   test("a dependent of a clone goes where a replica is", () => {
     const constraints = [colocation("vip", "apis"), location("apis", "lb1", -INFINITY), location("vip", "lb1", 1000)];
     const before = cluster(LBS, { resources: [fenceDevice(), clone("apis", primitive("api")), vip], constraints });
-    assert.ok(summary(decide(before)).some((line) => /^start vip lb[23]$/.test(line)));
+    assert.ok(summary(scheduleFor(before)).some((line) => /^start vip lb[23]$/.test(line)));
   });
 
   test("a clone of a group has whole groups as replicas", () => {
     const web = group("web", [primitive("ip"), primitive("proxy")]);
-    assert.deepEqual(summary(decide(cluster(["lb1", "lb2"], { resources: [fenceDevice(), clone("webs", web)] }))), [
-      "start fence lb1",
-      "start ip:0 lb1",
-      "start ip:1 lb2",
-      "start proxy:0 lb1",
-      "start proxy:1 lb2",
-    ]);
+    assert.deepEqual(
+      summary(scheduleFor(cluster(["lb1", "lb2"], { resources: [fenceDevice(), clone("webs", web)] }))),
+      ["start fence lb1", "start ip:0 lb1", "start ip:1 lb2", "start proxy:0 lb1", "start proxy:1 lb2"],
+    );
   });
 });

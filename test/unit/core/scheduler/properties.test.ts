@@ -4,18 +4,18 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { currentView, instanceViews } from "../../../../src/core/scheduler/current.js";
 import type { Schedule } from "../../../../src/core/scheduler/schedule.js";
-import { anyEvent, anyHonestEvent, anyNewCluster, type Event } from "./any-cluster.js";
-import { carryOut, settled, type World } from "./carry-out.js";
+import { anyConsistentEvent, anyEvent, anyNewCluster, type Event } from "./any-cluster.js";
+import { converged, type RunningResources, runTransition } from "./run-transitions.js";
 import {
   actionName,
   type Cluster,
   clone,
   cluster,
-  decide,
   fenceDevice,
-  input,
   primitive,
+  scheduleFor,
   summary,
+  toSnapshot,
   waitsFor,
   withAwaited,
   withOperation,
@@ -29,18 +29,18 @@ const RUNS = {
 
 const anyCluster = fc
   .tuple(anyNewCluster, fc.array(anyEvent, { maxLength: 8 }))
-  .map(([fresh, events]) => afterAll(fresh, events));
+  .map(([fresh, events]) => applyEvents(fresh, events));
 
-function afterAll(fresh: Cluster, events: readonly Event[]): Cluster {
-  return events.reduce((so, { apply }) => apply(so), fresh);
+function applyEvents(fresh: Cluster, events: readonly Event[]): Cluster {
+  return events.reduce((current, { apply }) => apply(current), fresh);
 }
 
 test("the graph is always acyclic and deterministic", () => {
   fc.assert(
-    fc.property(anyCluster, (any) => {
-      const answer = decide(any);
-      assertNoCycle(answer);
-      assert.deepEqual(decide(structuredClone(any)), answer);
+    fc.property(anyCluster, (state) => {
+      const result = scheduleFor(state);
+      assertNoCycle(result);
+      assert.deepEqual(scheduleFor(structuredClone(state)), result);
     }),
     RUNS,
   );
@@ -59,7 +59,7 @@ function assertNoCycle({ graph }: Schedule): void {
 test("a new cluster converges", () => {
   fc.assert(
     fc.property(anyNewCluster, (fresh) => {
-      settled(fresh);
+      converged(fresh);
     }),
     RUNS,
   );
@@ -67,41 +67,41 @@ test("a new cluster converges", () => {
 
 test("a cluster converges after any sequence of events", () => {
   fc.assert(
-    fc.property(anyCluster, (any) => {
-      settled(any, believed(any));
+    fc.property(anyCluster, (state) => {
+      converged(state, recordedRunning(state));
     }),
     { ...RUNS, examples: [[monitorOfNumberedInstance()]] },
   );
 });
 
 /** The resources that are running according to the operation histories. */
-function believed(any: Cluster): World {
-  const world: World = new Set();
-  for (const instance of currentView(input(any)).resources.flatMap(instanceViews)) {
-    for (const { node } of instance.on) world.add(`${instance.historyId}@${node}`);
+function recordedRunning(state: Cluster): RunningResources {
+  const running: RunningResources = new Set();
+  for (const instance of currentView(toSnapshot(state)).resources.flatMap(instanceViews)) {
+    for (const { node } of instance.on) running.add(`${instance.historyId}@${node}`);
   }
-  return world;
+  return running;
 }
 
 test("a primitive never runs twice, in whatever order the graph is executed", () => {
   fc.assert(
     fc.property(
       anyNewCluster,
-      fc.array(anyHonestEvent, { maxLength: 6 }),
+      fc.array(anyConsistentEvent, { maxLength: 6 }),
       fc.infiniteStream(fc.nat(50)),
       (fresh, events, picks) => {
-        const world: World = new Set();
-        let now = settled(fresh, world);
+        const running: RunningResources = new Set();
+        let now = converged(fresh, running);
         for (const { apply } of events) {
           now = apply(now);
-          const before = new Set(world);
-          now = carryOut(
+          const before = new Set(running);
+          now = runTransition(
             now,
-            world,
+            running,
             (count) => (picks.next().value ?? 0) % count,
             (action) => {
               if (action.kind === "resource" && action.operation === "start" && action.agent.class !== "stonith")
-                assertOnlyOne(now, world, before, action.resource);
+                assertOnlyOne(now, running, before, action.resource);
             },
           );
         }
@@ -111,32 +111,32 @@ test("a primitive never runs twice, in whatever order the graph is executed", ()
   );
 });
 
-function assertOnlyOne(now: Cluster, world: World, before: World, resource: string): void {
+function assertOnlyOne(now: Cluster, running: RunningResources, before: RunningResources, resource: string): void {
   const clones = now.configuration.resources.filter((other) => other.kind === "clone");
   if (clones.some((other) => other.child.id === resource)) return;
-  const holders = [...world].filter((running) => running.startsWith(`${resource}@`));
+  const holders = [...running].filter((entry) => entry.startsWith(`${resource}@`));
   assert.ok(holders.length <= 1, `${holders.join(" and ")}; before: ${[...before].join(" ")}`);
 }
 
 test("a resource that could be active on an unclean node is not started elsewhere before that node is fenced", () => {
   fc.assert(
-    fc.property(anyCluster, (any) => {
-      const answer = decide(any);
-      const view = currentView(input(any));
-      const world = believed(any);
-      const runsOn = (resource: string, { name }: { name: string }) => world.has(`${resource}@${name}`);
+    fc.property(anyCluster, (state) => {
+      const result = scheduleFor(state);
+      const view = currentView(toSnapshot(state));
+      const running = recordedRunning(state);
+      const runsOn = (resource: string, { name }: { name: string }) => running.has(`${resource}@${name}`);
       for (const node of view.nodes.filter(({ unclean }) => unclean)) {
-        for (const action of answer.graph.actions) {
+        for (const action of result.graph.actions) {
           if (action.kind !== "resource" || action.operation !== "start" || action.agent.class === "stonith") continue;
           if (action.instance !== action.resource) continue;
-          const frozen = !any.quorate && any.configuration.properties["no-quorum-policy"] === "freeze";
+          const frozen = !state.quorate && state.configuration.properties["no-quorum-policy"] === "freeze";
           const runsElsewhere = view.nodes.some(
             (other) => (!other.unclean || (frozen && other.online)) && runsOn(action.resource, other),
           );
           if (runsElsewhere && !runsOn(action.resource, node)) continue;
           assert.ok(
-            !node.awaited && waitsFor(answer, actionName(action), `fence ${node.name}`),
-            `${actionName(action)} does not wait for ${node.name}: ${summary(answer).join(", ")}`,
+            !node.awaited && waitsFor(result, actionName(action), `fence ${node.name}`),
+            `${actionName(action)} does not wait for ${node.name}: ${summary(result).join(", ")}`,
           );
         }
       }
@@ -145,7 +145,7 @@ test("a resource that could be active on an unclean node is not started elsewher
   );
 });
 
-/** The clone was unique when the monitor was started, so the node knows the stopped instance as `x:0`. */
+/** The clone was unique when the monitor was started, current the node knows the stopped instance as `x:0`. */
 function monitorOfNumberedInstance(): Cluster {
   const resources = [fenceDevice(), clone("cx", primitive("x"), { maintenance: "true" })];
   return withOperation(cluster(["n1"], { resources }), "n1", "x:0", "monitor", { interval: 10_000, rc: 7 });

@@ -1,7 +1,7 @@
 /**
  * Builders for small test clusters, and helpers that format the scheduler's result as short lines.
  *
- * Tests get realistic operation histories from `settled` (run-transitions.ts), which runs transitions until the cluster
+ * Tests get realistic operation histories from `converged` (run-transitions.ts), which runs transitions until the cluster
  * is idle. They then change one thing and check the next transition.
  */
 import type {
@@ -25,7 +25,7 @@ import { NEW_NODE_STATUS, operationKey } from "../../../../src/core/cib/status.j
 import { INFINITY, type Score } from "../../../../src/core/model/score.js";
 import type { Action, SummaryLine } from "../../../../src/core/scheduler/graph.js";
 import { type Schedule, schedule } from "../../../../src/core/scheduler/schedule.js";
-import type { TableFacts } from "../../../../src/core/scheduler/table-input.js";
+import type { ClusterSnapshot } from "../../../../src/core/scheduler/snapshot.js";
 
 export const NOW = 1_800_000_000_000;
 
@@ -152,8 +152,8 @@ export function withStatusAttributes(before: Cluster, node: string, attributes: 
   return withNode(before, node, { attributes: { ...before.status.nodes[node]?.attributes, ...attributes } });
 }
 
-export function withWish(before: Cluster, wish: OneShotRequest): Cluster {
-  return { ...before, status: { ...before.status, oneShotRequests: [...before.status.oneShotRequests, wish] } };
+export function withRequest(before: Cluster, request: OneShotRequest): Cluster {
+  return { ...before, status: { ...before.status, oneShotRequests: [...before.status.oneShotRequests, request] } };
 }
 
 /** Records an operation as the latest on its node. */
@@ -186,20 +186,20 @@ export function withOperation(
   return withNode(before, node, { operations: { ...operations, [key]: record } });
 }
 
-export function input({ configuration, status, quorate, now, dc }: Cluster): TableFacts {
+export function toSnapshot({ configuration, status, quorate, now, dc }: Cluster): ClusterSnapshot {
   const nodeIds = Object.fromEntries(Object.keys(status.nodes).map((node, index) => [node, index + 1]));
   return { configuration, status, nodeIds, quorate, dc, now };
 }
 
-export function decide(before: Cluster): Schedule {
-  const result = schedule(input(before));
+export function scheduleFor(before: Cluster): Schedule {
+  const result = schedule(toSnapshot(before));
   if (result.error) throw new Error(result.error);
   return result;
 }
 
 /** `move vip lb1 -> lb2`, `stop api:0 lb1`, `fence lb1`. */
-export function summary(answer: Schedule): string[] {
-  return answer.summary.map(summaryLine);
+export function summary(result: Schedule): string[] {
+  return result.summary.map(summaryLine);
 }
 
 function summaryLine({ change, subject, from, to }: SummaryLine): string {
@@ -218,22 +218,22 @@ export function actionName(action: Action): string {
     case "pseudo":
       return action.task;
     case "forget":
-      return `forget ${action.what} of ${action.resource} on ${action.node}`;
+      return `forget ${action.scope} of ${action.resource} on ${action.node}`;
     case "fence":
       return `fence ${action.node}`;
   }
 }
 
-export function actionNames(answer: Schedule): string[] {
-  return answer.graph.actions.map(actionName);
+export function actionNames(result: Schedule): string[] {
+  return result.graph.actions.map(actionName);
 }
 
 /** Whether the graph makes `then` wait for `first`, directly or not. Both must be in it. */
-export function waitsFor(answer: Schedule, then: string, first: string): boolean {
-  const byId = new Map(answer.graph.actions.map((action) => [action.id, action]));
+export function waitsFor(result: Schedule, then: string, first: string): boolean {
+  const byId = new Map(result.graph.actions.map((action) => [action.id, action]));
   const find = (name: string) => {
-    const action = answer.graph.actions.find((other) => actionName(other) === name);
-    if (!action) throw new Error(`no action "${name}" among: ${actionNames(answer).join(", ")}`);
+    const action = result.graph.actions.find((other) => actionName(other) === name);
+    if (!action) throw new Error(`no action "${name}" among: ${actionNames(result).join(", ")}`);
     return action;
   };
   const goal = find(first).id;

@@ -3,24 +3,24 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { currentView } from "../../../../src/core/scheduler/current.js";
 import { schedule } from "../../../../src/core/scheduler/schedule.js";
-import { settled } from "./carry-out.js";
+import { converged } from "./run-transitions.js";
 import {
   actionNames,
   type Cluster,
   clone,
   cluster,
   colocation,
-  decide,
   fenceDevice,
   group,
-  input,
   location,
   monitor,
   NOW,
   operation,
   order,
   primitive,
+  scheduleFor,
   summary,
+  toSnapshot,
   waitsFor,
   withAwaited,
   withConfiguration,
@@ -29,8 +29,8 @@ import {
   withNodeAttribute,
   withOperation,
   withProperty,
+  withRequest,
   withState,
-  withWish,
 } from "./small-cluster.js";
 
 const LBS = ["lb1", "lb2", "lb3"];
@@ -38,29 +38,29 @@ const vip = primitive("vip", { operations: [monitor(10_000)] });
 
 /** Fence device on lb1, vip on lb2. */
 function running(more: readonly ReturnType<typeof primitive>[] = []): Cluster {
-  return settled(cluster(LBS, { resources: [fenceDevice(), vip, ...more] }));
+  return converged(cluster(LBS, { resources: [fenceDevice(), vip, ...more] }));
 }
 
 function why(before: Cluster, subject: string): readonly string[] {
-  const line = decide(before).summary.find((other) => other.subject === subject);
+  const line = scheduleFor(before).summary.find((other) => other.subject === subject);
   return line?.because ?? [];
 }
 
 describe("probes", () => {
   test("every node is probed before anything starts, and only once", () => {
-    const answer = decide(cluster(LBS, { resources: [fenceDevice(), vip] }));
-    for (const node of LBS) assert.ok(waitsFor(answer, "start vip on lb2", `monitor vip on ${node}`));
-    const probe = answer.graph.actions.find((action) => action.kind === "resource" && action.operation === "monitor");
+    const result = scheduleFor(cluster(LBS, { resources: [fenceDevice(), vip] }));
+    for (const node of LBS) assert.ok(waitsFor(result, "start vip on lb2", `monitor vip on ${node}`));
+    const probe = result.graph.actions.find((action) => action.kind === "resource" && action.operation === "monitor");
     assert.deepEqual(probe?.kind === "resource" && [probe.operation, probe.interval, probe.expectedRc], [
       "monitor",
       0,
       7,
     ]);
-    assert.deepEqual(actionNames(decide(running())), []);
+    assert.deepEqual(actionNames(scheduleFor(running())), []);
   });
 
   test("probes of one resource differ only in their node variables", () => {
-    const { graph } = decide(cluster(LBS, { resources: [fenceDevice(), vip] }));
+    const { graph } = scheduleFor(cluster(LBS, { resources: [fenceDevice(), vip] }));
     const probes = graph.actions.flatMap((action) =>
       action.kind === "resource" && action.resource === "vip" && action.expectedRc === 7 ? [action] : [],
     );
@@ -76,8 +76,8 @@ describe("probes", () => {
   test("multiple-active: stop_unexpected stops the extra instance, stop_only stops all, and block stops none", () => {
     const found = (multiple: string) => {
       const resources = [fenceDevice(), primitive("vip", { meta: { "multiple-active": multiple } })];
-      const start = settled(cluster(LBS, { resources, constraints: [location("vip", "lb2", 100)] }));
-      return decide(withOperation(start, "lb3", "vip", "monitor", { expectedRc: 7 }));
+      const start = converged(cluster(LBS, { resources, constraints: [location("vip", "lb2", 100)] }));
+      return scheduleFor(withOperation(start, "lb3", "vip", "monitor", { expectedRc: 7 }));
     };
     assert.deepEqual(actionNames(found("stop_unexpected")).sort(), ["stop vip on lb3"]);
     assert.deepEqual(actionNames(found("stop_only")).sort(), ["stop vip on lb2", "stop vip on lb3"]);
@@ -86,51 +86,51 @@ describe("probes", () => {
   });
 
   test("a resource found on two nodes is stopped on both and started once", () => {
-    const world = new Set(["vip@lb1", "vip@lb3"]);
-    const end = settled(cluster(LBS, { resources: [fenceDevice(), vip] }), world);
-    assert.equal([...world].filter((where) => where.startsWith("vip@")).length, 1);
-    assert.deepEqual(summary(decide(end)), []);
+    const actual = new Set(["vip@lb1", "vip@lb3"]);
+    const end = converged(cluster(LBS, { resources: [fenceDevice(), vip] }), actual);
+    assert.equal([...actual].filter((where) => where.startsWith("vip@")).length, 1);
+    assert.deepEqual(summary(scheduleFor(end)), []);
   });
 
   test("a healthy resource stops only after the probes of related resources", () => {
     const [db, web] = [primitive("db"), primitive("web")];
-    const places = [location("db", "lb2", 100), location("web", "lb3", 10)];
-    const before = settled(
-      cluster(LBS, { resources: [fenceDevice(), db, web], constraints: [...places, order("db", "web")] }),
+    const locations = [location("db", "lb2", 100), location("web", "lb3", 10)];
+    const before = converged(
+      cluster(LBS, { resources: [fenceDevice(), db, web], constraints: [...locations, order("db", "web")] }),
     );
     const back = withNode(before, "lb2", { operations: {} });
     for (const probe of ["monitor db on lb2", "monitor web on lb2"]) {
-      assert.ok(waitsFor(decide(back), "stop web on lb3", probe), probe);
+      assert.ok(waitsFor(scheduleFor(back), "stop web on lb3", probe), probe);
     }
-    assert.ok(!waitsFor(decide(back), "stop web on lb3", "monitor fence on lb2"));
+    assert.ok(!waitsFor(scheduleFor(back), "stop web on lb3", "monitor fence on lb2"));
   });
 });
 
 describe("monitors", () => {
   test("a monitor is armed after the start", () => {
-    const answer = decide(cluster(LBS, { resources: [fenceDevice(), vip] }));
-    assert.ok(waitsFor(answer, "monitor_10000 vip on lb2", "start vip on lb2"));
+    const result = scheduleFor(cluster(LBS, { resources: [fenceDevice(), vip] }));
+    assert.ok(waitsFor(result, "monitor_10000 vip on lb2", "start vip on lb2"));
   });
 
   test("a new interval cancels the old monitor and arms a new one", () => {
     const changed = { ...vip, operations: [monitor(5_000)] };
     const later = withConfiguration(running(), { resources: [fenceDevice(), changed] });
-    assert.deepEqual(actionNames(decide(later)), ["monitor_5000 vip on lb2", "cancel_10000 vip on lb2"]);
-    assert.deepEqual(actionNames(decide(settled(later))), []);
+    assert.deepEqual(actionNames(scheduleFor(later)), ["monitor_5000 vip on lb2", "cancel_10000 vip on lb2"]);
+    assert.deepEqual(actionNames(scheduleFor(converged(later))), []);
   });
 
   test("a new timeout re-arms the monitor without a restart", () => {
     const changed = { ...vip, operations: [monitor(10_000, { timeout: "7s" })] };
     const later = withConfiguration(running(), { resources: [fenceDevice(), changed] });
-    assert.deepEqual(actionNames(decide(later)), ["monitor_10000 vip on lb2"]);
+    assert.deepEqual(actionNames(scheduleFor(later)), ["monitor_10000 vip on lb2"]);
   });
 
   test("maintenance pauses monitors, but is-managed=false does not", () => {
     const maintained = withProperty(running(), { "maintenance-mode": "true" });
-    assert.deepEqual(actionNames(decide(maintained)), ["cancel_10000 vip on lb2"]);
-    const after = withProperty(settled(maintained), { "maintenance-mode": "false" });
-    assert.deepEqual(actionNames(decide(after)), ["monitor_10000 vip on lb2"]);
-    assert.deepEqual(actionNames(decide(withMeta(running(), "vip", { "is-managed": "false" }))), []);
+    assert.deepEqual(actionNames(scheduleFor(maintained)), ["cancel_10000 vip on lb2"]);
+    const after = withProperty(converged(maintained), { "maintenance-mode": "false" });
+    assert.deepEqual(actionNames(scheduleFor(after)), ["monitor_10000 vip on lb2"]);
+    assert.deepEqual(actionNames(scheduleFor(withMeta(running(), "vip", { "is-managed": "false" }))), []);
   });
 
   test("timeout, check level and interval reach the agent", () => {
@@ -138,8 +138,8 @@ describe("monitors", () => {
       params: { ip: "198.18.0.10" },
       operations: [monitor(10_000, { timeout: "5s", OCF_CHECK_LEVEL: "10" }), operation("start", { timeout: "60s" })],
     });
-    const { graph } = decide(cluster(["lb1"], { resources: [fenceDevice(), deep] }));
-    const of = (name: string, interval: number) =>
+    const { graph } = scheduleFor(cluster(["lb1"], { resources: [fenceDevice(), deep] }));
+    const findAction = (name: string, interval: number) =>
       graph.actions.find(
         (action) =>
           action.kind === "resource" &&
@@ -147,15 +147,15 @@ describe("monitors", () => {
           action.operation === name &&
           action.interval === interval,
       );
-    const start = of("start", 0);
-    const watch = of("monitor", 10_000);
-    assert.ok(start?.kind === "resource" && watch?.kind === "resource");
+    const start = findAction("start", 0);
+    const recurring = findAction("monitor", 10_000);
+    assert.ok(start?.kind === "resource" && recurring?.kind === "resource");
     assert.equal(start.timeoutMs, 60_000);
     assert.equal(start.params.ip, "198.18.0.10");
     assert.equal(start.params.OCF_CHECK_LEVEL, undefined);
-    assert.equal(watch.timeoutMs, 5_000);
+    assert.equal(recurring.timeoutMs, 5_000);
     assert.deepEqual(
-      [watch.params.OCF_CHECK_LEVEL, watch.params.CRM_meta_interval, watch.params.CRM_meta_timeout],
+      [recurring.params.OCF_CHECK_LEVEL, recurring.params.CRM_meta_interval, recurring.params.CRM_meta_timeout],
       ["10", "10000", "5000"],
     );
   });
@@ -166,90 +166,94 @@ describe("recovery", () => {
     withOperation(before, "lb2", "vip", "monitor", { interval: 10_000, rc });
   const onFail = (value: string) => ({ ...vip, operations: [monitor(10_000, { "on-fail": value })] });
   const withOnFail = (value: string) =>
-    failsOnLb2(settled(cluster(LBS, { resources: [fenceDevice(), onFail(value)] })));
+    failsOnLb2(converged(cluster(LBS, { resources: [fenceDevice(), onFail(value)] })));
 
   test("a failed monitor leads to a stop, a start and a new monitor", () => {
     const failed = failsOnLb2(running());
-    assert.deepEqual(summary(decide(failed)), ["recover vip lb2"]);
+    assert.deepEqual(summary(scheduleFor(failed)), ["recover vip lb2"]);
     assert.deepEqual(why(failed, "vip"), ["the monitor of vip failed on lb2 (not running)"]);
-    assert.deepEqual(actionNames(decide(failed)), ["stop vip on lb2", "start vip on lb2", "monitor_10000 vip on lb2"]);
-    assert.ok(waitsFor(decide(failed), "start vip on lb2", "stop vip on lb2"));
+    assert.deepEqual(actionNames(scheduleFor(failed)), [
+      "stop vip on lb2",
+      "start vip on lb2",
+      "monitor_10000 vip on lb2",
+    ]);
+    assert.ok(waitsFor(scheduleFor(failed), "start vip on lb2", "stop vip on lb2"));
   });
 
   test("on-fail: stop, block, ignore, fence, standby", () => {
-    assert.deepEqual(summary(decide(withOnFail("stop"))), ["stop vip lb2"]);
-    assert.deepEqual(summary(decide(withOnFail("block"))), []);
-    assert.deepEqual(summary(decide(withOnFail("ignore"))), []);
-    assert.deepEqual(summary(decide(withOnFail("fence"))), ["fence lb2", "recover vip lb2 -> lb3"]);
-    assert.deepEqual(summary(decide(withOnFail("standby"))), ["recover vip lb2 -> lb3"]);
+    assert.deepEqual(summary(scheduleFor(withOnFail("stop"))), ["stop vip lb2"]);
+    assert.deepEqual(summary(scheduleFor(withOnFail("block"))), []);
+    assert.deepEqual(summary(scheduleFor(withOnFail("ignore"))), []);
+    assert.deepEqual(summary(scheduleFor(withOnFail("fence"))), ["fence lb2", "recover vip lb2 -> lb3"]);
+    assert.deepEqual(summary(scheduleFor(withOnFail("standby"))), ["recover vip lb2 -> lb3"]);
   });
 
   test("on-fail stop and standby last until the failure is cleaned up", () => {
-    const stopped = settled(withOnFail("stop"));
-    assert.deepEqual(summary(decide(stopped)), []);
-    const elsewhere = settled(withOnFail("standby"));
-    assert.deepEqual(summary(decide(elsewhere)), []);
-    assert.equal(currentView(input(elsewhere)).nodes[1]?.words, "standby (on-fail)");
+    const stopped = converged(withOnFail("stop"));
+    assert.deepEqual(summary(scheduleFor(stopped)), []);
+    const elsewhere = converged(withOnFail("standby"));
+    assert.deepEqual(summary(scheduleFor(elsewhere)), []);
+    assert.equal(currentView(toSnapshot(elsewhere)).nodes[1]?.statusText, "standby (on-fail)");
     const { vip_monitor_10000: _, ...cleaned } = stopped.status.nodes.lb2?.operations ?? {};
-    assert.deepEqual(summary(decide(withNode(stopped, "lb2", { operations: cleaned }))), ["start vip lb2"]);
+    assert.deepEqual(summary(scheduleFor(withNode(stopped, "lb2", { operations: cleaned }))), ["start vip lb2"]);
   });
 
   test("an unmanaged resource that is found stopped is not recovered", () => {
     const failed = withMeta(failsOnLb2(running()), "vip", { "is-managed": "false" });
-    assert.deepEqual(summary(decide(failed)), []);
-    const view = currentView(input(failed)).resources[1];
+    assert.deepEqual(summary(scheduleFor(failed)), []);
+    const view = currentView(toSnapshot(failed)).resources[1];
     assert.ok(view?.kind === "primitive");
     assert.deepEqual([view.on.length, view.managed], [0, false]);
   });
 
   test("a failed stop fences the node, or blocks the resource if fencing is disabled", () => {
     const failed = withOperation(running(), "lb2", "vip", "stop", { rc: 1 });
-    assert.deepEqual(summary(decide(failed)), ["fence lb2", "recover vip lb2 -> lb3"]);
-    assert.ok(waitsFor(decide(failed), "start vip on lb3", "fence lb2"));
-    assert.deepEqual(summary(decide(withProperty(failed, { "stonith-enabled": "false" }))), []);
+    assert.deepEqual(summary(scheduleFor(failed)), ["fence lb2", "recover vip lb2 -> lb3"]);
+    assert.ok(waitsFor(scheduleFor(failed), "start vip on lb3", "fence lb2"));
+    assert.deepEqual(summary(scheduleFor(withProperty(failed, { "stonith-enabled": "false" }))), []);
   });
 
   test("a failure older than the failure-timeout is ignored", () => {
-    const forgiving = { ...vip, meta: { "failure-timeout": "60s" } };
-    const start = settled(cluster(LBS, { resources: [fenceDevice(), forgiving] }));
+    const expiring = { ...vip, meta: { "failure-timeout": "60s" } };
+    const start = converged(cluster(LBS, { resources: [fenceDevice(), expiring] }));
     const failed = failsOnLb2(start);
-    assert.deepEqual(summary(decide(failed)), ["recover vip lb2"]);
-    assert.deepEqual(summary(decide({ ...failed, now: NOW + 60_000 })), []);
+    assert.deepEqual(summary(scheduleFor(failed)), ["recover vip lb2"]);
+    assert.deepEqual(summary(scheduleFor({ ...failed, now: NOW + 60_000 })), []);
   });
 
   test("a resource that is not installed on a node moves at once", () => {
     const failed = withOperation(running(), "lb2", "vip", "start", { rc: 5 });
-    assert.deepEqual(summary(decide(failed)), ["recover vip lb2 -> lb3"]);
+    assert.deepEqual(summary(scheduleFor(failed)), ["recover vip lb2 -> lb3"]);
   });
 
   test("a pending start is planned again, and a pending stop is awaited", () => {
     const starting = withOperation(running(), "lb2", "vip", "start", { outcome: "pending", rc: 193 });
-    assert.deepEqual(actionNames(decide(starting)), ["start vip on lb2", "monitor_10000 vip on lb2"]);
+    assert.deepEqual(actionNames(scheduleFor(starting)), ["start vip on lb2", "monitor_10000 vip on lb2"]);
     const stopping = withOperation(running(), "lb2", "vip", "stop", { outcome: "pending", rc: 193 });
-    assert.deepEqual(actionNames(decide(stopping)), []);
+    assert.deepEqual(actionNames(scheduleFor(stopping)), []);
   });
 
   test("changed parameters restart the resource", () => {
     const changed = { ...vip, params: { ip: "198.18.0.11" } };
     const later = withConfiguration(running(), { resources: [fenceDevice(), changed] });
-    assert.deepEqual(summary(decide(later)), ["restart vip lb2"]);
+    assert.deepEqual(summary(scheduleFor(later)), ["restart vip lb2"]);
     assert.deepEqual(why(later, "vip"), ["the parameters of vip have changed"]);
-    assert.deepEqual(summary(decide(settled(later))), []);
+    assert.deepEqual(summary(scheduleFor(converged(later))), []);
   });
 
   test("a requested restart happens once", () => {
     const before = running();
     const callId = before.status.nodes.lb2?.operations.vip_start_0?.callId ?? 0;
-    const asked = withWish(before, { kind: "restart", resource: "vip", after: { lb2: callId } });
-    assert.deepEqual(summary(decide(asked)), ["restart vip lb2"]);
-    assert.deepEqual(summary(decide(settled(asked))), []);
+    const requested = withRequest(before, { kind: "restart", resource: "vip", after: { lb2: callId } });
+    assert.deepEqual(summary(scheduleFor(requested)), ["restart vip lb2"]);
+    assert.deepEqual(summary(scheduleFor(converged(requested))), []);
   });
 
   test("restarting a group restarts all members", () => {
     const web = group("web", [primitive("ip"), primitive("proxy")]);
-    const before = settled(cluster(LBS, { resources: [fenceDevice(), web] }));
-    const asked = withWish(before, { kind: "restart", resource: "web", after: { lb2: 99 } });
-    assert.deepEqual(summary(decide(asked)), ["restart ip lb2", "restart proxy lb2"]);
+    const before = converged(cluster(LBS, { resources: [fenceDevice(), web] }));
+    const requested = withRequest(before, { kind: "restart", resource: "web", after: { lb2: 99 } });
+    assert.deepEqual(summary(scheduleFor(requested)), ["restart ip lb2", "restart proxy lb2"]);
   });
 });
 
@@ -261,44 +265,44 @@ describe("orders", () => {
 
   test("mandatory: resources start in order and stop in reverse", () => {
     const before = ordered();
-    assert.ok(waitsFor(decide(before), "start web on lb1", "start db on lb1"));
-    const all = decide(withProperty(settled(before), { "stop-all-resources": "true" }));
+    assert.ok(waitsFor(scheduleFor(before), "start web on lb1", "start db on lb1"));
+    const all = scheduleFor(withProperty(converged(before), { "stop-all-resources": "true" }));
     assert.ok(waitsFor(all, "stop db on lb1", "stop web on lb1"));
   });
 
   test("mandatory: a restart of the first restarts the second, not the other way round", () => {
-    const before = settled(ordered());
-    assert.deepEqual(summary(decide(withOperation(before, "lb1", "db", "monitor", { interval: 5, rc: 1 }))), [
+    const before = converged(ordered());
+    assert.deepEqual(summary(scheduleFor(withOperation(before, "lb1", "db", "monitor", { interval: 5, rc: 1 }))), [
       "recover db lb1",
       "restart web lb1",
     ]);
-    assert.deepEqual(summary(decide(withOperation(before, "lb1", "web", "monitor", { interval: 5, rc: 1 }))), [
+    assert.deepEqual(summary(scheduleFor(withOperation(before, "lb1", "web", "monitor", { interval: 5, rc: 1 }))), [
       "recover web lb1",
     ]);
   });
 
   test("mandatory: stopping the first resource stops the second", () => {
-    const before = withMeta(settled(ordered()), "db", { "target-role": "Stopped" });
-    assert.deepEqual(summary(decide(before)), ["stop db lb1", "stop web lb1"]);
-    assert.deepEqual(summary(decide(settled(before))), []);
+    const before = withMeta(converged(ordered()), "db", { "target-role": "Stopped" });
+    assert.deepEqual(summary(scheduleFor(before)), ["stop db lb1", "stop web lb1"]);
+    assert.deepEqual(summary(scheduleFor(converged(before))), []);
   });
 
   test("optional: actions are ordered, but stopping the first resource leaves the second running", () => {
     const optional = { orderKind: "Optional" as const };
-    assert.ok(waitsFor(decide(ordered(optional)), "start web on lb1", "start db on lb1"));
-    const before = settled(ordered(optional));
-    assert.deepEqual(summary(decide(withMeta(before, "db", { "target-role": "Stopped" }))), ["stop db lb1"]);
+    assert.ok(waitsFor(scheduleFor(ordered(optional)), "start web on lb1", "start db on lb1"));
+    const before = converged(ordered(optional));
+    assert.deepEqual(summary(scheduleFor(withMeta(before, "db", { "target-role": "Stopped" }))), ["stop db lb1"]);
   });
 
   test("asymmetrical: the dependent keeps running", () => {
-    const before = settled(ordered({ symmetrical: false }));
-    assert.deepEqual(summary(decide(withMeta(before, "db", { "target-role": "Stopped" }))), ["stop db lb1"]);
+    const before = converged(ordered({ symmetrical: false }));
+    assert.deepEqual(summary(scheduleFor(withMeta(before, "db", { "target-role": "Stopped" }))), ["stop db lb1"]);
   });
 
   test("an unmanaged dependent does not block a stop", () => {
-    const before = settled(ordered());
+    const before = converged(ordered());
     const unmanaged = withMeta(before, "web", { "is-managed": "false" });
-    assert.deepEqual(summary(decide(withMeta(unmanaged, "db", { "target-role": "Stopped" }))), ["stop db lb1"]);
+    assert.deepEqual(summary(scheduleFor(withMeta(unmanaged, "db", { "target-role": "Stopped" }))), ["stop db lb1"]);
   });
 
   test("an order cycle blocks only the resources in it", () => {
@@ -306,31 +310,31 @@ describe("orders", () => {
       resources: [fenceDevice(), db, web],
       constraints: [order("db", "web"), order("web", "db")],
     });
-    const answer = decide(before);
-    assert.deepEqual(summary(answer), ["start fence lb1"]);
+    const result = scheduleFor(before);
+    assert.deepEqual(summary(result), ["start fence lb1"]);
   });
 
   test("a group starts in order, and restarting a member restarts the later ones", () => {
     const chain = group("chain", [primitive("ip"), primitive("proxy"), primitive("log")]);
     const before = cluster(["lb1"], { resources: [fenceDevice(), chain] });
-    assert.ok(waitsFor(decide(before), "start log on lb1", "start ip on lb1"));
-    const failed = withOperation(settled(before), "lb1", "proxy", "monitor", { interval: 5, rc: 1 });
-    assert.deepEqual(summary(decide(failed)), ["recover proxy lb1", "restart log lb1"]);
-    assert.ok(waitsFor(decide(failed), "stop proxy on lb1", "stop log on lb1"));
+    assert.ok(waitsFor(scheduleFor(before), "start log on lb1", "start ip on lb1"));
+    const failed = withOperation(converged(before), "lb1", "proxy", "monitor", { interval: 5, rc: 1 });
+    assert.deepEqual(summary(scheduleFor(failed)), ["recover proxy lb1", "restart log lb1"]);
+    assert.ok(waitsFor(scheduleFor(failed), "stop proxy on lb1", "stop log on lb1"));
   });
 
   test("a clone instance that starts or stops on another node does not restart a dependent", () => {
     const resources = [fenceDevice(), clone("dbs", db), web];
     const constraints = [order("dbs", "web"), colocation("web", "dbs"), location("web", "lb2", 100)];
-    const start = settled(cluster(["lb1", "lb2"], { resources, constraints }));
+    const start = converged(cluster(["lb1", "lb2"], { resources, constraints }));
     const away = withNodeAttribute(start, "lb1", { standby: "on" });
-    assert.deepEqual(summary(decide(away)), ["move fence lb1 -> lb2", "stop db:0 lb1"]);
-    const back = withNodeAttribute(settled(away), "lb1", { standby: "off" });
-    assert.ok(!summary(decide(back)).some((line) => line.includes("web")), summary(decide(back)).join());
+    assert.deepEqual(summary(scheduleFor(away)), ["move fence lb1 -> lb2", "stop db:0 lb1"]);
+    const back = withNodeAttribute(converged(away), "lb1", { standby: "off" });
+    assert.ok(!summary(scheduleFor(back)).some((line) => line.includes("web")), summary(scheduleFor(back)).join());
     const here = withOperation(start, "lb2", "db", "monitor", { interval: 5, rc: 1 });
-    assert.deepEqual(summary(decide(here)), ["recover db:1 lb2", "restart web lb2"]);
+    assert.deepEqual(summary(scheduleFor(here)), ["recover db:1 lb2", "restart web lb2"]);
     const off = withMeta(start, "dbs", { "target-role": "Stopped" });
-    assert.deepEqual(summary(decide(off)), ["stop db:0 lb1", "stop db:1 lb2", "stop web lb2"]);
+    assert.deepEqual(summary(scheduleFor(off)), ["stop db:0 lb1", "stop db:1 lb2", "stop web lb2"]);
   });
 
   test("interleaved clones depend only on the instance on the same node", () => {
@@ -339,9 +343,10 @@ describe("orders", () => {
         resources: [fenceDevice(), clone("dbs", db), clone("webs", web, { interleave })],
         constraints: [order("dbs", "webs")],
       });
-    const failing = (before: Cluster) => withOperation(settled(before), "lb1", "db", "monitor", { interval: 5, rc: 1 });
-    assert.deepEqual(summary(decide(failing(clones("true")))), ["recover db:0 lb1", "restart web:0 lb1"]);
-    assert.deepEqual(summary(decide(failing(clones("false")))), [
+    const failing = (before: Cluster) =>
+      withOperation(converged(before), "lb1", "db", "monitor", { interval: 5, rc: 1 });
+    assert.deepEqual(summary(scheduleFor(failing(clones("true")))), ["recover db:0 lb1", "restart web:0 lb1"]);
+    assert.deepEqual(summary(scheduleFor(failing(clones("false")))), [
       "recover db:0 lb1",
       "restart web:0 lb1",
       "restart web:1 lb2",
@@ -354,100 +359,103 @@ describe("orders", () => {
       resources: [fenceDevice(), db, { ...web, meta: { requires: "nothing" } }],
       constraints: [colocation("web", "db")],
     });
-    assert.deepEqual(summary(decide({ ...before, quorate: false })), []);
+    assert.deepEqual(summary(scheduleFor({ ...before, quorate: false })), []);
   });
 });
 
 describe("fencing", () => {
   test("the resources of a lost node are recovered only after it is fenced", () => {
     const lost = withState(running(), "lb2", "lost");
-    const answer = decide(lost);
-    assert.deepEqual(summary(answer), ["fence lb2", "move vip lb2 -> lb3"]);
-    assert.ok(waitsFor(answer, "start vip on lb3", "fence lb2"));
-    assert.ok(!actionNames(answer).includes("stop vip on lb2"), "its stop is implied, not executed");
+    const result = scheduleFor(lost);
+    assert.deepEqual(summary(result), ["fence lb2", "move vip lb2 -> lb3"]);
+    assert.ok(waitsFor(result, "start vip on lb3", "fence lb2"));
+    assert.ok(!actionNames(result).includes("stop vip on lb2"), "its stop is implied, not executed");
   });
 
   test("a fence device starts elsewhere at once", () => {
-    const answer = decide(withState(running(), "lb1", "lost"));
-    assert.ok(!waitsFor(answer, "start fence on lb3", "fence lb1"));
+    const result = scheduleFor(withState(running(), "lb1", "lost"));
+    assert.ok(!waitsFor(result, "start fence on lb3", "fence lb1"));
   });
 
   test("a node that was lost before it was probed delays every start", () => {
     const lost = withState(cluster(LBS, { resources: [fenceDevice(), vip] }), "lb3", "lost");
-    const answer = decide(lost);
-    assert.ok(waitsFor(answer, "start vip on lb2", "fence lb3"));
+    const result = scheduleFor(lost);
+    assert.ok(waitsFor(result, "start vip on lb2", "fence lb3"));
   });
 
   test("a partition without quorum fences unclean nodes only with no-quorum-policy=ignore", () => {
     const lost = { ...withState(running(), "lb2", "lost"), quorate: false };
-    assert.deepEqual(summary(decide(withProperty(lost, { "no-quorum-policy": "freeze" }))), []);
-    assert.deepEqual(summary(decide(withProperty(lost, { "no-quorum-policy": "ignore" }))), [
+    assert.deepEqual(summary(scheduleFor(withProperty(lost, { "no-quorum-policy": "freeze" }))), []);
+    assert.deepEqual(summary(scheduleFor(withProperty(lost, { "no-quorum-policy": "ignore" }))), [
       "fence lb2",
       "move vip lb2 -> lb3",
     ]);
   });
 
   test("without a fence device, the resources of a lost node are not recovered", () => {
-    const before = settled(cluster(LBS, { resources: [fenceDevice(), vip] }));
+    const before = converged(cluster(LBS, { resources: [fenceDevice(), vip] }));
     const lost = withState(withConfiguration(before, { resources: [vip] }), "lb2", "lost");
-    assert.ok(!actionNames(decide(lost)).some((name) => name.startsWith("start vip")));
+    assert.ok(!actionNames(scheduleFor(lost)).some((name) => name.startsWith("start vip")));
   });
 
   test("with fencing disabled a lost node counts as stopped", () => {
     const lost = withProperty(withState(running(), "lb2", "lost"), { "stonith-enabled": "false" });
-    assert.deepEqual(summary(decide(lost)), ["start vip lb3"]);
+    assert.deepEqual(summary(scheduleFor(lost)), ["start vip lb3"]);
   });
 
   test("a node whose daemon may return is not fenced, and its resources and their dependents stay in place", () => {
     const web = primitive("web", { operations: [monitor(10_000)] });
     const constraints = [order("vip", "web"), colocation("web", "vip", -1000)];
-    const before = settled(cluster(LBS, { resources: [fenceDevice(), vip, web], constraints }));
+    const before = converged(cluster(LBS, { resources: [fenceDevice(), vip, web], constraints }));
     for (const fencing of ["true", "false"]) {
       const awaited = withProperty(withAwaited(before, "lb2"), { "stonith-enabled": fencing });
-      assert.deepEqual(actionNames(decide(awaited)), [], `stonith-enabled=${fencing}`);
-      assert.equal(currentView(input(awaited)).nodes[1]?.words, "UNCLEAN (offline)");
+      assert.deepEqual(actionNames(scheduleFor(awaited)), [], `stonith-enabled=${fencing}`);
+      assert.equal(currentView(toSnapshot(awaited)).nodes[1]?.statusText, "UNCLEAN (offline)");
       const failing = withOperation(awaited, "lb3", "web", "monitor", { interval: 10_000, rc: 7 });
-      assert.deepEqual(summary(decide(failing)), ["recover web lb3"], "others are recovered where they are");
+      assert.deepEqual(summary(scheduleFor(failing)), ["recover web lb3"], "others are recovered where they are");
     }
   });
 
   test("a fencing request overrides the wait for a daemon", () => {
-    const asked = withWish(withAwaited(running(), "lb2"), { kind: "fence", node: "lb2" });
-    assert.deepEqual(summary(decide(asked)), ["fence lb2", "move vip lb2 -> lb3"]);
+    const requested = withRequest(withAwaited(running(), "lb2"), { kind: "fence", node: "lb2" });
+    assert.deepEqual(summary(scheduleFor(requested)), ["fence lb2", "move vip lb2 -> lb3"]);
   });
 
   test("a node never seen is fenced first, unless startup-fencing is off", () => {
     const unseen = withState(cluster(LBS, { resources: [fenceDevice(), vip] }), "lb3", "unseen");
-    assert.ok(waitsFor(decide(unseen), "start vip on lb2", "fence lb3"));
-    const trusting = decide(withProperty(unseen, { "startup-fencing": "false" }));
-    assert.deepEqual(summary(trusting), ["start fence lb1", "start vip lb2"]);
-    assert.deepEqual(summary(decide({ ...unseen, quorate: false })), []);
+    assert.ok(waitsFor(scheduleFor(unseen), "start vip on lb2", "fence lb3"));
+    const withoutStartupFencing = scheduleFor(withProperty(unseen, { "startup-fencing": "false" }));
+    assert.deepEqual(summary(withoutStartupFencing), ["start fence lb1", "start vip lb2"]);
+    assert.deepEqual(summary(scheduleFor({ ...unseen, quorate: false })), []);
   });
 
   test("a healthy node is fenced on request, and the DC is fenced last", () => {
-    const asked = withWish(withWish(running(), { kind: "fence", node: "lb1" }), { kind: "fence", node: "lb2" });
-    const answer = decide(asked);
-    assert.deepEqual(summary(answer), ["fence lb1", "fence lb2", "move fence lb1 -> lb3", "move vip lb2 -> lb3"]);
-    assert.ok(waitsFor(answer, "fence lb1", "fence lb2"), "lb1 is the DC");
-    assert.deepEqual(why(asked, "lb1"), ["an administrator asked for it to be fenced"]);
+    const requested = withRequest(withRequest(running(), { kind: "fence", node: "lb1" }), {
+      kind: "fence",
+      node: "lb2",
+    });
+    const result = scheduleFor(requested);
+    assert.deepEqual(summary(result), ["fence lb1", "fence lb2", "move fence lb1 -> lb3", "move vip lb2 -> lb3"]);
+    assert.ok(waitsFor(result, "fence lb1", "fence lb2"), "lb1 is the DC");
+    assert.deepEqual(why(requested, "lb1"), ["an administrator requested for it to be fenced"]);
   });
 
   test("a node that has left or was fenced does not delay recovery", () => {
     for (const state of ["left", "fenced"] as const) {
-      assert.deepEqual(summary(decide(withState(running(), "lb2", state))), ["start vip lb3"]);
+      assert.deepEqual(summary(scheduleFor(withState(running(), "lb2", state))), ["start vip lb3"]);
     }
   });
 
   test("a fenced node that rejoins is probed again", () => {
     const back = withNode(running(), "lb3", { state: "member", operations: {} });
-    assert.deepEqual(actionNames(decide(back)), ["monitor fence on lb3", "monitor vip on lb3"]);
+    assert.deepEqual(actionNames(scheduleFor(back)), ["monitor fence on lb3", "monitor vip on lb3"]);
   });
 });
 
 test("the order of keys in the input does not matter", () => {
   const before = running();
   const reversed = <T>(record: Readonly<Record<string, T>>) => Object.fromEntries(Object.entries(record).reverse());
-  const given = input(withNodeAttribute(before, "lb2", { standby: "on" }));
+  const given = toSnapshot(withNodeAttribute(before, "lb2", { standby: "on" }));
   const other = {
     ...given,
     nodeIds: reversed(given.nodeIds),

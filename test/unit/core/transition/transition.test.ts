@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ForgetAction, PseudoAction, ResourceAction } from "../../../../src/core/scheduler/graph.js";
+import type { ClearAction, PseudoAction, ResourceAction } from "../../../../src/core/scheduler/graph.js";
 import {
   actionEnded,
   actionStarted,
@@ -17,8 +17,8 @@ function action(id: number, ...after: number[]): PseudoAction {
 }
 
 /** An action that is neither a pseudo-action nor a resource operation. */
-function clearAction(id: number, ...after: number[]): ForgetAction {
-  return { kind: "forget", id, after, node: "a", resource: `r${id}`, what: "failures" };
+function clearAction(id: number, ...after: number[]): ClearAction {
+  return { kind: "forget", id, after, node: "a", resource: `r${id}`, scope: "failures" };
 }
 
 function ready(transition: Transition): number[] {
@@ -95,7 +95,7 @@ function operation(id: number, name: string, node: string): ResourceAction {
 
 test("transition: batch-limit limits concurrent resource operations only", () => {
   const starts = [1, 2, 3].map((id) => operation(id, "start", "a"));
-  let transition = beginTransition(1, { actions: [...starts, clearAction(4)], atOnce: 2 });
+  let transition = beginTransition(1, { actions: [...starts, clearAction(4)], batchLimit: 2 });
   assert.deepEqual(ready(transition), [1, 2, 4]);
   transition = actionStarted(actionStarted(run(transition, 4), 1), 2);
   assert.deepEqual(ready(transition), []);
@@ -105,7 +105,7 @@ test("transition: batch-limit limits concurrent resource operations only", () =>
 
 test("transition: migration-limit limits concurrent migrations on each node", () => {
   const actions = [operation(1, "migrate_to", "a"), operation(2, "migrate_to", "a"), operation(3, "migrate_to", "b")];
-  const transition = beginTransition(1, { actions: [...actions, operation(4, "start", "a")], migrationsAtOnce: 1 });
+  const transition = beginTransition(1, { actions: [...actions, operation(4, "start", "a")], migrationLimit: 1 });
   assert.deepEqual(ready(transition), [1, 3, 4]);
   assert.deepEqual(ready(run(transition, 1)), [2, 3, 4]);
 });

@@ -169,7 +169,7 @@ test("parses node states, operation history and tickets", () => {
       { name: "n2", id: "2" },
     ],
     tickets: { t1: { granted: true, standby: false, lastGranted: 5, attributes: { owner: "me" } } },
-    wishes: [],
+    oneShotRequests: [],
     quorate: true,
     hadQuorum: false,
     haveWatchdog: false,

@@ -4,11 +4,11 @@ import { describe, test } from "node:test";
 import { applyGraph } from "../../../../../src/core/planner/apply-graph.js";
 import type { ScheduleInput } from "../../../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
-import { tableInput } from "../../../../../src/core/scheduler/table-input.js";
+import { snapshotToInput } from "../../../../../src/core/scheduler/snapshot.js";
 import { readCrmText } from "../../../../../src/formats/crm/parser.js";
-import { cluster, input } from "../small-cluster.js";
+import { cluster, toSnapshot } from "../small-cluster.js";
 
-const EMPTY = tableInput(input(cluster(["n1", "n2"], {})));
+const EMPTY = snapshotToInput(toSnapshot(cluster(["n1", "n2"], {})));
 
 /** Replaces the configuration. Statements are separated by semicolons, and `@a` defines the primitive `a`. */
 function configured(text: string, before: ScheduleInput = EMPTY): ScheduleInput {

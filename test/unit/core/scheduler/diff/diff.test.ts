@@ -2,20 +2,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { INFINITY } from "../../../../../src/core/model/score.js";
-import type { Leases } from "../../../../../src/core/scheduler/input.js";
+import type { LeaseExpiry } from "../../../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
 import { schedule } from "../../../../../src/core/scheduler/schedule.js";
-import { tableInput } from "../../../../../src/core/scheduler/table-input.js";
-import { settled } from "../carry-out.js";
+import { snapshotToInput } from "../../../../../src/core/scheduler/snapshot.js";
+import { converged } from "../run-transitions.js";
 import {
   type Cluster,
   cluster,
   fenceDevice,
   group,
-  input,
   location,
   order,
   primitive,
+  toSnapshot,
   waitsFor,
   withAwaited,
   withConfiguration,
@@ -29,8 +29,8 @@ const properties = { "stonith-enabled": "false" };
 const [a, b, c] = [primitive("a"), primitive("b"), primitive("c")];
 
 /** Each step as `stop a`, followed by the kind of its blocker if it has one. */
-function steps(before: Cluster, leases?: Leases): string[] {
-  const { plan, observation, violations } = runScheduler(tableInput({ ...input(before), leases }));
+function steps(before: Cluster, leases?: LeaseExpiry): string[] {
+  const { plan, observation, violations } = runScheduler(snapshotToInput({ ...toSnapshot(before), leases }));
   assert.deepEqual(violations, []);
   return plan.steps
     .flat()
@@ -41,13 +41,13 @@ function steps(before: Cluster, leases?: Leases): string[] {
 }
 
 test("a failed stop blocks the stops of everything underneath", () => {
-  const running = settled(cluster(NODES, { properties, resources: [group("g", [a, b, c])] }));
+  const running = converged(cluster(NODES, { properties, resources: [group("g", [a, b, c])] }));
   const failed = withOperation(withMeta(running, "g", { "target-role": "Stopped" }), "n1", "c", "stop", { rc: 1 });
   assert.deepEqual(steps(failed), ["stop a (order)", "stop b (order)"]);
 });
 
 test("an unmanaged member holds its group, except when quorum is lost", () => {
-  const running = settled(cluster(NODES, { properties, resources: [group("g", [a, b])] }));
+  const running = converged(cluster(NODES, { properties, resources: [group("g", [a, b])] }));
   const held = withConfiguration(running, { resources: [group("g", [a, { ...b, meta: { "is-managed": "false" } }])] });
   assert.deepEqual(steps(withMeta(held, "g", { "target-role": "Stopped" })), ["stop a (order)"]);
   assert.deepEqual(steps({ ...held, quorate: false }), ["stop a"]);
@@ -55,7 +55,7 @@ test("an unmanaged member holds its group, except when quorum is lost", () => {
 
 test("without quorum, a stop does not wait for a dependent on a lost node", () => {
   const constraints = [order("a", "b"), location("a", "n1", 10), location("b", "n3", 10)];
-  const running = settled(cluster(NODES, { resources: [a, b, fenceDevice()], constraints }));
+  const running = converged(cluster(NODES, { resources: [a, b, fenceDevice()], constraints }));
   assert.deepEqual(steps({ ...withState(running, "n3", "lost"), quorate: false }), [
     "stop a",
     "stop b (unfenced)",
@@ -74,7 +74,7 @@ test("a resource that an awaited node could be running is not started", () => {
 });
 
 test("a live migration does not restart dependents, but a move does", () => {
-  const running = settled(cluster(NODES, { properties, resources: [a, b] }));
+  const running = converged(cluster(NODES, { properties, resources: [a, b] }));
   const banned = withConfiguration(running, { constraints: [order("a", "b"), location("a", "n1", -INFINITY)] });
   assert.deepEqual(steps(banned), ["stop a", "start a", "stop b", "start b"]);
   assert.deepEqual(steps(withMeta(banned, "a", { "allow-migrate": "true" })), [
@@ -87,7 +87,7 @@ test("a live migration does not restart dependents, but a move does", () => {
 const vip = primitive("vip", { meta: { requires: "lease" } });
 
 test("without fencing, a leased address waits until the lease has expired", () => {
-  const lost = withState(settled(cluster(NODES, { properties, resources: [vip] })), "n1", "lost");
+  const lost = withState(converged(cluster(NODES, { properties, resources: [vip] })), "n1", "lost");
   assert.deepEqual(steps(lost, "running"), ["start vip (lease)"]);
   assert.deepEqual(steps(lost, "over"), ["start vip"]);
   const failedProbe = withOperation(lost, "n2", "vip", "monitor", { rc: 1, expectedRc: 7 });
@@ -96,8 +96,8 @@ test("without fencing, a leased address waits until the lease has expired", () =
 
 test("after its lease has expired, an address no longer waits for fencing, but the rest of its group does", () => {
   const constraints = [location("g", "n3", 20), location("g", "n2", 10)];
-  const running = settled(cluster(NODES, { resources: [fenceDevice(), group("g", [vip, a])], constraints }));
-  const waits = (leases: Leases, id: string) =>
-    waitsFor(schedule({ ...input(withState(running, "n3", "lost")), leases }), `start ${id} on n2`, "fence n3");
+  const running = converged(cluster(NODES, { resources: [fenceDevice(), group("g", [vip, a])], constraints }));
+  const waits = (leases: LeaseExpiry, id: string) =>
+    waitsFor(schedule({ ...toSnapshot(withState(running, "n3", "lost")), leases }), `start ${id} on n2`, "fence n3");
   assert.deepEqual([waits("running", "vip"), waits("over", "vip"), waits("over", "a")], [true, false, true]);
 });

@@ -9,8 +9,8 @@ import {
   type Paragraph,
 } from "../../../../../src/core/scheduler/explain/explain.js";
 import { runScheduler, type SchedulerRun } from "../../../../../src/core/scheduler/pipeline.js";
-import { tableInput } from "../../../../../src/core/scheduler/table-input.js";
-import { settled } from "../carry-out.js";
+import { snapshotToInput } from "../../../../../src/core/scheduler/snapshot.js";
+import { converged } from "../run-transitions.js";
 import {
   type Cluster,
   clone,
@@ -18,21 +18,21 @@ import {
   colocation,
   fenceDevice,
   group,
-  input,
   location,
   monitor,
   NOW,
   order,
   primitive,
+  toSnapshot,
   withAwaited,
   withConfiguration,
   withMeta,
   withNodeAttribute,
   withOperation,
   withProperty,
+  withRequest,
   withState,
   withStatusAttributes,
-  withWish,
 } from "../small-cluster.js";
 
 const LBS = ["lb1", "lb2", "lb3"];
@@ -45,18 +45,18 @@ const web = group("g-web", [
 ]);
 
 /** `vip` runs on lb2. */
-const calm = settled(cluster(LBS, { resources: [power, vip] }));
-const unfenced = settled(cluster(LBS, { properties: { "stonith-enabled": "false" }, resources: [vip] }));
+const calm = converged(cluster(LBS, { resources: [power, vip] }));
+const unfenced = converged(cluster(LBS, { properties: { "stonith-enabled": "false" }, resources: [vip] }));
 /** `db` on lb3, and `vip` with it. */
-const together = settled(
+const together = converged(
   cluster(LBS, { resources: [power, db, vip], constraints: [colocation("vip", "db"), location("db", "lb3", 50)] }),
 );
 /** Both on lb1. */
-const grouped = settled(cluster(LBS, { resources: [power, web], constraints: [location("g-web", "lb1", 20)] }));
-const ordered = settled(cluster(LBS, { resources: [power, db, vip], constraints: [order("db", "vip")] }));
+const grouped = converged(cluster(LBS, { resources: [power, web], constraints: [location("g-web", "lb1", 20)] }));
+const ordered = converged(cluster(LBS, { resources: [power, db, vip], constraints: [order("db", "vip")] }));
 
 function runOf(before: Cluster): SchedulerRun {
-  return runScheduler(tableInput(input(before)));
+  return runScheduler(snapshotToInput(toSnapshot(before)));
 }
 
 function failed(before: Cluster, node: string, resource: string, name: string, count: string, rc = 7): Cluster {
@@ -112,7 +112,7 @@ describe("why a resource is on its node", () => {
     },
     {
       name: "a constraint made by crm resource move",
-      before: settled(
+      before: converged(
         withConfiguration(calm, { constraints: [{ ...location("vip", "lb3", INFINITY), id: "cli-prefer-vip" }] }),
       ),
       says: [
@@ -145,7 +145,7 @@ describe("why a resource is on its node", () => {
     },
     {
       name: "a move was requested",
-      before: withWish(calm, { kind: "move", resource: "vip", to: "lb3" }),
+      before: withRequest(calm, { kind: "move", resource: "vip", to: "lb3" }),
       says: ["vip is running on lb2 and will move to lb3.", "  an administrator asked to move vip to lb3"],
     },
   ]);
@@ -204,7 +204,7 @@ describe("why a resource moves, stops or restarts", () => {
     {
       name: "an operation with on-fail=standby failed",
       before: failed(
-        settled(
+        converged(
           cluster(LBS, {
             resources: [power, primitive("vip", { operations: [monitor(10_000, { "on-fail": "standby" })] })],
           }),
@@ -251,12 +251,12 @@ describe("why a resource is not running", () => {
   check([
     {
       name: "it is disabled",
-      before: settled(withMeta(calm, "vip", { "target-role": "Stopped" })),
+      before: converged(withMeta(calm, "vip", { "target-role": "Stopped" })),
       says: ["vip is not running and stays stopped.", "  vip has target-role=Stopped -> crm resource start vip"],
     },
     {
       name: "its group is disabled",
-      before: settled(withMeta(grouped, "g-web", { "target-role": "Stopped" })),
+      before: converged(withMeta(grouped, "g-web", { "target-role": "Stopped" })),
       resource: "haproxy",
       says: [
         "haproxy is not running and stays stopped.",
@@ -265,7 +265,7 @@ describe("why a resource is not running", () => {
     },
     {
       name: "stop-all-resources is set",
-      before: settled(withProperty(calm, { "stop-all-resources": "true" })),
+      before: converged(withProperty(calm, { "stop-all-resources": "true" })),
       says: [
         "vip is not running and stays stopped.",
         "  stop-all-resources is true -> crm configure property stop-all-resources=false",
@@ -273,7 +273,7 @@ describe("why a resource is not running", () => {
     },
     {
       name: "its colocation primary is stopped",
-      before: settled(withMeta(together, "db", { "target-role": "Stopped" })),
+      before: converged(withMeta(together, "db", { "target-role": "Stopped" })),
       says: [
         "vip is not running and stays stopped.",
         "  constraint c-vip-db keeps vip with db, which is stopped",
@@ -373,7 +373,7 @@ describe("why a resource is not on a given node", () => {
     },
     {
       name: "it is anti-colocated with a resource on that node",
-      before: settled(
+      before: converged(
         cluster(LBS, {
           resources: [power, db, vip],
           constraints: [colocation("vip", "db", -INFINITY), location("db", "lb3", 50)],
@@ -388,7 +388,7 @@ describe("why a resource is not on a given node", () => {
     },
     {
       name: "a preference is weaker",
-      before: settled(
+      before: converged(
         cluster(LBS, {
           resources: [power, db, vip],
           constraints: [colocation("vip", "db", 30), location("db", "lb3", 50)],
@@ -419,7 +419,7 @@ describe("why a resource is not on a given node", () => {
     },
     {
       name: "all clone instances are elsewhere",
-      before: settled(cluster(LBS, { resources: [power, clone("cl-api", primitive("api"), { "clone-max": "2" })] })),
+      before: converged(cluster(LBS, { resources: [power, clone("cl-api", primitive("api"), { "clone-max": "2" })] })),
       resource: "cl-api",
       node: "lb1",
       says: [
@@ -430,7 +430,7 @@ describe("why a resource is not on a given node", () => {
     },
     {
       name: "a clone is banned",
-      before: settled(
+      before: converged(
         cluster(LBS, {
           resources: [power, clone("cl-api", primitive("api"))],
           constraints: [location("cl-api", "lb3", -INFINITY)],
@@ -448,7 +448,7 @@ describe("why a resource is not on a given node", () => {
 
 /** An idle cluster without fencing. */
 function idle(nodes: readonly string[], configuration: Parameters<typeof cluster>[1]): Cluster {
-  return settled(withProperty(cluster(nodes, configuration), { "stonith-enabled": "false" }));
+  return converged(withProperty(cluster(nodes, configuration), { "stonith-enabled": "false" }));
 }
 
 describe("conflicts and trade-offs", () => {
@@ -541,7 +541,7 @@ describe("promotion", () => {
   const unrated = idle(LBS, { resources: [clone("cl-db", db, { promotable: "true" })] });
   const rate = (before: Cluster, node: string, score: number) =>
     withStatusAttributes(before, node, { "master-db": String(score) });
-  const rated = settled(rate(rate(unrated, "lb1", 10), "lb2", 5));
+  const rated = converged(rate(rate(unrated, "lb1", 10), "lb2", 5));
   check([
     {
       name: "the highest promotion score wins",

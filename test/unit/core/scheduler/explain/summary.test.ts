@@ -7,11 +7,11 @@ import { explainPlacement } from "../../../../../src/core/scheduler/explain/expl
 import { outages } from "../../../../../src/core/scheduler/explain/outages.js";
 import { scoreLines } from "../../../../../src/core/scheduler/explain/scores.js";
 import { summarize, transitionSummary } from "../../../../../src/core/scheduler/explain/summary.js";
-import { LINES_TOLD } from "../../../../../src/core/scheduler/graph.js";
+import { MAX_EXPLAINED_LINES } from "../../../../../src/core/scheduler/graph.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
-import { tableInput } from "../../../../../src/core/scheduler/table-input.js";
+import { snapshotToInput } from "../../../../../src/core/scheduler/snapshot.js";
 import { anyEvent, anyNewCluster } from "../any-cluster.js";
-import { settled } from "../carry-out.js";
+import { converged } from "../run-transitions.js";
 import {
   type Cluster,
   clone,
@@ -19,9 +19,9 @@ import {
   colocation,
   fenceDevice,
   group,
-  input,
   location,
   primitive,
+  toSnapshot,
   withConfiguration,
   withMeta,
   withNodeAttribute,
@@ -31,9 +31,9 @@ import {
 
 const NODES = ["lb1", "lb2"];
 const properties = { "stonith-enabled": "false" };
-const runOf = (before: Cluster) => runScheduler(tableInput(input(before)));
+const runOf = (before: Cluster) => runScheduler(snapshotToInput(toSnapshot(before)));
 const standby = (before: Cluster) => withNodeAttribute(before, "lb1", { standby: "on" });
-const web = settled(
+const web = converged(
   cluster(NODES, {
     resources: [fenceDevice(), group("web", [primitive("vip"), primitive("proxy")]), clone("cl-api", primitive("api"))],
     constraints: [location("web", "lb1", 50)],
@@ -51,7 +51,7 @@ test("a group member's reason is its group", () => {
 });
 
 test("an anonymous clone instance that stops on one node and starts on another is one move", () => {
-  const before = settled(
+  const before = converged(
     cluster(NODES, { properties, resources: [clone("cl", primitive("api"), { "clone-max": "1" })] }),
   );
   assert.deepEqual(transitionSummary(runOf(standby(before))), ["  * Move       api:0     ( lb1 -> lb2 )"]);
@@ -70,7 +70,7 @@ test("a resource without a node is reported with the constraints that conflict",
     colocation("c", "a", -INFINITY),
     colocation("d", "a"),
   ];
-  const before = settled(
+  const before = converged(
     cluster(NODES, { properties, resources: [..."abcd"].map((id) => primitive(id)), constraints }),
   );
   const lines = transitionSummary(runOf(before), { why: true });
@@ -89,7 +89,7 @@ const reasonsOf = (before: Cluster) => summarize(runOf(before)).map(({ because }
 
 test("a failed migration is blamed on the operation that failed and the node that ran it", () => {
   const resources = [primitive("vm", { meta: { "allow-migrate": "true" } })];
-  const before = settled(cluster(NODES, { properties, resources }));
+  const before = converged(cluster(NODES, { properties, resources }));
   const route = { migrateSource: "lb1", migrateTarget: "lb2" };
 
   const notSent = withOperation(before, "lb1", "vm", "migrate_to", { ...route, rc: 1 });
@@ -106,7 +106,7 @@ test("a failed migration is blamed on the operation that failed and the node tha
 
 test("the stop on the source of a successful migration is explained as a cleanup", () => {
   const resources = [primitive("vm", { meta: { "allow-migrate": "true", "resource-stickiness": "100" } })];
-  const before = settled(cluster(NODES, { properties, resources }));
+  const before = converged(cluster(NODES, { properties, resources }));
   const route = { migrateSource: "lb1", migrateTarget: "lb2" };
   const sent = withOperation(before, "lb1", "vm", "migrate_to", route);
   const received = withOperation(sent, "lb2", "vm", "migrate_from", { ...route, callId: 100 });
@@ -145,7 +145,7 @@ test("a report says what rules out the other nodes", () => {
 });
 
 test("a report lists stuck resources, but not healthy ones that are left alone", () => {
-  const before = settled(cluster(NODES, { properties, resources: [primitive("a"), primitive("b")] }));
+  const before = converged(cluster(NODES, { properties, resources: [primitive("a"), primitive("b")] }));
   assert.deepEqual(reportOf(withOperation(before, "lb1", "a", "stop", { rc: 1 })), [
     "  * Leave      a     ( FAILED lb1 )",
     "      because: the stop of a failed on lb1 (error) and stonith-enabled is false, which blocks the resource until it is cleaned up",
@@ -167,11 +167,11 @@ test("a report lists stuck resources, but not healthy ones that are left alone",
 });
 
 test("only the lines that the journal keeps have reasons", () => {
-  const resources = Array.from({ length: LINES_TOLD + 5 }, (_, index) => primitive(`r${index}`));
+  const resources = Array.from({ length: MAX_EXPLAINED_LINES + 5 }, (_, index) => primitive(`r${index}`));
   const lines = summarize(runOf(cluster(NODES, { properties, resources })));
   assert.equal(
     lines.findIndex(({ because }) => because.length === 0),
-    LINES_TOLD,
+    MAX_EXPLAINED_LINES,
   );
 });
 
@@ -184,15 +184,15 @@ test("scores are listed with their terms", () => {
 
 /** The outages if every recorded operation took `execMs`. */
 function outagesOf(before: Cluster, execMs: number | undefined) {
-  const facts = tableInput(input(before));
-  const states = facts.states.map((state) => ({
+  const base = snapshotToInput(toSnapshot(before));
+  const states = base.states.map((state) => ({
     ...state,
     histories: state.histories.map((history) => ({
       ...history,
       operations: history.operations.map((operation) => ({ ...operation, execMs })),
     })),
   }));
-  return outages(runScheduler({ ...facts, states }));
+  return outages(runScheduler({ ...base, states }));
 }
 
 test("the downtime of a group adds up its members, and a clone with a surviving instance has none", () => {
@@ -207,7 +207,7 @@ test("the downtime of a group adds up its members, and a clone with a surviving 
 
 test("every change and every rejected node has a reason", () => {
   const property = fc.property(anyNewCluster, anyEvent, (fresh, event) => {
-    for (const run of [fresh, event.apply(settled(fresh))].map(runOf)) {
+    for (const run of [fresh, event.apply(converged(fresh))].map(runOf)) {
       for (const { subject, change, because } of summarize(run))
         assert.notDeepEqual(because, [], `${change} ${subject}`);
       for (const { heading, points } of run.settings.resources.flatMap(({ id }) => explainPlacement(run, id)))

@@ -4,10 +4,10 @@ import { test } from "node:test";
 import type { OperationConfig, Values } from "../../../../../src/core/cib/configuration.js";
 import { applyGraph } from "../../../../../src/core/planner/apply-graph.js";
 import {
+  ExecutionStatus,
   type NodeStateInput,
   type OperationHistory,
   type ScheduleInput,
-  Status,
 } from "../../../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
 import { digestOf } from "../../../../../src/core/scheduler/resolve/digest.js";
@@ -35,9 +35,9 @@ export const BEGINNING = NOW / 1000 - 100;
 
 const NODES = ["a", "b", "c"];
 const STATUSES: Readonly<Record<string, number>> = {
-  pending: Status.pending,
-  timeout: Status.timedOut,
-  missing: Status.notInstalled,
+  pending: ExecutionStatus.pending,
+  timeout: ExecutionStatus.timedOut,
+  missing: ExecutionStatus.notInstalled,
 };
 
 /** An event is `NODE:OPERATION[@SECONDS][=RESULT[/EXPECTED]]`. Migrations go from a to b. */
@@ -55,7 +55,7 @@ function parseEvent(event: string, index: number): OperationHistory {
     callId: index + 1,
     rc: result in STATUSES ? 1 : Number(result),
     expectedRc: Number(expected),
-    status: STATUSES[result] ?? Status.done,
+    status: STATUSES[result] ?? ExecutionStatus.done,
     exitReason: "",
     lastRcChange: BEGINNING + index,
     digest: interval === 0 ? digestOf({}) : undefined,
@@ -84,7 +84,7 @@ export function inputOf(history: string, situation: Situation = {}): ScheduleInp
     nodes: NODES.map((name) => ({ name, id: name })),
     states: NODES.map(stateOf),
     tickets: {},
-    wishes: [],
+    oneShotRequests: [],
     quorate: true,
     haveWatchdog: false,
     now: NOW,

@@ -10,7 +10,7 @@ export function settingsOf(text: string, input: Partial<ScheduleInput> = {}) {
   assert.ok(parsed.kind === "ok", JSON.stringify(parsed));
   const { configuration } = parsed;
   const nodes = ["a", "b"].map((name, index) => ({ name, id: String(index + 1) }));
-  const status = { states: [], tickets: {}, wishes: [], quorate: true, haveWatchdog: false };
+  const status = { states: [], tickets: {}, oneShotRequests: [], quorate: true, haveWatchdog: false };
   const settings = resolve({ configuration, nodes, now: 0, ...status, ...input });
   const [[a, b], [p]] = [settings.nodes, settings.primitives];
   assert.ok(a && b && p);

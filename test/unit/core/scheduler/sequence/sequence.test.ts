@@ -2,20 +2,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { INFINITY } from "../../../../../src/core/model/score.js";
-import { settled } from "../carry-out.js";
+import { converged } from "../run-transitions.js";
 import {
   actionName,
   type Cluster,
   clone,
   cluster,
   colocation,
-  decide,
   fenceDevice,
   group,
   location,
   monitor,
   order,
   primitive,
+  scheduleFor,
   waitsFor,
   withConfiguration,
   withNodeAttribute,
@@ -28,7 +28,7 @@ const NODES = ["n1", "n2"];
 const properties = { "stonith-enabled": "false" };
 
 function assertChain(before: Cluster, ...names: string[]): void {
-  const answer = decide(before);
+  const answer = scheduleFor(before);
   names.reduce((first, then) => {
     assert.ok(waitsFor(answer, then, first), `${then} must wait for ${first}`);
     return then;
@@ -39,7 +39,7 @@ function assertChain(before: Cluster, ...names: string[]): void {
 function database(meta = {}): Cluster {
   const db = primitive("db", { operations: [monitor(10), monitor(11, { role: "Promoted" })] });
   const fresh = cluster(NODES, { resources: [fenceDevice(), clone("dbs", db, { promotable: "true", ...meta })] });
-  return settled(
+  return converged(
     withStatusAttributes(withStatusAttributes(fresh, "n1", { "master-db": "20" }), "n2", { "master-db": "10" }),
   );
 }
@@ -50,7 +50,7 @@ test("a switchover demotes before it promotes, and replaces the monitors", () =>
 });
 
 test("the survivor is notified of implied steps, and their confirmation waits for fencing", () => {
-  const answer = decide({ ...withState(database({ notify: "true" }), "n1", "lost"), dc: "n2" });
+  const answer = scheduleFor({ ...withState(database({ notify: "true" }), "n1", "lost"), dc: "n2" });
   const actions = answer.graph.actions.map((action) =>
     action.kind === "resource" && action.operation === "notify"
       ? { ...action, operation: `${action.params.CRM_meta_notify_type}-${action.params.CRM_meta_notify_operation}` }
@@ -72,13 +72,13 @@ test("the survivor is notified of implied steps, and their confirmation waits fo
 test("an ordered clone starts one instance at a time and stops in reverse", () => {
   const fresh = cluster(NODES, { properties, resources: [clone("all", primitive("a"), { ordered: "true" })] });
   assertChain(fresh, "start a:0 on n1", "start a:1 on n2");
-  assertChain(withProperty(settled(fresh), { "stop-all-resources": "true" }), "stop a:1 on n2", "stop a:0 on n1");
+  assertChain(withProperty(converged(fresh), { "stop-all-resources": "true" }), "stop a:1 on n2", "stop a:0 on n1");
 });
 
 test("a group migrates up to its first member that cannot", () => {
   const meta = { "allow-migrate": "true" };
   const resources = [group("g", [primitive("a", { meta }), primitive("b"), primitive("c", { meta })])];
-  const before = withNodeAttribute(settled(cluster(NODES, { properties, resources })), "n1", { standby: "on" });
+  const before = withNodeAttribute(converged(cluster(NODES, { properties, resources })), "n1", { standby: "on" });
   assertChain(
     before,
     "stop c on n1",
@@ -93,7 +93,7 @@ test("a group migrates up to its first member that cannot", () => {
 
 test("anti-colocated resources that swap nodes never meet", () => {
   const apart = colocation("b", "a", -INFINITY);
-  const before = settled(
+  const before = converged(
     cluster(NODES, { properties, resources: [primitive("a"), primitive("b")], constraints: [apart] }),
   );
   const swapped = withConfiguration(before, { constraints: [apart, location("a", "n1", -INFINITY)] });

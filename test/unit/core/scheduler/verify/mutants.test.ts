@@ -7,19 +7,19 @@ import { diff } from "../../../../../src/core/scheduler/diff/diff.js";
 import type { Action } from "../../../../../src/core/scheduler/graph.js";
 import { observe } from "../../../../../src/core/scheduler/observe/observe.js";
 import { runScheduler, type Stages } from "../../../../../src/core/scheduler/pipeline.js";
-import { scheduleOf } from "../../../../../src/core/scheduler/schedule.js";
+import { toSchedule } from "../../../../../src/core/scheduler/schedule.js";
 import { sequence } from "../../../../../src/core/scheduler/sequence/sequence.js";
+import { snapshotToInput } from "../../../../../src/core/scheduler/snapshot.js";
 import { solve } from "../../../../../src/core/scheduler/solve/solve.js";
-import { tableInput } from "../../../../../src/core/scheduler/table-input.js";
 import { readConfiguration } from "../../../../../src/sim/scenario/configuration-text.js";
-import { settled } from "../carry-out.js";
+import { converged } from "../run-transitions.js";
 import {
   actionName,
   actionNames,
   type Cluster,
   cluster,
-  input,
   summary,
+  toSnapshot,
   waitsFor,
   withMeta,
   withNodeAttribute,
@@ -40,8 +40,8 @@ function fresh(...lines: string[]): Cluster {
   return cluster(["n1", "n2"], readConfiguration(text, { n1: 1, n2: 2 }));
 }
 
-const evacuating = (...lines: string[]) => withNodeAttribute(settled(fresh(...lines)), "n2", { standby: "on" });
-const run = (state: Cluster, mutant?: Mutant) => runScheduler(tableInput(input(state)), mutant);
+const evacuating = (...lines: string[]) => withNodeAttribute(converged(fresh(...lines)), "n2", { standby: "on" });
+const run = (state: Cluster, mutant?: Mutant) => runScheduler(snapshotToInput(toSnapshot(state)), mutant);
 
 const overlooksActivity: Mutant = {
   observe(given, settings) {
@@ -86,7 +86,7 @@ const waitsForItself = editing("start a", (action) => ({ ...action, after: [acti
 const startsOnN2 = editing("start a", (action) => ({ ...action, node: "n2" }));
 
 const PROMOTABLE = ["primitive p Stateful", "clone cp p meta promotable=true"];
-const LOST = withState(settled(fresh()), "n2", "lost");
+const LOST = withState(converged(fresh()), "n2", "lost");
 const UNFENCING = fresh("primitive s stonith:fence_scsi meta provides=unfencing");
 
 const CASES: readonly (readonly [string, Mutant, Cluster, RegExp])[] = [
@@ -123,14 +123,14 @@ for (const [name, mutant, state, expected] of CASES) {
 }
 
 test("an unrelated resource still fails over when verification fails", () => {
-  const result = scheduleOf(run(LOST, runsAtOnce("start a")));
+  const result = toSchedule(run(LOST, runsAtOnce("start a")));
   assert.match(result.error ?? "", /the verifier found that "start a on n1"/);
   assert.deepEqual(summary(result), ["fence n2", "move b n2 -> n1"]);
 });
 
 for (const link of ["group g a b", "order o a b", "colocation c inf: b a"]) {
   test(`with "${link}", b keeps running when the move of a is withheld`, () => {
-    assert.deepEqual(actionNames(scheduleOf(run(evacuating(link), runsAtOnce("start a")))), []);
+    assert.deepEqual(actionNames(toSchedule(run(evacuating(link), runsAtOnce("start a")))), []);
   });
 }
 
@@ -152,7 +152,7 @@ test("an exhausted search budget is a warning", () => {
 
 test("a promotion waits for the demotion of an orphaned instance of the same clone", () => {
   const { configuration } = fresh("primitive p Stateful", "clone cp p meta promotable=true globally-unique=true");
-  const result = scheduleOf(run({ ...settled(fresh(...PROMOTABLE)), configuration }));
+  const result = toSchedule(run({ ...converged(fresh(...PROMOTABLE)), configuration }));
   assert.equal(result.error, undefined);
   const promote = actionNames(result).find((name) => name.startsWith("promote")) ?? "promote";
   assert.ok(waitsFor(result, promote, "demote p on n2"));
@@ -167,6 +167,6 @@ test("a dependent does not follow a promotion that is not planned because a stop
 });
 
 test("an unmanaged resource on a lost node raises no alarm about its dependents", () => {
-  const unmanaged = withMeta(settled(fresh("order o a b")), "a", { "is-managed": "false" });
+  const unmanaged = withMeta(converged(fresh("order o a b")), "a", { "is-managed": "false" });
   assert.deepEqual(run(withState(unmanaged, "n2", "lost")).violations, []);
 });

@@ -2,12 +2,12 @@
 import type { Configuration } from "../../../../../src/core/cib/configuration.js";
 import { applyGraph } from "../../../../../src/core/planner/apply-graph.js";
 import { StatusEditor } from "../../../../../src/core/planner/status-editor.js";
-import { type NodeStateInput, type ScheduleInput, Status } from "../../../../../src/core/scheduler/input.js";
+import { ExecutionStatus, type NodeStateInput, type ScheduleInput } from "../../../../../src/core/scheduler/input.js";
 import { runScheduler, type SchedulerRun } from "../../../../../src/core/scheduler/pipeline.js";
-import { tableInput } from "../../../../../src/core/scheduler/table-input.js";
+import { snapshotToInput } from "../../../../../src/core/scheduler/snapshot.js";
 import { parseCrmText } from "../../../../../src/formats/crm/parser.js";
 import { Random } from "../../../../../src/sim/random.js";
-import { cluster, input } from "../small-cluster.js";
+import { cluster, toSnapshot } from "../small-cluster.js";
 
 const NODES = ["n1", "n2", "n3"];
 const IDS = ["a", "b", "c", "g", "g2", "cx", "cp"];
@@ -42,7 +42,7 @@ const PROPERTIES = [
 export function* randomHistory(seed: number): Iterable<{ run: SchedulerRun; text: string }> {
   const random = new Random(seed, "verifier");
   let { lines, configuration } = validConfiguration(() => randomLines(random));
-  let current = tableInput(input(cluster(NODES, configuration)));
+  let current = snapshotToInput(toSnapshot(cluster(NODES, configuration)));
   for (let count = 0; count < TRANSITIONS; count++) {
     const run = runScheduler({ ...current, configuration });
     yield { run, text: lines.join("\n") };
@@ -120,7 +120,9 @@ function execute(random: Random, { input: before, graph }: SchedulerRun): Schedu
   return editNode(partial, last.node, ({ histories }) => ({
     histories: histories.map((history) => ({
       ...history,
-      operations: history.operations.map((each) => (each.id === id ? { ...each, status: Status.pending } : each)),
+      operations: history.operations.map((each) =>
+        each.id === id ? { ...each, status: ExecutionStatus.pending } : each,
+      ),
     })),
   }));
 }
@@ -138,7 +140,7 @@ function disturb(random: Random, { observation }: SchedulerRun, before: Schedule
     () => status.setAttributes(node, { "master-p": random.pick(["-1", "10", "1000"]) }),
     () => status.record({ ...subject, interval: 10_000, rc: random.pick([1, 7]), expectedRc: 0 }),
     () => status.record({ ...subject, interval: 0, rc: resource.startsWith("p") ? 8 : 0, expectedRc: 7 }),
-    () => status.clearHistory({ kind: "forget", id: 0, after: [], node, resource, what: "history" }),
+    () => status.clearHistory({ kind: "forget", id: 0, after: [], node, resource, scope: "history" }),
   ];
   if (isUp) random.pick(events)();
   else status.setMembership(node, "up");

@@ -8,7 +8,7 @@ import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
 const MAX_TRANSITIONS = 6;
 
 /** Returns the idle cluster. Fails if it does not converge, or if a transition is invalid or cannot be completed. */
-export function assertSettles(initial: ScheduleInput): ScheduleInput {
+export function assertConverges(initial: ScheduleInput): ScheduleInput {
   let input = initial;
   for (let transition = 1; ; transition++) {
     const { graph, violations } = runScheduler(input);

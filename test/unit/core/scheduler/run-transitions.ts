@@ -4,55 +4,58 @@ import { OcfRc } from "../../../../src/core/model/ocf.js";
 import { applyGraph } from "../../../../src/core/planner/apply-graph.js";
 import type { Action } from "../../../../src/core/scheduler/graph.js";
 import type { NodeStateInput } from "../../../../src/core/scheduler/input.js";
-import { tableInput } from "../../../../src/core/scheduler/table-input.js";
-import { actionNames, type Cluster, decide, input, withNode } from "./small-cluster.js";
+import { snapshotToInput } from "../../../../src/core/scheduler/snapshot.js";
+import { actionNames, type Cluster, scheduleFor, toSnapshot, withNode } from "./small-cluster.js";
 
 /** The resources that really run, as `resource@node`. Probes report this set, and the other actions change it. */
-export type World = Set<string>;
+export type RunningResources = Set<string>;
 
 /** Runs one transition. `pick` chooses among the ready actions, and `watch` is called after each action. */
-export function carryOut(
+export function runTransition(
   before: Cluster,
-  world: World,
+  running: RunningResources,
   pick?: (count: number) => number,
   watch?: (action: Action) => void,
 ): Cluster {
   const execute = (action: Action) => {
-    const rc = executeIn(world, action);
+    const rc = executeIn(running, action);
     watch?.(action);
     return rc;
   };
-  const { states, wishes } = applyGraph(tableInput(input(before)), decide(before).graph, { execute, pick }).input;
+  const { states, oneShotRequests } = applyGraph(snapshotToInput(toSnapshot(before)), scheduleFor(before).graph, {
+    execute,
+    pick,
+  }).input;
   return states.reduce(
-    (after, state) => withNode(after, state.name, tableRow(state, before.status.nodes[state.name])),
-    { ...before, status: { ...before.status, oneShotRequests: wishes } },
+    (after, state) => withNode(after, state.name, toNodeStatus(state, before.status.nodes[state.name])),
+    { ...before, status: { ...before.status, oneShotRequests } },
   );
 }
 
 /** Runs transitions until there is nothing to do. */
-export function settled(before: Cluster, world: World = new Set(), rounds = 10): Cluster {
+export function converged(before: Cluster, running: RunningResources = new Set(), rounds = 10): Cluster {
   let now = before;
   for (let round = 0; round < rounds; round++) {
-    if (decide(now).graph.actions.length === 0) return now;
-    now = carryOut(now, world);
+    if (scheduleFor(now).graph.actions.length === 0) return now;
+    now = runTransition(now, running);
   }
-  throw new Error(`not settled after ${rounds} transitions: ${actionNames(decide(now)).join(", ")}`);
+  throw new Error(`not converged after ${rounds} transitions: ${actionNames(scheduleFor(now)).join(", ")}`);
 }
 
-function executeIn(world: World, action: Action): number | undefined {
+function executeIn(running: RunningResources, action: Action): number | undefined {
   if (action.kind === "fence" && action.action !== "on") {
-    for (const running of world) if (running.endsWith(`@${action.node}`)) world.delete(running);
+    for (const entry of running) if (entry.endsWith(`@${action.node}`)) running.delete(entry);
   }
   if (action.kind !== "resource") return undefined;
   const here = `${action.resource}@${action.node}`;
-  if (action.operation === "start" || action.operation === "migrate_from") world.add(here);
-  if (action.operation === "stop" || action.operation === "migrate_to") world.delete(here);
+  if (action.operation === "start" || action.operation === "migrate_from") running.add(here);
+  if (action.operation === "stop" || action.operation === "migrate_to") running.delete(here);
   if (action.operation !== "monitor" || action.interval > 0) return undefined;
-  return world.has(here) ? OcfRc.ok : OcfRc.notRunning;
+  return running.has(here) ? OcfRc.ok : OcfRc.notRunning;
 }
 
-/** The inverse of `tableInput` for one node. */
-function tableRow({ expected, attributes, histories }: NodeStateInput, before?: NodeStatus): Partial<NodeStatus> {
+/** The inverse of `snapshotToInput` for one node. */
+function toNodeStatus({ expected, attributes, histories }: NodeStateInput, before?: NodeStatus): Partial<NodeStatus> {
   const operations: Record<string, OperationRecord> = {};
   for (const { resource, agent, operations: records } of histories) {
     for (const { id, key: _key, status: _status, expectedRc = 0, digest = "", lastRcChange = 0, ...rest } of records) {

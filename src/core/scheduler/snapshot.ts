@@ -13,22 +13,22 @@ import { parseBoolean } from "../model/boolean.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
 import {
-  type Leases,
+  ExecutionStatus,
+  type LeaseExpiry,
   type NodeStateInput,
   type OperationHistory,
   type ResourceHistory,
   type ScheduleInput,
-  Status,
 } from "./input.js";
 
 /** The state of a live cluster at one moment. The DC saves it as JSON, so the field names are a stored format. */
-export interface TableFacts {
+export interface ClusterSnapshot {
   readonly configuration: Configuration;
   readonly status: ClusterStatus;
   /** All nodes of the cluster with their numeric ids. */
   readonly nodeIds: Readonly<Record<NodeName, number>>;
   readonly quorate: boolean;
-  readonly leases?: Leases;
+  readonly leases?: LeaseExpiry;
   /** Not needed for a view of the current state. */
   readonly dc?: NodeName;
   /** Milliseconds since the epoch. */
@@ -39,22 +39,30 @@ export interface TableFacts {
  * The state of the leases as the DC reports it. Leases are unusable with `two_node`, where both partitions can have
  * quorum.
  */
-export function leasesSeen({ leases }: ClusterStatus, { quorum }: MembershipConfig): Pick<TableFacts, "leases"> {
+export function leaseInput({ leases }: ClusterStatus, { quorum }: MembershipConfig): Pick<ClusterSnapshot, "leases"> {
   if (quorum.twoNode) return {};
   return { leases: leases ? (leases.over ? "over" : "running") : "none" };
 }
 
-export function tableInput({ configuration, status, nodeIds, quorate, leases, dc, now }: TableFacts): ScheduleInput {
+export function snapshotToInput({
+  configuration,
+  status,
+  nodeIds,
+  quorate,
+  leases,
+  dc,
+  now,
+}: ClusterSnapshot): ScheduleInput {
   const names = sortedKeys({ ...nodeIds, ...status.nodes });
   return {
     configuration,
     nodes: names.map((name) => ({ name, id: String(nodeIds[name] ?? name) })),
     states: names.flatMap((name) => {
-      const row = status.nodes[name];
-      return row && row.state !== "unseen" ? [stateOf(name, String(nodeIds[name] ?? name), row)] : [];
+      const node = status.nodes[name];
+      return node && node.state !== "unseen" ? [toNodeState(name, String(nodeIds[name] ?? name), node)] : [];
     }),
     tickets: {},
-    wishes: status.oneShotRequests,
+    oneShotRequests: status.oneShotRequests,
     quorate,
     ...(dc === undefined ? {} : { dc }),
     haveWatchdog: hasWatchdog(configuration),
@@ -69,32 +77,32 @@ function hasWatchdog(configuration: Configuration): boolean {
   return usesWatchdogFencing(configuration) || (parseBoolean(configuration.properties["have-watchdog"] ?? "") ?? false);
 }
 
-type Reports = Pick<NodeStateInput, "inCluster" | "peerOnline" | "join" | "expected">;
+type MembershipFields = Pick<NodeStateInput, "inCluster" | "peerOnline" | "join" | "expected">;
 
-const REPORTS: Readonly<Record<Exclude<NodeState, "unseen">, Reports>> = {
+const MEMBERSHIP_FIELDS: Readonly<Record<Exclude<NodeState, "unseen">, MembershipFields>> = {
   member: { inCluster: true, peerOnline: true, join: "member", expected: "member" },
   lost: { inCluster: false, peerOnline: false, join: "down", expected: "member" },
   fenced: { inCluster: false, peerOnline: false, join: "down", expected: "down" },
   left: { inCluster: false, peerOnline: false, join: "down", expected: "down" },
 };
 
-function stateOf(name: NodeName, id: string, row: NodeStatus): NodeStateInput {
-  const { state, awaited, wasQuorate, attributes } = row;
+function toNodeState(name: NodeName, id: string, nodeStatus: NodeStatus): NodeStateInput {
+  const { state, awaited, wasQuorate, attributes } = nodeStatus;
   // A node that is lost during its shutdown has not shut down cleanly.
   const { shutdown: _shutdown, ...withoutShutdown } = attributes;
-  const off = state === "fenced" || state === "left";
+  const isDown = state === "fenced" || state === "left";
   return {
     name,
     id,
-    ...REPORTS[state === "unseen" ? "left" : state],
+    ...MEMBERSHIP_FIELDS[state === "unseen" ? "left" : state],
     ...(awaited && state === "lost" ? { awaited: true } : {}),
     hadQuorum: wasQuorate ?? false,
     attributes: state === "lost" ? withoutShutdown : attributes,
-    histories: off ? [] : historiesOf(name, row),
+    histories: isDown ? [] : toHistories(name, nodeStatus),
   };
 }
 
-function historiesOf(node: NodeName, { operations }: NodeStatus): readonly ResourceHistory[] {
+function toHistories(node: NodeName, { operations }: NodeStatus): readonly ResourceHistory[] {
   const records = new Map<ResourceId, [string, OperationRecord][]>();
   for (const key of sortedKeys(operations)) {
     const record = operations[key];
@@ -109,7 +117,7 @@ function historiesOf(node: NodeName, { operations }: NodeStatus): readonly Resou
     )[1];
     // After a change of agent, the records of the previous one are obsolete.
     const current = entries.filter(([, record]) => record.callId > callId || isSameAgent(record.agent, agent));
-    return { resource, agent, operations: current.map(([id, record]) => operationOf(node, id, record)) };
+    return { resource, agent, operations: current.map(([id, record]) => toOperationHistory(node, id, record)) };
   });
 }
 
@@ -118,19 +126,19 @@ function agentRank([, { interval, callId }]: [string, OperationRecord]): number 
   return interval > 0 ? -1 : callId;
 }
 
-const STATUS: Readonly<Record<OperationRecord["outcome"], number>> = {
-  pending: Status.pending,
-  complete: Status.done,
-  "timed-out": Status.timedOut,
-  "not-run": Status.error,
+const STATUS_BY_OUTCOME: Readonly<Record<OperationRecord["outcome"], number>> = {
+  pending: ExecutionStatus.pending,
+  complete: ExecutionStatus.done,
+  "timed-out": ExecutionStatus.timedOut,
+  "not-run": ExecutionStatus.error,
 };
 
 /** The record's execution status (see `ExecutionStatus`). */
-export function statusOf({ outcome, rc }: OperationRecord): number {
-  return outcome === "not-run" && rc === OcfRc.notInstalled ? Status.notInstalled : STATUS[outcome];
+export function executionStatus({ outcome, rc }: OperationRecord): number {
+  return outcome === "not-run" && rc === OcfRc.notInstalled ? ExecutionStatus.notInstalled : STATUS_BY_OUTCOME[outcome];
 }
 
-function operationOf(onNode: NodeName, id: string, record: OperationRecord): OperationHistory {
+function toOperationHistory(onNode: NodeName, id: string, record: OperationRecord): OperationHistory {
   const { resource, operation, interval, callId, exitReason, execMs, queueMs, digest } = record;
   const { restartDigest, restartNames, migrateSource, migrateTarget } = record;
   return {
@@ -140,7 +148,7 @@ function operationOf(onNode: NodeName, id: string, record: OperationRecord): Ope
     interval,
     callId,
     rc: record.rc,
-    status: statusOf(record),
+    status: executionStatus(record),
     expectedRc: record.expectedRc,
     exitReason,
     lastRcChange: Math.floor(record.lastRcChange / 1000),

@@ -7,42 +7,42 @@ import { childOf, element, type XmlElement } from "../../../src/formats/xml/elem
 import { printXmlFlat } from "../../../src/formats/xml/printer.js";
 import type { Random } from "../../../src/sim/random.js";
 
-export interface ChangedCluster {
+export interface MutatedCib {
   readonly cib: XmlElement;
   /** A short description of each changed element, in its new form. */
-  readonly what: readonly string[];
+  readonly descriptions: readonly string[];
 }
 
-const MOST = 3;
+const MAX_MUTATIONS = 3;
 
-export function changedAtRandom(original: XmlElement, random: Random): ChangedCluster {
-  const what: string[] = [];
+export function mutateCib(original: XmlElement, random: Random): MutatedCib {
+  const descriptions: string[] = [];
   let cib = original;
-  for (let left = 1 + random.integer(MOST); left > 0; left--) {
-    const { tags, becomes } = random.pick(KINDS);
-    const known = elementsOf(cib).filter(({ tag }) => tags.includes(tag));
-    if (known.length === 0) continue;
-    const before = random.pick(known);
-    const after = becomes(before, random, cib);
+  for (let left = 1 + random.integer(MAX_MUTATIONS); left > 0; left--) {
+    const { tags, mutate } = random.pick(MUTATIONS);
+    const candidates = allElements(cib).filter(({ tag }) => tags.includes(tag));
+    if (candidates.length === 0) continue;
+    const before = random.pick(candidates);
+    const after = mutate(before, random, cib);
     if (after === before) continue;
-    cib = withInstead(cib, before, after);
-    what.push(after ? inShort(after) : `no ${inShort(before)}`);
+    cib = replaceElement(cib, before, after);
+    descriptions.push(after ? summarize(after) : `no ${summarize(before)}`);
   }
-  return { cib, what };
+  return { cib, descriptions };
 }
 
 /** Prints the element and its first child, which is where mutations insert. Deeper levels are omitted. */
-function inShort(changed: XmlElement): string {
+function summarize(changed: XmlElement): string {
   return printXmlFlat({
     ...changed,
     children: changed.children.slice(0, 1).map((child) => ({ ...child, children: [] })),
   });
 }
 
-interface Kind {
+interface Mutation {
   readonly tags: readonly string[];
   /** Returns undefined to delete the element, or `before` itself if the mutation does not apply. */
-  readonly becomes: (before: XmlElement, random: Random, cib: XmlElement) => XmlElement | undefined;
+  readonly mutate: (before: XmlElement, random: Random, cib: XmlElement) => XmlElement | undefined;
 }
 
 type Choices = Readonly<Record<string, readonly string[]>>;
@@ -89,24 +89,24 @@ const META: Choices = {
   requires: ["nothing", "quorum", "fencing"],
 };
 
-const KINDS: readonly Kind[] = [
-  { tags: ["node_state"], becomes: (state, random) => withAttributes(state, random.pick(NODE_STATES)) },
-  { tags: ["cib"], becomes: (cib, random) => withAttributes(cib, { "have-quorum": random.pick(["0", "1"]) }) },
-  { tags: ["lrm_rsc_op"], becomes: endedOtherwise },
-  { tags: ["lrm_rsc_op"], becomes: () => undefined },
-  { tags: ["nvpair"], becomes: withOtherValue },
-  { tags: ["cluster_property_set"], becomes: (set, random) => withChild(set, pairFrom(PROPERTIES, random)) },
-  { tags: RESOURCES, becomes: withOtherMeta },
-  { tags: ["node"], becomes: inStandby },
-  { tags: [...CONSTRAINTS, "rule"], becomes: withOtherScore },
-  { tags: CONSTRAINTS, becomes: () => undefined },
-  { tags: ["constraints"], becomes: withConstraint },
+const MUTATIONS: readonly Mutation[] = [
+  { tags: ["node_state"], mutate: (state, random) => withAttributes(state, random.pick(NODE_STATES)) },
+  { tags: ["cib"], mutate: (cib, random) => withAttributes(cib, { "have-quorum": random.pick(["0", "1"]) }) },
+  { tags: ["lrm_rsc_op"], mutate: withOtherResult },
+  { tags: ["lrm_rsc_op"], mutate: () => undefined },
+  { tags: ["nvpair"], mutate: withOtherValue },
+  { tags: ["cluster_property_set"], mutate: (set, random) => withChild(set, pairFrom(PROPERTIES, random)) },
+  { tags: RESOURCES, mutate: withOtherMeta },
+  { tags: ["node"], mutate: inStandby },
+  { tags: [...CONSTRAINTS, "rule"], mutate: withOtherScore },
+  { tags: CONSTRAINTS, mutate: () => undefined },
+  { tags: ["constraints"], mutate: withConstraint },
 ];
 
-function endedOtherwise(operation: XmlElement, random: Random): XmlElement {
-  const isUnderWay = random.chance(0.3);
-  const rc = isUnderWay ? "193" : random.pick(["0", "1", "2", "5", "6", "7", "8", "9"]);
-  const status = isUnderWay ? "-1" : "0";
+function withOtherResult(operation: XmlElement, random: Random): XmlElement {
+  const isPending = random.chance(0.3);
+  const rc = isPending ? "193" : random.pick(["0", "1", "2", "5", "6", "7", "8", "9"]);
+  const status = isPending ? "-1" : "0";
   const [, key = ""] = (operation.attributes["transition-magic"] ?? "").split(";");
   return withAttributes(operation, {
     "rc-code": rc,
@@ -162,22 +162,22 @@ function newId(random: Random): string {
 }
 
 function withAttributes(before: XmlElement, attributes: Values): XmlElement {
-  const isSaid = Object.entries(attributes).every(([name, value]) => before.attributes[name] === value);
-  return isSaid ? before : { ...before, attributes: { ...before.attributes, ...attributes } };
+  const isUnchanged = Object.entries(attributes).every(([name, value]) => before.attributes[name] === value);
+  return isUnchanged ? before : { ...before, attributes: { ...before.attributes, ...attributes } };
 }
 
 function withChild(before: XmlElement, child: XmlElement): XmlElement {
   return { ...before, children: [child, ...before.children] };
 }
 
-function elementsOf(root: XmlElement): readonly XmlElement[] {
-  return [root, ...root.children.flatMap(elementsOf)];
+function allElements(root: XmlElement): readonly XmlElement[] {
+  return [root, ...root.children.flatMap(allElements)];
 }
 
-function withInstead(root: XmlElement, before: XmlElement, after: XmlElement | undefined): XmlElement {
+function replaceElement(root: XmlElement, before: XmlElement, after: XmlElement | undefined): XmlElement {
   if (root === before) return after ?? root;
   const children = root.children.flatMap((child) =>
-    child === before && !after ? [] : [withInstead(child, before, after)],
+    child === before && !after ? [] : [replaceElement(child, before, after)],
   );
   return { ...root, children };
 }

@@ -3,17 +3,17 @@ import { test } from "node:test";
 import { readSimulateOptions } from "../../src/cli/operations/simulation/options.js";
 import { readSource } from "../../src/cli/operations/simulation/source.js";
 import { chooseTime } from "../../src/cli/operations/simulation/time.js";
-import { assertSettles } from "../unit/core/scheduler/settle.js";
-import { inputOf, isSupported, SUITE, suiteCases } from "./suite.js";
+import { assertConverges } from "../unit/core/scheduler/convergence.js";
+import { inputPath, isSupported, SUITE, suiteCases } from "./suite.js";
 
 const cases = suiteCases()?.filter(isSupported);
 if (!cases) test("scheduler suite", { skip: `not found in ${SUITE}` }, () => {});
 
 for (const { name, args } of cases ?? []) {
   test(name, async () => {
-    const options = readSimulateOptions(["-x", inputOf(name), ...args]);
+    const options = readSimulateOptions(["-x", inputPath(name), ...args]);
     const { input, document } = await readSource(options.source, false);
     const { now = input.now } = chooseTime(options.time, document?.executionDate);
-    assertSettles({ ...input, now });
+    assertConverges({ ...input, now });
   });
 }

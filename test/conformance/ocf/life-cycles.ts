@@ -6,36 +6,36 @@ import type { Story } from "../../lab/agents/life-cycle/story.js";
 import { alignedLines } from "./table.js";
 
 /** Returns whether all of those agents started, recovered and stopped. */
-export async function playAll(lab: Lab, say: (line: string) => void): Promise<boolean> {
-  const possible = STORIES.filter(({ obstacle }) => obstacle === false);
-  const lives = new Map(possible.map((story) => [story, new Life(story)]));
-  const all = (act: (life: Life) => Promise<void>) =>
-    Promise.all([...lives.values()].map((life) => act(life).catch((error: Error) => life.fail(error))));
+export async function runLifeCycles(lab: Lab, print: (line: string) => void): Promise<boolean> {
+  const runnable = STORIES.filter(({ obstacle }) => obstacle === false);
+  const cycles = new Map(runnable.map((story) => [story, new LifeCycle(story)]));
+  const all = (act: (cycle: LifeCycle) => Promise<void>) =>
+    Promise.all([...cycles.values()].map((cycle) => act(cycle).catch((error: Error) => cycle.fail(error))));
 
-  const play = await Play.begin(lab, possible);
-  await all((life) => life.begin(play));
+  const play = await Play.begin(lab, runnable);
+  await all((cycle) => cycle.begin(play));
   await play.loseNode();
-  await all((life) => life.moveOn(play));
+  await all((cycle) => cycle.failOver(play));
   await play.stopEverything();
-  await all((life) => life.end(play));
+  await all((cycle) => cycle.end(play));
 
   const head = ["agent", "failure detected", "recovered", "failed over", "stopped", ""];
   const rows = STORIES.map(
-    (story) => lives.get(story)?.row() ?? [story.agent, "-", "-", "-", "-", String(story.obstacle)],
+    (story) => cycles.get(story)?.row() ?? [story.agent, "-", "-", "-", "-", String(story.obstacle)],
   );
-  const passed = [...lives.values()].filter((life) => life.isWhole).length;
-  for (const line of [...alignedLines([head, ...rows]), "", `passed: ${passed} of ${STORIES.length}`]) say(line);
-  return passed === possible.length;
+  const passed = [...cycles.values()].filter((cycle) => cycle.passed).length;
+  for (const line of [...alignedLines([head, ...rows]), "", `passed: ${passed} of ${STORIES.length}`]) print(line);
+  return passed === runnable.length;
 }
 
-class Life {
+class LifeCycle {
   private readonly steps: string[] = [];
-  private trouble: string | undefined;
+  private error: string | undefined;
 
   constructor(private readonly story: Story) {}
 
-  get isWhole(): boolean {
-    return this.trouble === undefined;
+  get passed(): boolean {
+    return this.error === undefined;
   }
 
   async begin(play: Play): Promise<void> {
@@ -44,7 +44,7 @@ class Life {
     this.steps.push(seconds(foundMs), seconds(recoveredMs));
   }
 
-  async moveOn(play: Play): Promise<void> {
+  async failOver(play: Play): Promise<void> {
     this.steps.push(seconds(await play.inService(this.story)));
   }
 
@@ -55,12 +55,12 @@ class Life {
   }
 
   fail({ message }: Error): void {
-    this.trouble ??= message.split("\n")[0] ?? "";
+    this.error ??= message.split("\n")[0] ?? "";
   }
 
   row(): readonly string[] {
     const steps = Array.from({ length: 4 }, (_, index) => this.steps[index] ?? "-");
-    return [this.story.agent, ...steps, this.trouble ? `FAILED: ${this.trouble}` : ""];
+    return [this.story.agent, ...steps, this.error ? `FAILED: ${this.error}` : ""];
   }
 }
 

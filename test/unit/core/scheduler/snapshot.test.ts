@@ -10,7 +10,7 @@ import {
 } from "../../../../src/core/cib/status.js";
 import { inputView } from "../../../../src/core/scheduler/current.js";
 import type { NodeStateInput, ScheduleInput } from "../../../../src/core/scheduler/input.js";
-import { tableInput } from "../../../../src/core/scheduler/table-input.js";
+import { snapshotToInput } from "../../../../src/core/scheduler/snapshot.js";
 
 const NOW = 1_700_000_000_000;
 
@@ -30,22 +30,24 @@ const STARTED: OperationRecord = {
   digest: "",
 };
 
-function asked(rows: Readonly<Record<string, Partial<NodeStatus>>>): ScheduleInput {
-  const nodes = Object.fromEntries(Object.entries(rows).map(([name, row]) => [name, { ...NEW_NODE_STATUS, ...row }]));
+function inputFor(statuses: Readonly<Record<string, Partial<NodeStatus>>>): ScheduleInput {
+  const nodes = Object.fromEntries(
+    Object.entries(statuses).map(([name, nodeStatus]) => [name, { ...NEW_NODE_STATUS, ...nodeStatus }]),
+  );
   const status: ClusterStatus = { nodes, fencing: [], oneShotRequests: [] };
-  const nodeIds = Object.fromEntries(Object.keys(rows).map((name, index) => [name, index + 1]));
-  return tableInput({ configuration: EMPTY_CONFIGURATION, status, nodeIds, quorate: true, now: NOW });
+  const nodeIds = Object.fromEntries(Object.keys(statuses).map((name, index) => [name, index + 1]));
+  return snapshotToInput({ configuration: EMPTY_CONFIGURATION, status, nodeIds, quorate: true, now: NOW });
 }
 
-function stateOf(row: Partial<NodeStatus>): NodeStateInput | undefined {
-  return asked({ n1: row }).states[0];
+function stateOf(nodeStatus: Partial<NodeStatus>): NodeStateInput | undefined {
+  return inputFor({ n1: nodeStatus }).states[0];
 }
 
 const operations = { vip_start_0: STARTED };
 
 test("each node state is observed correctly", () => {
-  const seen = (row: Partial<NodeStatus>) => {
-    const [node] = inputView(asked({ n1: row })).observation.nodes;
+  const seen = (nodeStatus: Partial<NodeStatus>) => {
+    const [node] = inputView(inputFor({ n1: nodeStatus })).observation.nodes;
     return [node?.presence, node?.unclean?.kind];
   };
   assert.deepEqual(seen({ state: "unseen" }), ["offline", "unseen"]);
@@ -68,14 +70,14 @@ test("a record keeps its key, call id and execution status; times are whole seco
   const kept = { ...STARTED, outcome: "timed-out", rc: 1 } as const;
   const [history] =
     stateOf({ state: "member", operations: { vip_last_failure_0: kept, ...operations } })?.histories ?? [];
-  const told = history?.operations.map(({ id, key, callId, status, lastRcChange }) => [
+  const converted = history?.operations.map(({ id, key, callId, status, lastRcChange }) => [
     id,
     key,
     callId,
     status,
     lastRcChange,
   ]);
-  assert.deepEqual(told, [
+  assert.deepEqual(converted, [
     ["vip_last_failure_0", "vip_start_0", 4, 2, 1_699_999_994],
     ["vip_start_0", "vip_start_0", 4, 0, 1_699_999_994],
   ]);
