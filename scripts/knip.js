@@ -11,7 +11,6 @@ export default {
     "src/daemon/scheduler/scheduler-thread.ts",
     "src/sim/fuzz/seed-worker.ts",
     "lab/programs/*.ts",
-    "lab/demo/failover-picture.ts",
     "test/**/*.test.ts",
     "test/every-file.ts",
   ],

@@ -63,11 +63,13 @@ function drawTerminal(lines: readonly string[]): string {
   const rows = lines.map((line, index) => {
     // Browsers collapse ordinary spaces in SVG text.
     const text = line.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(" ", "\u00a0");
-    return `<text x="${PADDING}" y="${PADDING + FONT_SIZE + index * LINE_HEIGHT}" fill="${lineColor(line)}">${text}</text>`;
+    const baseline = PADDING + FONT_SIZE + index * LINE_HEIGHT;
+    return `<text x="${PADDING}" y="${baseline}" fill="${lineColor(line)}">${text}</text>`;
   });
+  const size = `width="${width}" height="${height}" viewBox="0 0 ${width} ${height}"`;
   const font = `font-family="DejaVu Sans Mono, Menlo, Consolas, monospace" font-size="${FONT_SIZE}"`;
   return [
-    `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" ${font}>`,
+    `<svg xmlns="http://www.w3.org/2000/svg" ${size} ${font}>`,
     '<rect width="100%" height="100%" rx="8" fill="#0d1117"/>',
     ...rows,
     "</svg>\n",
