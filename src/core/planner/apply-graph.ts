@@ -43,7 +43,7 @@ export function applyGraph(input: ScheduleInput, graph: TransitionGraph, options
     if (unexpected) abortedBy ??= { action, rc };
     if (action.kind === "resource") recordOperation(status, action, rc ?? action.expectedRc);
     if (action.kind === "fence") recordFencing(status, action, input.now);
-    if (action.kind === "forget") status.clearHistory(action);
+    if (action.kind === "clear") status.clearHistory(action);
     executed.push(action);
     progress.start(action.id);
     for (const position of progress.end(action.id, !unexpected)) queue.push(position);

@@ -68,7 +68,7 @@ export interface FenceAction extends ActionBase {
 
 /** Deletes obsolete entries from the status. The DC executes it itself. */
 export interface ClearAction extends ActionBase {
-  readonly kind: "forget";
+  readonly kind: "clear";
   readonly node: NodeName;
   /** The id in the node's operation history (see OperationRecord). */
   readonly resource: ResourceId;
@@ -112,8 +112,8 @@ export function describeAction(action: Action): string {
     }
     case "pseudo":
       return action.task;
-    case "forget":
-      return `forget ${action.scope} of ${action.resource} on ${action.node}`;
+    case "clear":
+      return `clear ${action.scope} of ${action.resource} on ${action.node}`;
     case "fence":
       return `fence ${action.node} (${action.action})`;
   }

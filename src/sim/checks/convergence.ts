@@ -120,8 +120,8 @@ function formatAction(action: Action): string {
   switch (action.kind) {
     case "resource":
       return `${action.operation} ${action.instance} on ${action.node}`;
-    case "forget":
-      return `forget ${action.scope} of ${action.resource} on ${action.node}`;
+    case "clear":
+      return `clear ${action.scope} of ${action.resource} on ${action.node}`;
     case "fence":
       return `fence ${action.node}`;
     case "pseudo":

@@ -28,14 +28,14 @@ function attributesOf(action: Action): Values {
     }
     case "fence":
       return { operation: action.action, node: action.node, reason: action.reason };
-    case "forget":
-      return { what: action.scope, resource: action.resource, node: action.node };
+    case "clear":
+      return { scope: action.scope, resource: action.resource, node: action.node };
     case "pseudo":
       return { name: action.task };
   }
 }
 
-const COLORS = { resource: "green", fence: "red", forget: "blue", pseudo: "orange" } as const;
+const COLORS = { resource: "green", fence: "red", clear: "blue", pseudo: "orange" } as const;
 
 /** `blocked` describes steps that are needed but cannot run. They are drawn dashed and without edges. */
 export function printDot({ actions }: TransitionGraph, blocked: readonly string[] = []): string {

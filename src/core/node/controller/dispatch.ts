@@ -48,7 +48,7 @@ export function dispatchReadyActions(context: StepContext, transition: Transitio
   );
   for (const action of ready) {
     if (action.kind === "pseudo") completeAction(context, action.id, true);
-    if (action.kind === "forget") dispatchClear(context, action);
+    if (action.kind === "clear") dispatchClear(context, action);
     if (action.kind === "fence") dispatchFenceAction(context, action, currentSchedulerInput(context));
   }
   return true;

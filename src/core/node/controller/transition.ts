@@ -196,7 +196,7 @@ function remainingDeadtime(context: StepContext, { configuration, status, quorat
 }
 
 function logTransitionStart(context: StepContext, transition: Transition, plan: TransitionPlan, reason: string): void {
-  const clears = plan.graph.actions.filter((action) => action.kind === "forget");
+  const clears = plan.graph.actions.filter((action) => action.kind === "clear");
   const clearDescriptions = clears.map(describeAction);
   const actions = [
     ...plan.summary.map(changeCode),

@@ -76,7 +76,7 @@ function toDispatchedAction(action: Action): readonly DispatchedAction[] {
       return UNLISTED_OPERATIONS.has(operation) ? [] : [{ resource, operation, interval, node }];
     }
     case "pseudo":
-    case "forget":
+    case "clear":
       return [];
   }
 }

@@ -154,7 +154,7 @@ function addCleanups(transition: Transition): void {
     const stops = steps.filter(({ operation }) => scope === "history" && !isActivation(operation));
     if (stops.some(({ blocked }) => blocked)) continue;
     const probes = transition.probesOf(instances).filter((probe) => probe.node === node);
-    const vertex = graph.add({ kind: "forget", node: at(model.settings.nodes, node).name, resource, scope });
+    const vertex = graph.add({ kind: "clear", node: at(model.settings.nodes, node).name, resource, scope });
     graph.require(transition.vertices(stops), [vertex]);
     graph.prefer([vertex], transition.vertices([...probes, ...steps.filter((step) => !stops.includes(step))]));
   }

@@ -58,7 +58,7 @@ export function replayGraph(model: Model, graph: TransitionGraph): Replay {
   }));
   const findInstance = instanceFinder(instances);
   for (const action of graph.actions) {
-    if (action.kind === "pseudo" || action.kind === "forget") continue;
+    if (action.kind === "pseudo" || action.kind === "clear") continue;
     const node = model.settings.nodesByName.get(action.node)?.index ?? -1;
     if (action.kind === "fence") {
       (action.action === "on" ? unfencing : fencing)[node] = action;

@@ -70,6 +70,6 @@ test("clearing the failures of a unique clone instance keeps those of the others
   const failed = snapshotToInput(
     toSnapshot(withStatusAttributes(CLUSTER, "n1", { "fail-count-a:1#start_0": "1", ...other })),
   );
-  const forget: Action = { kind: "forget", id: 1, after: [], node: "n1", resource: "a:1", scope: "failures" };
-  assert.deepEqual(applyGraph(failed, { actions: [forget] }).input.states[0]?.attributes, other);
+  const clear: Action = { kind: "clear", id: 1, after: [], node: "n1", resource: "a:1", scope: "failures" };
+  assert.deepEqual(applyGraph(failed, { actions: [clear] }).input.states[0]?.attributes, other);
 });

@@ -217,8 +217,8 @@ export function actionName(action: Action): string {
     }
     case "pseudo":
       return action.task;
-    case "forget":
-      return `forget ${action.scope} of ${action.resource} on ${action.node}`;
+    case "clear":
+      return `clear ${action.scope} of ${action.resource} on ${action.node}`;
     case "fence":
       return `fence ${action.node}`;
   }

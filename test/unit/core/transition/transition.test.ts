@@ -18,7 +18,7 @@ function action(id: number, ...after: number[]): PseudoAction {
 
 /** An action that is neither a pseudo-action nor a resource operation. */
 function clearAction(id: number, ...after: number[]): ClearAction {
-  return { kind: "forget", id, after, node: "a", resource: `r${id}`, scope: "failures" };
+  return { kind: "clear", id, after, node: "a", resource: `r${id}`, scope: "failures" };
 }
 
 function ready(transition: Transition): number[] {

@@ -8,7 +8,7 @@ const range = (from: number, length: number) => Array.from({ length }, (_, index
 function inputs(count: number, arrange: (graph: GraphBuilder) => void) {
   const graph = new GraphBuilder();
   for (const index of range(0, count))
-    graph.add({ kind: "forget", node: "n1", resource: `r${index}`, scope: "history" });
+    graph.add({ kind: "clear", node: "n1", resource: `r${index}`, scope: "history" });
   arrange(graph);
   return graph.build().map(({ after }) => after);
 }

@@ -140,7 +140,7 @@ function disturb(random: Random, { observation }: SchedulerRun, before: Schedule
     () => status.setAttributes(node, { "master-p": random.pick(["-1", "10", "1000"]) }),
     () => status.record({ ...subject, interval: 10_000, rc: random.pick([1, 7]), expectedRc: 0 }),
     () => status.record({ ...subject, interval: 0, rc: resource.startsWith("p") ? 8 : 0, expectedRc: 7 }),
-    () => status.clearHistory({ kind: "forget", id: 0, after: [], node, resource, scope: "history" }),
+    () => status.clearHistory({ kind: "clear", id: 0, after: [], node, resource, scope: "history" }),
   ];
   if (isUp) random.pick(events)();
   else status.setMembership(node, "up");
