@@ -3,6 +3,8 @@ import { setMaxListeners } from "node:events";
 import { availableParallelism } from "node:os";
 import { relative, resolve } from "node:path";
 import { run } from "node:test";
+import { Argument } from "commander";
+import { createCommand, parseOrExit } from "../../lab/common/command-line.js";
 import { Report } from "./report.js";
 import { isLabTest, suiteFiles } from "./suites.js";
 
@@ -10,8 +12,11 @@ import { isLabTest, suiteFiles } from "./suites.js";
 const FILE_TIMEOUT_MS = 900_000;
 const CONCURRENT_LABS = 2;
 
-const [suite, ...named] = process.argv.slice(2);
-if (suite !== "fast" && suite !== "full") throw new Error("usage: scripts/test.sh fast|full [FILE...]");
+const command = createCommand("scripts/test.sh", "Run a test suite, or only the given test files.")
+  .addArgument(new Argument("<suite>", "the suite to run").choices(["fast", "full"]))
+  .argument("[file...]", "test sources to run instead of the whole suite");
+parseOrExit((args) => command.parse(args, { from: "user" }));
+const [suite, named] = command.processedArgs as ["fast" | "full", string[]];
 const files = named.length > 0 ? named.map((file) => relative(".", file)) : suiteFiles(suite);
 const report = new Report(console.log, !["", "0", "false"].includes(process.env.CI ?? ""));
 

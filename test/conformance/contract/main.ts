@@ -5,11 +5,15 @@
  * `supported`: a line with that command or option passed. `refused`: it is refused with an alternative. `missing`:
  * neither; these are listed individually.
  */
+import { createCommand, parseOrExit } from "../../../lab/common/command-line.js";
 import { alignedLines } from "../ocf/table.js";
 import { readContract } from "./contract.js";
 import { computeCoverage, type ItemCoverage } from "./coverage.js";
 import { SCENARIOS } from "./scenario-files.js";
 import { type LineResult, runScenario } from "./scenario-runner.js";
+
+const program = createCommand("npm run conformance -- contract", "Print the coverage of the CLI contract per command.");
+parseOrExit((args) => program.parse(args, { from: "user" }));
 
 const contract = readContract();
 if (!contract) throw new Error("the contract file was not found; set QUORATE_CONTRACT to its path");

@@ -8,6 +8,7 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { createCommand, parseOrExit } from "../../../lab/common/command-line.js";
 import { checkKeywords } from "../../../src/formats/keepalived/keywords.js";
 import { readStatements, type Statement, type TextFile } from "../../../src/formats/keepalived/statements.js";
 import { importKeepalived, type NodeFile } from "../../../src/formats/keepalived/translation.js";
@@ -64,8 +65,7 @@ function read(file: string): TextFile {
   return { file, text: readFileSync(file, "utf8") };
 }
 
-function filesToRead(): readonly (readonly [string, NodeFile])[] {
-  const given = process.argv.slice(2);
+function filesToRead(given: readonly string[]): readonly (readonly [string, NodeFile])[] {
   if (given.length > 0) return given.map((file) => [file, { ...read(file), node: "lb1" }]);
   const samples = readdirSync(SAMPLES).filter((name) => name.startsWith("keepalived.conf"));
   const setups = noArticles ? [] : [haproxyWithoutFailback, mysqlProxy, nginxWithWeights, severalInstances];
@@ -76,7 +76,12 @@ function filesToRead(): readonly (readonly [string, NodeFile])[] {
   ];
 }
 
-const rows = filesToRead().map(([name, file]) => row(name, file));
+const command = createCommand(
+  "npm run conformance -- import",
+  "Count the lines that the keepalived importer understands.",
+).argument("[file...]", "keepalived.conf files (default: Debian's samples and the published setups)");
+const files = parseOrExit((args) => command.parse(args, { from: "user" })).args;
+const rows = filesToRead(files).map(([name, file]) => row(name, file));
 for (const line of alignedLines([["file", "understood", "used", "not needed", "alternative"], ...rows]))
   console.log(line);
 console.log(`\n${total.understood} of ${total.lines} lines understood`);

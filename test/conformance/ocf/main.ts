@@ -10,6 +10,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { createCommand, parseOrExit } from "../../../lab/common/command-line.js";
 import { labToolsMissing } from "../../../lab/common/tools.js";
 import { Lab } from "../../../lab/lab.js";
 import { insideLab, onShutdownRequest, runIsolated, whyLabUnavailable } from "../../../lab/namespaces/isolation.js";
@@ -57,12 +58,11 @@ async function testLifeCycles(directory: string): Promise<number> {
   }
 }
 
-const [name, ...options] = process.argv.slice(2);
-if (name !== "ocf" || options.some((option) => option !== "--life")) {
-  console.error("usage: npm run conformance -- ocf [--life]");
-  process.exit(64);
-}
-const life = options.length > 0;
+const command = createCommand(
+  "npm run conformance -- ocf",
+  "Run third-party OCF agents through Quorate's executor.",
+).option("--life", "test start, recovery, failover and stop on a lab cluster", false);
+const { life } = parseOrExit((args) => command.parse(args, { from: "user" })).opts<{ life: boolean }>();
 if (!insideLab()) process.exit(await launch(life));
 onShutdownRequest(() => process.exit(EXIT_SIGTERM));
 await overlaySystemDirectories();

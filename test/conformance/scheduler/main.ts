@@ -1,22 +1,26 @@
 /**
- * `npm run conformance -- scheduler [--tag TAG] [--order] [--all] [REGEX]`: compares the scheduler with the corpus.
- *
- * Prints unclassified differences (`-` only Pacemaker, `+` only Quorate), verifier violations and totals. `--all` adds
- * the classified differences, `--order` the unexplained missing orderings.
+ * `npm run conformance -- scheduler`: compares the scheduler with the corpus. Prints unclassified differences (`-` only
+ * Pacemaker, `+` only Quorate), verifier violations and totals.
  */
-import { parseArgs } from "node:util";
+import { createCommand, parseOrExit } from "../../../lab/common/command-line.js";
 import { type Case, isSupported, SUITE, suiteCases } from "../suite.js";
 import { compareCase } from "./compare.js";
 import { OUTCOME_DIFFERENCES } from "./differences.js";
 
-const { values, positionals } = parseArgs({
-  allowPositionals: true,
-  options: { tag: { type: "string" }, order: { type: "boolean" }, all: { type: "boolean" } },
-});
-const pattern = new RegExp(positionals[0] ?? "");
+const command = createCommand("npm run conformance -- scheduler", "Compare the scheduler with Pacemaker's corpus.")
+  .argument("[regex]", "only the cases whose name matches")
+  .option("--tag <tag>", "only the cases with this tag")
+  .option("--order", "also print missing orderings that have no explanation")
+  .option("--all", "also print the classified differences");
+const options = parseOrExit((args) => command.parse(args, { from: "user" })).opts<{
+  tag?: string;
+  order?: true;
+  all?: true;
+}>();
+const pattern = new RegExp(command.args[0] ?? "");
 const cases = suiteCases()
   ?.filter(isSupported)
-  .filter(({ name, tags }) => pattern.test(name) && (values.tag === undefined || tags.includes(values.tag)));
+  .filter(({ name, tags }) => pattern.test(name) && (options.tag === undefined || tags.includes(options.tag)));
 if (!cases) throw new Error(`no scheduler corpus in ${SUITE}: set SCHEDULER_SUITE to its directory`);
 const itemsPerLine = cases.length > 5 ? 6 : Number.POSITIVE_INFINITY;
 
@@ -35,9 +39,9 @@ function reportCase(one: Case) {
     const [kind] = OUTCOME_DIFFERENCES[one.name] ?? [];
     const violations = result.violations.map((violation) => JSON.stringify(violation));
     print(`${one.name} VIOLATION`, violations);
-    if (!kind || values.all) print(`${one.name} (${kind ?? (result.idle ? "IDLE" : "differs")})`, result.difference);
+    if (!kind || options.all) print(`${one.name} (${kind ?? (result.idle ? "IDLE" : "differs")})`, result.difference);
     if (kind && result.difference.length === 0) console.log(`${one.name}: agrees now; remove it from differences.ts`);
-    if (values.order) print(`${one.name} (order)`, result.unexplainedOrderings);
+    if (options.order) print(`${one.name} (order)`, result.unexplainedOrderings);
     return [result];
   } catch (error) {
     print(`${one.name} ERROR`, String((error as Error).stack).split("\n", 2));
