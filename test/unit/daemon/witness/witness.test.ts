@@ -81,7 +81,7 @@ async function askUntil(client: WitnessClient, options: WitnessOptions, epoch: n
   for (;;) {
     const text = formatOutcome(await client.ask(options, question(node, epoch)));
     if (expected.test(text)) return text;
-    assert.match(text, /just started|waits for it|is preferred|has the votes|failed/);
+    assert.match(text, /just started|waiting for a request|is preferred|has the votes|failed/);
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
 }
