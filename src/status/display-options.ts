@@ -1,7 +1,4 @@
-/**
- * What a status display shows: its sections, and how the parts of them are laid out. Both `crm_mon -1` and the keys of the
- * live screen work on this.
- */
+/** The sections and layout options of a status display, shared by `crm_mon -1` and the live screen. */
 export const SECTIONS = [
   "attributes",
   "backends",
@@ -28,16 +25,16 @@ export type Section = (typeof SECTIONS)[number];
 export interface DisplayOptions {
   readonly sections: ReadonlySet<Section>;
   readonly groupByNode: boolean;
-  /** Also what is stopped. */
+  /** Include stopped resources. */
   readonly inactive: boolean;
   readonly timing: boolean;
   readonly detail: boolean;
   readonly brief: boolean;
-  /** Of each node its votes, links and fencing. */
+  /** Show each node's votes, links and fencing readiness. */
   readonly nodeFacts?: boolean;
-  /** 0: no fencing; 1: failed and pending; 2: the last of each kind; 3: every one that is remembered. */
+  /** 0: no fencing actions; 1: failed and pending ones; 2: the latest of each kind; 3: the full history. */
   readonly fencingLevel: FencingLevel;
-  /** Only constraints whose id begins so. */
+  /** Show only the bans whose constraint id starts with this prefix. */
   readonly banPrefix: string;
   readonly onlyNode?: string;
   readonly onlyResource?: string;
@@ -49,7 +46,7 @@ export const SUMMARY: readonly Section[] = ["stack", "dc", "times", "counts", "m
 
 const FENCING: readonly Section[] = ["fencing-failed", "fencing-pending", "fencing-succeeded"];
 
-export const DEFAULT_SECTIONS: readonly Section[] = [
+const DEFAULT_SECTIONS: readonly Section[] = [
   ...SUMMARY,
   "nodes",
   "links",
@@ -60,7 +57,7 @@ export const DEFAULT_SECTIONS: readonly Section[] = [
   "fencing-pending",
 ];
 
-/** Names for several sections at once. */
+/** Aliases for sets of sections, accepted by `--include` and `--exclude`. */
 export const SECTION_GROUPS: Readonly<Record<string, readonly Section[]>> = {
   all: SECTIONS,
   default: DEFAULT_SECTIONS,
@@ -80,7 +77,7 @@ export const DEFAULT_DISPLAY: DisplayOptions = {
   banPrefix: "",
 };
 
-/** Where programs read it. */
+/** Every section, for machine-readable output. */
 export const FULL_DISPLAY: DisplayOptions = { ...DEFAULT_DISPLAY, sections: new Set(SECTIONS), fencingLevel: 3 };
 
 export function withSections(options: DisplayOptions, added: readonly Section[]): DisplayOptions {
@@ -96,6 +93,7 @@ export function withFencingLevel(options: DisplayOptions, fencingLevel: FencingL
   return { ...withSections(withoutSections(options, FENCING), shown), fencingLevel };
 }
 
+/** Hides all of `sections` if any of them is shown; otherwise shows them all. */
 export function toggleSections(options: DisplayOptions, sections: readonly Section[]): DisplayOptions {
   const shown = sections.some((section) => options.sections.has(section));
   return shown ? withoutSections(options, sections) : withSections(options, sections);

@@ -1,9 +1,10 @@
 /**
- * How far the fencing of a cluster can be trusted: off, without a device, never tested, or tested, and how long ago.
+ * Assesses whether fencing can be expected to work: disabled, without a device, never tested, or last tested some time
+ * ago.
  *
- * A device that was never made to shoot is a hope, and passwords, cables and firmware change, so a proof grows old. What counts is the
- * node that was proved last of all. A watchdog proves itself by being fed. Nobody need be shot where addresses are leased (core/lease), and
- * of everything else somebody has said that it does no harm twice.
+ * Passwords, cabling and firmware change, so a successful test expires. The node with the oldest test determines the
+ * result for the cluster. A node with an armed watchdog needs no test. Disabling fencing is safe if addresses are
+ * leased (core/lease) and all other resources are declared safe to run on two nodes.
  */
 
 import { usesWatchdogFencing } from "../core/cib/options/registry.js";
@@ -14,7 +15,7 @@ import type { PrimitiveSettings, Settings } from "../core/scheduler/resolve/sett
 import type { StatusModel } from "./model.js";
 
 export interface FencingTrust {
-  /** `warning`: it may work. `bad`: it cannot. */
+  /** `warning`: fencing might not work. `bad`: it cannot work. */
   readonly style: "good" | "warning" | "bad";
   readonly text: string;
 }
@@ -25,7 +26,7 @@ const OLD_MS = 180 * DAY_MS;
 export const ADD_DEVICE =
   "no device (nothing is started or recovered); add one: crm configure primitive fence-NODE stonith:AGENT params ...";
 
-/** Undefined where there is nothing to protect, or nothing to prove. */
+/** Assesses the whole cluster. Returns undefined if there are no resources or if every node has a watchdog. */
 export function fencingTrust({ state, view, now }: StatusModel): FencingTrust | undefined {
   if (!view.settings.options["stonith-enabled"]) {
     return isSafeWithout(view.settings)
@@ -54,7 +55,7 @@ function isSafeWithout({ primitives }: Settings): boolean {
   return primitives.some(isLeased) && primitives.every((each) => isLeased(each) || mayRunTwice(each));
 }
 
-/** Of one node, in few words. */
+/** Assesses one node. Returns undefined if fencing is disabled or the cluster has no fence device. */
 export function nodeTrust(node: NodeName, { state, view, now }: StatusModel): FencingTrust | undefined {
   if (!view.settings.options["stonith-enabled"] || !view.settings.hasFenceDevice) return undefined;
   if (isGuarded(node, state)) return { style: "good", text: "watchdog fed" };
@@ -78,7 +79,7 @@ function hasDevice(node: NodeName, { revision }: ClusterState): boolean {
   return levels.length + asked.length > 0;
 }
 
-/** By two clocks, the DC's and this machine's: never less than nothing. */
+/** Clamps the age to zero, because it compares the DC's clock with the local one. */
 function formatAge(ms: number): string {
   const minutes = Math.max(0, Math.floor(ms / 60_000));
   if (minutes < 120) return `${minutes} min`;

@@ -1,8 +1,8 @@
 /**
- * What `--node` and `--resource` leave of a status display: one object, or all that bear a tag of that name.
+ * The `--node` and `--resource` filters of a status display. Each takes an object id or a tag.
  *
- * A group or a clone is shown with those members and copies that were named, or that are on those nodes; what runs elsewhere only is
- * left out whole. What runs nowhere belongs to every node.
+ * A group or clone is reduced to the matching members or instances. The node filter hides resources that run only on
+ * other nodes; stopped resources match every node.
  */
 import type { Configuration } from "../core/cib/configuration.js";
 import { type InstanceView, instanceViews, type ResourceView } from "../core/scheduler/current.js";
@@ -22,7 +22,7 @@ export function focusedResources(picture: ViewPicture, options: DisplayOptions):
   return named.flatMap((resource) => partOn(resource, (node) => showsNode(node, picture, options)));
 }
 
-/** Whether records of a node are about something that is shown. */
+/** Whether the operation history recorded under `historyId` passes the resource filter. */
 export function showsHistory(historyId: string, picture: ViewPicture, options: DisplayOptions): boolean {
   if (options.onlyResource === undefined) return true;
   const { onlyNode: _, ...ofAllNodes } = options;

@@ -1,7 +1,4 @@
-/**
- * What happened on the nodes, as facts for every form of display: operations with their results, fail counts, actions that failed,
- * and where a resource may not run because of them.
- */
+/** Operation results, fail counts, failed actions and the bans that failures cause, for all renderers. */
 import { isDegraded, isFailedOperation, isProbe } from "../core/cib/operation-result.js";
 import type { OperationRecord } from "../core/cib/status.js";
 import { compareNames, type NodeName, sortedKeys } from "../core/model/names.js";
@@ -12,7 +9,7 @@ import type { DisplayOptions } from "./display-options.js";
 import { showsHistory, showsNode } from "./focus.js";
 import type { StatusModel, ViewPicture } from "./model.js";
 
-/** The field's words for how an operation ended. */
+/** Pacemaker's labels for the execution status of an operation. */
 export const OUTCOMES = {
   complete: "complete",
   pending: "pending",
@@ -20,7 +17,7 @@ export const OUTCOMES = {
   "not-run": "Not run",
 } as const;
 
-/** Of one resource on one node. */
+/** The history of one resource on one node. */
 export interface ResourceRecords {
   readonly instance: ObservedInstance;
   /** `lastFailure` is in seconds since the epoch, or 0 if unknown. */
@@ -28,7 +25,7 @@ export interface ResourceRecords {
   readonly records: readonly OperationRecord[];
 }
 
-/** Sorted by resource. */
+/** Returns the history of each resource on a node, sorted by resource. */
 export function historyOn(name: NodeName, picture: ViewPicture, options: DisplayOptions): ResourceRecords[] {
   const { settings, observation } = picture.view;
   const node = settings.nodesByName.get(name)?.index;
@@ -53,7 +50,7 @@ function recordsByResource(node: NodeName, { state }: ViewPicture): Map<string, 
   return records;
 }
 
-/** Each call once: the record of a failure is kept a second time until it is cleaned up. */
+/** Lists each call once, although a failed call is also stored as the resource's last failure until cleanup. */
 function finishedRecords(operations: Readonly<Record<string, OperationRecord>>): OperationRecord[] {
   const calls = new Map<string, OperationRecord>();
   for (const key of sortedKeys(operations)) {
@@ -70,7 +67,7 @@ export interface FailedAction {
   readonly record: OperationRecord;
 }
 
-/** Also those that found something degraded, as the field's tools list them. Sorted by resource. */
+/** Returns failed actions, sorted by resource. Degraded results are included, as in Pacemaker's crm_mon. */
 export function failedActions(picture: StatusModel, options: DisplayOptions): FailedAction[] {
   const { nodes } = picture.state.status;
   const failed = sortedKeys(nodes).flatMap((node) =>
@@ -88,7 +85,7 @@ export interface FailureBan {
   readonly resource: string;
   readonly node: NodeName;
   readonly why: string;
-  /** Wall clock at which it ends by itself; 0 for never. */
+  /** Expiry time in milliseconds since the epoch, or 0 if the ban lasts until cleanup. */
   readonly until: number;
 }
 

@@ -1,7 +1,6 @@
 /**
- * The status of a cluster as a page of its own: the lines of the text display as nested lists, the verdict above them.
- *
- * It needs no other file, and asks for itself again after a while. All text is escaped: names and reasons come from agents and peers.
+ * Renders the status as a self-contained, self-refreshing HTML page: the health summary, then the text display as
+ * nested lists. All text is escaped, because names and exit reasons come from agents and peers.
  */
 import { escapeText } from "../formats/xml/printer.js";
 import { type Line, plainText, type Span } from "./text/lines.js";
@@ -9,7 +8,7 @@ import type { Verdict } from "./text/simple-status.js";
 
 export interface PageOptions {
   readonly title: string;
-  /** Linked after our own, so that it wins. */
+  /** URL of a stylesheet that overrides the built-in style. */
   readonly stylesheet?: string;
 }
 
@@ -49,7 +48,7 @@ export function statusHtml(lines: readonly Line[], verdict: Verdict, page: PageO
   ].join("\n");
 }
 
-/** A list is as deep as its items are indented. */
+/** Converts the indentation of list items into nested lists. */
 function body(lines: readonly Line[]): string[] {
   const html: string[] = [];
   let depth = 0;

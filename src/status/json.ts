@@ -1,6 +1,7 @@
 /**
- * The status of a cluster for programs. `format` names the shape and grows with every change that could break a reader;
- * fields may be added without it. Times are ISO 8601 in UTC.
+ * Renders the status as JSON, as described by status.schema.json. Times are ISO 8601 in UTC.
+ *
+ * `format` must change with every incompatible change. Adding a field is compatible.
  */
 
 import { formatAgent } from "../core/cib/configuration.js";
@@ -72,7 +73,7 @@ function summary({ state, view }: StatusModel) {
   };
 }
 
-/** `counted`: the nodes whose votes count now. `changing`: a change of nodes or votes is half done. */
+/** `counted` lists the current voters. `changing` is true during a change of nodes or votes. */
 function quorumJson(state: ClusterState) {
   const { layout, revision, quorate, quorumNote: note } = state;
   const options = quorumValues(layout.quorum);

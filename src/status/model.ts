@@ -1,6 +1,8 @@
 /**
- * A status picture: one node's picture of its cluster, with what the scheduler's own rules make of it. Every display is
- * made from it; none looks at a record of what an agent said and draws a conclusion of its own.
+ * The status model: the cluster state reported by one node, interpreted by the scheduler's own rules.
+ *
+ * Every renderer (text, XML, HTML, JSON, the live screen, metrics, crm_simulate) reads this model, directly or through
+ * the queries in this folder. Renderers never infer a resource's state from operation records themselves.
  */
 
 import { EMPTY_CONFIGURATION } from "../core/cib/configuration.js";
@@ -19,11 +21,11 @@ export interface ViewPicture {
 
 export interface StatusModel extends ViewPicture {
   readonly state: ClusterState;
-  /** Wall clock at which it was taken. */
+  /** When the model was built, in milliseconds since the epoch. */
   readonly now: number;
 }
 
-/** If the scheduler cannot read the configuration, the picture shows the nodes and the error, but no resources. */
+/** If the scheduler cannot read the configuration, the model has the nodes and the error, but no resources. */
 export function takePicture(state: ClusterState, now: number): StatusModel {
   const facts = extractSchedulerInput(state, now);
   try {

@@ -1,4 +1,4 @@
-/** The status of a cluster in one of the forms that scripts and people ask for, all at once. */
+/** Renders the cluster status once, in the requested output format. */
 
 import { type CommandError, noSuchObject } from "../cli/common/command-error.js";
 import { allResources } from "../core/cib/configuration.js";
@@ -24,7 +24,7 @@ export interface StatusRequest {
   readonly form: StatusForm;
   readonly colour: boolean;
   readonly page?: PageOptions;
-  /** After this long a page asks for itself again. */
+  /** Reload interval of the HTML page. */
   readonly refreshMs?: number;
 }
 
@@ -33,7 +33,11 @@ export interface StatusOutput {
   readonly exitCode: number;
 }
 
-/** `now`: wall clock. The exit code is 0 but for `simple`, where it is the verdict. */
+/**
+ * `now` is in milliseconds since the epoch. The exit code is the health for `simple` and 0 for all other formats.
+ *
+ * Throws a CommandError if the node or resource filter matches nothing.
+ */
 export function statusOutput(state: ClusterState, now: number, request: StatusRequest): StatusOutput {
   const picture = takePicture(state, now);
   checkFocus(picture, request.display);
@@ -58,7 +62,7 @@ function statusLines(picture: StatusModel, request: StatusRequest): readonly str
   }
 }
 
-/** A misspelt name would pass for a node without trouble. */
+/** Rejects unknown names: the empty output for a misspelt name would look like a healthy node. */
 function checkFocus(picture: StatusModel, options: DisplayOptions): void {
   const { onlyNode, onlyResource } = options;
   const { layout, revision } = picture.state;

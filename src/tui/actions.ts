@@ -1,13 +1,16 @@
-/** What can be done about a selected node or resource: lines of `crm`, so the screen teaches what it does and has no rule of its own. */
+/**
+ * The actions offered for a selected node or resource. Each is a `crm` command, so the screen needs no logic for them.
+ */
 import { isCliConstraint } from "../core/cib/cli-constraints.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import type { StatusModel } from "../status/model.js";
 import type { Subject } from "../status/text/lines.js";
 import { findResource } from "../status/text/resource-lines.js";
 
-/** The words behind `crm`. */
+/** The arguments of a `crm` command. */
 export type CrmLine = readonly string[];
 
+/** Returns at most nine actions, because each is chosen with a single digit. */
 export function actionsOn({ kind, id }: Subject, picture: StatusModel): CrmLine[] {
   return kind === "node" ? nodeActions(id, picture) : resourceActions(id, picture);
 }

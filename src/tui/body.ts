@@ -1,7 +1,7 @@
 /**
- * What the live screen can scroll through: trouble first, then what moves, then the status as `crm_mon -1` prints it with the same options.
+ * The scrollable part of the live screen: problems, actions in progress, then the status as `crm_mon -1` prints it.
  *
- * Whatever names a node or a resource can be selected (a stop). What is folded is shown without the deeper lines below it.
+ * Every node and resource name is selectable. Folding a heading hides the lines indented below it.
  */
 import type { Millis } from "../core/model/duration.js";
 import type { DisplayOptions } from "../status/display-options.js";
@@ -12,7 +12,8 @@ import { statusScreen } from "../status/text/status-screen.js";
 import type { Heirs } from "./lease-lines.js";
 import { movingLines } from "./moving-lines.js";
 
-export interface Stop {
+/** The position of a selectable node or resource name in the body. */
+nterface Stop {
   readonly line: number;
   readonly span: number;
   readonly about: Subject;
@@ -20,7 +21,7 @@ export interface Stop {
 
 export interface Body {
   readonly verdict: Verdict;
-  /** After so long it says something else although nothing has happened: what is under way is counted. Absent: it does not. */
+  /** How often the body must be rebuilt to update its timers. Absent if it shows none. */
   readonly countsEachMs?: Millis;
   readonly lines: readonly Line[];
   readonly stops: readonly Stop[];
@@ -43,7 +44,7 @@ export function liveBody(
   return { verdict: simpleStatus(picture), lines, stops, ...counting(picture, moving) };
 }
 
-/** Leases run out in tenths of a second; all else takes seconds, as do nodes that are waited for. */
+/** Lease countdowns show tenths of a second; other timers show seconds. */
 function counting({ state, view }: StatusModel, moving: readonly Line[]): Pick<Body, "countsEachMs"> {
   if (state.status.leases?.over === false) return { countsEachMs: 100 };
   const isWaiting = moving.length > 0 || view.nodes.some(({ unclean }) => unclean !== undefined);

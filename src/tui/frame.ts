@@ -1,6 +1,6 @@
 /**
- * The lines of the live screen: a head with the verdict, the body, a pane with the journal or with what is known of one subject, and a bar
- * with the time and what the keys would do now. As many as the terminal has rows, none longer than it is wide.
+ * Lays out one frame of the live screen: a header with the cluster's health, the body, a pane with the journal or
+ * details, and a status bar. A frame has exactly as many lines as the terminal has rows, and none is too wide.
  */
 import { formatVersion } from "../core/cib/revision.js";
 import type { StatusModel } from "../status/model.js";
@@ -20,7 +20,7 @@ import type { Verdict } from "../status/text/simple-status.js";
 import { HELP } from "./help.js";
 import type { Connection, LiveModel, Mode } from "./model.js";
 
-/** Below this many rows the body has them all. */
+/** The journal pane is hidden on terminals with fewer rows. */
 const ROWS_FOR_JOURNAL = 20;
 const JOURNAL_ROWS = 4;
 
@@ -36,12 +36,12 @@ export function liveFrame(model: LiveModel, now: number): readonly Line[] {
     .map((each) => fitted(each, model.columns));
 }
 
-/** How many rows the body has. */
+/** Returns the number of rows available to the body. */
 export function bodyRows(model: LiveModel, now: number): number {
   return Math.max(1, model.rows - 1 - headLines(model, now).length - paneLines(model).length);
 }
 
-// ---- head ----
+// ---- header ----
 
 const VERDICTS: readonly Style[] = ["good", "warning", "bad"];
 
@@ -52,7 +52,7 @@ function headLines({ picture, connection, columns, body }: LiveModel, now: numbe
     : [line("Waiting for the cluster daemon of this node...")];
 }
 
-/** What is wrong is told below it. */
+/** Shows only OK, WARN or CRIT, because the body lists the problems. */
 function verdictLine({ state }: StatusModel, { text, exitCode }: Verdict): Line {
   const { cluster, dc, quorate, quorumNote, revision } = state;
   return line(
@@ -106,7 +106,7 @@ function rule(title: string, columns: number): Line {
   return line(styled(`-- ${title} `.padEnd(columns, "-"), "quiet"));
 }
 
-// ---- bar ----
+// ---- status bar ----
 
 function barLine(model: LiveModel, now: number, top: number, rows: number): Line {
   const question = questionOf(model.mode);
@@ -131,9 +131,9 @@ function questionOf(mode: Mode): string | undefined {
   }
 }
 
-// ---- widths ----
+// ---- wrapping and truncation ----
 
-/** At spaces where there are any. */
+/** Wraps text at spaces. A word longer than `columns` is not split. */
 function wrapped(text: string, columns: number): string[] {
   const rows: string[] = [];
   for (const word of text.split(" ")) {
@@ -144,7 +144,7 @@ function wrapped(text: string, columns: number): string[] {
   return rows;
 }
 
-/** Sentences continue below where they began. */
+/** Wraps a line with a hanging indent. */
 function wrappedLine(content: Line, columns: number): Line[] {
   const text = plainText(content);
   if (text.length <= columns) return [content];
@@ -155,7 +155,7 @@ function wrappedLine(content: Line, columns: number): Line[] {
 
 const TAB_STOP = 8;
 
-/** Tabs become spaces, and what is too long is cut: a line is a row. */
+/** Expands tabs and truncates the line, so that it occupies exactly one row. */
 function fitted(content: Line, columns: number): Line {
   let column = 0;
   return content.flatMap((span): Span[] => {

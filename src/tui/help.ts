@@ -1,4 +1,4 @@
-/** What the keys of the live screen do, as its help says it. */
+/** The key bindings listed on the help screen. */
 export const HELP: readonly (readonly [key: string, does: string])[] = [
   ["arrows PgUp PgDn", "go to a node or a resource; Home and End"],
   ["Enter", "why: what is known of it; Esc closes"],

@@ -1,4 +1,6 @@
-/** What keys make of the live screen. What they ask of the cluster is a line of `crm`, handed to the painter to be carried out. */
+/**
+ * Key handling of the live screen. Pure: a key that acts on the cluster returns a `crm` command for screen.ts to run.
+ */
 import {
   type DisplayOptions,
   type FencingLevel,
@@ -16,11 +18,11 @@ import { type LiveModel, rebuilt } from "./model.js";
 
 export interface Pressed {
   readonly model: LiveModel;
-  /** To be carried out; what it says is shown. */
+  /** A command to run. Its output is shown in the pane. */
   readonly crm?: CrmLine;
 }
 
-/** `key`: the character, or the name of a key without one (`up`, `pagedown`, `C-c`). */
+/** `key` is a printable character or a key name such as `up`, `pagedown` or `C-c`. */
 export function pressKey(before: LiveModel, key: string, now: number): Pressed | "quit" {
   const model = { ...before, notice: "" };
   if (key === "C-c") return "quit";
@@ -101,9 +103,9 @@ function toggled(display: DisplayOptions, key: string): DisplayOptions | undefin
   }
 }
 
-// ---- what is selected ----
+// ---- acting on the selection ----
 
-/** Of a node the screen knows all; of a resource the scheduler is asked. */
+/** Shows a node's details from the status model, or runs `crm explain` for a resource. */
 function explained(model: LiveModel, { kind, id }: Subject): Pressed {
   const { picture, display } = model;
   if (kind === "resource") return { model: { ...model, notice: `crm explain ${id} ...` }, crm: ["explain", id] };
@@ -129,7 +131,7 @@ function closed({ pane: _, ...model }: LiveModel): LiveModel {
   return { ...model, mode: { kind: "browse" } };
 }
 
-// ---- going about ----
+// ---- navigation ----
 
 function moved(model: LiveModel, key: string, now: number): LiveModel {
   const page = Math.max(1, bodyRows(model, now) - 1);
@@ -153,7 +155,7 @@ function moved(model: LiveModel, key: string, now: number): LiveModel {
   };
   const target = targets[key];
   if (target === undefined) return model;
-  // Beyond the last stop the rest of the text can still be reached.
+  // Scroll past the last selectable name, so that the remaining lines can be read.
   if (target < 0 || target >= stops.length)
     return { ...model, top: key === "down" ? Math.max(0, lines.length - page - 1) : 0 };
   return select(model, target, now);
@@ -175,7 +177,7 @@ function typed(model: LiveModel, text: string, key: string, now: number): LiveMo
   return letter.length === 1 ? { ...model, mode: { kind: "search", text: text + letter } } : model;
 }
 
-/** The next stop behind the selected one, and round. */
+/** Selects the next match after the current selection, wrapping around at the end. */
 function found(model: LiveModel, now: number): LiveModel {
   const { stops, lines } = model.body;
   const word = model.searched.toLowerCase();

@@ -1,7 +1,4 @@
-/**
- * Leased addresses that a node which is gone may still have (core/lease): for how long, and who takes them then. That is asked of the
- * scheduler that will decide it.
- */
+/** Countdowns for leased addresses (core/lease) that a lost node may still hold, with the node that will take over. */
 
 import { extractSchedulerInput } from "../core/client/scheduler-input.js";
 import { sortedNames } from "../core/model/names.js";
@@ -11,9 +8,10 @@ import { type Placement, schedule } from "../core/scheduler/schedule.js";
 import type { StatusModel } from "../status/model.js";
 import { item, type Line, naming, type Span } from "../status/text/lines.js";
 
-/** Where each instance will be when the leases that run now are over. Without any: nowhere. */
+/** The placement of each instance after the outstanding leases have expired. */
 export type Heirs = Readonly<Record<string, Placement>>;
 
+/** Runs the scheduler as if the leases had expired. Returns no placements if no lease is outstanding. */
 export function heirsOf(state: ClusterState): Heirs {
   const { leases } = state.status;
   if (!leases || leases.over) return {};

@@ -1,9 +1,8 @@
 /**
- * The live screen as data, and what news make of it. Keys are in keys.ts, the lines that are shown in frame.ts; the painter (screen.ts) only
- * puts them on a terminal, so everything that a person sees is tested without one.
+ * The state of the live screen and its updates. keys.ts handles input and frame.ts lays out the lines. Only screen.ts
+ * uses a terminal, so everything else can be tested without one.
  *
- * A lost connection freezes the picture under a line that says so and since when: an old picture is better than none, but
- * never passes for a new one.
+ * When the connection is lost, the last status stays on the screen below a banner that marks it as stale.
  */
 import type { JournalEntry } from "../core/journal/entry.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
@@ -21,28 +20,28 @@ export interface LiveModel {
   readonly rows: number;
   readonly columns: number;
   readonly connection: Connection;
-  /** The newest that was seen, at the time when it was still so. */
+  /** The latest status. Not refreshed while the connection is lost. */
   readonly picture?: StatusModel;
-  /** Of the picture's state. */
+  /** Computed once per cluster state, because it takes a scheduler run. */
   readonly heirs: Heirs;
   readonly body: Body;
-  /** Keys of subjects. */
+  /** The `subjectKey` of each folded heading. */
   readonly folded: ReadonlySet<string>;
-  /** Of the stops of the body. */
+  /** Index into `body.selectables`. */
   readonly selected: number;
-  /** Lines of the body that have gone out at the top. */
+  /** The number of body lines scrolled off the top. */
   readonly top: number;
   readonly journal: readonly Line[];
   readonly showsJournal: boolean;
-  /** What is known of one subject, instead of the journal. */
+  /** Details or command output, shown in place of the journal. */
   readonly pane?: Pane;
   readonly mode: Mode;
   readonly searched: string;
-  /** An answer to the last key, until the next one. */
+  /** A message in the status bar, cleared by the next key. */
   readonly notice: string;
 }
 
-export interface Pane {
+interface Pane {
   readonly title: string;
   readonly lines: readonly Line[];
   readonly top: number;
@@ -60,7 +59,7 @@ export type Connection =
   | { readonly kind: "connected" }
   | { readonly kind: "lost"; readonly why: string; readonly since: number };
 
-/** The head of the screen says in two lines what the summary says in eight: `D` shows it. */
+/** The summary starts hidden, because the header has its essentials. The `D` key shows it. */
 export function newLiveModel(display: DisplayOptions, rows: number, columns: number): LiveModel {
   return {
     display: { ...withoutSections(display, SUMMARY), nodeFacts: true },
@@ -85,7 +84,7 @@ export function stateSeen(model: LiveModel, state: ClusterState, now: number): L
   return rebuilt({ ...model, connection: { kind: "connected" }, picture: takePicture(state, now), heirs });
 }
 
-/** Nothing has changed up to now. */
+/** Rebuilds the status for the current time from the unchanged cluster state. */
 export function stillSo(model: LiveModel, now: number): LiveModel {
   const { picture, connection } = model;
   if (!picture || connection.kind !== "connected") return model;
@@ -101,7 +100,7 @@ export function resized(model: LiveModel, rows: number, columns: number): LiveMo
   return { ...model, rows, columns };
 }
 
-/** Oldest first. */
+/** `entries` must be sorted oldest first. */
 export function journalSeen(model: LiveModel, entries: readonly JournalEntry[]): LiveModel {
   const journal = entries.map((entry) => {
     const { text, style } = tell(entry, () => undefined);
@@ -110,12 +109,12 @@ export function journalSeen(model: LiveModel, entries: readonly JournalEntry[]):
   return { ...model, journal };
 }
 
-/** A line of `crm` has said this. */
+/** Shows the output of a `crm` command in the pane. */
 export function answered(model: LiveModel, title: string, lines: readonly string[]): LiveModel {
   return { ...model, notice: "", pane: { title, lines: lines.map((text) => line(text)), top: 0 } };
 }
 
-/** After anything that the body is made of has changed: the same subject stays selected, wherever it is now. */
+/** Rebuilds the body after one of its inputs has changed. The same node or resource stays selected. */
 export function rebuilt(model: LiveModel): LiveModel {
   if (!model.picture) return model;
   const body = liveBody(model.picture, model.heirs, model.display, model.folded);

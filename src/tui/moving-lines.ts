@@ -1,6 +1,6 @@
 /**
- * What moves: operations and fencing under way, with how long they have taken and may take, and leases that run out. What the DC does
- * beside those (its word for it) only it knows.
+ * The "In Progress" section: expiring leases, and pending operations and fencing actions with their elapsed time. If
+ * there are none, it shows the DC's current activity, which is known only on the DC.
  */
 import { isProbe } from "../core/cib/operation-result.js";
 import type { FencingRecord, OperationRecord } from "../core/cib/status.js";
@@ -36,7 +36,7 @@ function fencingLine({ action, target, progress, time }: FencingRecord, now: num
   return item(1, `${fencedAction(action)} of `, naming("node", target), since(time, now), what);
 }
 
-/** By two clocks: never in the future. */
+/** Clamps the duration to zero, because it compares another node's clock with the local one. */
 function since(time: number, now: number): string {
   return `: for ${Math.max(0, Math.round((now - time) / 1000))} s`;
 }

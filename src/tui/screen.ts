@@ -1,8 +1,7 @@
 /**
- * Paints a live model on a terminal, with blessed, and feeds it: states and journal from the daemon, keys from the keyboard, the clock.
+ * Connects the live screen's model to the terminal (using blessed), the daemon, the keyboard and the clock.
  *
- * Decides nothing. A daemon that is not there, or goes away, is asked again every second; the screen stays and says so. Many changes
- * at once are painted once.
+ * If the daemon is unreachable, the screen stays open and reconnects every second.
  */
 import blessed from "blessed";
 import { ClusterClient } from "../client/cluster-client.js";
@@ -24,21 +23,21 @@ import {
 } from "./model.js";
 
 const RETRY_MS = 1000;
-/** The clock at the bottom shows that the screen lives. */
+/** The ticking clock in the status bar shows that the screen is not frozen. */
 const CLOCK_MS = 1000;
-/** Longer than a burst of changes, shorter than anybody notices. */
+/** Repaints are delayed by this long, so that a burst of changes is painted once. */
 const PAINT_MS = 40;
 const JOURNAL_ENTRIES = 50;
 
 export interface LiveOptions {
   readonly display: DisplayOptions;
-  /** The picture's time is renewed that often. */
+  /** How often the status is rebuilt when the cluster state does not change. */
   readonly intervalMs: number;
-  /** Carries out a line of `crm`, and answers with what it says. */
+  /** Runs a `crm` command and resolves to its output lines. */
   readonly crm: (line: CrmLine) => Promise<readonly string[]>;
 }
 
-/** Shows until the user quits; answers with the process's exit code. */
+/** Runs the live screen until the user quits. Resolves to the exit code. */
 export async function liveScreen(options: LiveOptions): Promise<number> {
   const screen = blessed.screen({ smartCSR: true, title: "crm_mon" });
   const live = new LiveScreen(screen, options);
@@ -123,7 +122,7 @@ class LiveScreen {
     this.clock = setTimeout(() => this.tick(), Math.min(CLOCK_MS, Math.max(1, this.goodForMs(now))));
   }
 
-  /** How much longer the picture is true, its times included. */
+  /** Returns the time until the status must be rebuilt to keep its timers current. */
   private goodForMs(now: number): number {
     return this.seenAt + (this.model.body.countsEachMs ?? this.options.intervalMs) - now;
   }
@@ -141,7 +140,7 @@ class LiveScreen {
     }
   }
 
-  /** What led to a state is in the journal by then. */
+  /** Fetches the journal after each state, because the events that led to the state are recorded by then. */
   private async see(state: ClusterState, client: ClusterClient): Promise<void> {
     this.seenAt = Date.now();
     this.show(stateSeen(this.model, state, this.seenAt));
@@ -175,7 +174,7 @@ class LiveScreen {
   }
 }
 
-/** What is selected must be seen without colours, too. */
+/** Renders without colours, but keeps the selection in inverse video. */
 function inverseText(content: Line): string {
   return content.map((span) => (span.style === "selected" ? colouredText([span]) : printable(span.text))).join("");
 }
@@ -184,7 +183,7 @@ function reason(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** The character itself where there is one: `R` and `r` are different keys. */
+/** Prefers the typed character to blessed's key name, so that `R` and `r` are different keys. */
 function keyName(character: string | undefined, key: { full?: string; name?: string }): string {
   const isPrintable = character !== undefined && character.length === 1 && character > " " && character <= "~";
   const name = isPrintable ? character : (key.full ?? key.name ?? "");

@@ -1,4 +1,4 @@
-/** Node attributes, those that last until a restart above the permanent ones; not the ones that only the cluster itself uses. */
+/** The "Node Attributes" section. */
 import type { Values } from "../../core/cib/configuration.js";
 import { failureAttributeResource } from "../../core/cib/failure-attributes.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
@@ -21,13 +21,13 @@ export function attributeLines(picture: ViewPicture, options: DisplayOptions): L
   return below.length > 0 ? [heading("Node Attributes:"), ...below] : [];
 }
 
-/** Those that somebody else than the cluster itself works with. */
+/** Returns the attributes to list for users, omitting internal ones such as `standby` and fail counts. */
 export function listedAttributes(node: NodeName, picture: ViewPicture): Values {
   const isListed = (name: string) => !INTERNAL.test(name) && failureAttributeResource(name) === undefined;
   return Object.fromEntries(Object.entries(shownAttributes(node, picture)).filter(([name]) => isListed(name)));
 }
 
-/** Without those that only rules know, such as `#uname`. */
+/** Returns a node's transient and permanent attributes, omitting built-in ones such as `#uname`. */
 export function shownAttributes(node: NodeName, { view }: ViewPicture): Values {
   const attributes = view.settings.nodesByName.get(node)?.attributes ?? {};
   return Object.fromEntries(Object.entries(attributes).filter(([name]) => !name.startsWith("#")));

@@ -1,7 +1,4 @@
-/**
- * The backends of proxies, as their agents tell it in attributes of their nodes (servers-up.RESOURCE.BACKEND and
- * servers-down.RESOURCE.BACKEND, resource-agents/haproxy): how many servers each has, and how many of them are used.
- */
+/** The "Proxy Backends" section: how many servers of each backend are up. */
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { DisplayOptions } from "../display-options.js";
 import type { StatusModel } from "../model.js";
@@ -13,7 +10,7 @@ const UP = "servers-up.";
 const DOWN = "servers-down.";
 
 export interface Backend {
-  /** With its resource: `haproxy.app`. */
+  /** The resource id and backend name, such as `haproxy.app`. */
   readonly backend: string;
   readonly up: number;
   readonly down: number;
@@ -28,7 +25,12 @@ export function backendLines(picture: StatusModel, options: DisplayOptions): Lin
   return below.length > 0 ? [heading("Proxy Backends:"), ...below] : [];
 }
 
-/** Of a node that is not there nobody knows. */
+/**
+ * Returns the backends that proxy agents report on a node, or none if the node is offline.
+ *
+ * Agents publish them in the node attributes servers-up.RESOURCE.BACKEND and servers-down.RESOURCE.BACKEND (see
+ * resource-agents/haproxy).
+ */
 export function backendsOn(name: NodeName, picture: StatusModel): Backend[] {
   const node = picture.view.nodes.find((each) => each.name === name);
   const attributes = node?.online ? shownAttributes(name, picture) : {};
@@ -45,7 +47,7 @@ function backendLine({ backend, up, down }: Backend): Line {
   return item(2, `${backend}: `, styled(`${up} of ${total} ${servers} up`, style(up, down)));
 }
 
-/** Anybody can set an attribute. */
+/** Validates the value, because users can set these attributes too. */
 function count(text = ""): number | undefined {
   return /^\d{1,9}$/.test(text) ? Number(text) : undefined;
 }

@@ -1,4 +1,4 @@
-/** Constraints that keep resources off nodes, and the pins that operators set by command. */
+/** The sections for negative location constraints and for constraints created by `move` and `ban`. */
 
 import { isCliConstraint } from "../../core/cib/cli-constraints.js";
 import type { LocationConstraint } from "../../core/cib/configuration.js";
@@ -26,7 +26,7 @@ function banText({ id, resource, node, role }: LocationConstraint): string {
   return `${id}\tprevents ${resource} from ${role === "Promoted" ? "becoming Promoted" : "running"} on ${node}`;
 }
 
-/** Shown without being asked for: a forgotten pin looks like a cluster that does not fail over. */
+/** Shown by default, because a forgotten `move` or `ban` looks like a cluster that does not fail over. */
 export function pinLines(picture: StatusModel, options: DisplayOptions): Line[] {
   if (!options.sections.has("resources")) return [];
   const pins = pinsInForce(picture);
@@ -34,6 +34,7 @@ export function pinLines(picture: StatusModel, options: DisplayOptions): Line[] 
   return [heading("Pins by operators:"), ...pins.map((pin) => item(1, styled(pinText(pin), "warning")))];
 }
 
+/** Returns the unexpired location constraints created by `move` and `ban`. */
 export function pinsInForce(picture: StatusModel): LocationConstraint[] {
   return locations(picture).filter((location) => isCliConstraint(location) && !hasExpired(location, picture.now));
 }

@@ -1,4 +1,4 @@
-/** Fencing that failed, is under way, or succeeded, newest first. */
+/** The sections for failed, pending and successful fencing actions, newest first. */
 import type { FencingAction, FencingRecord } from "../../core/cib/status.js";
 import { visibleFencingHistory } from "../../core/fencing/summary.js";
 import type { DisplayOptions } from "../display-options.js";
@@ -7,7 +7,7 @@ import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { heading, item, type Line, styled } from "./lines.js";
 
-/** Failed ones have a place of their own unless the whole history is shown. */
+/** Failed actions get their own section unless the full history is shown. */
 export function failedFencingLines(picture: StatusModel, options: DisplayOptions): Line[] {
   if (showsHistory(options) || !options.sections.has("fencing-failed")) return [];
   return section("Failed Fencing Actions:", picture, options, ["failed"]);
@@ -61,7 +61,7 @@ function fencingLine(record: FencingRecord, options: DisplayOptions): Line {
   }
 }
 
-/** As it reads before "of NODE". */
+/** Returns the action as a noun that can precede "of NODE": `reboot`, `turning off`. */
 export function fencedAction(action: FencingAction): string {
   return action === "reboot" ? "reboot" : `turning ${action}`;
 }

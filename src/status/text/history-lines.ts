@@ -1,4 +1,4 @@
-/** What happened on the nodes, in lines. */
+/** The sections for operation history, fail counts, failed actions and the bans that failures cause. */
 import { isDegraded, isProbe } from "../../core/cib/operation-result.js";
 import type { OperationRecord } from "../../core/cib/status.js";
 import { formatDuration } from "../../core/model/duration.js";
@@ -19,7 +19,7 @@ import { formatDate } from "./date.js";
 import { heading, item, type Line, type Style, styled } from "./lines.js";
 import { shownNodes } from "./node-lines.js";
 
-/** `Operations:` with what was done, else `Migration Summary:` with the failures alone. */
+/** Renders "Operations" if that section is enabled, or else "Migration Summary", which has only fail counts. */
 export function historyLines(picture: ViewPicture, options: DisplayOptions): Line[] {
   const operations = options.sections.has("operations");
   const failcounts = options.sections.has("failcounts");

@@ -1,6 +1,4 @@
-/**
- * Entries of the journal as sentences. The only place that makes them: the journal itself has none.
- */
+/** Formats journal entries for `crm history` and the live screen. The journal itself stores structured events. */
 import { formatVersion } from "../../core/cib/revision.js";
 import { describeSchedulerError, type FencingRecord } from "../../core/cib/status.js";
 import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
@@ -18,11 +16,11 @@ type EventOf<K extends JournalEvent["kind"]> = Extract<JournalEvent, { kind: K }
 export interface Told {
   readonly text: string;
   readonly style?: Style;
-  /** For who wants to know why. */
+  /** Further lines that explain the cause of the event. */
   readonly details: readonly string[];
 }
 
-/** What an entry belongs to, where it is still known. */
+/** Looks up a related entry. Returns undefined if the entry is not available. */
 export type FindEntry = (id: EntryId) => JournalEntry | undefined;
 
 export function tell(entry: JournalEntry, find: FindEntry): Told {
@@ -76,7 +74,7 @@ export function tell(entry: JournalEntry, find: FindEntry): Told {
   }
 }
 
-/** `3` of which view, as `crm history transition` takes it: `7@lb1#3`. */
+/** Returns the view id and transition number in the form that `crm history transition` accepts: `7@lb1#3`. */
 export function transitionName({ id }: JournalEntry, transition: number): string {
   return `${formatViewId(id.view)}#${transition}`;
 }
@@ -89,7 +87,7 @@ export function summaryText(line: SummaryLine): string {
   return `${change} ${subject}${from === undefined ? "" : ` from ${from}`}${to === undefined ? "" : ` to ${to}`}`;
 }
 
-/** `40 ms`, `1.2 s`, `1 min 5 s` */
+/** Formats a duration: `40 ms`, `1.2 s`, `1 min 5 s`. */
 export function spanText(ms: number): string {
   if (ms < 1000) return `${Math.max(0, Math.round(ms))} ms`;
   if (ms < 60_000) return `${(ms / 1000).toFixed(1)} s`;
@@ -205,7 +203,7 @@ function repairText({ resource, what, how, why, tookMs }: EventOf<"repair">): st
   return `${resource}: ${what}, ${outcome[how]}${why && `: ${why}`}`;
 }
 
-/** By the clock of the DC that wrote both. */
+/** Formats the time since the entry's cause. The same DC wrote both entries, so their times are comparable. */
 function tookSince({ time, cause }: JournalEntry, find: FindEntry): string {
   const began = cause && find(cause);
   return began ? ` after ${spanText(time - began.time)}` : "";

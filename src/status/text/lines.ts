@@ -1,16 +1,16 @@
 /**
- * Lines of a status display: text in pieces, each with what it means for the reader. Whether and how a meaning is coloured is
- * decided where lines are printed, so every display has a plain form that says the same.
+ * Styled text for status displays. A line is a list of spans with semantic styles, which are mapped to colours only on
+ * output, so every display also has a plain form.
  *
- * Much of the text comes from agents and peers. Control characters in it are shown as a replacement character: nothing
- * that a program printed can move a cursor or forge a line here.
+ * Much of the text comes from agents and peers. Control characters are replaced on output, so that such text cannot
+ * move the cursor or forge a line.
  */
 export type Style = "heading" | "good" | "warning" | "bad" | "quiet" | "selected";
 
 export interface Span {
   readonly text: string;
   readonly style?: Style;
-  /** What it names: on a live screen it can be selected. */
+  /** The node or resource that the text refers to. Such spans can be selected on the live screen. */
   readonly about?: Subject;
 }
 
@@ -25,7 +25,7 @@ export function line(...parts: readonly (string | Span)[]): Line {
   return parts.map((part) => (typeof part === "string" ? { text: part } : part));
 }
 
-/** One entry of a list: two spaces for each depth, then `* `. */
+/** Builds a list item: two spaces per level of depth, then `* `. */
 export function item(depth: number, ...parts: readonly (string | Span)[]): Line {
   return line(`${"  ".repeat(depth)}* `, ...parts);
 }
@@ -38,6 +38,7 @@ export function styled(text: string, style: Style): Span {
   return { text, style };
 }
 
+/** Builds a span that refers to a node or resource. */
 export function naming(kind: Subject["kind"], id: string, text = id): Span {
   return { text, about: { kind, id } };
 }
@@ -48,7 +49,7 @@ export function plainText(content: Line): string {
   return content.map((span) => printable(span.text)).join("");
 }
 
-/** With the colour codes of ECMA-48 (SGR), for terminals that have them. */
+/** Renders a line with ANSI colour codes (ECMA-48 SGR). */
 export function colouredText(content: Line): string {
   return content
     .map(({ text, style }) => (style ? `${SGR[style]}${printable(text)}\u001b[0m` : printable(text)))
@@ -64,6 +65,7 @@ const SGR: Readonly<Record<Style, string>> = {
   selected: "\u001b[7m",
 };
 
+/** Replaces every control character except tab with U+FFFD. */
 export function printable(text: string): string {
   if (!hasControlCharacter(text)) return text;
   return text.replace(/\p{Cc}/gu, (letter) => (letter === "\t" ? letter : "\ufffd"));
@@ -77,7 +79,7 @@ function hasControlCharacter(text: string): boolean {
   return false;
 }
 
-/** Sections that have something to say, with an empty line between them. */
+/** Joins the non-empty sections with blank lines. */
 export function joinSections(sections: readonly (readonly Line[])[]): readonly Line[] {
   const filled = sections.filter((section) => section.length > 0);
   return filled.flatMap((section, index) => (index === 0 ? section : [BLANK, ...section]));

@@ -1,9 +1,4 @@
-/**
- * Links that do not work, as the node sees them that was asked.
- *
- * A node that is not heard on any link is a matter of the node list: here are those that are heard, but on fewer links than
- * they have. Their resources are none the worse for it, until the next link fails.
- */
+/** The state of the local node's links: the "Failed Links" section and the output of corosync-cfgtool. */
 import { linkCount, nodesById } from "../../core/cib/membership-config.js";
 import type { LinkStatus } from "../../core/links/links.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -21,6 +16,9 @@ export function failedLinkLines(picture: StatusModel, options: DisplayOptions): 
   return [heading("Failed Links:"), ...mine.map((link) => item(1, ...failedLink(link, state)))];
 }
 
+/**
+ * Returns the failed links to peers that are still reachable on another link. Unreachable peers show in the node list.
+ */
 export function failedLinks({ links }: ClusterState): readonly LinkStatus[] {
   const heard = new Set(links.flatMap(({ peer, up }) => (up ? [peer] : [])));
   return links.filter(({ peer, up }) => !up && heard.has(peer));
@@ -36,7 +34,7 @@ function failedLink({ peer, link, address, since }: LinkStatus, { self, links }:
   );
 }
 
-/** As `corosync-cfgtool -s` prints it: for each link of this node which of the others it reaches. */
+/** Renders the output of `corosync-cfgtool -s`: for each local link, which peers are connected. */
 export function ringStatusLines(state: ClusterState): readonly string[] {
   const { layout, self, links } = state;
   const nodes = Object.entries(layout.nodes).sort(([, a], [, b]) => a.id - b.id);
@@ -59,7 +57,7 @@ function connection(status: LinkStatus | undefined): string {
   return status ? `disconnected since ${formatDate(status.since)}` : "disconnected";
 }
 
-/** As `corosync-cfgtool -n` prints it: the nodes that are heard, with the links to each. */
+/** Renders the output of `corosync-cfgtool -n`: the reachable nodes and the links to each. */
 export function nodeStatusLines({ layout, self, links }: ClusterState): readonly string[] {
   const here = layout.nodes[self];
   const heard = nodesById(layout).filter((node) => links.some(({ peer, up }) => peer === node && up));

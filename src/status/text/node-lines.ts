@@ -1,6 +1,6 @@
 /**
- * The list of nodes. Nodes of which there is nothing to say share a line; a node that waits for fencing is told with why, what
- * was tried and what comes next, for "UNCLEAN" alone has cost operators nights.
+ * The "Node List" section. Nodes that are simply online or offline share a line. For an unclean node, the list also
+ * gives the reason, the progress of fencing and the next step for the administrator.
  */
 
 import { usesWatchdogFencing } from "../../core/cib/options/registry.js";
@@ -48,7 +48,7 @@ function nodeList(label: string, style: Style, nodes: readonly NodeView[]): Line
   return nodes.length > 0 ? [item(1, styled(label, style), ": ", ...bracketed(nodes.map((node) => node.name)))] : [];
 }
 
-/** `[ lb1 lb2 ]` */
+/** Formats node names as `[ lb1 lb2 ]`. */
 export function bracketed(names: readonly NodeName[]): Span[] {
   return [{ text: "[ " }, ...names.flatMap((name) => [naming("node", name), { text: " " }]), { text: "]" }];
 }
@@ -62,14 +62,14 @@ export function nodeWords(node: NodeView): Span {
   return styled(node.statusText, wordStyle(node.statusText));
 }
 
-/** Of a member, where watchdogs are counted on; only where details are asked for. */
+/** Shows an online node's watchdog state in the detailed display, if the cluster uses watchdog fencing. */
 function watchdogWords({ name, online }: NodeView, { state }: ViewPicture, options: DisplayOptions): Span[] {
   if (!options.detail || !online || !state || !usesWatchdogFencing(state.revision.configuration)) return [];
   const guarded = state.status.nodes[name]?.watchdogMs !== undefined;
   return [{ text: ", " }, guarded ? styled("watchdog: fed", "good") : styled("watchdog: not used", "warning")];
 }
 
-/** What a live screen has room for: is it the DC, what does it count, how well is it heard, could it be fenced. */
+/** Extra details for the live screen: DC role, votes, links and fencing readiness. */
 function nodeFacts({ name }: NodeView, picture: ViewPicture, options: DisplayOptions): Span[] {
   if (!options.nodeFacts || !isLive(picture)) return [];
   const { dc, layout, links } = picture.state;
@@ -96,7 +96,7 @@ function wordStyle(words: string): Style {
   return words.startsWith("UNCLEAN") || words.startsWith("OFFLINE") ? "bad" : "warning";
 }
 
-/** Why it is not recovered yet, and what is done about it. */
+/** Explains why the resources of an unclean node have not been recovered yet. Returns nothing for other nodes. */
 export function fencingWait(node: NodeView, picture: ViewPicture, depth: number): Line[] {
   if (node.unclean === undefined || !isLive(picture)) return [];
   if (node.awaited) return [item(depth, styled(awaitedText(node.awaited, picture), "warning"))];
@@ -104,7 +104,7 @@ export function fencingWait(node: NodeView, picture: ViewPicture, depth: number)
   return [item(depth, why), item(depth, fencingProgress(node.name, picture))];
 }
 
-/** By two clocks, this machine's and the DC's: what is said of the past is never in the future. */
+/** Clamps durations to zero, because they compare the DC's clock with the local one. */
 function awaitedText({ since, until }: RestartGrace, { now, view }: StatusModel): string {
   const seconds = (ms: number) => `${(Math.max(0, ms) / 1000).toFixed(1)} s`;
   const then = view.settings.options["stonith-enabled"] ? "it is fenced" : "what it ran is recovered";

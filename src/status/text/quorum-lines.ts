@@ -1,8 +1,4 @@
-/**
- * The quorum of a cluster for people: as corosync-quorumtool(8) lays it out, and as a list of what can be set.
- *
- * Votes are those of the DC's word; while it has not judged, or this node is in no view, nothing is counted.
- */
+/** The output of corosync-quorumtool(8) and of `crm cluster quorum show`. */
 import { type MembershipNode, nodesById } from "../../core/cib/membership-config.js";
 import { QUORUM_OPTION_NAMES, quorumValues } from "../../core/cib/options/quorum-options.js";
 import { memberNames } from "../../core/membership/view.js";
@@ -17,6 +13,7 @@ export interface QuorumFigures {
   readonly need: number;
 }
 
+/** Returns the vote counts that the DC published for the current view. Until then, or outside a view, `votes` is 0. */
 export function quorumFigures({ layout, status, view, quorate }: ClusterState): QuorumFigures {
   const word = status.quorum;
   if (
@@ -32,7 +29,7 @@ export function quorumFigures({ layout, status, view, quorate }: ClusterState): 
   return { votes: 0, expected, need: layout.quorum.twoNode ? 1 : majority(expected) };
 }
 
-/** As `corosync-quorumtool -s` prints it; `forPrograms`: with `-p`. */
+/** Renders the output of `corosync-quorumtool -s`. `parsable` corresponds to `-p`. */
 export function quorumToolLines(state: ClusterState, now: number, forPrograms = false): string[] {
   const { votes, expected, need } = quorumFigures(state);
   const members = memberNames(state.view);
@@ -57,7 +54,7 @@ export function quorumToolLines(state: ClusterState, now: number, forPrograms = 
   ];
 }
 
-/** As `corosync-quorumtool -l` prints it; `forPrograms`: with `-p`, which has a column about the witness. */
+/** Renders the output of `corosync-quorumtool -l`. `parsable` corresponds to `-p`, which adds the Qdevice column. */
 export function memberLines(state: ClusterState, forPrograms = false): string[] {
   const members = memberNames(state.view);
   const witness = (word: string) => (forPrograms ? ` ${word.padStart(10)}` : "");
@@ -71,14 +68,14 @@ export function memberLines(state: ClusterState, forPrograms = false): string[] 
   ];
 }
 
-/** Registered or not; alive or not, whether it votes for this part, and that it does not win alone (corosync-quorumtool(8)). */
+/** The Qdevice flags of corosync-quorumtool(8): NR is not registered, A alive, V voting, NMW no "master wins". */
 function witnessFlags({ witness }: ClusterState): string {
   if (!witness) return "NR";
   const votes = witness.lent > 0;
   return `${votes || witness.contact === "answers" ? "A" : "NA"},${votes ? "V" : "NV"},NMW`;
 }
 
-/** What was counted beyond the members' votes is the witness's. */
+/** The witness's votes are the total minus the votes of the members. */
 function witnessLine({ layout, view }: ClusterState, votes: number, column: string): string[] {
   if (!layout.quorum.witness) return [];
   const voters = votersOf(layout);
@@ -113,7 +110,7 @@ function quorumFlags({ layout, quorate }: ClusterState): string[] {
   ];
 }
 
-/** `crm cluster quorum show`: the verdict, every option, and the votes of each node. */
+/** Renders `crm cluster quorum show`: the quorum state, every option, and the votes of each node. */
 export function quorumLines(state: ClusterState): string[] {
   const { need } = quorumFigures(state);
   const { layout, revision } = state;

@@ -1,8 +1,9 @@
 /**
- * Resources, one line each: `* NAME<TAB>(AGENT):<TAB> STATE [NODE] [(FLAGS)]`, groups and clones as headings above their own.
+ * The resource list. Each primitive has a line, `* NAME<TAB>(AGENT):<TAB> STATE [NODE] [(FLAGS)]`, indented below its
+ * group or clone.
  *
- * Copies of a clone about which there is nothing to say share a line by role (`Started: [ lb1 lb2 ]`); a copy that failed,
- * that something is done to, or that is managed otherwise than its clone, has a line of its own.
+ * Healthy clone instances share one line per role (`Started: [ lb1 lb2 ]`). An instance gets its own line if it has
+ * failed, has a pending action, or is managed differently from its clone.
  */
 import { formatAgent } from "../../core/cib/configuration.js";
 import { compareNames, type NodeName } from "../../core/model/names.js";
@@ -33,18 +34,19 @@ export function resourceLines(picture: ViewPicture, options: DisplayOptions): Li
   ];
 }
 
-/** What is not wholly active, below a list by node, which has no place for it. */
+/** Lists stopped and partly stopped resources, which a display grouped by node would otherwise omit. */
 export function inactiveLines(picture: ViewPicture, options: DisplayOptions): Line[] {
   const isStopped = (instance: InstanceView) => instance.on.length === 0;
   const shown = focusedResources(picture, options).filter((resource) => instanceViews(resource).some(isStopped));
   return shown.length > 0 ? [heading("Inactive Resources:"), ...shownLines(shown, picture, options)] : [];
 }
 
-/** One resource with all that is below it, active or not. */
+/** Renders one resource with all its children, including stopped ones. */
 export function resourceTree(resource: ResourceView, picture: ViewPicture, options: DisplayOptions): Line[] {
   return resourceItem(resource, 1, picture, { ...options, inactive: true });
 }
 
+/** Finds a resource at any depth. The id of a clone's child resolves to the clone. */
 export function findResource(resources: readonly ResourceView[], id: string): ResourceView | undefined {
   for (const resource of resources) {
     if (resource.id === id) return resource;
@@ -55,7 +57,7 @@ export function findResource(resources: readonly ResourceView[], id: string): Re
   return undefined;
 }
 
-export function childViews(resource: ResourceView): readonly ResourceView[] {
+function childViews(resource: ResourceView): readonly ResourceView[] {
   switch (resource.kind) {
     case "primitive":
       return [];
@@ -66,7 +68,7 @@ export function childViews(resource: ResourceView): readonly ResourceView[] {
   }
 }
 
-export function isActive(resource: ResourceView): boolean {
+function isActive(resource: ResourceView): boolean {
   return instanceViews(resource).some((instance) => instance.on.length > 0);
 }
 
@@ -80,7 +82,7 @@ function shownLines(resources: readonly ResourceView[], picture: ViewPicture, op
   ];
 }
 
-/** `1/2 (AGENT): Active NODE`: how many of that agent are there, of all that are configured. */
+/** Renders `1/2 (AGENT): Active NODE`: per agent and node, the active and the configured number of instances. */
 function briefLines(instances: readonly InstanceView[], depth: number, inactive: boolean): Line[] {
   const byAgent = new Map<string, InstanceView[]>();
   for (const instance of instances) {
@@ -115,7 +117,7 @@ function resourceItem(resource: ResourceView, depth: number, picture: ViewPictur
   }
 }
 
-/** A probe of something that is stopped is no activity worth a line. */
+/** Whether an action is starting a stopped resource. Pending probes do not count. */
 function isUnderWay(resource: ResourceView): boolean {
   return instanceViews(resource).some(({ pending }) => pending !== undefined && pending.task !== "Monitoring");
 }
@@ -163,7 +165,7 @@ function cloneFlags(clone: CloneView): string[] {
   ];
 }
 
-/** Wholly active on one node, in one role, and nothing else to be said. */
+/** Whether a clone instance is healthy and fully active on one node in one role, so that it can share a line. */
 function isPlain(copy: InstanceView | GroupView, clone: CloneView): boolean {
   const members = instanceViews(copy);
   const [first] = members;
@@ -195,7 +197,7 @@ function roleLists(plain: readonly (InstanceView | GroupView)[], clone: CloneVie
   });
 }
 
-/** Where a copy could be and is not; without any such node, the copies themselves. */
+/** Lists the nodes without an instance of the clone or, if every node has one, the stopped instances. */
 function stoppedLines(
   stopped: readonly (InstanceView | GroupView)[],
   clone: CloneView,
@@ -210,13 +212,13 @@ function stoppedLines(
   return stopped.flatMap((copy) => copyLines(copy, clone, depth, options));
 }
 
-export interface InstanceLayout {
+interface InstanceLayout {
   readonly promotable?: boolean;
-  /** Below the heading of its node: it need not be named again. */
+  /** The node under whose heading the line appears. The line then omits the node name. */
   readonly below?: NodeName;
 }
 
-export function instanceLine(instance: InstanceView, depth: number, layout: InstanceLayout = {}): Line {
+function instanceLine(instance: InstanceView, depth: number, layout: InstanceLayout = {}): Line {
   const { promotable = false, below } = layout;
   const places = below === undefined ? instance.on : instance.on.filter((on) => on.node === below);
   const [on, ...more] = places;
@@ -231,7 +233,7 @@ export function instanceLine(instance: InstanceView, depth: number, layout: Inst
   return item(depth, ...start, state, ` ${on.node}`, ...flags);
 }
 
-/** Its nodes know it by its number. */
+/** Instances of a unique clone are recorded under their numbered id. */
 function isUnique(instance: InstanceView): boolean {
   return instance.historyId === instance.id;
 }
@@ -251,7 +253,7 @@ function stoppedState({ pending }: InstanceView): Span {
   return styled("Stopped", "warning");
 }
 
-/** What can be promoted and is not is called so. */
+/** A started instance of a promotable clone is displayed as Unpromoted. */
 export function shownRole(role: Role, promotable: boolean): Role {
   return promotable && role === "Started" ? "Unpromoted" : role;
 }
@@ -262,7 +264,7 @@ function flagSpans(flags: readonly string[]): Span[] {
   return [{ text: " " }, styled(`(${flags.join(", ")})`, style)];
 }
 
-/** What a node runs, below its own line. */
+/** Lists the resources that are active on a node, for the display grouped by node. */
 export function resourcesOnNode(node: NodeName, picture: ViewPicture, options: DisplayOptions): Line[] {
   const promotableIds = new Set(
     picture.view.resources

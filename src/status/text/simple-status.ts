@@ -1,9 +1,10 @@
 /**
- * What is wrong with a cluster, worst first, and the verdict for a monitoring system: one line and an exit code (0 OK, 1 WARN, 2 CRIT).
+ * The cluster's health: a list of problems, and the one-line summary and exit code of `crm_mon -s` (0 OK, 1 WARN, 2
+ * CRIT).
  *
- * Unlike the tool it is named after it counts what an operator would: resources that failed or should run and do not, proxies that have
- * nobody to ask, lost quorum, nodes that wait for fencing, fencing that is off or was not tested for long, and what keeps a resource
- * from moving. Critical is what is down, or would not be recovered.
+ * Unlike Pacemaker's `crm_mon -s`, this also reports failed and stopped resources, proxies without a live backend,
+ * unclean nodes, disabled or untested fencing, and constraints that prevent failover. A problem is critical if a
+ * service is down or would not be recovered.
  */
 import type { LocationConstraint } from "../../core/cib/configuration.js";
 import { expiryTime } from "../../core/cib/constraint-expiry.js";
@@ -41,6 +42,7 @@ export function simpleStatus(picture: StatusModel): Verdict {
     : { exitCode: 1, text: `CLUSTER WARN: ${text}` };
 }
 
+/** Returns all problems, critical ones first. */
 export function troublesOf(picture: StatusModel): Trouble[] {
   return [...criticalTroubles(picture), ...warnings(picture)];
 }
@@ -82,7 +84,7 @@ function warnings(picture: StatusModel): Trouble[] {
   ];
 }
 
-/** A fence device is used wherever it runs, or does not. */
+/** A stopped fence device is only a warning, because it can still be used for fencing. */
 function stoppedResources({ resources }: ClusterView): Trouble[] {
   const isFenceDevice = (resource: ResourceView) =>
     instanceViews(resource).every(({ agent }) => agent.class === "stonith");
@@ -91,7 +93,7 @@ function stoppedResources({ resources }: ClusterView): Trouble[] {
     .map((resource) => aboutResource(`stopped resource: ${resource.id}`, resource.id, !isFenceDevice(resource)));
 }
 
-/** The proxy runs, and serves nothing. */
+/** Reports proxy backends in which every server is down. */
 function emptyBackends(picture: StatusModel): Trouble[] {
   const nodesOf = new Map<string, NodeName[]>();
   for (const { name } of picture.view.nodes) {
@@ -103,7 +105,7 @@ function emptyBackends(picture: StatusModel): Trouble[] {
   );
 }
 
-/** What the cluster would not do, or not there. */
+/** Reports past failures and settings that restrict recovery. */
 function handsTied(picture: StatusModel): Trouble[] {
   const listed = failedActions(picture, DEFAULT_DISPLAY);
   const degraded = listed.filter(({ record }) => isDegraded(record));
@@ -124,7 +126,7 @@ function handsTied(picture: StatusModel): Trouble[] {
   ];
 }
 
-/** What may not work when it is needed. */
+/** Reports fencing or a witness that might not work when needed. */
 function doubts(picture: StatusModel): Trouble[] {
   const fencing = fencingTrust(picture);
   const witness = witnessTrouble(picture.state);
@@ -146,12 +148,12 @@ function aboutResource(text: string, id: string, critical = false): Trouble {
   return { critical, text, about: { kind: "resource", id } };
 }
 
-/** A pin with an end takes care of itself. */
+/** A constraint with an expiry time needs no warning. */
 function isForgettable(pin: LocationConstraint): boolean {
   return expiryTime(pin) === undefined;
 }
 
-/** A clone may have fewer copies than are allowed: it is down when it has none. */
+/** A clone counts as stopped only if none of its instances is active. */
 function shouldRunAndDoesNot(resource: ResourceView): boolean {
   const missing = ({ on, disabled }: InstanceView) => on.length === 0 && !disabled;
   const instances = instanceViews(resource);

@@ -1,10 +1,9 @@
-/** Nodes that were not run in time: a machine on which the token is too short will be taken for dead one day. */
+/** Warnings about daemon stalls. A node that stalls for longer than the token timeout is declared lost. */
 import type { StallReport } from "../../core/protocol/client-api.js";
 import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { item, type Line, styled } from "./lines.js";
 
-/** `lb2 was not run for 700 ms at Sat Nov 21 09:28:33 2026: token 1000 ms is short for this machine, suggested 3500 ms` */
 export function stallLines({ state }: StatusModel): Line[] {
   return state.stalls.map((stall) => item(1, styled(stallSentence(stall, ` at ${formatDate(stall.time)}`), "warning")));
 }

@@ -1,4 +1,4 @@
-/** A whole status display: its sections in their order, as `crm_mon` prints them. */
+/** Assembles the sections of the text status in the order that `crm_mon` prints them. */
 import type { OneShotRequest } from "../../core/cib/status.js";
 import type { DisplayOptions } from "../display-options.js";
 import type { StatusModel } from "../model.js";
@@ -32,7 +32,7 @@ export function statusScreen(picture: StatusModel, options: DisplayOptions): rea
   ]);
 }
 
-/** Nodes, then resources; or each node with what it runs. */
+/** Renders the node list and the resource list, or the resources grouped by node. */
 function placeSections(picture: StatusModel, options: DisplayOptions): Line[][] {
   const nodes = options.sections.has("nodes");
   const resources = options.sections.has("resources");

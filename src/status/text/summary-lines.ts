@@ -1,4 +1,4 @@
-/** The head of a status display: who leads, whether there is quorum, when all this was so, how much there is of it. */
+/** The "Cluster Summary" section: DC, quorum, timestamps, counts and cluster-wide warnings. */
 
 import { describeSchedulerError } from "../../core/cib/status.js";
 import { instanceViews } from "../../core/scheduler/current.js";
@@ -25,7 +25,7 @@ export function summaryLines(picture: StatusModel, options: DisplayOptions): Lin
   return items.length > 0 ? [heading("Cluster Summary:"), ...items] : [];
 }
 
-/** Its own section, behind the summary. */
+/** Renders the maintenance mode banner that follows the summary. */
 export function maintenanceLines({ view }: ViewPicture, options: DisplayOptions): Line[] {
   if (!options.sections.has("maint-mode") || !view.settings.options["maintenance-mode"]) return [];
   return [
@@ -71,6 +71,7 @@ function countLines(picture: StatusModel): Line[] {
   ];
 }
 
+/** Formats a count with a regular noun: `1 node`, `2 nodes`. */
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
@@ -86,11 +87,11 @@ function optionLines({ view }: StatusModel): Line[] {
 
 const NO_DEVICE_YET = { style: "warning", text: ADD_DEVICE } as const;
 
-/** What nobody may overlook, and whether fencing would work. */
+/** Renders cluster-wide warnings and the fencing readiness. */
 function warningLines(picture: StatusModel): Line[] {
   const { state, view } = picture;
   const { schedulerError } = state.status;
-  // Also of a cluster that has nothing to run yet: it is the next thing to do there.
+  // Report a missing fence device even without resources: adding one is the next step in a new cluster.
   const fencing = view.settings.hasFenceDevice ? fencingTrust(picture) : (fencingTrust(picture) ?? NO_DEVICE_YET);
   return [
     ...(state.quorate ? [] : [item(1, "Quorum: ", styled(`no, ${state.quorumNote}`, "bad"))]),

@@ -1,4 +1,4 @@
-/** The witness of a cluster for people: a line of the summary, a warning, and as corosync-qdevice-tool(8) lays it out. */
+/** The witness's line in the cluster summary, and the output of corosync-qdevice-tool(8). */
 import { nodesById, type TieBreaker } from "../../core/cib/membership-config.js";
 import { memberNames } from "../../core/membership/view.js";
 import { assertNever } from "../../core/model/invariant.js";
@@ -6,7 +6,7 @@ import type { ClusterState, WitnessStatus } from "../../core/protocol/client-api
 import type { StatusModel } from "../model.js";
 import { item, type Line, printable, styled } from "./lines.js";
 
-/** With details always; without them when it cannot be asked. */
+/** Shows the witness if it is unreachable or if details are requested. */
 export function witnessLines({ state }: StatusModel, detail: boolean): Line[] {
   const { witness } = state;
   if (!witness) return [];
@@ -15,7 +15,7 @@ export function witnessLines({ state }: StatusModel, detail: boolean): Line[] {
   return detail ? [item(1, `Witness: ${placeOf(witness)} (${witness.algorithm}) ${lending(witness)}`)] : [];
 }
 
-/** Why it is no help at the moment, if it is not, as this node sees it. */
+/** Returns a warning if the local node cannot reach the witness. */
 export function witnessTrouble({ witness, self }: ClusterState): string | undefined {
   if (witness?.contact !== "silent") return undefined;
   return printable(`${placeOf(witness)} cannot be asked by ${self} (${witness.why})`);
@@ -32,7 +32,7 @@ function lending({ lent, most, why, leaseLeftMs, contact }: WitnessStatus): stri
   return `${votes}${lease}${reason}`;
 }
 
-/** As `corosync-qdevice-tool -sv` prints it. */
+/** Renders the output of `corosync-qdevice-tool -sv`. */
 export function qdeviceLines(state: ClusterState): string[] {
   const { witness, layout, cluster, self } = state;
   if (!witness || !layout.quorum.witness) return ["no witness is configured (quorum.witness)"];

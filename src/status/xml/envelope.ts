@@ -1,4 +1,4 @@
-/** What a tool answers to programs, or why it has no answer: the envelope of the field's tools (`--output-as xml`). */
+/** The `pacemaker-result` document in which Pacemaker's tools wrap results and errors for `--output-as=xml`. */
 
 import type { CommandError } from "../../cli/common/command-error.js";
 import type { CommandOutput } from "../../cli/common/command-output.js";
@@ -6,7 +6,7 @@ import { exitCodeText } from "../../cli/common/exit-codes.js";
 import { element, textElement, type XmlElement } from "../../formats/xml/element.js";
 import { printXml } from "../../formats/xml/printer.js";
 
-/** Of the elements that are here, as Pacemaker 2.1 describes them (xml/api). */
+/** The version of Pacemaker 2.1's XML API schema that the output conforms to. */
 export const API_VERSION = "2.25";
 
 export function resultXml(request: string, { xml, exitCode = 0 }: CommandOutput): string {

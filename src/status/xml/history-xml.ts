@@ -1,4 +1,4 @@
-/** What happened, as XML: operations by node and resource, those that failed, and fencing. */
+/** The XML elements for operation history, failed actions and fencing history. */
 
 import { isProbe } from "../../core/cib/operation-result.js";
 import { type FencingRecord, type OperationRecord, operationKey } from "../../core/cib/status.js";
@@ -71,7 +71,7 @@ function failureXml({ node, record }: FailedAction): XmlElement {
   });
 }
 
-/** Newest first. */
+/** Lists fencing actions, newest first. */
 export function fencingXml(picture: StatusModel, options: DisplayOptions): XmlElement {
   const records = visibleFencingHistory(picture.state.status).filter(({ target }) =>
     showsNode(target, picture, options),

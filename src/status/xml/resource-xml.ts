@@ -1,4 +1,4 @@
-/** Resources as XML, with what they are in, and where they are. */
+/** The XML elements for primitives, groups and clones. */
 
 import { formatAgent } from "../../core/cib/configuration.js";
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
@@ -58,7 +58,7 @@ function instanceXml(instance: InstanceView, { state }: StatusModel, promotable:
   );
 }
 
-/** An action that is under way is told instead. */
+/** A pending action, such as `Starting`, is reported in place of the role. */
 function roleOf({ on: [main] }: InstanceView, promotable: boolean): string {
   if (main === undefined) return "Stopped";
   if (main.pending !== undefined && main.pending !== "Monitoring") return main.pending;

@@ -1,7 +1,7 @@
 /**
- * The status of a cluster as `crm_mon --output-as=xml` words it: the document that Pacemaker 2.1 describes in its schema
- * (api-result.rng), so that whoever reads that reads ours. Everything is in it unless sections are left out; of what we know and the schema
- * does not (leases, links, the witness), `--output-as=json` tells.
+ * Renders the output of `crm_mon --output-as=xml`, which conforms to Pacemaker 2.1's schema (api-result.rng).
+ *
+ * The schema has no elements for leases, links or the witness; use `--output-as=json` for those.
  */
 
 import type { LocationConstraint, Values } from "../../core/cib/configuration.js";
@@ -53,7 +53,7 @@ export function statusXml(picture: StatusModel, options: DisplayOptions): string
   return `<?xml version="1.0"?>\n${printXml(document)}`.trimEnd();
 }
 
-/** Readers look for these without asking. */
+/** Consumers expect these elements even if they are empty. */
 const REQUIRED: readonly string[] = ["nodes", "resources"];
 
 function summaryXml(picture: StatusModel, { sections }: DisplayOptions): XmlElement[] {

@@ -1,6 +1,6 @@
 /**
- * Debian's prometheus-hacluster-exporter, as it is, reads our tools in place of Pacemaker's and corosync's. What those of corosync print was
- * compared with what it makes of corosync 3.1.7.
+ * Runs Debian's unmodified prometheus-hacluster-exporter against Quorate's tools. The expected corosync metrics were
+ * compared with those that the exporter reports for corosync 3.1.7.
  */
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
@@ -15,7 +15,7 @@ const EXPORTER = "ha_cluster_exporter";
 const TOOLS = join(process.env.QUORATE_ROOT ?? process.cwd(), "bin/agent");
 const skip = spawnSync(EXPORTER, ["--version"]).status === 0 ? false : "needs Debian's prometheus-hacluster-exporter";
 
-/** What it serves, as soon as it does. */
+/** Starts the exporter and returns its first successful scrape. */
 async function scrape(context: TestContext, socket: string): Promise<string> {
   const port = await freePort();
   const argv = [
@@ -31,10 +31,10 @@ async function scrape(context: TestContext, socket: string): Promise<string> {
     const answer = await fetch(`http://127.0.0.1:${port}/metrics`).catch(() => undefined);
     if (answer) return answer.text();
   }
-  throw new Error(`${EXPORTER} does not listen`);
+  throw new Error(`${EXPORTER} did not start listening within 30 s`);
 }
 
-test("the exporter of the field reads our tools", { skip }, async (context) => {
+test("ha_cluster_exporter collects Pacemaker and corosync metrics from Quorate's tools", { skip }, async (context) => {
   const witness = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
   const { layout } = WEB_CLUSTER;
   const daemon = await cannedDaemon({

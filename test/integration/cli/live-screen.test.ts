@@ -1,4 +1,4 @@
-/** The live screen on a real terminal (tmux): painted, driven by keys, resized, without a daemon for a while, and the terminal is given back. */
+/** The live screen in a real terminal (tmux): painting, keys, resizing, reconnecting and exiting. */
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
@@ -30,24 +30,24 @@ function tmux(...words: readonly string[]): string {
   return execFileSync("tmux", ["-S", join(directory, "tmux"), ...words], { encoding: "utf8" });
 }
 
-/** A terminal of 24 by 80 with a shell in which that is typed. */
+/** Opens an 80x24 terminal and types a command into its shell. */
 function terminal(name: string, line: string): void {
   tmux("-f", "/dev/null", "new-session", "-d", "-s", name, "-x", "80", "-y", "24", "sh");
   tmux("send-keys", "-t", name, `${line}; echo ended $?`, "Enter");
 }
 
-/** What the terminal shows, as soon as it is that. */
+/** Waits until the screen matches `expected` and returns its contents. */
 async function seen(name: string, expected: RegExp): Promise<string> {
   const until = Date.now() + 30_000;
   for (;;) {
     const screen = tmux("capture-pane", "-p", "-t", name);
     if (expected.test(screen)) return screen;
-    assert.ok(Date.now() < until, `never seen: ${expected}\n${screen}`);
+    assert.ok(Date.now() < until, `timed out waiting for ${expected}\n${screen}`);
     await delay(50);
   }
 }
 
-test("crm_mon on a terminal of 24 by 80", { skip }, async () => {
+test("crm_mon handles keys, an action and a resize in an 80x24 terminal", { skip }, async () => {
   const press = (...keys: readonly string[]) => tmux("send-keys", "-t", "keys", ...keys);
   terminal("keys", `QUORATE_SOCKET=${daemon.socket} ${process.execPath} ${LAUNCHER}`);
   const first = await seen("keys", /CLUSTER OK/);
@@ -74,7 +74,7 @@ test("crm_mon on a terminal of 24 by 80", { skip }, async () => {
   await seen("keys", /ended 0/);
 });
 
-test("while nothing happens only the clock is painted; a daemon that was gone is found again", { skip }, async () => {
+test("an idle screen repaints only the clock, and reconnects after a daemon restart", { skip }, async () => {
   const [socket, painted] = [join(directory, "socket"), join(directory, "painted")];
   const first = await cannedDaemon(clusterState());
   symlinkSync(first.socket, socket);

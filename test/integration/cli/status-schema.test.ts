@@ -23,7 +23,7 @@ import {
 
 const SCHEMA = "/usr/share/pacemaker/api/api-result.rng";
 
-test("Pacemaker's own schema accepts it, with all that can be in it", {
+test("the XML status of healthy and failing clusters conforms to Pacemaker's schema", {
   skip: !existsSync(SCHEMA) && "not installed: pacemaker-common",
 }, () => {
   const failed = record(HAPROXY, "monitor", {

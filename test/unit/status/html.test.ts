@@ -1,4 +1,4 @@
-/** The status as a page: whole, without anything from elsewhere, and deaf to what agents say. */
+/** The HTML status page: structure, options and escaping. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
@@ -11,7 +11,7 @@ function page(state: ClusterState, more: Partial<Parameters<typeof statusOutput>
   return statusOutput(state, NOW, request).lines.join("\n");
 }
 
-test("the verdict, and lists as deep as those of the text", () => {
+test("the page has the health summary and nested lists, and needs no other file", () => {
   const html = page(clusterState());
   assert.match(html, /^<!DOCTYPE html>\n/);
   assert.match(html, /<h1 class="ok">CLUSTER OK: 3 nodes online, 6 resource instances configured<\/h1>/);
@@ -24,7 +24,7 @@ test("the verdict, and lists as deep as those of the text", () => {
   assert.doesNotMatch(html, /src=|href=/);
 });
 
-test("it asks for itself again, under the title and with the stylesheet that were asked for", () => {
+test("the refresh interval, title and stylesheet are configurable", () => {
   const wanted = { title: "Web <1>", stylesheet: "/mon.css" };
   const html = page(clusterState(), { page: wanted, refreshMs: 30_000 });
   assert.match(html, /^<!DOCTYPE html>/);
@@ -33,7 +33,7 @@ test("it asks for itself again, under the title and with the stylesheet that wer
   assert.match(html, /<link rel="stylesheet" href="\/mon.css">/);
 });
 
-test("an agent's words are text", () => {
+test("an agent's exit reason is escaped", () => {
   const evil = record(VIP, "start", { rc: 1, callId: 95, exitReason: `<script>alert("x")</script>` });
   const display = withoutSections(DEFAULT_DISPLAY, ["nodes"]);
   const html = page(clusterState({ nodes: { lb2: member([evil]) } }), { display });

@@ -1,4 +1,4 @@
-/** The status for programs is what its schema says: every field is there, and every field is in the schema. */
+/** The JSON status matches its schema: no field is missing and none is undocumented. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -23,7 +23,7 @@ import {
 const path = join(process.env.QUORATE_ROOT ?? process.cwd(), "src/status/status.schema.json");
 const schema: object = JSON.parse(readFileSync(path, "utf8"), (_, value) => closed(value));
 
-/** For readers unknown fields are fine; for us they are fields that nobody has described. */
+/** Forbids additional properties, which the published schema allows, to detect undocumented fields. */
 function closed(value: unknown): unknown {
   const describes = typeof value === "object" && value !== null && "properties" in value;
   return describes ? { ...value, additionalProperties: false } : value;
@@ -69,8 +69,8 @@ const TROUBLE: ClusterState = clusterState({
   },
 });
 
-for (const [name, state] of Object.entries({ "in health": clusterState(), "in trouble": TROUBLE })) {
-  test(`a cluster ${name}`, () => {
+for (const [name, state] of Object.entries({ healthy: clusterState(), failing: TROUBLE })) {
+  test(`the status of a ${name} cluster matches the schema`, () => {
     const validate = new Ajv2020({ allErrors: true, formats: { "date-time": ISO_TIME } }).compile(schema);
     validate(JSON.parse(JSON.stringify(statusJson(takePicture(state, NOW)))));
     assert.deepEqual(validate.errors ?? [], []);

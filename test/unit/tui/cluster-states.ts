@@ -1,4 +1,4 @@
-/** Pictures of a small cluster, written by hand: what the tests of displays and commands look at. */
+/** Hand-written states of a three-node cluster, for tests of status displays and commands. */
 
 import {
   type Configuration,
@@ -25,16 +25,16 @@ process.env.TZ = "UTC";
 
 /** Sat Nov 21 09:28:33 2026 */
 export const NOW = Date.UTC(2026, 10, 21, 9, 28, 33);
-export const CHANGED = Date.UTC(2026, 10, 21, 9, 0, 0);
+const CHANGED = Date.UTC(2026, 10, 21, 9, 0, 0);
 export const FAILED = Date.UTC(2026, 10, 21, 9, 20, 30);
 
 export function primitive(id: string, agentText: string, extra: Partial<Primitive> = {}): Primitive {
   const agent = parseAgent(agentText);
-  if (!agent) throw new Error(`no agent: ${agentText}`);
+  if (!agent) throw new Error(`invalid agent: ${agentText}`);
   return { kind: "primitive", id, agent, params: {}, meta: {}, operations: [monitor(10_000)], ...extra };
 }
 
-export function monitor(interval: number, options: Values = {}): OperationConfig {
+function monitor(interval: number, options: Values = {}): OperationConfig {
   return { name: "monitor", interval, options };
 }
 
@@ -44,7 +44,7 @@ export const WEB: Group = { kind: "group", id: "g-web", members: [VIP, HAPROXY],
 export const API = primitive("api", "ocf:heartbeat:nginx");
 export const FENCE = primitive("fence-lb1", "stonith:fence_ipmilan");
 
-/** A fence device, a group of two, a clone. */
+/** A fence device, a group of two resources, and a clone. */
 export const CONFIGURATION: Configuration = {
   ...EMPTY_CONFIGURATION,
   properties: { "stonith-enabled": "true" },
@@ -73,7 +73,7 @@ export function record(resource: Primitive, operation: string, extra: Partial<Op
   };
 }
 
-/** Started and monitored. */
+/** Returns the records of resources that are started and monitored. */
 export function running(...resources: readonly Primitive[]): OperationRecord[] {
   return resources.flatMap((resource) => [
     record(resource, "start"),
@@ -81,7 +81,7 @@ export function running(...resources: readonly Primitive[]): OperationRecord[] {
   ]);
 }
 
-/** Probed, and found not to run. */
+/** Returns the records of probes that found the resources stopped. */
 export function stopped(...resources: readonly Primitive[]): OperationRecord[] {
   return resources.map((resource) => record(resource, "monitor", { rc: 7, expectedRc: 7 }));
 }
@@ -115,7 +115,7 @@ const LAYOUT: MembershipConfig = {
   quorum: DEFAULT_QUORUM,
 };
 
-/** That fencing works was shown three days ago, on every node. */
+/** A successful fencing action against every node, three days ago. */
 export const PROVED: readonly FencingRecord[] = ["lb1", "lb2", "lb3"].map((target) => ({
   id: `proof-${target}`,
   target,
@@ -129,7 +129,7 @@ export const PROVED: readonly FencingRecord[] = ["lb1", "lb2", "lb3"].map((targe
   time: NOW - 3 * 86_400_000,
 }));
 
-/** Three nodes; unless told otherwise all is well: lb1 runs the group, lb1 and lb2 run the clone. */
+/** Builds a three-node cluster. By default it is healthy: lb1 runs the group, and lb1 and lb2 run the clone. */
 export function clusterState({ nodes = {}, configuration = CONFIGURATION, state, status }: Picture = {}): ClusterState {
   calls = 0;
   return {
@@ -166,7 +166,7 @@ export function clusterState({ nodes = {}, configuration = CONFIGURATION, state,
   };
 }
 
-/** haproxy has failed on lb1, api starts on lb2, lb3 is gone. */
+/** haproxy has failed on lb1, api is starting on lb2, and lb3 is lost. */
 export const TROUBLE = clusterState({
   nodes: {
     lb1: member([

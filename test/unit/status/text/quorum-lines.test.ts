@@ -1,4 +1,4 @@
-/** The quorum, for people. */
+/** The output of corosync-quorumtool and `crm cluster quorum show`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { MembershipConfig } from "../../../../src/core/cib/membership-config.js";
@@ -26,7 +26,7 @@ function stateOf(
   };
 }
 
-test("as corosync-quorumtool prints it", () => {
+test("the quorum status has the format of corosync-quorumtool", () => {
   const layout = membershipConfig("lb1 lb2:2 lb3", { waitForAll: true, autoTieBreaker: { kind: "lowest" } });
   assert.deepEqual(quorumToolLines(stateOf(layout, ["lb1", "lb2"], [3, 4, 3], true), NOW), [
     "Quorum information",
@@ -54,7 +54,7 @@ test("as corosync-quorumtool prints it", () => {
   ]);
 });
 
-test("without quorum activity is blocked; the witness has a line of its own", () => {
+test("a partition without quorum shows 'Activity blocked', and the witness is listed as Qdevice", () => {
   const witness = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
   const state = stateOf(membershipConfig("lb1 lb2 lb3 lb4", { witness }), ["lb1", "lb2"], [2, 5, 3], false);
   const lines = quorumToolLines(state, NOW);
@@ -66,7 +66,7 @@ test("without quorum activity is blocked; the witness has a line of its own", ()
   );
 });
 
-test("a list of what can be set, and of who counts", () => {
+test("quorum show lists the options and each node's votes", () => {
   const layout = membershipConfig("lb1 lb2 lb3", {}, { voters: ["lb1", "lb2"] });
   assert.deepEqual(quorumLines(stateOf(layout, ["lb1", "lb2"], [2, 2, 2], true)), [
     "quorum: yes, 2 of 2 votes, 2 needed",
@@ -84,7 +84,7 @@ test("a list of what can be set, and of who counts", () => {
   ]);
 });
 
-test("a node in no view counts nothing", () => {
+test("a node outside any view counts no votes", () => {
   const { view: _view, ...state } = stateOf(membershipConfig("lb1 lb2 lb3"), ["lb1"], [1, 3, 2], false);
   assert.deepEqual(quorumFigures(state), { votes: 0, expected: 3, need: 2 });
 });

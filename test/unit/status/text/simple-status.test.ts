@@ -1,4 +1,4 @@
-/** The verdict for monitoring systems: what counts, and how much. */
+/** The health summary of `crm_mon -s`: which conditions are reported, and at which severity. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
@@ -25,7 +25,7 @@ function verdict(state: ClusterState): string {
   return `${exitCode} ${text}`;
 }
 
-test("a link that failed is a warning, as long as another one is left", () => {
+test("a failed link is a warning if the peer has another working link", () => {
   const links = [
     { peer: "lb2", link: 0, address: "198.18.0.2", up: false, since: NOW },
     { peer: "lb2", link: 1, address: "198.18.1.2", up: true, since: NOW },
@@ -35,7 +35,7 @@ test("a link that failed is a warning, as long as another one is left", () => {
   assert.match(verdict(clusterState({ state: { links: silent } })), /^0/);
 });
 
-test("all is well, standby nodes included", () => {
+test("a healthy cluster is OK, even with standby nodes", () => {
   assert.equal(verdict(clusterState()), "0 CLUSTER OK: 3 nodes online, 6 resource instances configured");
   const configuration = { ...CONFIGURATION, nodes: { lb3: { attributes: { standby: "on" } } } };
   assert.equal(
@@ -44,7 +44,7 @@ test("all is well, standby nodes included", () => {
   );
 });
 
-test("warnings: no DC, a node that left, fencing switched off, a fence device that should run", () => {
+test("warnings: no DC, an offline node, disabled fencing, a stopped fence device", () => {
   assert.match(verdict(clusterState({ state: { dc: undefined } })), /^1 CLUSTER WARN: No DC$/);
   const left = { ...member([]), state: "left" as const };
   assert.equal(verdict(clusterState({ nodes: { lb3: left } })), "1 CLUSTER WARN: offline node: lb3");
@@ -54,7 +54,7 @@ test("warnings: no DC, a node that left, fencing switched off, a fence device th
   assert.equal(verdict(clusterState({ nodes: { lb1: idle } })), "1 CLUSTER WARN: stopped resource: fence-lb1");
 });
 
-test("critical: something that should run and does not, unless somebody stopped it", () => {
+test("critical: a stopped resource, unless it is disabled", () => {
   const idle = member([...stopped(VIP, HAPROXY), ...running(FENCE, API)]);
   assert.equal(verdict(clusterState({ nodes: { lb1: idle } })), "2 CLUSTER CRIT: stopped resource: g-web");
   const disabled = { ...WEB, meta: { "target-role": "Stopped" } };
@@ -62,7 +62,7 @@ test("critical: something that should run and does not, unless somebody stopped 
   assert.match(verdict(clusterState({ nodes: { lb1: member(running(FENCE)) }, configuration })), /^0/);
 });
 
-test("critical: a proxy that has nobody to ask", () => {
+test("critical: a proxy backend with no server up", () => {
   const proxy = (up: string, down: string) =>
     member(running(FENCE, VIP, HAPROXY, API), {
       attributes: { "servers-up.haproxy.app": up, "servers-down.haproxy.app": down },
@@ -72,7 +72,7 @@ test("critical: a proxy that has nobody to ask", () => {
   assert.match(verdict(clusterState({ nodes: { lb1: proxy("1", "1") } })), /^0/);
 });
 
-test("fencing that is off is no trouble where addresses are leased and the rest may run twice", () => {
+test("disabled fencing is OK if addresses are leased and all other resources may run twice", () => {
   const leased = { ...VIP, meta: { requires: "lease" } };
   const verdictOf = (meta: Readonly<Record<string, string>>) => {
     const properties = { "stonith-enabled": "false" };
@@ -83,7 +83,7 @@ test("fencing that is off is no trouble where addresses are leased and the rest 
   assert.equal(verdictOf({}), "1 CLUSTER WARN: fencing: off (unsafe)");
 });
 
-test("what is degraded is a warning that names it", () => {
+test("a degraded resource is a warning", () => {
   const degraded = record(HAPROXY, "monitor", { interval: 10_000, rc: 190 });
   const lb1 = member([...running(FENCE, VIP, HAPROXY, API), degraded]);
   assert.equal(verdict(clusterState({ nodes: { lb1 } })), "1 CLUSTER WARN: degraded resource: haproxy on lb1");
@@ -99,12 +99,12 @@ test("critical: no quorum, an unclean node, a failed resource", () => {
   assert.equal(verdict(state), "2 CLUSTER CRIT: failed resource: vip, 1 failed resource action");
 });
 
-test("critical: what must run once runs twice", () => {
+test("critical: a primitive that is active on two nodes", () => {
   const state = clusterState({ nodes: { lb2: member(running(VIP, API)) } });
   assert.equal(verdict(state), "2 CLUSTER CRIT: active on 2 nodes: vip");
 });
 
-test("fencing that was never tested, or long ago, is a warning; so is what keeps a resource from moving", () => {
+test("warnings: fencing untested for 180 days, and a move constraint without expiry", () => {
   const day = 86_400_000;
   const tested = (age: number) => PROVED.map((record) => ({ ...record, time: NOW - age * day }));
   assert.match(verdict(clusterState({ status: { fencing: tested(179) } })), /^0/);

@@ -1,4 +1,4 @@
-/** What `crm_mon -1` prints, whole, for clusters in health and in trouble. */
+/** The output of `crm_mon -1` for healthy and failing clusters. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
@@ -38,7 +38,7 @@ function screen(state: ClusterState, options: Partial<DisplayOptions> = {}): str
     .join("\n");
 }
 
-/** Without the head, which is the same in most. */
+/** Renders the status without the cluster summary. */
 function below(state: ClusterState, options: Partial<DisplayOptions> = {}): string {
   const text = screen(state, options);
   return text.slice(text.indexOf("\n\n") + 2);
@@ -77,11 +77,11 @@ Active Resources:
   );
 });
 
-test("with everything that is stopped", () => {
+test("inactive resources are listed on request", () => {
   assert.match(below(clusterState(), { inactive: true }), /Full List of Resources:\n.*\n {4}\* Stopped: \[ lb3 \]$/s);
 });
 
-test("a lost node says why it is not recovered, and where its resources may still run", () => {
+test("a lost node is shown as waiting for fencing, and its resources as unclean", () => {
   const lost = { ...member(running(FENCE, VIP, HAPROXY, API)), state: "lost" as const };
   const text = below(clusterState({ nodes: { lb1: lost }, state: { self: "lb2", dc: "lb2" } }));
   assert.equal(
@@ -103,7 +103,7 @@ Active Resources:
   );
 });
 
-test("a lost node whose daemon has ended says until when it may come back, and what is done then", () => {
+test("a node whose daemon exited shows its restart grace period and the consequence of missing it", () => {
   const awaited = { since: NOW - 800, until: NOW + 2200 };
   const lost = { ...member(running(VIP)), state: "lost" as const, awaited };
   const text = (properties: Configuration["properties"]) =>
@@ -138,7 +138,7 @@ function fencing(change: Partial<FencingRecord>): FencingRecord {
   };
 }
 
-test("watchdogs: who is guarded, and how long a lost node's is still waited for", () => {
+test("the detailed node list shows watchdog states and the remaining watchdog timeout", () => {
   const configuration = configured({ properties: { "stonith-watchdog-timeout": "25s" } });
   const lost = { ...member([]), state: "lost" as const, watchdogMs: 10_000 };
   const nodes = { lb1: lost, lb2: { ...member([]), watchdogMs: 10_000 } };
@@ -152,7 +152,7 @@ test("watchdogs: who is guarded, and how long a lost node's is still waited for"
   assert.doesNotMatch(screen(clusterState(), { ...only("nodes"), detail: true }), /watchdog/);
 });
 
-test("fencing that is under way, failed, or done", () => {
+test("pending, failed and successful fencing actions", () => {
   const lost = { ...member([]), state: "lost" as const };
   const records = [
     fencing({ id: "1", state: "succeeded", target: "lb3" }),
@@ -186,7 +186,7 @@ Pending Fencing Actions:
   assert.equal(screen(state, withFencingLevel(DEFAULT_DISPLAY, 0)).includes("Fencing Actions"), false);
 });
 
-test("a device that failed leaves the way out with the node", () => {
+test("failed fencing suggests manual confirmation", () => {
   const lost = { ...member([]), state: "lost" as const };
   const failed = fencing({ state: "failed", action: "off", reason: "exit code 1" });
   const text = screen(clusterState({ nodes: { lb1: lost }, status: { fencing: [failed] } }), only("nodes"));
@@ -196,7 +196,7 @@ test("a device that failed leaves the way out with the node", () => {
   );
 });
 
-test("without a device only a person can say that a node is off", () => {
+test("a lost node without a fence device suggests manual confirmation", () => {
   const lost = { ...member([]), state: "lost" as const };
   const state = clusterState({ nodes: { lb1: lost }, configuration: configured({ resources: [] }) });
   assert.match(
@@ -213,7 +213,7 @@ test("without quorum and without a DC", () => {
   assert.match(screen(led), /\* Current DC: lb1 \(version 0\.1\.0\) - partition WITHOUT quorum\n/);
 });
 
-test("fencing that is switched off is said to be unsafe", () => {
+test("disabled fencing and a missing fence device are reported in the summary", () => {
   const state = clusterState({ configuration: configured({ properties: { "stonith-enabled": "false" } }) });
   assert.match(screen(state), /\n {2}\* Fencing: off \(unsafe\)\n/);
   const without = clusterState({ configuration: configured({ resources: [WEB] }) });
@@ -321,7 +321,7 @@ test("a failure in detail", () => {
   );
 });
 
-test("what is degraded runs, and why it is degraded is listed", () => {
+test("a degraded resource is shown as started, with the reason among the failed actions", () => {
   const degraded = record(HAPROXY, "monitor", {
     interval: 10_000,
     rc: 190,
@@ -335,7 +335,7 @@ test("what is degraded runs, and why it is degraded is listed", () => {
   );
 });
 
-test("a resource that failed too often is banned there, until", () => {
+test("a resource at its migration threshold is shown as banned, with the ban's expiry", () => {
   assert.match(
     screen(withFailure("3"), only("failures")),
     /Bans by failures:\n {2}\* haproxy is banned on lb1 until cleanup \(fail-count=3 migration-threshold=3\)$/,
@@ -347,7 +347,7 @@ test("a resource that failed too often is banned there, until", () => {
   assert.match(screen(timed, only("failures")), /banned on lb1 until Sat Nov 21 09:40:30 2026 or cleanup/);
 });
 
-test("operations that could not be carried out", () => {
+test("operations that timed out or could not be executed", () => {
   const timedOut = record(VIP, "start", {
     callId: 91,
     outcome: "timed-out",
@@ -368,13 +368,13 @@ Bans by failures:
   );
 });
 
-test("a resource that cannot work on a node is banned there", () => {
+test("a hard error bans the resource from the node", () => {
   const missing = record(VIP, "start", { rc: 5, callId: 93, lastRcChange: FAILED });
   const state = clusterState({ nodes: { lb2: member([missing]) } });
   assert.match(screen(state, only("failures")), /\* vip is banned on lb2 until cleanup \(start: not installed\)$/);
 });
 
-test("what is under way", () => {
+test("pending operations and requests", () => {
   const starting = record(VIP, "start", { outcome: "pending" });
   const state = clusterState({
     nodes: { lb1: member([...stopped(FENCE, VIP, HAPROXY, API), { ...starting, callId: 80 }]) },
@@ -387,7 +387,7 @@ test("what is under way", () => {
   assert.match(screen(state), /Requests under way:\n {2}\* move g-web to lb2$/);
 });
 
-test("by node, and what is stopped, if only in part", () => {
+test("grouping by node lists stopped and partly stopped resources separately", () => {
   const state = clusterState({ nodes: { lb1: member(stopped(FENCE, VIP, HAPROXY, API)) } });
   assert.equal(
     screen(state, { ...only("nodes", "resources"), groupByNode: true, inactive: true }),
@@ -411,7 +411,7 @@ Inactive Resources:
   );
 });
 
-test("counts per agent", () => {
+test("the brief display counts resources per agent", () => {
   assert.equal(
     screen(clusterState(), { ...only("resources"), brief: true }),
     `Active Resources:
@@ -424,7 +424,7 @@ test("counts per agent", () => {
   );
 });
 
-test("the backends of proxies, as their agents tell it", () => {
+test("proxy backends are read from node attributes, ignoring invalid values", () => {
   const attributes = {
     "servers-up.haproxy.app": "2",
     "servers-down.haproxy.app": "1",
@@ -444,7 +444,7 @@ test("the backends of proxies, as their agents tell it", () => {
   assert.match(screen(state), /\n\nProxy Backends:\n/);
 });
 
-test("attributes, without those that only the cluster uses", () => {
+test("internal node attributes are hidden", () => {
   const attributes = { pingd: "1000", "fail-count-vip#start_0": "1" };
   const configuration = configured({ nodes: { lb1: { attributes: { standby: "off", rack: "r1" } } } });
   const state = clusterState({ configuration, nodes: { lb1: member(running(FENCE), { attributes }) } });
@@ -457,7 +457,7 @@ test("attributes, without those that only the cluster uses", () => {
   );
 });
 
-test("operations, with and without their times", () => {
+test("operation history, with and without timing", () => {
   const state = clusterState({ configuration: configured({ resources: [VIP] }) });
   const nodes = {
     lb1: member([record(VIP, "start", { callId: 2 }), record(VIP, "monitor", { callId: 3, interval: 10_000 })]),
@@ -477,7 +477,7 @@ test("operations, with and without their times", () => {
   );
 });
 
-test("bans by constraint, and pins of operators", () => {
+test("negative location constraints, and constraints created by move and ban", () => {
   const location = { kind: "location" as const, node: "lb3", role: undefined };
   const configuration = configured({
     constraints: [
@@ -509,7 +509,7 @@ test("a resource on two nodes", () => {
   assert.match(screen(state, only("resources")), /\* vip\t\(ocf:heartbeat:IPaddr2\):\t Started \[ lb1 lb2 \]\n/);
 });
 
-test("what runs and is not configured is an orphan", () => {
+test("an active resource that is not configured is shown as orphaned", () => {
   const configuration = configured({ resources: [FENCE, WEB] });
   assert.match(
     screen(clusterState({ configuration }), only("resources")),
@@ -517,7 +517,7 @@ test("what runs and is not configured is an orphan", () => {
   );
 });
 
-test("one node alone, with what runs there", () => {
+test("the node filter shows one node and its resources", () => {
   assert.equal(
     screen(clusterState(), { ...only("nodes", "resources"), onlyNode: "lb2" }),
     `Node List:
@@ -529,7 +529,7 @@ Active Resources:
   );
 });
 
-test("one resource alone, or what bears a tag", () => {
+test("the resource filter accepts a resource id or a tag", () => {
   const configuration = configured({ tags: [{ id: "web", members: ["haproxy", "cl-api"] }] });
   const shown = (onlyResource: string) =>
     screen(clusterState({ configuration }), { ...only("resources", "operations"), onlyResource });
@@ -542,13 +542,13 @@ test("one resource alone, or what bears a tag", () => {
   assert.match(shown("api"), /Active Resources:\n {2}\* Clone Set: cl-api \[api\]:\n {4}\* Started: \[ lb1 lb2 \]\n/);
 });
 
-test("detail names ids and every instance", () => {
+test("the detailed display shows node ids and every clone instance", () => {
   const text = screen(clusterState(), { detail: true });
   assert.match(text, /\* Node lb2 \(2\): online\n/);
   assert.match(text, /\* api\t\(ocf:heartbeat:nginx\):\t Started lb2\n {4}\* api\t\(ocf:heartbeat:nginx\):\t Stopped$/);
 });
 
-test("an agent's words cannot forge a line or move a cursor", () => {
+test("an agent's exit reason cannot forge a line or move the cursor", () => {
   const evil = record(VIP, "start", { rc: 1, callId: 95, exitReason: "a\n  * Online: [ x ]\u001b[2J" });
   const options = { ...DEFAULT_DISPLAY, ...only("failures") };
   const lines = statusScreen(takePicture(clusterState({ nodes: { lb2: member([evil]) } }), NOW), options);
@@ -559,7 +559,7 @@ test("an agent's words cannot forge a line or move a cursor", () => {
   }
 });
 
-test("an empty cluster has something to say, too", () => {
+test("a new cluster without resources", () => {
   const state = clusterState({
     configuration: configured({ resources: [], properties: {} }),
     nodes: { lb1: member([]), lb2: member([]), lb3: member([]) },
@@ -586,7 +586,7 @@ test("every section can be left out", () => {
     links: LINKS,
   };
   const all = withSections(DEFAULT_DISPLAY, SECTIONS);
-  // shown with the whole history of fencing, and with operations
+  // These sections are subsumed by the full fencing history and by the operations section.
   const partsOfOthers = ["fencing-failed", "fencing-pending", "failcounts"];
   for (const section of SECTIONS.filter((name) => !partsOfOthers.includes(name))) {
     assert.ok(screen(state, withoutSections(all, [section])).length < screen(state, all).length, section);
@@ -600,7 +600,7 @@ const LINKS = [
   { peer: "lb3", link: 1, address: "198.18.1.3", up: false, since: FAILED },
 ];
 
-test("a link that failed is shown while another one to that node is left; a node that is not heard is the node list's", () => {
+test("a failed link is listed only if its peer is reachable on another link", () => {
   const text = below(clusterState({ state: { links: LINKS } }), only("dc", "links"));
   assert.equal(
     text,
@@ -611,7 +611,7 @@ test("a link that failed is shown while another one to that node is left; a node
   assert.doesNotMatch(screen(clusterState({ state: { links: LINKS.slice(1, 2) } })), /Failed Links/);
 });
 
-test("the links as corosync-cfgtool -s prints them", () => {
+test("the link status has the format of corosync-cfgtool -s", () => {
   const two = (host: number) => ({ id: host, addresses: [`198.18.0.${host}`, `198.18.1.${host}`], votes: 1 });
   const nodes = { lb1: two(1), lb2: two(2), lb3: two(3) };
   const { layout } = clusterState();

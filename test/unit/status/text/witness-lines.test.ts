@@ -1,4 +1,4 @@
-/** What displays and commands say of a cluster's witness. */
+/** How the status and corosync-qdevice-tool report the witness. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ClusterState, WitnessStatus } from "../../../../src/core/protocol/client-api.js";
@@ -35,7 +35,7 @@ function summaryOf(witness: WitnessStatus, detail: boolean): string[] {
   return screen.map(plainText).filter((text) => text.includes("Witness:"));
 }
 
-test("the summary: with details what it lends, without them only that it cannot be asked", () => {
+test("the summary shows an unreachable witness always, and a reachable one only in detail", () => {
   assert.deepEqual(summaryOf(HELD, false), []);
   assert.deepEqual(summaryOf(HELD, true), [
     "  * Witness: 198.18.0.9:5403 (ffsplit) lends 1 of 1 votes, for another 2.8 s",
@@ -47,18 +47,18 @@ test("the summary: with details what it lends, without them only that it cannot 
   assert.deepEqual([summaryOf(SILENT, false), summaryOf(SILENT, true)], [silent, silent]);
 });
 
-test("a monitoring system is warned when it cannot be asked", () => {
+test("an unreachable witness is a warning in crm_mon -s", () => {
   const verdict = (witness: WitnessStatus) => simpleStatus(takePicture(stateWith(witness), NOW)).text;
   assert.match(verdict(SILENT), /witness: 198.18.0.9:5403 cannot be asked by lb1/);
   assert.doesNotMatch(verdict(HELD), /witness/);
 });
 
-test("programs get all of it; null for a cluster without one", () => {
+test("the JSON status includes the witness, or null if there is none", () => {
   assert.deepEqual(statusJson(takePicture(stateWith(HELD), NOW)).witness, HELD);
   assert.equal(statusJson(takePicture(clusterState(), NOW)).witness, null);
 });
 
-test("as corosync-qdevice-tool prints it", () => {
+test("the witness status has the format of corosync-qdevice-tool", () => {
   const id = { epoch: 7, node: "lb1", incarnation: 1 };
   const view = { id, members: [{ node: "lb1", incarnation: 1 }] };
   assert.deepEqual(qdeviceLines({ ...stateWith(HELD), view }), [

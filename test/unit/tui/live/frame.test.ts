@@ -1,4 +1,7 @@
-/** The live screen without a terminal: what keys, news and a lost connection make of it. `>word<`: selected. Whole frames: frames.test.ts. */
+/**
+ * How the live screen reacts to keys, state changes and a lost connection. `>word<` marks the selection. See
+ * frames.test.ts for complete frames.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_DISPLAY } from "../../../../src/status/display-options.js";
@@ -41,7 +44,7 @@ function press(model: LiveModel, ...keys: readonly string[]): LiveModel {
   }, model);
 }
 
-test("a frame fills the screen and is no wider, at any size, in any mode", () => {
+test("a frame fits the terminal exactly, at any size and in any mode", () => {
   const models = [live(), live(24, 80, TROUBLE), press(live(), "?"), press(live(), "a"), press(live(), "enter")];
   for (const model of [...models, connectionLost(live(), "no daemon answers", NOW)]) {
     for (const [rows, columns] of [
@@ -66,7 +69,7 @@ function selected(model: LiveModel): string {
   return /(?<=>)[^<]*(?=<)/.exec(shown(model))?.[0] ?? "";
 }
 
-test("arrows go from one named thing to the next, and the screen follows", () => {
+test("arrow keys move the selection and scroll to keep it visible", () => {
   assert.equal(selected(press(live(), "down")), "lb2");
   assert.equal(selected(press(live(), "down", "up")), "lb1");
   assert.equal(selected(press(live(), "end")), "lb2");
@@ -76,13 +79,13 @@ test("arrows go from one named thing to the next, and the screen follows", () =>
     assert.notEqual(selected(press(small, ...keys)), "", keys.join(" "));
 });
 
-test("what is selected stays selected when the lines change", () => {
+test("the selection is preserved when the status changes", () => {
   const vip = press(live(), "/", "v", "i", "p", "enter");
   assert.equal(selected(vip), "vip");
   assert.equal(selected(stateSeen(resized(vip, 40, 80), TROUBLE, NOW)), "vip");
 });
 
-test("search goes on from where it was, and says what is not there", () => {
+test("search continues from the selection and reports a missing match", () => {
   const second = press(live(), "/", "l", "b", "2", "enter", "/", "enter");
   assert.match(shown(second), /Started: \[ lb1 >lb2< \]/);
   assert.match(shown(press(live(), "/", "z", "z", "enter")), /'zz' is not there$/);
@@ -95,7 +98,7 @@ test("a group is folded and unfolded", () => {
   assert.match(shown(press(group, "space")), /\* vip/);
 });
 
-test("an action is a line of crm, chosen, confirmed, and carried out", () => {
+test("an action is chosen, confirmed and run as a crm command", () => {
   const offered = press(live(), "down", "a");
   assert.match(
     shown(offered),
@@ -113,12 +116,12 @@ test("an action is a line of crm, chosen, confirmed, and carried out", () => {
   );
 });
 
-test("nothing is done through a lost connection", () => {
+test("actions are refused while disconnected", () => {
   const lost = connectionLost(live(), "gone", NOW);
   assert.match(shown(press(lost, "a")), /not connected: nothing can be done now$/);
 });
 
-test("why: the scheduler is asked of a resource, the picture of a node", () => {
+test("Enter runs crm explain for a resource and shows details for a node", () => {
   const asked = pressKey(press(live(), "/", "v", "i", "p", "enter"), "enter", NOW);
   assert.ok(asked !== "quit");
   assert.deepEqual(asked.crm, ["explain", "vip"]);
@@ -127,7 +130,7 @@ test("why: the scheduler is asked of a resource, the picture of a node", () => {
   assert.doesNotMatch(shown(press(node, "escape")), /-- Node lb1/);
 });
 
-test("the journal runs below, unless it is folded away", () => {
+test("the journal pane is shown until J hides it", () => {
   const id = { view: { epoch: 1, node: "lb1", incarnation: 1 }, number: 1 };
   const event = { kind: "quorum", quorate: false, note: "1 of 3 votes" } as const;
   const model = journalSeen(live(), [{ id, time: NOW, node: "lb1", event }]);
@@ -135,7 +138,7 @@ test("the journal runs below, unless it is folded away", () => {
   assert.doesNotMatch(shown(press(model, "J")), /Journal/);
 });
 
-test("each key shows its section, and takes it away again", () => {
+test("each display key toggles its section", () => {
   const configuration: typeof CONFIGURATION = {
     ...CONFIGURATION,
     constraints: [{ kind: "location", id: "l-ban", resource: "cl-api", node: "lb3", score: -1 }],
@@ -162,7 +165,7 @@ test("each key shows its section, and takes it away again", () => {
   assert.deepEqual(levels, [2, 3, 0, 1]);
 });
 
-test("help, and back; q and Ctrl-C quit", () => {
+test("? toggles the help; q and Ctrl-C quit", () => {
   const help = press(live(), "?");
   assert.match(shown(help), /\nKeys:\n {2}arrows/);
   assert.doesNotMatch(shown(press(help, "?")), /Keys:/);
@@ -170,7 +173,7 @@ test("help, and back; q and Ctrl-C quit", () => {
   assert.equal(pressKey(press(live(), "/"), "C-c", NOW), "quit");
 });
 
-test("a lost connection keeps the old picture, says that it is old, and since when", () => {
+test("a lost connection keeps the last status and marks it as stale", () => {
   assert.equal(frame(newLiveModel(DEFAULT_DISPLAY, 24, 80))[0], "Waiting for the cluster daemon of this node...");
   const lost = connectionLost(live(), "the daemon closed the connection", NOW);
   const later = connectionLost(lost, "no daemon answers", NOW + 2000);
@@ -182,12 +185,12 @@ test("a lost connection keeps the old picture, says that it is old, and since wh
   assert.match(frame(stateSeen(later, clusterState(), NOW + 6000))[0] ?? "", /^web: CLUSTER OK/);
 });
 
-test("a long reason is wrapped, not cut", () => {
+test("a long connection error is wrapped", () => {
   const lost = connectionLost(newLiveModel(DEFAULT_DISPLAY, 24, 20), "no cluster daemon answers: start it", NOW);
   assert.deepEqual(frame(lost).slice(1, 3), ["no cluster daemon", "answers: start it"]);
 });
 
-test("time goes on while nothing changes", () => {
+test("the update time advances while the state is unchanged", () => {
   const later = stillSo(press(live(), "D"), NOW + 60_000);
   assert.ok(frame(later).includes("  * Last updated: Sat Nov 21 09:29:33 2026"));
 });

@@ -1,6 +1,6 @@
 /**
- * Whole frames of the live screen at 24 by 80, as a person sees them, in frames.txt: `>word<` is selected. REWRITE=1 writes down what is
- * shown now; reading the difference is the test.
+ * Compares complete 80x24 frames of the live screen with the snapshots in frames.txt. `>word<` marks the selection. Run
+ * with REWRITE=1 to update the snapshots, then review the diff.
  */
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -37,7 +37,7 @@ const HEALTHY = clusterState({
   },
 });
 
-/** lb1, which had the leased address, does not answer any more. */
+/** lb1 held the leased address and is now lost. */
 const LEASED = clusterState({
   configuration: { ...CONFIGURATION, resources: [FENCE, { ...VIP, meta: { requires: "lease" } }] },
   nodes: {
@@ -61,9 +61,9 @@ function live(state: ClusterState, ...keys: readonly string[]): LiveModel {
 }
 
 const MODELS: Readonly<Record<string, LiveModel>> = {
-  "a cluster in health": live(HEALTHY),
-  "trouble first, then what moves, then the rest": live(TROUBLE),
-  "a leased address changes its holder": journalSeen(live(LEASED), [
+  "a healthy cluster": live(HEALTHY),
+  "problems and pending actions precede the status": live(TROUBLE),
+  "failover of a leased address": journalSeen(live(LEASED), [
     {
       id: { view: VIEW, number: 1 },
       time: NOW - 50,
@@ -71,10 +71,10 @@ const MODELS: Readonly<Record<string, LiveModel>> = {
       event: { kind: "view", members: ["lb2", "lb3"], joined: [], lost: ["lb1"], left: [] },
     },
   ]),
-  "what can be done about a resource": live(HEALTHY, "/", "v", "i", "p", "enter", "a"),
+  "the action menu of a resource": live(HEALTHY, "/", "v", "i", "p", "enter", "a"),
   "a node in detail": live(HEALTHY, "enter"),
-  "the daemon is gone": connectionLost(live(HEALTHY), "no cluster daemon answers", NOW - 4000),
-  "the keys": live(HEALTHY, "?"),
+  "the connection is lost": connectionLost(live(HEALTHY), "no cluster daemon answers", NOW - 4000),
+  "the help screen": live(HEALTHY, "?"),
 };
 
 function shown(model: LiveModel): string {
@@ -104,7 +104,7 @@ after(() => {
   );
 });
 
-test("every frame that is written down is shown", () => {
+test("frames.txt has exactly one snapshot per case", () => {
   if (!process.env.REWRITE) assert.deepEqual([...expected.keys()], Object.keys(MODELS));
 });
 
