@@ -9,7 +9,7 @@ import type { NodeName } from "../../src/core/model/names.js";
 import { DEFAULT_DISPLAY } from "../../src/status/display-options.js";
 import type { StatusModel } from "../../src/status/model.js";
 import { colouredText, printable } from "../../src/status/text/lines.js";
-import { statusScreen } from "../../src/status/text/status-screen.js";
+import { statusScreen } from "../../src/status/text/status-text.js";
 import { activeNode } from "../cluster/cluster.js";
 import { LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";

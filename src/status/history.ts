@@ -6,7 +6,7 @@ import { describeExitCode, OcfRc } from "../core/model/ocf.js";
 import { formatScore, INFINITY } from "../core/model/score.js";
 import type { FailureBan as ObservedBan, ObservedInstance } from "../core/scheduler/observe/observation.js";
 import type { DisplayOptions } from "./display-options.js";
-import { showsHistory, showsNode } from "./focus.js";
+import { showsHistory, showsNode } from "./filter.js";
 import type { StatusModel, ViewPicture } from "./model.js";
 
 /** Pacemaker's labels for the execution status of an operation. */
@@ -104,8 +104,11 @@ export function failureBans({ view }: ViewPicture): FailureBan[] {
 }
 
 function describeBan(ban: ObservedBan): string {
-  if (ban.kind !== "threshold")
-    return `${isProbe(ban.record) ? "probe" : ban.record.operation}: ${describeExitCode(ban.record.rc)}`;
+  if (ban.kind !== "threshold") return `${operationName(ban.record)}: ${describeExitCode(ban.record.rc)}`;
   const limit = ban.threshold < INFINITY ? ` migration-threshold=${ban.threshold}` : "";
   return `fail-count=${formatScore(ban.count)}${limit}`;
+}
+
+export function operationName(record: Pick<OperationRecord, "operation" | "interval">): string {
+  return isProbe(record) ? "probe" : record.operation;
 }

@@ -3,8 +3,8 @@
  * nested lists. All text is escaped, because names and exit reasons come from agents and peers.
  */
 import { escapeText } from "../formats/xml/printer.js";
+import type { Verdict } from "./health.js";
 import { type Line, plainText, type Span } from "./text/lines.js";
-import type { Verdict } from "./text/simple-status.js";
 
 export interface PageOptions {
   readonly title: string;

@@ -16,14 +16,14 @@ import { formatViewId } from "../core/model/view-id.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { votersOf } from "../core/quorum/quorum.js";
 import type { GroupView, InstanceView, NodeView, ResourceView } from "../core/scheduler/current.js";
+import { shownAttributes } from "./attributes.js";
 import { clusterName } from "./cluster-name.js";
+import { negativeConstraints, pinsInForce } from "./constraints.js";
 import { DEFAULT_DISPLAY } from "./display-options.js";
+import { simpleStatus } from "./health.js";
 import { failedActions, failureBans } from "./history.js";
+import { quorumFigures } from "./membership.js";
 import type { StatusModel } from "./model.js";
-import { shownAttributes } from "./text/attribute-lines.js";
-import { pinsInForce } from "./text/constraint-lines.js";
-import { quorumFigures } from "./text/quorum-lines.js";
-import { simpleStatus } from "./text/simple-status.js";
 
 export function statusJson(picture: StatusModel) {
   const { state, view } = picture;
@@ -41,9 +41,7 @@ export function statusJson(picture: StatusModel) {
     resources: view.resources.map(resourceJson),
     requests: state.status.oneShotRequests,
     pins: pinsInForce(picture),
-    bans: state.revision.configuration.constraints.filter(({ kind, score }: { kind: string; score?: number }) => {
-      return kind === "location" && (score ?? 0) < 0;
-    }),
+    bans: negativeConstraints(picture),
     failureBans: failureBans(picture).map((ban) => ({ ...ban, until: ban.until > 0 ? iso(ban.until) : null })),
     failures: failedActions(picture, DEFAULT_DISPLAY).map(({ node, record }) => ({ node, ...recordJson(record) })),
     fencing: visibleFencingHistory(state.status).map((record) => ({ ...record, time: iso(record.time) })),

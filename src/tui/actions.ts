@@ -1,11 +1,12 @@
 /**
  * The actions offered for a selected node or resource. Each is a `crm` command, so the screen needs no logic for them.
  */
+
 import { isCliConstraint } from "../core/cib/cli-constraints.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import type { StatusModel } from "../status/model.js";
+import { findResource } from "../status/resources.js";
 import type { Subject } from "../status/text/lines.js";
-import { findResource } from "../status/text/resource-lines.js";
 
 /** The arguments of a `crm` command. */
 export type CrmLine = readonly string[];

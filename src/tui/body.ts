@@ -5,15 +5,15 @@
  */
 import type { Millis } from "../core/model/duration.js";
 import type { DisplayOptions } from "../status/display-options.js";
+import { simpleStatus, type Trouble, troublesOf, type Verdict } from "../status/health.js";
 import type { StatusModel } from "../status/model.js";
 import { heading, item, joinSections, type Line, plainText, type Subject, styled } from "../status/text/lines.js";
-import { simpleStatus, type Trouble, troublesOf, type Verdict } from "../status/text/simple-status.js";
-import { statusScreen } from "../status/text/status-screen.js";
+import { statusScreen } from "../status/text/status-text.js";
 import type { Heirs } from "./lease-lines.js";
-import { movingLines } from "./moving-lines.js";
+import { movingLines } from "./progress-lines.js";
 
 /** The position of a selectable node or resource name in the body. */
-nterface Stop {
+interface Stop {
   readonly line: number;
   readonly span: number;
   readonly about: Subject;
@@ -35,9 +35,9 @@ export function liveBody(
   display: DisplayOptions,
   folded: ReadonlySet<string>,
 ): Body {
-  const status = statusScreen(picture, display);
+  const statusLines = statusScreen(picture, display);
   const moving = movingLines(picture, heirs);
-  const lines = withoutFolded(joinSections([troubleLines(picture), moving, status]), folded);
+  const lines = withoutFolded(joinSections([troubleLines(picture), moving, statusLines]), folded);
   const stops = lines.flatMap((line, at) =>
     line.flatMap(({ about }, span) => (about === undefined ? [] : [{ line: at, span, about }])),
   );

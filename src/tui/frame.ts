@@ -3,6 +3,7 @@
  * details, and a status bar. A frame has exactly as many lines as the terminal has rows, and none is too wide.
  */
 import { formatVersion } from "../core/cib/revision.js";
+import type { Verdict } from "../status/health.js";
 import type { StatusModel } from "../status/model.js";
 import { formatTime } from "../status/text/date.js";
 import {
@@ -16,7 +17,6 @@ import {
   type Style,
   styled,
 } from "../status/text/lines.js";
-import type { Verdict } from "../status/text/simple-status.js";
 import { HELP } from "./help.js";
 import type { Connection, LiveModel, Mode } from "./model.js";
 

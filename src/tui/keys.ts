@@ -10,7 +10,7 @@ import {
   withSections,
 } from "../status/display-options.js";
 import { plainText, type Subject } from "../status/text/lines.js";
-import { statusScreen } from "../status/text/status-screen.js";
+import { statusScreen } from "../status/text/status-text.js";
 import { actionsOn, type CrmLine } from "./actions.js";
 import { subjectKey } from "./body.js";
 import { bodyRows } from "./frame.js";

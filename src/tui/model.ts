@@ -9,7 +9,7 @@ import type { ClusterState } from "../core/protocol/client-api.js";
 import { type DisplayOptions, SUMMARY, withoutSections } from "../status/display-options.js";
 import { type StatusModel, takePicture } from "../status/model.js";
 import { formatTime } from "../status/text/date.js";
-import { tell } from "../status/text/journal-words.js";
+import { tell } from "../status/text/journal-entries.js";
 import { type Line, line, styled } from "../status/text/lines.js";
 import type { CrmLine } from "./actions.js";
 import { type Body, EMPTY_BODY, liveBody, subjectKey } from "./body.js";

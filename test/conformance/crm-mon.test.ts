@@ -11,11 +11,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { readMonOptions } from "../../src/cli/crm-mon/options.js";
+import { statusOutput } from "../../src/cli/operations/render-status.js";
 import { nodeIdsByName } from "../../src/core/cib/membership-config.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { snapshotToInput } from "../../src/core/scheduler/snapshot.js";
 import { printSchedulerInput } from "../../src/formats/cib-xml/print-status.js";
-import { statusOutput } from "../../src/status/render.js";
 import {
   API,
   CONFIGURATION,

@@ -68,7 +68,7 @@ async function run(options: MonOptions, terminal: Terminal): Promise<number> {
 }
 
 async function printStates(options: MonOptions, terminal: Terminal): Promise<number> {
-  const { statusOutput } = await import("../../status/render.js");
+  const { statusOutput } = await import("../operations/render-status.js");
   const { display, form, page, intervalMs: refreshMs, outputTo } = options;
   const colour =
     outputTo === undefined && process.stdout.isTTY === true && !process.env.NO_COLOR && process.env.TERM !== "dumb";

@@ -12,7 +12,6 @@ import {
   withSections,
 } from "../../status/display-options.js";
 import type { PageOptions } from "../../status/html.js";
-import type { StatusForm } from "../../status/render.js";
 import { MULTI_SITE_ADVICE, usageError } from "../common/command-error.js";
 import {
   HELP_OPTION,
@@ -22,6 +21,7 @@ import {
   refuseUnsupportedOptions,
   VERSION_OPTION,
 } from "../common/command-line.js";
+import type { StatusForm } from "../operations/render-status.js";
 import type { AgentOptions } from "./external-agent.js";
 import { exclude, include } from "./sections.js";
 

@@ -1,4 +1,5 @@
 /** The resource queries of `crm_resource`. */
+
 import { allResources } from "../../core/cib/configuration.js";
 import { obscureSecrets } from "../../core/cib/passwords.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -8,8 +9,9 @@ import { element, textElement } from "../../formats/xml/element.js";
 import { printXml } from "../../formats/xml/printer.js";
 import { DEFAULT_DISPLAY } from "../../status/display-options.js";
 import { takePicture } from "../../status/model.js";
+import { findResource } from "../../status/resources.js";
 import { plainText } from "../../status/text/lines.js";
-import { findResource, resourceLines, resourceTree } from "../../status/text/resource-lines.js";
+import { resourceLines, resourceTree } from "../../status/text/resource-lines.js";
 import { resourcesXml } from "../../status/xml/resource-xml.js";
 import { notSupported } from "../common/command-error.js";
 import type { CommandOutput } from "../common/command-output.js";

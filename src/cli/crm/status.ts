@@ -8,8 +8,8 @@ import {
   withoutSections,
   withSections,
 } from "../../status/display-options.js";
-import type { StatusForm } from "../../status/render.js";
 import { MULTI_SITE_ADVICE, notSupported, usageError } from "../common/command-error.js";
+import type { StatusForm } from "../operations/render-status.js";
 import type { Command, Invocation } from "./command.js";
 import { matchWord } from "./command-line/abbreviations.js";
 
@@ -80,7 +80,7 @@ function parseKeyword(word: string): DisplayChange | StatusForm {
 async function status({ args, session }: Invocation): Promise<number> {
   const request = { ...parseStatusArguments(args), colour: session.options.colour };
   // Load the renderer while waiting for the daemon.
-  const [state, { statusOutput }] = await Promise.all([session.state(), import("../../status/render.js")]);
+  const [state, { statusOutput }] = await Promise.all([session.state(), import("../operations/render-status.js")]);
   const output = statusOutput(state, Date.now(), request);
   session.print(output.lines);
   return output.exitCode;

@@ -4,15 +4,16 @@
  * Every configured object always has its series, with the value 0 if necessary. That keeps graphs free of gaps and lets
  * alerts match a resource that runs nowhere.
  */
+
 import { Gauge, Registry } from "prom-client";
 import { lastConfirmedFencing } from "../../core/fencing/summary.js";
 import { type InstanceView, instanceViews } from "../../core/scheduler/current.js";
+import { backendsOn } from "../../status/backends.js";
 import { DEFAULT_DISPLAY } from "../../status/display-options.js";
+import { simpleStatus } from "../../status/health.js";
 import { failureBans, historyOn } from "../../status/history.js";
+import { quorumFigures } from "../../status/membership.js";
 import type { StatusModel } from "../../status/model.js";
-import { backendsOn } from "../../status/text/backend-lines.js";
-import { quorumFigures } from "../../status/text/quorum-lines.js";
-import { simpleStatus } from "../../status/text/simple-status.js";
 
 type Sample = readonly [labels: Readonly<Record<string, string | number>>, value: number | boolean];
 

@@ -17,7 +17,7 @@ import {
   VERSION_OPTION,
 } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
-import { ExitCode } from "../common/exit-codes.js";
+import { ExitCode, exitCodeText } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";
 import { type Environment, Session } from "./session.js";
@@ -80,15 +80,25 @@ async function runAndPrint(
     refuseUnsupportedOptions(tool, options);
     const result = await runInSession(tool, options, caller);
     if (typeof result === "number") return result;
-    if (asXml) terminal.print((await import("../../status/xml/envelope.js")).resultXml(request, result));
+    if (asXml) terminal.print(await formatXml(request, result.xml, result.exitCode ?? ExitCode.ok));
     else for (const text of result.lines) terminal.print(text);
     return result.exitCode ?? ExitCode.ok;
   } catch (error) {
     const failure = asCommandError(error);
     if (!asXml) throw failure;
-    terminal.print((await import("../../status/xml/envelope.js")).failureXml(request, failure));
+    terminal.print(await formatXml(request, [], failure.exitCode, failure.message));
     return failure.exitCode;
   }
+}
+
+async function formatXml(
+  request: string,
+  content: CommandOutput["xml"],
+  code: number,
+  error?: string,
+): Promise<string> {
+  const { resultXml } = await import("../../status/xml/envelope.js");
+  return resultXml(request, content, { code, message: exitCodeText(code), error });
 }
 
 async function runInSession(tool: Tool, options: ParsedOptions, caller: Caller): Promise<CommandOutput | number> {

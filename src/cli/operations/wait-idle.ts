@@ -8,7 +8,7 @@
 import { describeSchedulerError } from "../../core/cib/status.js";
 import { sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { wishText } from "../../status/text/status-screen.js";
+import { wishText } from "../../status/text/request-lines.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "./session.js";

@@ -1,9 +1,8 @@
 /** The sections for negative location constraints and for constraints created by `move` and `ban`. */
 
-import { isCliConstraint } from "../../core/cib/cli-constraints.js";
 import type { LocationConstraint } from "../../core/cib/configuration.js";
-import { expiryTime, hasExpired } from "../../core/cib/constraint-expiry.js";
-import { compareNames } from "../../core/model/names.js";
+import { expiryTime } from "../../core/cib/constraint-expiry.js";
+import { pinsInForce, shownBans } from "../constraints.js";
 import type { DisplayOptions } from "../display-options.js";
 import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
@@ -14,12 +13,6 @@ export function banLines(picture: StatusModel, options: DisplayOptions): Line[] 
   return bans.length > 0
     ? [heading("Negative Location Constraints:"), ...bans.map((ban) => item(1, banText(ban)))]
     : [];
-}
-
-export function shownBans(picture: StatusModel, { banPrefix }: DisplayOptions): LocationConstraint[] {
-  return locations(picture)
-    .filter(({ id, score }) => score < 0 && id.startsWith(banPrefix))
-    .sort((a, b) => compareNames(a.id, b.id));
 }
 
 function banText({ id, resource, node, role }: LocationConstraint): string {
@@ -34,21 +27,10 @@ export function pinLines(picture: StatusModel, options: DisplayOptions): Line[] 
   return [heading("Pins by operators:"), ...pins.map((pin) => item(1, styled(pinText(pin), "warning")))];
 }
 
-/** Returns the unexpired location constraints created by `move` and `ban`. */
-export function pinsInForce(picture: StatusModel): LocationConstraint[] {
-  return locations(picture).filter((location) => isCliConstraint(location) && !hasExpired(location, picture.now));
-}
-
 function pinText(pin: LocationConstraint): string {
   const { resource, node, score } = pin;
   const until = expiryTime(pin);
   const end = until === undefined ? "" : ` until ${formatDate(until)}`;
   const undo = `undo: crm resource clear ${resource}`;
   return `${resource} is ${score < 0 ? "kept off" : "pinned to"} ${node}${end} (${undo})`;
-}
-
-function locations({ state }: StatusModel): LocationConstraint[] {
-  return state.revision.configuration.constraints.flatMap((constraint) =>
-    constraint.kind === "location" ? [constraint] : [],
-  );
 }

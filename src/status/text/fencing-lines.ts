@@ -2,7 +2,7 @@
 import type { FencingAction, FencingRecord } from "../../core/cib/status.js";
 import { visibleFencingHistory } from "../../core/fencing/summary.js";
 import type { DisplayOptions } from "../display-options.js";
-import { showsNode } from "../focus.js";
+import { showsNode } from "../filter.js";
 import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { heading, item, type Line, styled } from "./lines.js";
@@ -64,4 +64,9 @@ function fencingLine(record: FencingRecord, options: DisplayOptions): Line {
 /** Returns the action as a noun that can precede "of NODE": `reboot`, `turning off`. */
 export function fencedAction(action: FencingAction): string {
   return action === "reboot" ? "reboot" : `turning ${action}`;
+}
+
+/** Formats a fencing action with its delegate and device: `reboot of lb1 by lb2 with fence-lb1`. */
+export function describeFencing({ action, target, delegate, device }: FencingRecord): string {
+  return `${fencedAction(action)} of ${target}${delegate ? ` by ${delegate}` : ""}${device ? ` with ${device}` : ""}`;
 }

@@ -1,10 +1,11 @@
 /** The sections for operation history, fail counts, failed actions and the bans that failures cause. */
-import { isDegraded, isProbe } from "../../core/cib/operation-result.js";
+
+import { isDegraded } from "../../core/cib/operation-result.js";
 import type { OperationRecord } from "../../core/cib/status.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import type { DisplayOptions } from "../display-options.js";
-import { showsHistory, showsNode } from "../focus.js";
+import { shownNodes, showsHistory, showsNode } from "../filter.js";
 import {
   type FailedAction,
   type FailureBan,
@@ -12,12 +13,12 @@ import {
   failureBans,
   historyOn,
   OUTCOMES,
+  operationName,
   type ResourceRecords,
 } from "../history.js";
 import type { StatusModel, ViewPicture } from "../model.js";
 import { formatDate } from "./date.js";
 import { heading, item, type Line, type Style, styled } from "./lines.js";
-import { shownNodes } from "./node-lines.js";
 
 /** Renders "Operations" if that section is enabled, or else "Migration Summary", which has only fail counts. */
 export function historyLines(picture: ViewPicture, options: DisplayOptions): Line[] {
@@ -57,10 +58,6 @@ function operationText(record: OperationRecord, timing: boolean): string {
 function timingText(record: OperationRecord): string {
   const times = `exec-time="${record.execMs}ms" queue-time="${record.queueMs}ms"`;
   return ` last-rc-change="${formatDate(record.lastRcChange)}" ${times} rc=${record.rc} (${describeExitCode(record.rc)})`;
-}
-
-function operationName(record: OperationRecord): string {
-  return isProbe(record) ? "probe" : record.operation;
 }
 
 export function failureLines(picture: StatusModel, options: DisplayOptions): Line[] {

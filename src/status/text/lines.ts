@@ -84,3 +84,12 @@ export function joinSections(sections: readonly (readonly Line[])[]): readonly L
   const filled = sections.filter((section) => section.length > 0);
   return filled.flatMap((section, index) => (index === 0 ? section : [BLANK, ...section]));
 }
+
+/** Formats a count with a regular noun: `1 node`, `2 nodes`. */
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+export function titled(title: string): string[] {
+  return [title, "-".repeat(title.length)];
+}

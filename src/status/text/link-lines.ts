@@ -1,9 +1,11 @@
 /** The state of the local node's links: the "Failed Links" section and the output of corosync-cfgtool. */
+
 import { linkCount, nodesById } from "../../core/cib/membership-config.js";
 import type { LinkStatus } from "../../core/links/links.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import type { DisplayOptions } from "../display-options.js";
-import { showsNode } from "../focus.js";
+import { showsNode } from "../filter.js";
+import { failedLinks } from "../membership.js";
 import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { heading, item, type Line, line, styled } from "./lines.js";
@@ -14,14 +16,6 @@ export function failedLinkLines(picture: StatusModel, options: DisplayOptions): 
   const mine = failed.filter(({ peer }) => showsNode(peer, picture, options));
   if (mine.length === 0) return [];
   return [heading("Failed Links:"), ...mine.map((link) => item(1, ...failedLink(link, state)))];
-}
-
-/**
- * Returns the failed links to peers that are still reachable on another link. Unreachable peers show in the node list.
- */
-export function failedLinks({ links }: ClusterState): readonly LinkStatus[] {
-  const heard = new Set(links.flatMap(({ peer, up }) => (up ? [peer] : [])));
-  return links.filter(({ peer, up }) => !up && heard.has(peer));
 }
 
 function failedLink({ peer, link, address, since }: LinkStatus, { self, links }: ClusterState): Line {

@@ -8,13 +8,13 @@ import type { FencingRecord, RestartGrace } from "../../core/cib/status.js";
 import { compareNames, type NodeName } from "../../core/model/names.js";
 import type { NodeView } from "../../core/scheduler/current.js";
 import type { DisplayOptions } from "../display-options.js";
-import { nodeTrust } from "../fencing-trust.js";
-import { showsNode } from "../focus.js";
+import { nodeTrust } from "../fencing-readiness.js";
+import { shownNodes } from "../filter.js";
+import { isGuarded } from "../membership.js";
 import type { StatusModel, ViewPicture } from "../model.js";
 import { formatDate } from "./date.js";
-import { fencedAction } from "./fencing-lines.js";
-import { heading, item, type Line, naming, type Span, type Style, styled } from "./lines.js";
-import { counted } from "./summary-lines.js";
+import { describeFencing } from "./fencing-lines.js";
+import { counted, heading, item, type Line, naming, type Span, type Style, styled } from "./lines.js";
 
 export function nodeLines(picture: ViewPicture, options: DisplayOptions): Line[] {
   const nodes = shownNodes(picture, options);
@@ -40,10 +40,6 @@ export function nodeLines(picture: ViewPicture, options: DisplayOptions): Line[]
   ];
 }
 
-export function shownNodes(picture: ViewPicture, options: DisplayOptions): readonly NodeView[] {
-  return picture.view.nodes.filter(({ name }) => showsNode(name, picture, options));
-}
-
 function nodeList(label: string, style: Style, nodes: readonly NodeView[]): Line[] {
   return nodes.length > 0 ? [item(1, styled(label, style), ": ", ...bracketed(nodes.map((node) => node.name)))] : [];
 }
@@ -65,7 +61,7 @@ export function nodeWords(node: NodeView): Span {
 /** Shows an online node's watchdog state in the detailed display, if the cluster uses watchdog fencing. */
 function watchdogWords({ name, online }: NodeView, { state }: ViewPicture, options: DisplayOptions): Span[] {
   if (!options.detail || !online || !state || !usesWatchdogFencing(state.revision.configuration)) return [];
-  const guarded = state.status.nodes[name]?.watchdogMs !== undefined;
+  const guarded = isGuarded(name, state);
   return [{ text: ", " }, guarded ? styled("watchdog: fed", "good") : styled("watchdog: not used", "warning")];
 }
 
@@ -122,23 +118,17 @@ function fencingProgress(node: NodeName, { state, view, now }: StatusModel): Spa
   if (newest?.state === "pending") return styled(pendingText(newest, now), "warning");
   if (newest?.state !== "failed") return styled("not tried yet", "warning");
   const reason = newest.reason ? ` (${newest.reason})` : "";
-  return styled(`${describe(newest)} failed at ${formatDate(newest.time)}${reason}; ${sayItIsOff(node)}`, "bad");
+  return styled(`${describeFencing(newest)} failed at ${formatDate(newest.time)}${reason}; ${sayItIsOff(node)}`, "bad");
 }
 
 function pendingText(record: FencingRecord, now: number): string {
-  if (record.until === undefined) return `${describe(record)} since ${formatDate(record.time)}`;
+  if (record.until === undefined) return `${describeFencing(record)} since ${formatDate(record.time)}`;
   const seconds = Math.ceil(Math.max(0, record.until - now) / 1000);
   return `waiting for the watchdog timeout of ${record.target}, ${seconds} s more: then it has been reset for certain`;
 }
 
 function sayItIsOff(node: NodeName): string {
   return `if it is off, say so: crm node clearstate ${node}`;
-}
-
-function describe(record: FencingRecord): string {
-  const by = record.delegate ? ` by ${record.delegate}` : "";
-  const device = record.device ? ` with ${record.device}` : "";
-  return `${fencedAction(record.action)} of ${record.target}${by}${device}`;
 }
 
 function byTime(a: FencingRecord, b: FencingRecord): number {

@@ -1,33 +1,14 @@
 /** The output of corosync-quorumtool(8) and of `crm cluster quorum show`. */
+
 import { type MembershipNode, nodesById } from "../../core/cib/membership-config.js";
 import { QUORUM_OPTION_NAMES, quorumValues } from "../../core/cib/options/quorum-options.js";
 import { memberNames } from "../../core/membership/view.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { expectedVotes, majority, maxWitnessVotes, votersOf } from "../../core/quorum/quorum.js";
+import { votersOf } from "../../core/quorum/quorum.js";
+import { quorumFigures } from "../membership.js";
 import { formatDate } from "./date.js";
-
-export interface QuorumFigures {
-  readonly votes: number;
-  readonly expected: number;
-  readonly need: number;
-}
-
-/** Returns the vote counts that the DC published for the current view. Until then, or outside a view, `votes` is 0. */
-export function quorumFigures({ layout, status, view, quorate }: ClusterState): QuorumFigures {
-  const word = status.quorum;
-  if (
-    view &&
-    word &&
-    word.view.epoch === view.id.epoch &&
-    word.view.node === view.id.node &&
-    word.quorate === quorate
-  ) {
-    return { votes: word.votes, expected: word.expected, need: word.need };
-  }
-  const expected = expectedVotes(layout) + maxWitnessVotes(layout);
-  return { votes: 0, expected, need: layout.quorum.twoNode ? 1 : majority(expected) };
-}
+import { titled } from "./lines.js";
 
 /** Renders the output of `corosync-quorumtool -s`. `parsable` corresponds to `-p`. */
 export function quorumToolLines(state: ClusterState, now: number, forPrograms = false): string[] {
@@ -82,10 +63,6 @@ function witnessLine({ layout, view }: ClusterState, votes: number, column: stri
   const own = memberNames(view).filter((node) => voters.includes(node));
   const lent = votes - own.reduce((sum, node) => sum + (layout.nodes[node]?.votes ?? 0), 0);
   return [`${"0".padStart(10)} ${String(Math.max(0, lent)).padStart(10)}${column} Qdevice`];
-}
-
-function titled(title: string): string[] {
-  return [title, "-".repeat(title.length)];
 }
 
 function field(name: string, value: string): string {

@@ -5,6 +5,7 @@
  * Healthy clone instances share one line per role (`Started: [ lb1 lb2 ]`). An instance gets its own line if it has
  * failed, has a pending action, or is managed differently from its clone.
  */
+
 import { formatAgent } from "../../core/cib/configuration.js";
 import { compareNames, type NodeName } from "../../core/model/names.js";
 import type { Role } from "../../core/model/role.js";
@@ -18,11 +19,11 @@ import {
   type ResourceView,
 } from "../../core/scheduler/current.js";
 import type { DisplayOptions } from "../display-options.js";
-import { focusedResources } from "../focus.js";
+import { focusedResources } from "../filter.js";
 import type { ViewPicture } from "../model.js";
-import { heading, item, type Line, naming, type Span, type Style, styled } from "./lines.js";
+import { shownRole } from "../resources.js";
+import { counted, heading, item, type Line, naming, type Span, type Style, styled } from "./lines.js";
 import { bracketed } from "./node-lines.js";
-import { counted } from "./summary-lines.js";
 
 export function resourceLines(picture: ViewPicture, options: DisplayOptions): Line[] {
   const title = options.inactive ? "Full List of Resources:" : "Active Resources:";
@@ -44,28 +45,6 @@ export function inactiveLines(picture: ViewPicture, options: DisplayOptions): Li
 /** Renders one resource with all its children, including stopped ones. */
 export function resourceTree(resource: ResourceView, picture: ViewPicture, options: DisplayOptions): Line[] {
   return resourceItem(resource, 1, picture, { ...options, inactive: true });
-}
-
-/** Finds a resource at any depth. The id of a clone's child resolves to the clone. */
-export function findResource(resources: readonly ResourceView[], id: string): ResourceView | undefined {
-  for (const resource of resources) {
-    if (resource.id === id) return resource;
-    const below = findResource(childViews(resource), id);
-    if (below) return below;
-    if (resource.kind === "clone" && resource.child === id) return resource;
-  }
-  return undefined;
-}
-
-function childViews(resource: ResourceView): readonly ResourceView[] {
-  switch (resource.kind) {
-    case "primitive":
-      return [];
-    case "group":
-      return resource.members;
-    case "clone":
-      return resource.replicas;
-  }
 }
 
 function isActive(resource: ResourceView): boolean {
@@ -251,11 +230,6 @@ function instanceState(instance: InstanceView, places: readonly ActiveView[], pr
 function stoppedState({ pending }: InstanceView): Span {
   if (pending && pending.task !== "Monitoring") return styled(`${pending.task} ${pending.node}`, "warning");
   return styled("Stopped", "warning");
-}
-
-/** A started instance of a promotable clone is displayed as Unpromoted. */
-export function shownRole(role: Role, promotable: boolean): Role {
-  return promotable && role === "Started" ? "Unpromoted" : role;
 }
 
 function flagSpans(flags: readonly string[]): Span[] {

@@ -1,13 +1,13 @@
 /** The "Cluster Summary" section: DC, quorum, timestamps, counts and cluster-wide warnings. */
 
 import { describeSchedulerError } from "../../core/cib/status.js";
-import { instanceViews } from "../../core/scheduler/current.js";
 import type { DisplayOptions, Section } from "../display-options.js";
-import { ADD_DEVICE, fencingTrust } from "../fencing-trust.js";
+import { ADD_DEVICE, fencingTrust } from "../fencing-readiness.js";
 import type { StatusModel, ViewPicture } from "../model.js";
+import { resourceCounts } from "../resources.js";
 import { formatDate } from "./date.js";
 import { keyRotationWarnings } from "./key-rotation.js";
-import { heading, item, type Line, line, type Span, styled } from "./lines.js";
+import { counted, heading, item, type Line, line, type Span, styled } from "./lines.js";
 import { stallLines } from "./stall-lines.js";
 import { witnessLines } from "./witness-lines.js";
 
@@ -49,15 +49,6 @@ function timeLines({ state, now }: StatusModel): Line[] {
   return [updated, item(1, `Last change:  ${formatDate(time)} by ${author}${via}`)];
 }
 
-export function resourceCounts({ view }: StatusModel): { total: number; disabled: number; blocked: number } {
-  const instances = view.resources.flatMap(instanceViews).filter((instance) => !instance.orphan);
-  return {
-    total: instances.length,
-    disabled: instances.filter((instance) => instance.disabled).length,
-    blocked: instances.filter((instance) => instance.blocked).length,
-  };
-}
-
 function countLines(picture: StatusModel): Line[] {
   const { total, disabled, blocked } = resourceCounts(picture);
   const notes = [
@@ -69,11 +60,6 @@ function countLines(picture: StatusModel): Line[] {
     item(1, counted(Object.keys(picture.state.layout.nodes).length, "node"), " configured"),
     item(1, counted(total, "resource instance"), " configured", ...note),
   ];
-}
-
-/** Formats a count with a regular noun: `1 node`, `2 nodes`. */
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
 function optionLines({ view }: StatusModel): Line[] {

@@ -1,10 +1,12 @@
 /** The witness's line in the cluster summary, and the output of corosync-qdevice-tool(8). */
+
 import { nodesById, type TieBreaker } from "../../core/cib/membership-config.js";
 import { memberNames } from "../../core/membership/view.js";
 import { assertNever } from "../../core/model/invariant.js";
 import type { ClusterState, WitnessStatus } from "../../core/protocol/client-api.js";
+import { placeOf, witnessTrouble } from "../membership.js";
 import type { StatusModel } from "../model.js";
-import { item, type Line, printable, styled } from "./lines.js";
+import { item, type Line, printable, styled, titled } from "./lines.js";
 
 /** Shows the witness if it is unreachable or if details are requested. */
 export function witnessLines({ state }: StatusModel, detail: boolean): Line[] {
@@ -13,16 +15,6 @@ export function witnessLines({ state }: StatusModel, detail: boolean): Line[] {
   const trouble = witnessTrouble(state);
   if (trouble !== undefined) return [item(1, "Witness: ", styled(trouble, "warning"))];
   return detail ? [item(1, `Witness: ${placeOf(witness)} (${witness.algorithm}) ${lending(witness)}`)] : [];
-}
-
-/** Returns a warning if the local node cannot reach the witness. */
-export function witnessTrouble({ witness, self }: ClusterState): string | undefined {
-  if (witness?.contact !== "silent") return undefined;
-  return printable(`${placeOf(witness)} cannot be asked by ${self} (${witness.why})`);
-}
-
-function placeOf({ address, port }: WitnessStatus): string {
-  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
 }
 
 function lending({ lent, most, why, leaseLeftMs, contact }: WitnessStatus): string {
@@ -73,10 +65,6 @@ function stateWords({ contact }: WitnessStatus): string {
 function tieBreakerWords(tieBreaker: TieBreaker): string {
   if (tieBreaker.kind === "nodes") return `Node ${tieBreaker.nodes.join(" ")}`;
   return `Node with ${tieBreaker.kind} node ID`;
-}
-
-function titled(title: string): string[] {
-  return [title, "-".repeat(title.length)];
 }
 
 function field(name: string, value: string): string {

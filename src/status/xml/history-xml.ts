@@ -1,17 +1,22 @@
 /** The XML elements for operation history, failed actions and fencing history. */
 
-import { isProbe } from "../../core/cib/operation-result.js";
 import { type FencingRecord, type OperationRecord, operationKey } from "../../core/cib/status.js";
 import { visibleFencingHistory } from "../../core/fencing/summary.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import type { XmlElement } from "../../formats/xml/element.js";
 import { element } from "../../formats/xml/element.js";
 import type { DisplayOptions } from "../display-options.js";
-import { showsNode } from "../focus.js";
-import { type FailedAction, failedActions, historyOn, OUTCOMES, type ResourceRecords } from "../history.js";
+import { shownNodes, showsNode } from "../filter.js";
+import {
+  type FailedAction,
+  failedActions,
+  historyOn,
+  OUTCOMES,
+  operationName,
+  type ResourceRecords,
+} from "../history.js";
 import type { StatusModel } from "../model.js";
 import { formatDate, formatStamp } from "../text/date.js";
-import { shownNodes } from "../text/node-lines.js";
 
 export function historyXml(picture: StatusModel, options: DisplayOptions): XmlElement {
   const nodes = shownNodes(picture, options).filter(({ online }) => online);
@@ -40,7 +45,7 @@ function resourceHistory({ instance, failures, records }: ResourceRecords): XmlE
 function operationXml(record: OperationRecord): XmlElement {
   return element("operation_history", {
     call: record.callId,
-    task: isProbe(record) ? "probe" : record.operation,
+    task: operationName(record),
     rc: record.rc,
     rc_text: describeExitCode(record.rc),
     interval: record.interval > 0 ? `${record.interval}ms` : undefined,

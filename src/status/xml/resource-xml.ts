@@ -1,12 +1,12 @@
 /** The XML elements for primitives, groups and clones. */
 
 import { formatAgent } from "../../core/cib/configuration.js";
-import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import { type GroupView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
 import type { XmlElement } from "../../formats/xml/element.js";
 import { element } from "../../formats/xml/element.js";
+import { nodeId } from "../membership.js";
 import type { StatusModel } from "../model.js";
-import { shownRole } from "../text/resource-lines.js";
+import { shownRole } from "../resources.js";
 
 export function resourcesXml(resources: readonly ResourceView[], picture: StatusModel): XmlElement {
   return element(
@@ -22,10 +22,6 @@ function resourceXml(resource: ResourceView, picture: StatusModel, promotable = 
   const { id, promotable: multi_state, unique, managed, disabled } = resource;
   const copies = resource.replicas.map((copy) => resourceXml(copy, picture, multi_state));
   return element("clone", { id, multi_state, unique, managed, disabled, ...failureOf(resource) }, copies);
-}
-
-export function nodeId(name: string, { nodes }: MembershipConfig): number {
-  return nodes[name]?.id ?? 0;
 }
 
 function groupXml({ id, members, managed, disabled }: GroupView, picture: StatusModel, promotable: boolean) {

@@ -9,18 +9,17 @@ import { sortedKeys } from "../../core/model/names.js";
 import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
 import type { XmlElement } from "../../formats/xml/element.js";
 import { element } from "../../formats/xml/element.js";
-import { printXml } from "../../formats/xml/printer.js";
+import { listedAttributes } from "../attributes.js";
+import { shownBans } from "../constraints.js";
 import type { DisplayOptions, Section } from "../display-options.js";
-import { focusedResources } from "../focus.js";
+import { focusedResources, shownNodes } from "../filter.js";
+import { nodeId } from "../membership.js";
 import type { StatusModel } from "../model.js";
-import { listedAttributes } from "../text/attribute-lines.js";
-import { shownBans } from "../text/constraint-lines.js";
+import { resourceCounts } from "../resources.js";
 import { formatDate } from "../text/date.js";
-import { shownNodes } from "../text/node-lines.js";
-import { resourceCounts } from "../text/summary-lines.js";
-import { API_VERSION } from "./envelope.js";
+import { resultXml } from "./envelope.js";
 import { failuresXml, fencingXml, historyXml } from "./history-xml.js";
-import { nodeId, resourcesXml } from "./resource-xml.js";
+import { resourcesXml } from "./resource-xml.js";
 
 export function statusXml(picture: StatusModel, options: DisplayOptions): string {
   const shown = (section: Section, part: () => XmlElement) => (options.sections.has(section) ? [part()] : []);
@@ -48,9 +47,8 @@ export function statusXml(picture: StatusModel, options: DisplayOptions): string
     ...shown("bans", () => element("bans", {}, shownBans(picture, options).map(banXml))),
   ];
   const filled = parts.filter(({ tag, children }) => children.length > 0 || REQUIRED.includes(tag));
-  const head = { "api-version": API_VERSION, request: "crm_mon -1 --output-as=xml" };
-  const document = element("pacemaker-result", head, [...filled, element("status", { code: 0, message: "OK" })]);
-  return `<?xml version="1.0"?>\n${printXml(document)}`.trimEnd();
+  const document = resultXml("crm_mon -1 --output-as=xml", filled, { code: 0, message: "OK" });
+  return `<?xml version="1.0"?>\n${document}`;
 }
 
 /** Consumers expect these elements even if they are empty. */

@@ -9,7 +9,7 @@ import { formatRoundedDuration } from "../../../core/model/duration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
-import { ADD_DEVICE, fencingTrust } from "../../../status/fencing-trust.js";
+import { ADD_DEVICE, fencingTrust } from "../../../status/fencing-readiness.js";
 import { takePicture } from "../../../status/model.js";
 import { keyRotationWarnings } from "../../../status/text/key-rotation.js";
 import { stallSentence } from "../../../status/text/stall-lines.js";

@@ -1,6 +1,6 @@
 /** Predicates that select journal entries: notable ones, and those that concern a resource or a node. */
 import type { JournalEntry } from "../../../core/journal/entry.js";
-import { isFailure } from "../../../status/text/journal-words.js";
+import { isFailure } from "../../../status/text/journal-entries.js";
 
 export function isNotable({ event }: JournalEntry): boolean {
   switch (event.kind) {

@@ -1,6 +1,6 @@
 /** Formats journal entries as text or JSON. */
 import { formatEntryId, type JournalEntry } from "../../../core/journal/entry.js";
-import { type FindEntry, tell } from "../../../status/text/journal-words.js";
+import { type FindEntry, tell } from "../../../status/text/journal-entries.js";
 import { colouredText, type Line, line, plainText, styled } from "../../../status/text/lines.js";
 import type { Session } from "../../operations/session.js";
 

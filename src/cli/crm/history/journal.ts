@@ -1,7 +1,7 @@
 /** Reads the journal and shows the entries in the selected time range: by default the last hour, or all of a report. */
 import { type EntryId, entryKey, type JournalEntry } from "../../../core/journal/entry.js";
 import { formatDate } from "../../../status/text/date.js";
-import type { FindEntry } from "../../../status/text/journal-words.js";
+import type { FindEntry } from "../../../status/text/journal-entries.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import { type Invocation, wantsJson } from "../command.js";

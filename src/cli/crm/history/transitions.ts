@@ -3,7 +3,7 @@
  */
 
 import { type EntryId, entryKey, type JournalEntry } from "../../../core/journal/entry.js";
-import { spanText, summaryText, transitionName } from "../../../status/text/journal-words.js";
+import { spanText, summaryText, transitionName } from "../../../status/text/journal-entries.js";
 import { type Line, line } from "../../../status/text/lines.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";

@@ -1,9 +1,11 @@
 /** The output of corosync-quorumtool and `crm cluster quorum show`. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { MembershipConfig } from "../../../../src/core/cib/membership-config.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
-import { quorumFigures, quorumLines, quorumToolLines } from "../../../../src/status/text/quorum-lines.js";
+import { quorumFigures } from "../../../../src/status/membership.js";
+import { quorumLines, quorumToolLines } from "../../../../src/status/text/quorum-lines.js";
 import { membershipConfig } from "../../core/quorum/membership-configs.js";
 import { clusterState, NOW } from "../../tui/cluster-states.js";
 

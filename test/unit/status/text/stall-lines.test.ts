@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_DISPLAY } from "../../../../src/status/display-options.js";
+import { simpleStatus } from "../../../../src/status/health.js";
 import { statusJson } from "../../../../src/status/json.js";
 import { takePicture } from "../../../../src/status/model.js";
 import { plainText } from "../../../../src/status/text/lines.js";
-import { simpleStatus } from "../../../../src/status/text/simple-status.js";
-import { statusScreen } from "../../../../src/status/text/status-screen.js";
+import { statusScreen } from "../../../../src/status/text/status-text.js";
 import { clusterState, FAILED, NOW } from "../../tui/cluster-states.js";
 
 const STALL = { node: "lb2", lateMs: 700, time: FAILED, tokenMs: 1000, suggestedTokenMs: 3500 };

@@ -1,4 +1,5 @@
 /** The argument parsing, requests and output of `crm resource`. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
@@ -12,7 +13,7 @@ import { lifetimeExpiry } from "../../../../../src/cli/crm/resource/lifetime.js"
 import { RestartProgress } from "../../../../../src/cli/crm/resource/restart.js";
 import { locationLines } from "../../../../../src/cli/operations/resource-location.js";
 import { takePicture } from "../../../../../src/status/model.js";
-import { findResource } from "../../../../../src/status/text/resource-lines.js";
+import { findResource } from "../../../../../src/status/resources.js";
 import {
   CONFIGURATION,
   clusterState,

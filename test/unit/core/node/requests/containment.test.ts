@@ -12,8 +12,8 @@ import type { NodeInput } from "../../../../../src/core/protocol/host-io.js";
 import { productionCore } from "../../../../../src/sim/node-core.js";
 import { readConfiguration } from "../../../../../src/sim/scenario/configuration-text.js";
 import { Scenario } from "../../../../../src/sim/scenario/scenario.js";
+import { simpleStatus } from "../../../../../src/status/health.js";
 import { takePicture } from "../../../../../src/status/model.js";
-import { simpleStatus } from "../../../../../src/status/text/simple-status.js";
 
 const BASE = readConfiguration(
   ["primitive power stonith:fence_sim", "primitive web ocf:test:Dummy op monitor interval=10s"],

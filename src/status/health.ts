@@ -6,21 +6,20 @@
  * unclean nodes, disabled or untested fencing, and constraints that prevent failover. A problem is critical if a
  * service is down or would not be recovered.
  */
-import type { LocationConstraint } from "../../core/cib/configuration.js";
-import { expiryTime } from "../../core/cib/constraint-expiry.js";
-import { isDegraded } from "../../core/cib/operation-result.js";
-import type { NodeName } from "../../core/model/names.js";
-import { type ClusterView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
-import { DEFAULT_DISPLAY } from "../display-options.js";
-import { fencingTrust } from "../fencing-trust.js";
-import { failedActions, failureBans } from "../history.js";
-import type { StatusModel } from "../model.js";
-import { backendsOn } from "./backend-lines.js";
-import { pinsInForce } from "./constraint-lines.js";
-import { printable, type Subject } from "./lines.js";
-import { failedLinks } from "./link-lines.js";
-import { counted } from "./summary-lines.js";
-import { witnessTrouble } from "./witness-lines.js";
+
+import type { LocationConstraint } from "../core/cib/configuration.js";
+import { expiryTime } from "../core/cib/constraint-expiry.js";
+import { isDegraded } from "../core/cib/operation-result.js";
+import type { NodeName } from "../core/model/names.js";
+import { type ClusterView, type InstanceView, instanceViews, type ResourceView } from "../core/scheduler/current.js";
+import { backendsOn } from "./backends.js";
+import { pinsInForce } from "./constraints.js";
+import { DEFAULT_DISPLAY } from "./display-options.js";
+import { fencingTrust } from "./fencing-readiness.js";
+import { failedActions, failureBans } from "./history.js";
+import { failedLinks, witnessTrouble } from "./membership.js";
+import type { StatusModel } from "./model.js";
+import { counted, printable, type Subject } from "./text/lines.js";
 
 export interface Verdict {
   readonly exitCode: 0 | 1 | 2;

@@ -1,4 +1,3 @@
-/** Formats journal entries for `crm history` and the live screen. The journal itself stores structured events. */
 import { formatVersion } from "../../core/cib/revision.js";
 import { describeSchedulerError, type FencingRecord } from "../../core/cib/status.js";
 import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
@@ -7,7 +6,7 @@ import { assertNever } from "../../core/model/invariant.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { formatViewId } from "../../core/model/view-id.js";
 import type { SummaryLine } from "../../core/scheduler/graph.js";
-import { fencedAction } from "./fencing-lines.js";
+import { describeFencing, fencedAction } from "./fencing-lines.js";
 import type { Style } from "./lines.js";
 import { stallSentence } from "./stall-lines.js";
 
@@ -155,16 +154,14 @@ function revisionText({ version, author, comment, orphaned }: EventOf<"revision"
 }
 
 function fencingText(record: FencingRecord, took: string): string {
-  const { target, action, origin, delegate, device, state, reason } = record;
-  const what = `${fencedAction(action)} of ${target}`;
-  const by = `${delegate ? ` by ${delegate}` : ""}${device ? ` with ${device}` : ""}`;
+  const { target, action, origin, state, reason } = record;
   switch (state) {
     case "pending":
-      return `${what} begins, asked for by ${origin}: ${reason}`;
+      return `${fencedAction(action)} of ${target} begins, asked for by ${origin}: ${reason}`;
     case "succeeded":
-      return `${what}${by} succeeded${took}`;
+      return `${describeFencing(record)} succeeded${took}`;
     case "failed":
-      return `${what}${by} failed${took}: ${reason}`;
+      return `${describeFencing(record)} failed${took}: ${reason}`;
   }
 }
 

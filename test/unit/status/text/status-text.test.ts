@@ -15,7 +15,7 @@ import {
 import { takePicture } from "../../../../src/status/model.js";
 import { colouredText, plainText } from "../../../../src/status/text/lines.js";
 import { ringStatusLines } from "../../../../src/status/text/link-lines.js";
-import { statusScreen } from "../../../../src/status/text/status-screen.js";
+import { statusScreen } from "../../../../src/status/text/status-text.js";
 import {
   API,
   CONFIGURATION,

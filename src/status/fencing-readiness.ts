@@ -7,11 +7,11 @@
  * leased (core/lease) and all other resources are declared safe to run on two nodes.
  */
 
-import { usesWatchdogFencing } from "../core/cib/options/registry.js";
 import { fencingPlan, lastConfirmedFencing } from "../core/fencing/summary.js";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import type { PrimitiveSettings, Settings } from "../core/scheduler/resolve/settings.js";
+import { isGuarded } from "./membership.js";
 import type { StatusModel } from "./model.js";
 
 export interface FencingTrust {
@@ -68,10 +68,6 @@ export function nodeTrust(node: NodeName, { state, view, now }: StatusModel): Fe
 
 function howTo([node]: readonly NodeName[]): string {
   return ` (crm fence test ${node})`;
-}
-
-function isGuarded(node: NodeName, { status, revision }: ClusterState): boolean {
-  return status.nodes[node]?.watchdogMs !== undefined && usesWatchdogFencing(revision.configuration);
 }
 
 function hasDevice(node: NodeName, { revision }: ClusterState): boolean {

@@ -4,7 +4,9 @@
  * A group or clone is reduced to the matching members or instances. The node filter hides resources that run only on
  * other nodes; stopped resources match every node.
  */
+
 import type { Configuration } from "../core/cib/configuration.js";
+import type { NodeView } from "../core/scheduler/current.js";
 import { type InstanceView, instanceViews, type ResourceView } from "../core/scheduler/current.js";
 import type { DisplayOptions } from "./display-options.js";
 import type { ViewPicture } from "./model.js";
@@ -58,4 +60,8 @@ function partOn(resource: ResourceView, isShown: (node: string) => boolean): Res
   if (!instances.some(isHere)) return [];
   if (resource.kind !== "clone") return [resource];
   return [{ ...resource, replicas: resource.replicas.filter((copy) => instanceViews(copy).some(isHere)) }];
+}
+
+export function shownNodes(picture: ViewPicture, options: DisplayOptions): readonly NodeView[] {
+  return picture.view.nodes.filter(({ name }) => showsNode(name, picture, options));
 }

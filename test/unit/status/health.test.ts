@@ -1,9 +1,9 @@
 /** The health summary of `crm_mon -s`: which conditions are reported, and at which severity. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
-import { takePicture } from "../../../../src/status/model.js";
-import { simpleStatus } from "../../../../src/status/text/simple-status.js";
+import type { ClusterState } from "../../../src/core/protocol/client-api.js";
+import { simpleStatus } from "../../../src/status/health.js";
+import { takePicture } from "../../../src/status/model.js";
 import {
   API,
   CONFIGURATION,
@@ -18,7 +18,7 @@ import {
   stopped,
   VIP,
   WEB,
-} from "../../tui/cluster-states.js";
+} from "../tui/cluster-states.js";
 
 function verdict(state: ClusterState): string {
   const { exitCode, text } = simpleStatus(takePicture(state, NOW));

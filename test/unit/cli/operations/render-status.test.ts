@@ -1,10 +1,10 @@
 /** The HTML status page: structure, options and escaping. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ClusterState } from "../../../src/core/protocol/client-api.js";
-import { DEFAULT_DISPLAY, withoutSections } from "../../../src/status/display-options.js";
-import { statusOutput } from "../../../src/status/render.js";
-import { clusterState, member, NOW, record, VIP } from "../tui/cluster-states.js";
+import { statusOutput } from "../../../../src/cli/operations/render-status.js";
+import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
+import { DEFAULT_DISPLAY, withoutSections } from "../../../../src/status/display-options.js";
+import { clusterState, member, NOW, record, VIP } from "../../tui/cluster-states.js";
 
 function page(state: ClusterState, more: Partial<Parameters<typeof statusOutput>[2]> = {}): string {
   const request = { display: DEFAULT_DISPLAY, form: "html" as const, colour: false, ...more };

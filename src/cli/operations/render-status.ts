@@ -1,19 +1,19 @@
 /** Renders the cluster status once, in the requested output format. */
 
-import { type CommandError, noSuchObject } from "../cli/common/command-error.js";
-import { allResources } from "../core/cib/configuration.js";
-import { sortedKeys } from "../core/model/names.js";
-import { nearestName } from "../core/model/nearest-name.js";
-import type { ClusterState } from "../core/protocol/client-api.js";
-import { DEFAULT_DISPLAY, type DisplayOptions } from "./display-options.js";
-import { focusedResources, showsNode } from "./focus.js";
-import { type PageOptions, PLAIN_PAGE, statusHtml } from "./html.js";
-import { statusJson } from "./json.js";
-import { type StatusModel, takePicture } from "./model.js";
-import { colouredText, plainText } from "./text/lines.js";
-import { simpleStatus } from "./text/simple-status.js";
-import { statusScreen } from "./text/status-screen.js";
-import { statusXml } from "./xml/status-xml.js";
+import { allResources } from "../../core/cib/configuration.js";
+import { sortedKeys } from "../../core/model/names.js";
+import { nearestName } from "../../core/model/nearest-name.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { DEFAULT_DISPLAY, type DisplayOptions } from "../../status/display-options.js";
+import { focusedResources, showsNode } from "../../status/filter.js";
+import { simpleStatus } from "../../status/health.js";
+import { type PageOptions, PLAIN_PAGE, statusHtml } from "../../status/html.js";
+import { statusJson } from "../../status/json.js";
+import { type StatusModel, takePicture } from "../../status/model.js";
+import { colouredText, plainText } from "../../status/text/lines.js";
+import { statusScreen } from "../../status/text/status-text.js";
+import { statusXml } from "../../status/xml/status-xml.js";
+import { type CommandError, noSuchObject } from "../common/command-error.js";
 
 const REFRESH_MS = 5000;
 

@@ -1,16 +1,16 @@
 /**
- * Compares complete 80x24 frames of the live screen with the snapshots in frames.txt. `>word<` marks the selection. Run
+ * Compares complete 80x24 frames of the live screen with the snapshots in snapshots.txt. `>word<` marks the selection. Run
  * with REWRITE=1 to update the snapshots, then review the diff.
  */
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
-import { DEFAULT_DISPLAY } from "../../../../src/status/display-options.js";
-import { liveFrame } from "../../../../src/tui/frame.js";
-import { pressKey } from "../../../../src/tui/keys.js";
-import { connectionLost, journalSeen, type LiveModel, newLiveModel, stateSeen } from "../../../../src/tui/model.js";
+import type { ClusterState } from "../../../src/core/protocol/client-api.js";
+import { DEFAULT_DISPLAY } from "../../../src/status/display-options.js";
+import { liveFrame } from "../../../src/tui/frame.js";
+import { pressKey } from "../../../src/tui/keys.js";
+import { connectionLost, journalSeen, type LiveModel, newLiveModel, stateSeen } from "../../../src/tui/model.js";
 import {
   API,
   CONFIGURATION,
@@ -23,9 +23,9 @@ import {
   stopped,
   TROUBLE,
   VIP,
-} from "../cluster-states.js";
+} from "./cluster-states.js";
 
-const FILE = join(process.env.QUORATE_ROOT ?? process.cwd(), "test/unit/tui/live/frames.txt");
+const FILE = join(process.env.QUORATE_ROOT ?? process.cwd(), "test/unit/tui/snapshots.txt");
 
 const SERVERS = { "servers-up.haproxy.app": "2", "servers-down.haproxy.app": "1" };
 const HEALTHY = clusterState({
@@ -104,7 +104,7 @@ after(() => {
   );
 });
 
-test("frames.txt has exactly one snapshot per case", () => {
+test("snapshots.txt has exactly one snapshot per case", () => {
   if (!process.env.REWRITE) assert.deepEqual([...expected.keys()], Object.keys(MODELS));
 });
 

@@ -1,15 +1,17 @@
 /** Assembles the sections of the text status in the order that `crm_mon` prints them. */
-import type { OneShotRequest } from "../../core/cib/status.js";
+
 import type { DisplayOptions } from "../display-options.js";
+import { shownNodes } from "../filter.js";
 import type { StatusModel } from "../model.js";
 import { attributeLines } from "./attribute-lines.js";
 import { backendLines } from "./backend-lines.js";
 import { banLines, pinLines } from "./constraint-lines.js";
 import { failedFencingLines, fencingLines } from "./fencing-lines.js";
 import { failureBanLines, failureLines, historyLines } from "./history-lines.js";
-import { heading, item, joinSections, type Line, styled } from "./lines.js";
+import { heading, item, joinSections, type Line } from "./lines.js";
 import { failedLinkLines } from "./link-lines.js";
-import { fencingWait, nodeLines, nodeName, nodeWords, shownNodes } from "./node-lines.js";
+import { fencingWait, nodeLines, nodeName, nodeWords } from "./node-lines.js";
+import { requestLines } from "./request-lines.js";
 import { inactiveLines, resourceLines, resourcesOnNode } from "./resource-lines.js";
 import { maintenanceLines, summaryLines } from "./summary-lines.js";
 
@@ -50,21 +52,4 @@ function nodesWithResources(picture: StatusModel, options: DisplayOptions): Line
     ...resourcesOnNode(node.name, picture, options),
   ]);
   return [heading("Node List:"), ...below];
-}
-
-function requestLines({ state }: StatusModel, options: DisplayOptions): Line[] {
-  const { oneShotRequests: wishes } = state.status;
-  if (!options.sections.has("resources") || wishes.length === 0) return [];
-  return [heading("Requests under way:"), ...wishes.map((wish) => item(1, styled(wishText(wish), "warning")))];
-}
-
-export function wishText(wish: OneShotRequest): string {
-  switch (wish.kind) {
-    case "move":
-      return `move ${wish.resource} ${wish.to === undefined ? `away from ${wish.from}` : `to ${wish.to}`}`;
-    case "restart":
-      return `restart ${wish.resource}`;
-    case "fence":
-      return `fence ${wish.node}`;
-  }
 }

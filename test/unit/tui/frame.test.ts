@@ -1,13 +1,13 @@
 /**
  * How the live screen reacts to keys, state changes and a lost connection. `>word<` marks the selection. See
- * frames.test.ts for complete frames.
+ * snapshots.test.ts for complete frames.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_DISPLAY } from "../../../../src/status/display-options.js";
-import type { Line } from "../../../../src/status/text/lines.js";
-import { liveFrame } from "../../../../src/tui/frame.js";
-import { pressKey } from "../../../../src/tui/keys.js";
+import { DEFAULT_DISPLAY } from "../../../src/status/display-options.js";
+import type { Line } from "../../../src/status/text/lines.js";
+import { liveFrame } from "../../../src/tui/frame.js";
+import { pressKey } from "../../../src/tui/keys.js";
 import {
   answered,
   connectionLost,
@@ -17,8 +17,8 @@ import {
   resized,
   stateSeen,
   stillSo,
-} from "../../../../src/tui/model.js";
-import { CONFIGURATION, clusterState, NOW, TROUBLE } from "../cluster-states.js";
+} from "../../../src/tui/model.js";
+import { CONFIGURATION, clusterState, NOW, TROUBLE } from "./cluster-states.js";
 
 function text(line: Line): string {
   return line.map((span) => (span.style === "selected" ? `>${span.text}<` : span.text)).join("");

@@ -1,0 +1,38 @@
+/** The state of proxy backends, as reported by resource agents. */
+
+import type { NodeName } from "../core/model/names.js";
+import { sortedKeys } from "../core/model/names.js";
+import { shownAttributes } from "./attributes.js";
+import type { StatusModel } from "./model.js";
+
+const UP = "servers-up.";
+
+const DOWN = "servers-down.";
+
+export interface Backend {
+  /** The resource id and backend name, such as `haproxy.app`. */
+  readonly backend: string;
+  readonly up: number;
+  readonly down: number;
+}
+
+/**
+ * Returns the backends that proxy agents report on a node, or none if the node is offline.
+ *
+ * Agents publish them in the node attributes servers-up.RESOURCE.BACKEND and servers-down.RESOURCE.BACKEND (see
+ * resource-agents/haproxy).
+ */
+export function backendsOn(name: NodeName, picture: StatusModel): Backend[] {
+  const node = picture.view.nodes.find((each) => each.name === name);
+  const attributes = node?.online ? shownAttributes(name, picture) : {};
+  return sortedKeys(attributes).flatMap((key) => {
+    const backend = key.slice(UP.length);
+    const [up, down] = [count(attributes[key]), count(attributes[DOWN + backend])];
+    return key.startsWith(UP) && up !== undefined && down !== undefined ? [{ backend, up, down }] : [];
+  });
+}
+
+/** Validates the value, because users can set these attributes too. */
+function count(text = ""): number | undefined {
+  return /^\d{1,9}$/.test(text) ? Number(text) : undefined;
+}

@@ -1,0 +1,29 @@
+/** Selects the location constraints that status displays show. */
+
+import { isCliConstraint } from "../core/cib/cli-constraints.js";
+import type { LocationConstraint } from "../core/cib/configuration.js";
+import { hasExpired } from "../core/cib/constraint-expiry.js";
+import { compareNames } from "../core/model/names.js";
+import type { DisplayOptions } from "./display-options.js";
+import type { StatusModel } from "./model.js";
+
+export function shownBans(picture: StatusModel, { banPrefix }: DisplayOptions): LocationConstraint[] {
+  return negativeConstraints(picture)
+    .filter(({ id }) => id.startsWith(banPrefix))
+    .sort((a, b) => compareNames(a.id, b.id));
+}
+
+/** Returns the unexpired location constraints created by `move` and `ban`. */
+export function pinsInForce(picture: StatusModel): LocationConstraint[] {
+  return locations(picture).filter((location) => isCliConstraint(location) && !hasExpired(location, picture.now));
+}
+
+function locations({ state }: StatusModel): LocationConstraint[] {
+  return state.revision.configuration.constraints.flatMap((constraint) =>
+    constraint.kind === "location" ? [constraint] : [],
+  );
+}
+
+export function negativeConstraints(picture: StatusModel): LocationConstraint[] {
+  return locations(picture).filter(({ score }) => score < 0);
+}

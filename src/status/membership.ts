@@ -1,0 +1,57 @@
+/** Queries about the membership: node ids, votes, links, watchdogs and the witness. */
+
+import type { MembershipConfig } from "../core/cib/membership-config.js";
+import { usesWatchdogFencing } from "../core/cib/options/registry.js";
+import type { LinkStatus } from "../core/links/links.js";
+import type { NodeName } from "../core/model/names.js";
+import type { ClusterState, WitnessStatus } from "../core/protocol/client-api.js";
+import { expectedVotes, majority, maxWitnessVotes } from "../core/quorum/quorum.js";
+import { printable } from "./text/lines.js";
+
+export function nodeId(name: string, { nodes }: MembershipConfig): number {
+  return nodes[name]?.id ?? 0;
+}
+
+export interface QuorumFigures {
+  readonly votes: number;
+  readonly expected: number;
+  readonly need: number;
+}
+
+/** Returns the vote counts that the DC published for the current view. Until then, or outside a view, `votes` is 0. */
+export function quorumFigures({ layout, status, view, quorate }: ClusterState): QuorumFigures {
+  const word = status.quorum;
+  if (
+    view &&
+    word &&
+    word.view.epoch === view.id.epoch &&
+    word.view.node === view.id.node &&
+    word.quorate === quorate
+  ) {
+    return { votes: word.votes, expected: word.expected, need: word.need };
+  }
+  const expected = expectedVotes(layout) + maxWitnessVotes(layout);
+  return { votes: 0, expected, need: layout.quorum.twoNode ? 1 : majority(expected) };
+}
+
+/**
+ * Returns the failed links to peers that are still reachable on another link. Unreachable peers show in the node list.
+ */
+export function failedLinks({ links }: ClusterState): readonly LinkStatus[] {
+  const heard = new Set(links.flatMap(({ peer, up }) => (up ? [peer] : [])));
+  return links.filter(({ peer, up }) => !up && heard.has(peer));
+}
+
+export function isGuarded(node: NodeName, { status, revision }: ClusterState): boolean {
+  return status.nodes[node]?.watchdogMs !== undefined && usesWatchdogFencing(revision.configuration);
+}
+
+/** Returns a warning if the local node cannot reach the witness. */
+export function witnessTrouble({ witness, self }: ClusterState): string | undefined {
+  if (witness?.contact !== "silent") return undefined;
+  return printable(`${placeOf(witness)} cannot be asked by ${self} (${witness.why})`);
+}
+
+export function placeOf({ address, port }: WitnessStatus): string {
+  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
+}
