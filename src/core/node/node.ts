@@ -149,7 +149,7 @@ function detectStall(context: StepContext): void {
       "warn",
       "node.stalled",
       { ms: Math.round(lateMs) },
-      `this node was not run for ${Math.round(lateMs)} ms`,
+      `the daemon was stalled (not scheduled) for ${Math.round(lateMs)} ms`,
     );
     driveMembership(context, { kind: "stalled", forMs: lateMs });
   }

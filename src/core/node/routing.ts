@@ -99,7 +99,7 @@ export function handleInput(context: StepContext, input: NodeInput): void {
         "warn",
         "operation.process-exited",
         { resource: input.resource },
-        `a process of ${input.resource} is gone`,
+        `a process of ${input.resource} has exited`,
       );
       triggerMonitor(context, input.resource);
       return;

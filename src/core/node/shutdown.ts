@@ -29,7 +29,7 @@ export function beginShutdown(context: StepContext): void {
   if (context.state.stopping) return;
   setShutdownState(context, { stopping: true });
   recordLocalEvent(context, { kind: "stopping" });
-  context.trace("info", "node.shutdown-started", {}, "stops when everything has moved away");
+  context.trace("info", "node.shutdown-started", {}, "shutting down: waiting for resources to stop or move");
   const view = actingView(context.state.membership);
   if (view) context.send([view.id.node], { kind: "request-shutdown", view: view.id });
 }
@@ -55,7 +55,7 @@ export function prepareShutdown(context: StepContext, node: NodeName): void {
   }
   const set = { shutdown: String(Math.floor(context.now.wall / 1000)) };
   changeStatus(context, [{ kind: "attributes", node, set, remove: [] }], { kind: "nothing" });
-  abortTransition(context, cause("shutdown", [node], `${node} wishes to stop`));
+  abortTransition(context, cause("shutdown", [node], `${node} requested shutdown`));
 }
 
 /**
@@ -72,13 +72,13 @@ export function completeShutdown(context: StepContext): void {
   leaveView(context);
   driveMembership(context, { kind: "leave" });
   writeJournal(context);
-  context.trace("info", "node.left", {}, "has taken leave");
+  context.trace("info", "node.left", {}, "left the cluster");
   disarmWatchdog(context);
   const { outdated } = context.state;
   context.emit(
     outdated
       ? { kind: "exit", code: "outdated", reason: outdated, final: true }
-      : { kind: "exit", code: "shutdown", reason: "stopped as asked" },
+      : { kind: "exit", code: "shutdown", reason: "shutdown requested" },
   );
 }
 
@@ -103,7 +103,7 @@ function hasIncomingMigrations(context: StepContext, node: NodeName): boolean {
       "info",
       "node.shutdown-delayed",
       { node, arriving: incoming },
-      `${node} cannot stop yet: ${incoming.join(", ")} is on its way there`,
+      `shutdown of ${node} delayed: waiting for the migration of ${incoming.join(", ")} to it`,
     );
   return incoming.length > 0;
 }
@@ -125,7 +125,7 @@ function isDrained(context: StepContext, node: NodeName): boolean {
       "warn",
       "node.shutdown-blocked",
       { node, active: activeInstances.map(({ id }) => id) },
-      `${node} cannot stop: ${ids} may still be active there`,
+      `cannot shut down ${node}: ${ids} may still be active there`,
     );
   }
   return activeInstances.length === 0;

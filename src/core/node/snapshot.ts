@@ -27,7 +27,7 @@ export function clusterState(state: NodeState): ClusterState {
     layout: membershipConfig,
     ...(view ? { view, dc: view.id.node } : {}),
     quorate: quorum?.quorate ?? false,
-    quorumNote: quorum?.note ?? "not judged yet",
+    quorumNote: quorum?.note ?? "not evaluated yet",
     revision: withoutCredentials(newestRevision(state)),
     ...rotationStatus(state),
     status: withoutExpiredLeases(state.status, state.progress.faults),
@@ -42,7 +42,7 @@ export function clusterState(state: NodeState): ClusterState {
 
 function describeActivity({ dc }: NodeState): string {
   if (!dc) return "";
-  if (dc.phase !== "ready") return "bringing the view together";
+  if (dc.phase !== "ready") return "synchronising members";
   if (dc.transition) return describeTransition(dc.transition);
   return dc.rescheduleReason ?? dc.schedulerRun?.reason ?? "";
 }

@@ -67,7 +67,7 @@ test("the node installs a view only after its epoch is on disk, and exits on req
   await eventually("a view", () => loop.state().view !== undefined);
   assert.deepEqual(loop.state().view?.id, { epoch: 1, node: "lb1", incarnation: 1 });
   loop.input({ kind: "shutdown" });
-  assert.equal(await exits.take(), "exit: stopped as asked");
+  assert.equal(await exits.take(), "exit: shutdown requested");
 });
 
 test("a failed write is reported to the node, which retries", async () => {
@@ -86,7 +86,7 @@ test("inputs are queued until the loop runs", async () => {
   loop.input({ kind: "shutdown" });
   assert.equal(traces.size, 0);
   loop.run(host);
-  await traces.until((text) => text === "stops when everything has moved away");
+  await traces.until((text) => text === "shutting down: waiting for resources to stop or move");
   (await writes.take()).done();
   loop.stop();
 });

@@ -150,7 +150,7 @@ test("one node forms a cluster, keeps its configuration across a crash, and stop
   second.child.kill("SIGTERM");
   const { code, output } = await second.ended;
   assert.equal(code, 0, output);
-  assert.match(output, /quorated exiting: stopped as asked/);
+  assert.match(output, /quorated exiting: shutdown requested/);
   assert.equal(existsSync(join(at.directory, "state", "lock")), false);
 });
 

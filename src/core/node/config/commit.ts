@@ -58,11 +58,11 @@ export interface RevisionDraft {
  * could be lost. A single node therefore waits until its peer is known to be down.
  */
 export function findWriteObstacle(context: StepContext): string | undefined {
-  if (!isQuorate(context.state)) return "this part of the cluster has no quorum";
+  if (!isQuorate(context.state)) return "this partition has no quorum";
   if (!context.state.membershipConfig.quorum.twoNode) return undefined;
   const { nodes } = context.state.status;
   const uncertain = sortedKeys(nodes).find((node) => ["lost", "unseen"].includes(nodes[node]?.state ?? ""));
-  return uncertain === undefined ? undefined : `it is not known yet whether ${uncertain} is off`;
+  return uncertain === undefined ? undefined : `${uncertain} is not confirmed down yet`;
 }
 
 /** Refuses a change that introduces a validation error. `nodes` lists the cluster's nodes after the change. */
@@ -173,7 +173,7 @@ export function rollBackRevision(context: StepContext, to: Client | undefined, f
       cause(
         "rollback",
         [formatVersion(failed.version)],
-        `takes back ${formatVersion(failed.version)}: not every member could write it`,
+        `roll back ${formatVersion(failed.version)}: not every member could write it`,
       ),
     ),
   };
@@ -192,7 +192,7 @@ export function onRollbackWritten(
 ): void {
   activateRevision(context, revision);
   const refusal: Refusal = isRevertFinal(context, revision)
-    ? { code: "failed", message: `not changed: ${error}` }
+    ? { code: "failed", message: `the configuration was not changed: ${error}` }
     : { code: "outcome-unknown", message: `${error}; the change was reverted, but not on every disk` };
   replyToClient(context, to, { kind: "refused", ...refusal });
 }
@@ -217,7 +217,7 @@ function isRevertFinal(context: StepContext, { version, parent = version }: Revi
  */
 export function confirmCurrentRevision(context: StepContext, to: Client, message: string): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
-  if (obstacle) return { code: "no-quorum", message: `${obstacle}: the configuration cannot be confirmed now` };
+  if (obstacle) return { code: "no-quorum", message: `cannot confirm the current configuration: ${obstacle}` };
   const { version, configuration, layout, layoutBefore } = context.dc.revision;
   if ((version.epoch === context.dc.view.id.epoch || hasAllNodes(context)) && isDurable(context)) {
     changeStatus(context, [], { kind: "reply", to, message });
@@ -225,7 +225,7 @@ export function confirmCurrentRevision(context: StepContext, to: Client, message
   }
   const draft = {
     author: "quorated",
-    comment: traceCause(context, cause("confirm", [formatVersion(version)], `confirms ${formatVersion(version)}`)),
+    comment: traceCause(context, cause("confirm", [formatVersion(version)], `confirm revision ${formatVersion(version)}`)),
     configuration,
     layout,
     layoutBefore,
@@ -269,7 +269,7 @@ export function activateRevision(context: StepContext, revision: Revision): void
   clearOperationBackoff(context);
   abortTransition(
     context,
-    cause("configuration", [formatVersion(revision.version)], `configuration ${formatVersion(revision.version)}`),
+    cause("configuration", [formatVersion(revision.version)], `configuration changed to revision ${formatVersion(revision.version)}`),
   );
 }
 

@@ -29,7 +29,7 @@ export function changeCredentials(
 ): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
   if (obstacle)
-    return { code: "no-quorum", message: `${obstacle}: keys and join tokens cannot be changed or used now` };
+    return { code: "no-quorum", message: `cannot change or use keys and join tokens: ${obstacle}` };
   const credentials = applyChange(context, queued.author, change);
   if ("code" in credentials) return credentials;
   if (change.kind === "redeem-token") {
@@ -127,7 +127,7 @@ function requestRotation(
   if (offline.length === 0 || excludeOffline) return { ...withRotationRequested(credentials), excluded: offline };
   const message =
     `the new key cannot be sent to ${offline.join(", ")} (offline): try again when everything is online, ` +
-    "or use --exclude-offline and install the new key there by hand";
+    "or use --exclude-offline and install the new key there manually";
   return { code: "unsafe", message };
 }
 

@@ -96,7 +96,7 @@ export function changeMembership(
 ): Refusal | undefined {
   const before = currentMembershipConfig(context.state);
   const unfinished =
-    context.dc.revision.layoutBefore && "an earlier change of the nodes or votes is not on every disk yet";
+    context.dc.revision.layoutBefore && "an earlier change of nodes or votes is still in progress";
   if (unfinished) return { code: "try-again", message: `${unfinished}: try again` };
   const edited = applyMembershipEdits(before, request.edits);
   if (edited.kind === "refused") return { code: edited.code, message: edited.message };
@@ -108,7 +108,7 @@ export function changeMembership(
   const members = memberNames(context.dc.view);
   const target = adaptMembership(edited.config, members, false)?.config ?? edited.config;
   const to: Client = { node: queued.from, id: queued.id };
-  if (deepEqual(before, target)) return confirmCurrentRevision(context, to, "it is so already");
+  if (deepEqual(before, target)) return confirmCurrentRevision(context, to, "no change needed");
   const obstacle =
     checkQuorumForChange(context, target, request.force) ??
     validateRevision(context, removed.reduce(withoutNode, configuration), sortedKeys(target.nodes));
@@ -137,11 +137,11 @@ function findRemovalObstacle(context: StepContext, removed: readonly NodeName[],
   for (const node of removed) {
     if (isMember(context, node)) return `${node} is a member of the cluster: stop its daemon first`;
     if (!force && !isKnownDown(context, node)) {
-      return `it is not known whether ${node} is off: fence it, or confirm that it is off (crm node clearstate ${node}); or force it`;
+      return `${node} may still be running: fence it (crm node fence ${node}), confirm that it is down (crm node clearstate ${node}), or use crm --force`;
     }
     const mentions = nodeReferences(configuration, node);
     if (!force && mentions.length > 0) {
-      return `the configuration names ${node}: ${mentions.join(", ")}; delete these first, or force it to drop them, too`;
+      return `${node} is still referenced by ${mentions.join(", ")}: delete these first, or use crm --force to remove them too`;
     }
   }
   return undefined;
@@ -160,7 +160,7 @@ function assumeDown(context: StepContext, nodes: readonly NodeName[]): void {
   const unconfirmed = nodes.filter((node) => !isKnownDown(context, node));
   for (const node of unconfirmed) markFenced(context, node, context.state.status.nodes[node]?.incarnation ?? 0);
   if (unconfirmed.length > 0)
-    abortTransition(context, cause("assumed-off", [unconfirmed], `${unconfirmed.join(" ")} counts as off`));
+    abortTransition(context, cause("assumed-off", [unconfirmed], `${unconfirmed.join(" ")} assumed down after a forced removal`));
 }
 
 function describeDroppedReferences(configuration: Configuration, removed: readonly NodeName[]): readonly string[] {
@@ -183,15 +183,15 @@ function describeDroppedReferences(configuration: Configuration, removed: readon
 function checkQuorumForChange(context: StepContext, target: MembershipConfig, force: boolean): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
   if (obstacle && (isQuorate(context.state) || !force)) {
-    return { code: "no-quorum", message: `${obstacle}: nodes and votes cannot be changed now` };
+    return { code: "no-quorum", message: `cannot change nodes or votes: ${obstacle}` };
   }
   if (obstacle) return requireOthersDown(context);
   const before = currentMembershipConfig(context.state);
   const replaced = replacesWitness(before, target);
   const result = evaluateViewQuorum(context, target, replaced ? before : undefined);
   if (result.quorate) return undefined;
-  const why = `${result.note}${replaced ? ", for no witness has a vote while it changes" : ""}`;
-  const message = `the nodes that are here would have no quorum by it (${why}): start the others first`;
+  const why = `${result.note}${replaced ? "; the witness has no votes while it is being replaced" : ""}`;
+  const message = `the online nodes would have no quorum after this change (${why}): start the other nodes first`;
   return { code: "unsafe", message };
 }
 
@@ -201,7 +201,7 @@ function requireOthersDown(context: StepContext): Refusal | undefined {
     (node) => !members.includes(node) && !isKnownDown(context, node),
   );
   if (unconfirmed.length === 0) return undefined;
-  const message = `first confirm that these are off (crm node clearstate NODE): ${unconfirmed.join(" ")}`;
+  const message = `first confirm that these nodes are down (crm node clearstate NODE): ${unconfirmed.join(" ")}`;
   return { code: "unsafe", message };
 }
 
@@ -209,10 +209,10 @@ function requireOthersDown(context: StepContext): Refusal | undefined {
 export function cancelWaitForAll(context: StepContext, client: Client): Refusal | undefined {
   const { membershipConfig, membership } = context.state;
   if (!membershipConfig.quorum.waitForAll) return { code: "already-exists", message: "wait_for_all is off" };
-  if (membership.allSeen) return { code: "already-exists", message: "all nodes were seen already" };
+  if (membership.allSeen) return { code: "already-exists", message: "all nodes have already been seen" };
   markAllSeen(context);
-  changeStatus(context, [], { kind: "reply", to: client, message: "waits for no more nodes" });
-  abortTransition(context, cause("wait-for-all-cancelled", [], "an administrator has cancelled wait_for_all"));
+  changeStatus(context, [], { kind: "reply", to: client, message: "no longer waiting for all nodes" });
+  abortTransition(context, cause("wait-for-all-cancelled", [], "wait_for_all cancelled by an administrator"));
   return undefined;
 }
 
@@ -302,7 +302,7 @@ function proposeFinalRevision(context: StepContext, to: Client | undefined, mess
     ? { author, comment: comment.slice(JOINT_COMMENT_PREFIX.length) }
     : {
         author: "quorated",
-        comment: traceCause(context, cause("complete-joint", [], "completes a change of the nodes or votes")),
+        comment: traceCause(context, cause("complete-joint", [], "complete a change of nodes or votes")),
       };
   const draft = { ...attribution, configuration: withoutRemovedNodes(configuration, layoutBefore, layout), layout };
   proposeRevision(context, draft, (revision) => ({ kind: "final-written", ...(to ? { to } : {}), message, revision }));
@@ -321,9 +321,9 @@ function cancelRemoval(
   const { configuration } = context.dc.revision;
   const comment = traceCause(
     context,
-    cause("removal-cancelled", [nodes], `does not remove ${nodes.join(" ")}: started again meanwhile`),
+    cause("removal-cancelled", [nodes], `removal of ${nodes.join(" ")} cancelled: restarted during the removal`),
   );
-  replyToClient(context, to, { kind: "refused", code: "outcome-unknown", message: `the cluster ${comment}` });
+  replyToClient(context, to, { kind: "refused", code: "outcome-unknown", message: comment });
   beginChange(context, { author: "quorated", comment, configuration, target, message: "", skipJoint: false });
 }
 
@@ -350,7 +350,7 @@ export function onFinalRevisionWritten(
     rollBackRevision(context, to, revision, error);
     return;
   }
-  const explanation = "not every member could write the last step, and the cluster will try again";
+  const explanation = "not every member could write the final revision of the change; the cluster will retry";
   replyToClient(context, to, { kind: "refused", code: "outcome-unknown", message: `${explanation}: ${error}` });
   rollBackRevision(context, undefined, revision, error);
 }
@@ -462,7 +462,7 @@ export function onNoticedRevisionPersisted(context: StepContext, revision: Revis
   recordRevisionWrite(context, revision, error);
   if (context.state.dc?.phase !== "ready" || memberNames(context.dc.view).length > 1) return;
   setCommittedRevision(context, newestRevision(context.state));
-  abortTransition(context, cause("newer-configuration", [], "a newer configuration"));
+  abortTransition(context, cause("newer-configuration", [], "received a newer configuration"));
 }
 
 /** Logs an error if this node was removed. It then keeps the last configuration that listed it, and has no vote. */
@@ -472,7 +472,7 @@ function isRemoved(context: StepContext, config: MembershipConfig): boolean {
     "error",
     "node.removed",
     {},
-    `${context.self} was removed from this cluster: it takes no part in it any longer`,
+    `${context.self} was removed from the cluster and can no longer join it`,
   );
   return true;
 }

@@ -54,7 +54,7 @@ export function becomeDc(context: StepContext, view: View): void {
     "info",
     "dc.elected",
     { members: memberNames(view) },
-    `this node is the DC of ${memberNames(view).join(" ")}`,
+    `elected DC; members: ${memberNames(view).join(" ")}`,
   );
 }
 
@@ -243,7 +243,7 @@ function statusOfNonMember(known: NodeStatus | undefined): NodeStatus {
 
 /** Called for each acknowledged broadcast of the join. The view becomes ready after the last one. */
 export function onJoinBroadcastAcknowledged(context: StepContext, error: string): void {
-  invariant(context.dc.phase !== "gathering", "a view is synchronised after it was gathered", {
+  invariant(context.dc.phase !== "gathering", "join broadcasts are acknowledged only after the gathering phase", {
     view: context.dc.view.id,
   });
   if (error) {
@@ -258,6 +258,6 @@ export function onJoinBroadcastAcknowledged(context: StepContext, error: string)
   if (pending || context.dc.phase === "ready") return;
   setJoinDcState(context, { phase: "ready" });
   requestFirstSchedulerRun(context);
-  context.trace("info", "dc.ready", {}, "every member has the same configuration and status");
+  context.trace("info", "dc.ready", {}, "join complete: all members have the same configuration and status");
   syncHistory(context);
 }

@@ -69,7 +69,7 @@ function sendAlerts(
     "info",
     "alert.sent",
     { alerts: alertIds, ...alertFields(event) },
-    `tells ${alertIds.join(", ")}: ${describeEvent(event)}`,
+    `sending alert to ${alertIds.join(", ")}: ${describeEvent(event)}`,
   );
   for (const run of runs) context.emit({ kind: "alert", run });
 }

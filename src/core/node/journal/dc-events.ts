@@ -123,7 +123,7 @@ export function journalTransitionEnd(
 /** Called when the view ends. Unsent entries are kept locally, and the other nodes fetch them in the next view. */
 export function closeJournal(context: StepContext): void {
   if (!context.state.dc) return;
-  if (context.dc.transition) journalTransitionEnd(context, context.dc.transition, "the view has ended");
+  if (context.dc.transition) journalTransitionEnd(context, context.dc.transition, "the membership changed");
   storeStepEntries(context);
 }
 

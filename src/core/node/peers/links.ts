@@ -31,10 +31,10 @@ export function updateCarrier(context: StepContext, lostOn: readonly number[]): 
   const before = context.state.linksWithoutCarrier;
   setPeersState(context, { linksWithoutCarrier: lostOn });
   for (const link of lostOn.filter((each) => !before.includes(each))) {
-    context.trace("warn", "links.carrier-lost", { link }, `link ${link}: this machine's own end is down`);
+    context.trace("warn", "links.carrier-lost", { link }, `link ${link}: the local interface has no carrier`);
   }
   for (const link of before.filter((each) => !lostOn.includes(each))) {
-    context.trace("info", "links.carrier-restored", { link }, `link ${link}: this machine's own end is up again`);
+    context.trace("info", "links.carrier-restored", { link }, `link ${link}: the local interface has carrier again`);
   }
 }
 

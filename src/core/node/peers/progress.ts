@@ -325,7 +325,7 @@ function logChanges(context: StepContext, before: readonly NodeFault[], after: r
         "info",
         "node.connection-restored",
         { peer: subject },
-        `the connection with ${subject} works again`,
+        `connection to ${subject} restored`,
       );
     }
   }

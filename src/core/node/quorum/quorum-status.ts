@@ -51,7 +51,7 @@ export function evaluateViewQuorum(
   return {
     ...result,
     codes,
-    note: `${result.note}, not counting ${nonVoting.join(" ")} (new, or lost what it knew)`,
+    note: `${result.note}, not counting ${nonVoting.join(" ")} (state directory is new or damaged)`,
   };
 }
 
@@ -79,8 +79,8 @@ export function updateQuorum(context: StepContext): void {
   if (before?.quorate !== quorum.quorate)
     context.abortTransition(
       quorum.quorate
-        ? cause("quorum-gained", [], "the view is quorate")
-        : cause("quorum-lost", [], "the view has lost quorum"),
+        ? cause("quorum-gained", [], "quorum gained")
+        : cause("quorum-lost", [], "quorum lost"),
     );
 }
 

@@ -32,7 +32,7 @@ export function recordUncommittedMembers(context: StepContext): void {
       "warn",
       "dc.uncommitted-members",
       { nodes: added },
-      `${added.join(" ")} gets nothing to run yet: not every disk knows it`,
+      `not placing resources on ${added.join(" ")} until every member has stored the membership change`,
     );
   setQuorumDcState(context, { uncommittedMembers: uncommitted });
 }
@@ -72,5 +72,5 @@ export function releaseCommittedMembers(context: StepContext): void {
   const committed = uncommittedMembers.filter((node) => !uncommitted.includes(node));
   if (committed.length === 0) return;
   setQuorumDcState(context, { uncommittedMembers: uncommittedMembers.filter((node) => !committed.includes(node)) });
-  context.abortTransition(cause("members-committed", [committed], `every disk knows ${committed.join(" ")} now`));
+  context.abortTransition(cause("members-committed", [committed], `membership of ${committed.join(" ")} committed`));
 }

@@ -102,7 +102,7 @@ export function overdueWrites(
   if (replicationDeadline(context.dc.pendingBroadcasts) > context.now.mono) return [];
   return Object.entries(context.dc.pendingBroadcasts).flatMap(([number, { members, timeout }]) => {
     if (!timeout || timeout.until > context.now.mono) return [];
-    const error = `its disk takes longer than ${formatDuration(timeout.forMs)}`;
+    const error = `disk write timed out after ${formatDuration(timeout.forMs)}`;
     return members.map((from) => ({ from, number: Number(number), error }));
   });
 }

@@ -47,7 +47,7 @@ export function recordRevisionWrite(context: StepContext, revision: Revision, er
       failedBefore ? "debug" : "error",
       "config.write-failed",
       { error },
-      `the configuration cannot be written here: ${error}`,
+      `cannot write the configuration to disk: ${error}`,
     );
   }
   const others = unwrittenVersions.filter((version) => !isSameVersion(version, revision.version));
@@ -86,7 +86,7 @@ function logRevision(context: StepContext, revision: Revision): void {
     comment: storedText(revision.comment),
   };
   if (revisions.at(-1) === revision) context.trace("info", "config.revision", fields, text);
-  else context.trace("debug", "config.older-revision", fields, `keeps ${text}`);
+  else context.trace("debug", "config.older-revision", fields, `stored older ${text}`);
   for (const orphan of findOrphans(revisions)) {
     const isNewOrphan = orphan.revision === revision || orphan.supersededBy === revision;
     const versions = {
@@ -99,7 +99,7 @@ function logRevision(context: StepContext, revision: Revision): void {
 
 function describeOrphan({ revision, supersededBy }: Orphan): string {
   const [orphan, winner] = [formatVersion(revision.version), formatVersion(supersededBy.version)];
-  return `revision ${orphan} by ${revision.author} is orphaned: ${winner} was written meanwhile`;
+  return `revision ${orphan} by ${revision.author} is orphaned: it was superseded by ${winner}, which does not include it`;
 }
 
 export function writeRevision(context: StepContext, message: Extract<PeerMessage, { kind: "write-revision" }>): void {

@@ -83,7 +83,7 @@ export function persistRecovery(
 
 function markStorageRecovered(context: StepContext): void {
   if (context.state.storageHealth === "damaged")
-    context.trace("info", "node.storage-recovered", {}, "has got back all that its disk had lost");
+    context.trace("info", "node.storage-recovered", {}, "state directory recovered from the other nodes");
   setReplicationState(context, { storageHealth: "intact", storageDamage: [] });
 }
 
