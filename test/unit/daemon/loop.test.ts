@@ -61,7 +61,7 @@ test("the node installs a view only after its epoch is on disk, and exits on req
   loop.run(host);
   const { record, done } = await writes.take();
   assert.equal(record.kind, "epoch");
-  await traces.until((text) => text.startsWith("proposes view 1@lb1"));
+  await traces.until((text) => text.startsWith("proposing view 1@lb1"));
   assert.equal(loop.state().view, undefined);
   done();
   await eventually("a view", () => loop.state().view !== undefined);

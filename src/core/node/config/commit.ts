@@ -225,7 +225,10 @@ export function confirmCurrentRevision(context: StepContext, to: Client, message
   }
   const draft = {
     author: "quorated",
-    comment: traceCause(context, cause("confirm", [formatVersion(version)], `confirm revision ${formatVersion(version)}`)),
+    comment: traceCause(
+      context,
+      cause("confirm", [formatVersion(version)], `confirm revision ${formatVersion(version)}`),
+    ),
     configuration,
     layout,
     layoutBefore,
@@ -269,7 +272,11 @@ export function activateRevision(context: StepContext, revision: Revision): void
   clearOperationBackoff(context);
   abortTransition(
     context,
-    cause("configuration", [formatVersion(revision.version)], `configuration changed to revision ${formatVersion(revision.version)}`),
+    cause(
+      "configuration",
+      [formatVersion(revision.version)],
+      `configuration changed to revision ${formatVersion(revision.version)}`,
+    ),
   );
 }
 

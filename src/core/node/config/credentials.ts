@@ -28,8 +28,7 @@ export function changeCredentials(
   { change, comment }: Extract<Request, { kind: "change-credentials" }>,
 ): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
-  if (obstacle)
-    return { code: "no-quorum", message: `cannot change or use keys and join tokens: ${obstacle}` };
+  if (obstacle) return { code: "no-quorum", message: `cannot change or use keys and join tokens: ${obstacle}` };
   const credentials = applyChange(context, queued.author, change);
   if ("code" in credentials) return credentials;
   if (change.kind === "redeem-token") {

@@ -95,8 +95,7 @@ export function changeMembership(
   credentials?: Credentials,
 ): Refusal | undefined {
   const before = currentMembershipConfig(context.state);
-  const unfinished =
-    context.dc.revision.layoutBefore && "an earlier change of nodes or votes is still in progress";
+  const unfinished = context.dc.revision.layoutBefore && "an earlier change of nodes or votes is still in progress";
   if (unfinished) return { code: "try-again", message: `${unfinished}: try again` };
   const edited = applyMembershipEdits(before, request.edits);
   if (edited.kind === "refused") return { code: edited.code, message: edited.message };
@@ -160,7 +159,10 @@ function assumeDown(context: StepContext, nodes: readonly NodeName[]): void {
   const unconfirmed = nodes.filter((node) => !isKnownDown(context, node));
   for (const node of unconfirmed) markFenced(context, node, context.state.status.nodes[node]?.incarnation ?? 0);
   if (unconfirmed.length > 0)
-    abortTransition(context, cause("assumed-off", [unconfirmed], `${unconfirmed.join(" ")} assumed down after a forced removal`));
+    abortTransition(
+      context,
+      cause("assumed-off", [unconfirmed], `${unconfirmed.join(" ")} assumed down after a forced removal`),
+    );
 }
 
 function describeDroppedReferences(configuration: Configuration, removed: readonly NodeName[]): readonly string[] {
@@ -468,12 +470,7 @@ export function onNoticedRevisionPersisted(context: StepContext, revision: Revis
 /** Logs an error if this node was removed. It then keeps the last configuration that listed it, and has no vote. */
 function isRemoved(context: StepContext, config: MembershipConfig): boolean {
   if (Object.hasOwn(config.nodes, context.self)) return false;
-  context.trace(
-    "error",
-    "node.removed",
-    {},
-    `${context.self} was removed from the cluster and can no longer join it`,
-  );
+  context.trace("error", "node.removed", {}, `${context.self} was removed from the cluster and can no longer join it`);
   return true;
 }
 

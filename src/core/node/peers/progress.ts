@@ -321,12 +321,7 @@ function logChanges(context: StepContext, before: readonly NodeFault[], after: r
   }
   for (const { kind, subject } of faultsExcept(before, after)) {
     if (kind === "connection" && Object.hasOwn(context.state.nodeIds, subject)) {
-      context.trace(
-        "info",
-        "node.connection-restored",
-        { peer: subject },
-        `connection to ${subject} restored`,
-      );
+      context.trace("info", "node.connection-restored", { peer: subject }, `connection to ${subject} restored`);
     }
   }
 }

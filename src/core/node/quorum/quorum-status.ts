@@ -78,9 +78,7 @@ export function updateQuorum(context: StepContext): void {
   logQuorum(context, before, quorum);
   if (before?.quorate !== quorum.quorate)
     context.abortTransition(
-      quorum.quorate
-        ? cause("quorum-gained", [], "quorum gained")
-        : cause("quorum-lost", [], "quorum lost"),
+      quorum.quorate ? cause("quorum-gained", [], "quorum gained") : cause("quorum-lost", [], "quorum lost"),
     );
 }
 
