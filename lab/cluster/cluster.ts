@@ -13,7 +13,7 @@ import { formatDuration } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { type InstanceView, instanceViews } from "../../src/core/scheduler/current.js";
-import { type StatusModel, takePicture } from "../../src/status/model.js";
+import { buildStatusModel, type StatusModel } from "../../src/status/model.js";
 import { type CommandResult, LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
 import type { Program } from "../common/project.js";
@@ -112,14 +112,14 @@ export class Cluster {
   /** Returns the DC's status, or undefined if there is no DC with quorum. */
   async dcStatus(): Promise<StatusModel | undefined> {
     const dcState = findDcState(await this.states());
-    return dcState && takePicture(dcState, Date.now());
+    return dcState && buildStatusModel(dcState, Date.now());
   }
 
   /** Returns the DC's status, or else that of any responding node. For display only. */
   async anyStatus(): Promise<StatusModel | undefined> {
     const states = await this.states();
     const best = findDcState(states) ?? states[0];
-    return best && takePicture(best, Date.now());
+    return best && buildStatusModel(best, Date.now());
   }
 
   /** Polls until the condition holds for the DC's status. On timeout, rejects with the last status seen. */

@@ -9,7 +9,7 @@ import type { NodeName } from "../../src/core/model/names.js";
 import { DEFAULT_DISPLAY } from "../../src/status/display-options.js";
 import type { StatusModel } from "../../src/status/model.js";
 import { colouredText, printable } from "../../src/status/text/lines.js";
-import { statusScreen } from "../../src/status/text/status-text.js";
+import { statusText } from "../../src/status/text/status-text.js";
 import { activeNode } from "../cluster/cluster.js";
 import { LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
@@ -146,9 +146,7 @@ export class Screen {
     const columns = process.stdout.columns ?? 80;
     const below = [...this.serviceLines(), "", ...menuLines(columns)];
     const room = Math.max(3, (process.stdout.rows ?? 24) - below.length - 1);
-    const status = this.model
-      ? statusScreen(this.model, DEFAULT_DISPLAY).map(colouredText)
-      : ["no daemon is responding"];
+    const status = this.model ? statusText(this.model, DEFAULT_DISPLAY).map(colouredText) : ["no daemon is responding"];
     const lines = [...status.slice(0, room), "-".repeat(columns), ...below];
     process.stdout.write(HOME + lines.join(`${CLEAR_LINE}\r\n`) + CLEAR_LINE + CLEAR_BELOW);
   }

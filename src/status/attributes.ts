@@ -3,18 +3,18 @@
 import type { Values } from "../core/cib/configuration.js";
 import { failureAttributeResource } from "../core/cib/failure-attributes.js";
 import type { NodeName } from "../core/model/names.js";
-import type { ViewPicture } from "./model.js";
+import type { BaseStatusModel } from "./model.js";
 
 const INTERNAL = /^(#|standby$|shutdown$|terminate$|probe_complete$)/;
 
 /** Returns the attributes to list for users, omitting internal ones such as `standby` and fail counts. */
-export function listedAttributes(node: NodeName, picture: ViewPicture): Values {
+export function userAttributes(node: NodeName, model: BaseStatusModel): Values {
   const isListed = (name: string) => !INTERNAL.test(name) && failureAttributeResource(name) === undefined;
-  return Object.fromEntries(Object.entries(shownAttributes(node, picture)).filter(([name]) => isListed(name)));
+  return Object.fromEntries(Object.entries(nodeAttributes(node, model)).filter(([name]) => isListed(name)));
 }
 
 /** Returns a node's transient and permanent attributes, omitting built-in ones such as `#uname`. */
-export function shownAttributes(node: NodeName, { view }: ViewPicture): Values {
+export function nodeAttributes(node: NodeName, { view }: BaseStatusModel): Values {
   const attributes = view.settings.nodesByName.get(node)?.attributes ?? {};
   return Object.fromEntries(Object.entries(attributes).filter(([name]) => !name.startsWith("#")));
 }

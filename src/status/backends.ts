@@ -2,12 +2,12 @@
 
 import type { NodeName } from "../core/model/names.js";
 import { sortedKeys } from "../core/model/names.js";
-import { shownAttributes } from "./attributes.js";
+import { nodeAttributes } from "./attributes.js";
 import type { StatusModel } from "./model.js";
 
-const UP = "servers-up.";
+const UP_PREFIX = "servers-up.";
 
-const DOWN = "servers-down.";
+const DOWN_PREFIX = "servers-down.";
 
 export interface Backend {
   /** The resource id and backend name, such as `haproxy.app`. */
@@ -22,17 +22,17 @@ export interface Backend {
  * Agents publish them in the node attributes servers-up.RESOURCE.BACKEND and servers-down.RESOURCE.BACKEND (see
  * resource-agents/haproxy).
  */
-export function backendsOn(name: NodeName, picture: StatusModel): Backend[] {
-  const node = picture.view.nodes.find((each) => each.name === name);
-  const attributes = node?.online ? shownAttributes(name, picture) : {};
+export function nodeBackends(name: NodeName, model: StatusModel): Backend[] {
+  const node = model.view.nodes.find((each) => each.name === name);
+  const attributes = node?.online ? nodeAttributes(name, model) : {};
   return sortedKeys(attributes).flatMap((key) => {
-    const backend = key.slice(UP.length);
-    const [up, down] = [count(attributes[key]), count(attributes[DOWN + backend])];
-    return key.startsWith(UP) && up !== undefined && down !== undefined ? [{ backend, up, down }] : [];
+    const backend = key.slice(UP_PREFIX.length);
+    const [up, down] = [parseCount(attributes[key]), parseCount(attributes[DOWN_PREFIX + backend])];
+    return key.startsWith(UP_PREFIX) && up !== undefined && down !== undefined ? [{ backend, up, down }] : [];
   });
 }
 
 /** Validates the value, because users can set these attributes too. */
-function count(text = ""): number | undefined {
+function parseCount(text = ""): number | undefined {
   return /^\d{1,9}$/.test(text) ? Number(text) : undefined;
 }

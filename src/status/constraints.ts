@@ -7,15 +7,15 @@ import { compareNames } from "../core/model/names.js";
 import type { DisplayOptions } from "./display-options.js";
 import type { StatusModel } from "./model.js";
 
-export function shownBans(picture: StatusModel, { banPrefix }: DisplayOptions): LocationConstraint[] {
-  return negativeConstraints(picture)
+export function filterBans(model: StatusModel, { banPrefix }: DisplayOptions): LocationConstraint[] {
+  return negativeConstraints(model)
     .filter(({ id }) => id.startsWith(banPrefix))
     .sort((a, b) => compareNames(a.id, b.id));
 }
 
 /** Returns the unexpired location constraints created by `move` and `ban`. */
-export function pinsInForce(picture: StatusModel): LocationConstraint[] {
-  return locations(picture).filter((location) => isCliConstraint(location) && !hasExpired(location, picture.now));
+export function activeCliConstraints(model: StatusModel): LocationConstraint[] {
+  return locations(model).filter((location) => isCliConstraint(location) && !hasExpired(location, model.now));
 }
 
 function locations({ state }: StatusModel): LocationConstraint[] {
@@ -24,6 +24,6 @@ function locations({ state }: StatusModel): LocationConstraint[] {
   );
 }
 
-export function negativeConstraints(picture: StatusModel): LocationConstraint[] {
-  return locations(picture).filter(({ score }) => score < 0);
+export function negativeConstraints(model: StatusModel): LocationConstraint[] {
+  return locations(model).filter(({ score }) => score < 0);
 }

@@ -31,7 +31,7 @@ export interface DisplayOptions {
   readonly detail: boolean;
   readonly brief: boolean;
   /** Show each node's votes, links and fencing readiness. */
-  readonly nodeFacts?: boolean;
+  readonly nodeDetails?: boolean;
   /** 0: no fencing actions; 1: failed and pending ones; 2: the latest of each kind; 3: the full history. */
   readonly fencingLevel: FencingLevel;
   /** Show only the bans whose constraint id starts with this prefix. */

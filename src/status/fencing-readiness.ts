@@ -11,44 +11,45 @@ import { fencingPlan, lastConfirmedFencing } from "../core/fencing/summary.js";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import type { PrimitiveSettings, Settings } from "../core/scheduler/resolve/settings.js";
-import { isGuarded } from "./membership.js";
+import { hasArmedWatchdog } from "./membership.js";
 import type { StatusModel } from "./model.js";
 
-export interface FencingTrust {
+export interface FencingReadiness {
   /** `warning`: fencing might not work. `bad`: it cannot work. */
   readonly style: "good" | "warning" | "bad";
   readonly text: string;
 }
 
 const DAY_MS = 86_400_000;
-const OLD_MS = 180 * DAY_MS;
+const MAX_TEST_AGE_MS = 180 * DAY_MS;
 
-export const ADD_DEVICE =
+export const NO_DEVICE_MESSAGE =
   "no device (nothing is started or recovered); add one: crm configure primitive fence-NODE stonith:AGENT params ...";
 
 /** Assesses the whole cluster. Returns undefined if there are no resources or if every node has a watchdog. */
-export function fencingTrust({ state, view, now }: StatusModel): FencingTrust | undefined {
+export function assessClusterFencing({ state, view, now }: StatusModel): FencingReadiness | undefined {
   if (!view.settings.options["stonith-enabled"]) {
-    return isSafeWithout(view.settings)
+    return isSafeWithoutFencing(view.settings)
       ? { style: "good", text: "off; leases do without" }
       : { style: "bad", text: "off (unsafe)" };
   }
   if (view.resources.length === 0) return undefined;
-  if (!view.settings.hasFenceDevice) return { style: "bad", text: ADD_DEVICE };
-  const byDevice = sortedKeys(state.layout.nodes).filter((node) => !isGuarded(node, state));
-  const bare = byDevice.filter((node) => !hasDevice(node, state));
-  if (bare.length > 0) return { style: "bad", text: `no device for ${bare.join(" ")}` };
-  const proofs = byDevice.map((node) => ({ node, time: lastConfirmedFencing(state.status.fencing, node)?.time }));
-  const untested = proofs.flatMap(({ node, time }) => (time === undefined ? [node] : []));
-  if (untested.length > 0) return { style: "warning", text: `never tested on ${untested.join(" ")}${howTo(untested)}` };
-  const oldest = proofs.sort((a, b) => (a.time ?? 0) - (b.time ?? 0))[0];
+  if (!view.settings.hasFenceDevice) return { style: "bad", text: NO_DEVICE_MESSAGE };
+  const needDevice = sortedKeys(state.layout.nodes).filter((node) => !hasArmedWatchdog(node, state));
+  const withoutDevice = needDevice.filter((node) => !hasDevice(node, state));
+  if (withoutDevice.length > 0) return { style: "bad", text: `no device for ${withoutDevice.join(" ")}` };
+  const tests = needDevice.map((node) => ({ node, time: lastConfirmedFencing(state.status.fencing, node)?.time }));
+  const untested = tests.flatMap(({ node, time }) => (time === undefined ? [node] : []));
+  if (untested.length > 0)
+    return { style: "warning", text: `never tested on ${untested.join(" ")}${testHint(untested)}` };
+  const oldest = tests.sort((a, b) => (a.time ?? 0) - (b.time ?? 0))[0];
   if (oldest?.time === undefined) return undefined;
   const age = now - oldest.time;
-  if (age < OLD_MS) return { style: "good", text: `tested ${formatAge(age)} ago` };
-  return { style: "warning", text: `tested ${formatAge(age)} ago on ${oldest.node}${howTo([oldest.node])}` };
+  if (age < MAX_TEST_AGE_MS) return { style: "good", text: `tested ${formatAge(age)} ago` };
+  return { style: "warning", text: `tested ${formatAge(age)} ago on ${oldest.node}${testHint([oldest.node])}` };
 }
 
-function isSafeWithout({ primitives }: Settings): boolean {
+function isSafeWithoutFencing({ primitives }: Settings): boolean {
   const isLeased = ({ requires }: PrimitiveSettings) => requires === "lease";
   const mayRunTwice = ({ meta }: PrimitiveSettings) =>
     ["quorum", "nothing"].includes(meta.requires?.toLowerCase() ?? "");
@@ -56,23 +57,23 @@ function isSafeWithout({ primitives }: Settings): boolean {
 }
 
 /** Assesses one node. Returns undefined if fencing is disabled or the cluster has no fence device. */
-export function nodeTrust(node: NodeName, { state, view, now }: StatusModel): FencingTrust | undefined {
+export function assessNodeFencing(node: NodeName, { state, view, now }: StatusModel): FencingReadiness | undefined {
   if (!view.settings.options["stonith-enabled"] || !view.settings.hasFenceDevice) return undefined;
-  if (isGuarded(node, state)) return { style: "good", text: "watchdog fed" };
+  if (hasArmedWatchdog(node, state)) return { style: "good", text: "watchdog fed" };
   if (!hasDevice(node, state)) return { style: "bad", text: "no fence device" };
-  const proof = lastConfirmedFencing(state.status.fencing, node);
-  if (!proof) return { style: "warning", text: "fencing never tested" };
-  const age = now - proof.time;
-  return { style: age < OLD_MS ? "good" : "warning", text: `fencing tested ${formatAge(age)} ago` };
+  const lastTest = lastConfirmedFencing(state.status.fencing, node);
+  if (!lastTest) return { style: "warning", text: "fencing never tested" };
+  const age = now - lastTest.time;
+  return { style: age < MAX_TEST_AGE_MS ? "good" : "warning", text: `fencing tested ${formatAge(age)} ago` };
 }
 
-function howTo([node]: readonly NodeName[]): string {
+function testHint([node]: readonly NodeName[]): string {
   return ` (crm fence test ${node})`;
 }
 
 function hasDevice(node: NodeName, { revision }: ClusterState): boolean {
-  const { levels, dynamic: asked } = fencingPlan(revision.configuration, node);
-  return levels.length + asked.length > 0;
+  const { levels, dynamic } = fencingPlan(revision.configuration, node);
+  return levels.length + dynamic.length > 0;
 }
 
 /** Clamps the age to zero, because it compares the DC's clock with the local one. */

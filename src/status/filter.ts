@@ -9,34 +9,34 @@ import type { Configuration } from "../core/cib/configuration.js";
 import type { NodeView } from "../core/scheduler/current.js";
 import { type InstanceView, instanceViews, type ResourceView } from "../core/scheduler/current.js";
 import type { DisplayOptions } from "./display-options.js";
-import type { ViewPicture } from "./model.js";
+import type { BaseStatusModel } from "./model.js";
 
-export function showsNode(node: string, { state }: ViewPicture, { onlyNode }: DisplayOptions): boolean {
-  return onlyNode === undefined || namedBy(onlyNode, state?.revision.configuration).includes(node);
+export function isNodeShown(node: string, { state }: BaseStatusModel, { onlyNode }: DisplayOptions): boolean {
+  return onlyNode === undefined || expandTag(onlyNode, state?.revision.configuration).includes(node);
 }
 
-export function focusedResources(picture: ViewPicture, options: DisplayOptions): readonly ResourceView[] {
+export function filterResources(model: BaseStatusModel, options: DisplayOptions): readonly ResourceView[] {
   const { onlyNode, onlyResource } = options;
-  const all = picture.view.resources;
-  const names = onlyResource === undefined ? undefined : namedBy(onlyResource, picture.state?.revision.configuration);
-  const named = names ? all.flatMap((resource) => namedPart(resource, names)) : all;
+  const all = model.view.resources;
+  const names = onlyResource === undefined ? undefined : expandTag(onlyResource, model.state?.revision.configuration);
+  const named = names ? all.flatMap((resource) => filterByName(resource, names)) : all;
   if (onlyNode === undefined) return named;
-  return named.flatMap((resource) => partOn(resource, (node) => showsNode(node, picture, options)));
+  return named.flatMap((resource) => filterByNode(resource, (node) => isNodeShown(node, model, options)));
 }
 
 /** Whether the operation history recorded under `historyId` passes the resource filter. */
-export function showsHistory(historyId: string, picture: ViewPicture, options: DisplayOptions): boolean {
+export function isHistoryShown(historyId: string, model: BaseStatusModel, options: DisplayOptions): boolean {
   if (options.onlyResource === undefined) return true;
-  const { onlyNode: _, ...ofAllNodes } = options;
-  const shown = focusedResources(picture, ofAllNodes);
+  const { onlyNode: _, ...withoutNodeFilter } = options;
+  const shown = filterResources(model, withoutNodeFilter);
   return shown.flatMap(instanceViews).some((instance) => instance.historyId === historyId);
 }
 
-function namedBy(name: string, configuration: Configuration | undefined): readonly string[] {
+function expandTag(name: string, configuration: Configuration | undefined): readonly string[] {
   return configuration?.tags?.find(({ id }) => id === name)?.members ?? [name];
 }
 
-function namedPart(resource: ResourceView, names: readonly string[]): ResourceView[] {
+function filterByName(resource: ResourceView, names: readonly string[]): ResourceView[] {
   if (names.includes(resource.id)) return [resource];
   switch (resource.kind) {
     case "primitive":
@@ -47,21 +47,21 @@ function namedPart(resource: ResourceView, names: readonly string[]): ResourceVi
     }
     case "clone": {
       if (names.includes(resource.child)) return [resource];
-      const copies = resource.replicas.flatMap((copy) => namedPart(copy, names)) as typeof resource.replicas;
-      return copies.length > 0 ? [{ ...resource, replicas: copies }] : [];
+      const replicas = resource.replicas.flatMap((replica) => filterByName(replica, names)) as typeof resource.replicas;
+      return replicas.length > 0 ? [{ ...resource, replicas }] : [];
     }
   }
 }
 
-function partOn(resource: ResourceView, isShown: (node: string) => boolean): ResourceView[] {
+function filterByNode(resource: ResourceView, isShown: (node: string) => boolean): ResourceView[] {
   const instances = instanceViews(resource);
   const isHere = ({ on }: InstanceView) => on.some(({ node }) => isShown(node));
   if (!instances.some(({ on }) => on.length > 0)) return [resource];
   if (!instances.some(isHere)) return [];
   if (resource.kind !== "clone") return [resource];
-  return [{ ...resource, replicas: resource.replicas.filter((copy) => instanceViews(copy).some(isHere)) }];
+  return [{ ...resource, replicas: resource.replicas.filter((replica) => instanceViews(replica).some(isHere)) }];
 }
 
-export function shownNodes(picture: ViewPicture, options: DisplayOptions): readonly NodeView[] {
-  return picture.view.nodes.filter(({ name }) => showsNode(name, picture, options));
+export function filterNodes(model: BaseStatusModel, options: DisplayOptions): readonly NodeView[] {
+  return model.view.nodes.filter(({ name }) => isNodeShown(name, model, options));
 }

@@ -12,161 +12,167 @@ import { expiryTime } from "../core/cib/constraint-expiry.js";
 import { isDegraded } from "../core/cib/operation-result.js";
 import type { NodeName } from "../core/model/names.js";
 import { type ClusterView, type InstanceView, instanceViews, type ResourceView } from "../core/scheduler/current.js";
-import { backendsOn } from "./backends.js";
-import { pinsInForce } from "./constraints.js";
+import { nodeBackends } from "./backends.js";
+import { activeCliConstraints } from "./constraints.js";
 import { DEFAULT_DISPLAY } from "./display-options.js";
-import { fencingTrust } from "./fencing-readiness.js";
+import { assessClusterFencing } from "./fencing-readiness.js";
 import { failedActions, failureBans } from "./history.js";
-import { failedLinks, witnessTrouble } from "./membership.js";
+import { failedLinks, witnessWarning } from "./membership.js";
 import type { StatusModel } from "./model.js";
-import { counted, printable, type Subject } from "./text/lines.js";
+import { pluralize, printable, type Subject } from "./text/lines.js";
 
-export interface Verdict {
+export interface Health {
   readonly exitCode: 0 | 1 | 2;
   readonly text: string;
 }
 
-export interface Trouble {
+export interface Problem {
   readonly critical: boolean;
   readonly text: string;
-  readonly about?: Subject;
+  readonly subject?: Subject;
 }
 
-export function simpleStatus(picture: StatusModel): Verdict {
-  const troubles = troublesOf(picture);
-  if (troubles.length === 0) return { exitCode: 0, text: `CLUSTER OK: ${goodFacts(picture)}` };
-  const text = printable(troubles.map((trouble) => trouble.text).join(", "));
-  return troubles.some(({ critical }) => critical)
+export function checkHealth(model: StatusModel): Health {
+  const problems = findProblems(model);
+  if (problems.length === 0) return { exitCode: 0, text: `CLUSTER OK: ${healthySummary(model)}` };
+  const text = printable(problems.map((problem) => problem.text).join(", "));
+  return problems.some(({ critical }) => critical)
     ? { exitCode: 2, text: `CLUSTER CRIT: ${text}` }
     : { exitCode: 1, text: `CLUSTER WARN: ${text}` };
 }
 
 /** Returns all problems, critical ones first. */
-export function troublesOf(picture: StatusModel): Trouble[] {
-  return [...criticalTroubles(picture), ...warnings(picture)];
+export function findProblems(model: StatusModel): Problem[] {
+  return [...criticalProblems(model), ...warnings(model)];
 }
 
-function criticalTroubles(picture: StatusModel): Trouble[] {
-  const { state, view } = picture;
+function criticalProblems(model: StatusModel): Problem[] {
+  const { state, view } = model;
   const instances = view.resources.flatMap(instanceViews);
   const { schedulerError } = state.status;
   const unclean = view.nodes.filter((node) => node.unclean !== undefined);
-  const failed = instances.filter(({ on }) => on.some((place) => place.failed));
+  const failed = instances.filter(({ on }) => on.some((location) => location.failed));
   const blocked = instances.filter((instance) => instance.blocked);
-  const doubled = instances.filter(({ on }) => on.length > 1 && on.every(({ pending }) => pending === undefined));
+  const multiplyActive = instances.filter(
+    ({ on }) => on.length > 1 && on.every(({ pending }) => pending === undefined),
+  );
   return [
     ...(state.quorate ? [] : [{ critical: true, text: `no quorum (${state.quorumNote})` }]),
     ...(schedulerError === undefined ? [] : [{ critical: true, text: `scheduler failed: ${schedulerError}` }]),
-    ...unclean.map(({ name }) => aboutNode(`unclean node: ${name}`, name, true)),
-    ...failed.map(({ id, historyId }) => aboutResource(`failed resource: ${id}`, historyId, true)),
-    ...doubled.map(({ id, historyId, on }) => aboutResource(`active on ${on.length} nodes: ${id}`, historyId, true)),
-    ...blocked.map(({ id, historyId }) => aboutResource(`blocked resource: ${id}`, historyId, true)),
+    ...unclean.map(({ name }) => nodeProblem(`unclean node: ${name}`, name, true)),
+    ...failed.map(({ id, historyId }) => resourceProblem(`failed resource: ${id}`, historyId, true)),
+    ...multiplyActive.map(({ id, historyId, on }) =>
+      resourceProblem(`active on ${on.length} nodes: ${id}`, historyId, true),
+    ),
+    ...blocked.map(({ id, historyId }) => resourceProblem(`blocked resource: ${id}`, historyId, true)),
     ...stoppedResources(view).filter(({ critical }) => critical),
-    ...emptyBackends(picture),
+    ...downBackends(model),
   ];
 }
 
-function warnings(picture: StatusModel): Trouble[] {
-  const { state, view } = picture;
+function warnings(model: StatusModel): Problem[] {
+  const { state, view } = model;
   const offline = view.nodes.filter((node) => !node.online && node.unclean === undefined);
   return [
-    ...(state.dc === undefined ? [plain("No DC")] : []),
-    ...offline.map(({ name, pending }) => aboutNode(`${pending ? "pending" : "offline"} node: ${name}`, name)),
-    ...(state.faults ?? []).map(({ node, message }) => aboutNode(message, node)),
-    ...failedLinks(state).map(({ link, peer }) => aboutNode(`failed link: ${link} to ${peer}`, peer)),
+    ...(state.dc === undefined ? [clusterWarning("No DC")] : []),
+    ...offline.map(({ name, pending }) => nodeProblem(`${pending ? "pending" : "offline"} node: ${name}`, name)),
+    ...(state.faults ?? []).map(({ node, message }) => nodeProblem(message, node)),
+    ...failedLinks(state).map(({ link, peer }) => nodeProblem(`failed link: ${link} to ${peer}`, peer)),
     ...stoppedResources(view).filter(({ critical }) => !critical),
-    ...handsTied(picture),
-    ...doubts(picture),
+    ...recoveryWarnings(model),
+    ...readinessWarnings(model),
     ...state.stalls.map(({ node, lateMs, tokenMs }) =>
-      aboutNode(`stalled node: ${node} (${lateMs} ms, token ${tokenMs} ms)`, node),
+      nodeProblem(`stalled node: ${node} (${lateMs} ms, token ${tokenMs} ms)`, node),
     ),
   ];
 }
 
 /** A stopped fence device is only a warning, because it can still be used for fencing. */
-function stoppedResources({ resources }: ClusterView): Trouble[] {
+function stoppedResources({ resources }: ClusterView): Problem[] {
   const isFenceDevice = (resource: ResourceView) =>
     instanceViews(resource).every(({ agent }) => agent.class === "stonith");
   return resources
-    .filter(shouldRunAndDoesNot)
-    .map((resource) => aboutResource(`stopped resource: ${resource.id}`, resource.id, !isFenceDevice(resource)));
+    .filter(isUnexpectedlyStopped)
+    .map((resource) => resourceProblem(`stopped resource: ${resource.id}`, resource.id, !isFenceDevice(resource)));
 }
 
 /** Reports proxy backends in which every server is down. */
-function emptyBackends(picture: StatusModel): Trouble[] {
-  const nodesOf = new Map<string, NodeName[]>();
-  for (const { name } of picture.view.nodes) {
-    const empty = backendsOn(name, picture).filter(({ up, down }) => up === 0 && down > 0);
-    for (const { backend } of empty) nodesOf.set(backend, [...(nodesOf.get(backend) ?? []), name]);
+function downBackends(model: StatusModel): Problem[] {
+  const nodesByBackend = new Map<string, NodeName[]>();
+  for (const { name } of model.view.nodes) {
+    const empty = nodeBackends(name, model).filter(({ up, down }) => up === 0 && down > 0);
+    for (const { backend } of empty) nodesByBackend.set(backend, [...(nodesByBackend.get(backend) ?? []), name]);
   }
-  return [...nodesOf].map(([backend, nodes]) =>
-    aboutNode(`no server up: ${backend} on ${nodes.join(" ")}`, nodes[0] ?? "", true),
+  return [...nodesByBackend].map(([backend, nodes]) =>
+    nodeProblem(`no server up: ${backend} on ${nodes.join(" ")}`, nodes[0] ?? "", true),
   );
 }
 
 /** Reports past failures and settings that restrict recovery. */
-function handsTied(picture: StatusModel): Trouble[] {
-  const listed = failedActions(picture, DEFAULT_DISPLAY);
-  const degraded = listed.filter(({ record }) => isDegraded(record));
-  const failures = listed.length - degraded.length;
-  const pins = pinsInForce(picture).filter(isForgettable);
+function recoveryWarnings(model: StatusModel): Problem[] {
+  const actions = failedActions(model, DEFAULT_DISPLAY);
+  const degraded = actions.filter(({ record }) => isDegraded(record));
+  const failures = actions.length - degraded.length;
+  const cliConstraints = activeCliConstraints(model).filter(isPermanent);
   return [
-    ...(failures > 0 ? [plain(counted(failures, "failed resource action"))] : []),
+    ...(failures > 0 ? [clusterWarning(pluralize(failures, "failed resource action"))] : []),
     ...degraded.map(({ node, record: { resource } }) =>
-      aboutResource(`degraded resource: ${resource} on ${node}`, resource),
+      resourceProblem(`degraded resource: ${resource} on ${node}`, resource),
     ),
-    ...(picture.view.settings.options["maintenance-mode"] ? [plain("maintenance mode: nothing is recovered")] : []),
-    ...failureBans(picture).map(({ resource, node }) =>
-      aboutResource(`banned resource: ${resource} on ${node}`, resource),
+    ...(model.view.settings.options["maintenance-mode"]
+      ? [clusterWarning("maintenance mode: nothing is recovered")]
+      : []),
+    ...failureBans(model).map(({ resource, node }) =>
+      resourceProblem(`banned resource: ${resource} on ${node}`, resource),
     ),
-    ...pins.map(({ resource, node, score }) =>
-      aboutResource(`pinned resource: ${resource} ${score < 0 ? "off" : "on"} ${node}`, resource),
+    ...cliConstraints.map(({ resource, node, score }) =>
+      resourceProblem(`pinned resource: ${resource} ${score < 0 ? "off" : "on"} ${node}`, resource),
     ),
   ];
 }
 
 /** Reports fencing or a witness that might not work when needed. */
-function doubts(picture: StatusModel): Trouble[] {
-  const fencing = fencingTrust(picture);
-  const witness = witnessTrouble(picture.state);
+function readinessWarnings(model: StatusModel): Problem[] {
+  const fencing = assessClusterFencing(model);
+  const witness = witnessWarning(model.state);
   return [
-    ...(fencing === undefined || fencing.style === "good" ? [] : [plain(`fencing: ${fencing.text}`)]),
-    ...(witness === undefined ? [] : [plain(`witness: ${witness}`)]),
+    ...(fencing === undefined || fencing.style === "good" ? [] : [clusterWarning(`fencing: ${fencing.text}`)]),
+    ...(witness === undefined ? [] : [clusterWarning(`witness: ${witness}`)]),
   ];
 }
 
-function plain(text: string): Trouble {
+function clusterWarning(text: string): Problem {
   return { critical: false, text };
 }
 
-function aboutNode(text: string, id: string, critical = false): Trouble {
-  return { critical, text, about: { kind: "node", id } };
+function nodeProblem(text: string, id: string, critical = false): Problem {
+  return { critical, text, subject: { kind: "node", id } };
 }
 
-function aboutResource(text: string, id: string, critical = false): Trouble {
-  return { critical, text, about: { kind: "resource", id } };
+function resourceProblem(text: string, id: string, critical = false): Problem {
+  return { critical, text, subject: { kind: "resource", id } };
 }
 
 /** A constraint with an expiry time needs no warning. */
-function isForgettable(pin: LocationConstraint): boolean {
-  return expiryTime(pin) === undefined;
+function isPermanent(constraint: LocationConstraint): boolean {
+  return expiryTime(constraint) === undefined;
 }
 
 /** A clone counts as stopped only if none of its instances is active. */
-function shouldRunAndDoesNot(resource: ResourceView): boolean {
+function isUnexpectedlyStopped(resource: ResourceView): boolean {
   const missing = ({ on, disabled }: InstanceView) => on.length === 0 && !disabled;
   const instances = instanceViews(resource);
   return resource.kind === "clone" ? instances.every(missing) : instances.some(missing);
 }
 
-function goodFacts({ view }: StatusModel): string {
+function healthySummary({ view }: StatusModel): string {
   const standby = view.nodes.filter((node) => node.standby).length;
   const maintenance = view.nodes.filter((node) => node.maintenance).length;
   const online = view.nodes.filter((node) => node.online && !node.standby && !node.maintenance).length;
   return [
-    `${counted(online, "node")} online`,
-    ...(standby > 0 ? [counted(standby, "standby node")] : []),
-    ...(maintenance > 0 ? [counted(maintenance, "maintenance node")] : []),
-    `${counted(view.resources.flatMap(instanceViews).length, "resource instance")} configured`,
+    `${pluralize(online, "node")} online`,
+    ...(standby > 0 ? [pluralize(standby, "standby node")] : []),
+    ...(maintenance > 0 ? [pluralize(maintenance, "maintenance node")] : []),
+    `${pluralize(view.resources.flatMap(instanceViews).length, "resource instance")} configured`,
   ].join(", ");
 }

@@ -6,11 +6,11 @@ import { describeExitCode, OcfRc } from "../core/model/ocf.js";
 import { formatScore, INFINITY } from "../core/model/score.js";
 import type { FailureBan as ObservedBan, ObservedInstance } from "../core/scheduler/observe/observation.js";
 import type { DisplayOptions } from "./display-options.js";
-import { showsHistory, showsNode } from "./filter.js";
-import type { StatusModel, ViewPicture } from "./model.js";
+import { isHistoryShown, isNodeShown } from "./filter.js";
+import type { BaseStatusModel, StatusModel } from "./model.js";
 
 /** Pacemaker's labels for the execution status of an operation. */
-export const OUTCOMES = {
+export const OUTCOME_LABELS = {
   complete: "complete",
   pending: "pending",
   "timed-out": "Timed Out",
@@ -18,7 +18,7 @@ export const OUTCOMES = {
 } as const;
 
 /** The history of one resource on one node. */
-export interface ResourceRecords {
+export interface ResourceHistory {
   readonly instance: ObservedInstance;
   /** `lastFailure` is in seconds since the epoch, or 0 if unknown. */
   readonly failures: { readonly count: number; readonly lastFailure: number };
@@ -26,12 +26,12 @@ export interface ResourceRecords {
 }
 
 /** Returns the history of each resource on a node, sorted by resource. */
-export function historyOn(name: NodeName, picture: ViewPicture, options: DisplayOptions): ResourceRecords[] {
-  const { settings, observation } = picture.view;
+export function nodeHistory(name: NodeName, model: BaseStatusModel, options: DisplayOptions): ResourceHistory[] {
+  const { settings, observation } = model.view;
   const node = settings.nodesByName.get(name)?.index;
-  const records = recordsByResource(name, picture);
+  const records = recordsByResource(name, model);
   return observation.instances
-    .filter((instance) => (instance.node ?? node) === node && showsHistory(instance.historyId, picture, options))
+    .filter((instance) => (instance.node ?? node) === node && isHistoryShown(instance.historyId, model, options))
     .sort((a, b) => compareNames(a.historyId, b.historyId))
     .map((instance) => ({
       instance,
@@ -41,7 +41,7 @@ export function historyOn(name: NodeName, picture: ViewPicture, options: Display
 }
 
 /** Leaves out probes that found the resource stopped. */
-function recordsByResource(node: NodeName, { state }: ViewPicture): Map<string, OperationRecord[]> {
+function recordsByResource(node: NodeName, { state }: BaseStatusModel): Map<string, OperationRecord[]> {
   const records = new Map<string, OperationRecord[]>();
   for (const record of finishedRecords(state?.status.nodes[node]?.operations ?? {})) {
     if (isProbe(record) && record.rc === OcfRc.notRunning) continue;
@@ -68,15 +68,15 @@ export interface FailedAction {
 }
 
 /** Returns failed actions, sorted by resource. Degraded results are included, as in Pacemaker's crm_mon. */
-export function failedActions(picture: StatusModel, options: DisplayOptions): FailedAction[] {
-  const { nodes } = picture.state.status;
+export function failedActions(model: StatusModel, options: DisplayOptions): FailedAction[] {
+  const { nodes } = model.state.status;
   const failed = sortedKeys(nodes).flatMap((node) =>
     finishedRecords(nodes[node]?.operations ?? {})
       .filter((record) => isFailedOperation(record) || isDegraded(record))
       .map((record) => ({ node, record })),
   );
   const shown = failed.filter(
-    ({ node, record }) => showsNode(node, picture, options) && showsHistory(record.resource, picture, options),
+    ({ node, record }) => isNodeShown(node, model, options) && isHistoryShown(record.resource, model, options),
   );
   return shown.sort((a, b) => compareNames(a.record.resource, b.record.resource) || compareNames(a.node, b.node));
 }
@@ -90,13 +90,13 @@ export interface FailureBan {
 }
 
 /** The bans that fail counts and hard errors cause: at most one per resource and node, sorted by node. */
-export function failureBans({ view }: ViewPicture): FailureBan[] {
+export function failureBans({ view }: BaseStatusModel): FailureBan[] {
   const { nodes, instances } = view.observation;
   const banned = instances.filter(({ bans }) => bans.length > 0);
   return nodes.flatMap(({ index, name }) =>
     banned.flatMap(({ historyId, bans, failCounts, node = index }) => {
-      const here = bans.filter((ban) => node === index && ban.node === index && ban.kind !== "on-fail-stop");
-      const ban = here.find(({ kind }) => kind === "threshold") ?? here[0];
+      const nodeBans = bans.filter((ban) => node === index && ban.node === index && ban.kind !== "on-fail-stop");
+      const ban = nodeBans.find(({ kind }) => kind === "threshold") ?? nodeBans[0];
       const until = failCounts.find((count) => count.node === index)?.expiresAt ?? 0;
       return ban ? [{ resource: historyId, node: name, why: describeBan(ban), until }] : [];
     }),

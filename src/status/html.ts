@@ -3,7 +3,7 @@
  * nested lists. All text is escaped, because names and exit reasons come from agents and peers.
  */
 import { escapeText } from "../formats/xml/printer.js";
-import type { Verdict } from "./health.js";
+import type { Health } from "./health.js";
 import { type Line, plainText, type Span } from "./text/lines.js";
 
 export interface PageOptions {
@@ -12,7 +12,7 @@ export interface PageOptions {
   readonly stylesheet?: string;
 }
 
-export const PLAIN_PAGE: PageOptions = { title: "Cluster Status" };
+export const DEFAULT_PAGE: PageOptions = { title: "Cluster Status" };
 
 const STYLE = `
 :root { color-scheme: light dark; font: 15px/1.5 system-ui, sans-serif; }
@@ -25,9 +25,9 @@ ul { margin: 0; padding-left: 1.4em; }
 .crit, .bad { color: light-dark(#b3261e, #ff8a80); font-weight: 600; }
 .quiet { opacity: .7; }`;
 
-const VERDICTS = { 0: "ok", 1: "warn", 2: "crit" } as const;
+const HEALTH_CLASSES = { 0: "ok", 1: "warn", 2: "crit" } as const;
 
-export function statusHtml(lines: readonly Line[], verdict: Verdict, page: PageOptions, refreshMs: number): string {
+export function statusHtml(lines: readonly Line[], health: Health, page: PageOptions, refreshMs: number): string {
   const { title, stylesheet } = page;
   return [
     "<!DOCTYPE html>",
@@ -41,24 +41,24 @@ export function statusHtml(lines: readonly Line[], verdict: Verdict, page: PageO
     ...(stylesheet === undefined ? [] : [`<link rel="stylesheet" href="${escapeText(stylesheet)}">`]),
     "</head>",
     "<body>",
-    `<h1 class="${VERDICTS[verdict.exitCode]}">${escapeText(verdict.text)}</h1>`,
-    ...body(lines),
+    `<h1 class="${HEALTH_CLASSES[health.exitCode]}">${escapeText(health.text)}</h1>`,
+    ...bodyHtml(lines),
     "</body>",
     "</html>",
   ].join("\n");
 }
 
 /** Converts the indentation of list items into nested lists. */
-function body(lines: readonly Line[]): string[] {
+function bodyHtml(lines: readonly Line[]): string[] {
   const html: string[] = [];
   let depth = 0;
-  const goTo = (wanted: number) => {
-    for (; depth < wanted; depth++) html.push("<ul>");
-    for (; depth > wanted; depth--) html.push("</ul>");
+  const setDepth = (target: number) => {
+    for (; depth < target; depth++) html.push("<ul>");
+    for (; depth > target; depth--) html.push("</ul>");
   };
   for (const line of lines) {
     const [, indent] = /^( *)\* /.exec(plainText(line)) ?? [];
-    goTo(indent === undefined ? 0 : indent.length / 2);
+    setDepth(indent === undefined ? 0 : indent.length / 2);
     const text = line
       .map(spanHtml)
       .join("")
@@ -66,7 +66,7 @@ function body(lines: readonly Line[]): string[] {
       .trim();
     if (text !== "") html.push(indent === undefined ? titleHtml(line, text) : `<li>${text}</li>`);
   }
-  goTo(0);
+  setDepth(0);
   return html;
 }
 

@@ -16,39 +16,39 @@ import { formatViewId } from "../core/model/view-id.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { votersOf } from "../core/quorum/quorum.js";
 import type { GroupView, InstanceView, NodeView, ResourceView } from "../core/scheduler/current.js";
-import { shownAttributes } from "./attributes.js";
+import { nodeAttributes } from "./attributes.js";
 import { clusterName } from "./cluster-name.js";
-import { negativeConstraints, pinsInForce } from "./constraints.js";
+import { activeCliConstraints, negativeConstraints } from "./constraints.js";
 import { DEFAULT_DISPLAY } from "./display-options.js";
-import { simpleStatus } from "./health.js";
+import { checkHealth } from "./health.js";
 import { failedActions, failureBans } from "./history.js";
-import { quorumFigures } from "./membership.js";
+import { voteCounts } from "./membership.js";
 import type { StatusModel } from "./model.js";
 
-export function statusJson(picture: StatusModel) {
-  const { state, view } = picture;
+export function statusJson(model: StatusModel) {
+  const { state, view } = model;
   return {
     format: "quorate-status/1",
-    time: iso(picture.now),
-    health: simpleStatus(picture),
-    summary: summary(picture),
+    time: isoTime(model.now),
+    health: checkHealth(model),
+    summary: summaryJson(model),
     quorum: quorumJson(state),
-    nodes: view.nodes.map((node) => nodeJson(node, picture)),
+    nodes: view.nodes.map((node) => nodeJson(node, model)),
     witness: state.witness ?? null,
     ...(state.faults ? { faults: state.faults } : {}),
-    stalls: state.stalls.map((stall) => ({ ...stall, time: iso(stall.time) })),
-    links: state.links.map((link) => ({ ...link, since: iso(link.since) })),
+    stalls: state.stalls.map((stall) => ({ ...stall, time: isoTime(stall.time) })),
+    links: state.links.map((link) => ({ ...link, since: isoTime(link.since) })),
     resources: view.resources.map(resourceJson),
     requests: state.status.oneShotRequests,
-    pins: pinsInForce(picture),
-    bans: negativeConstraints(picture),
-    failureBans: failureBans(picture).map((ban) => ({ ...ban, until: ban.until > 0 ? iso(ban.until) : null })),
-    failures: failedActions(picture, DEFAULT_DISPLAY).map(({ node, record }) => ({ node, ...recordJson(record) })),
-    fencing: visibleFencingHistory(state.status).map((record) => ({ ...record, time: iso(record.time) })),
+    pins: activeCliConstraints(model),
+    bans: negativeConstraints(model),
+    failureBans: failureBans(model).map((ban) => ({ ...ban, until: ban.until > 0 ? isoTime(ban.until) : null })),
+    failures: failedActions(model, DEFAULT_DISPLAY).map(({ node, record }) => ({ node, ...recordJson(record) })),
+    fencing: visibleFencingHistory(state.status).map((record) => ({ ...record, time: isoTime(record.time) })),
   };
 }
 
-function summary({ state, view }: StatusModel) {
+function summaryJson({ state, view }: StatusModel) {
   const { revision } = state;
   return {
     stack: "quorate",
@@ -61,7 +61,7 @@ function summary({ state, view }: StatusModel) {
     view: state.view ? { id: formatViewId(state.view.id), members: memberNames(state.view) } : null,
     revision: {
       version: formatVersion(revision.version),
-      time: revision.time > 0 ? iso(revision.time) : null,
+      time: revision.time > 0 ? isoTime(revision.time) : null,
       author: revision.author,
       comment: revision.comment,
     },
@@ -76,12 +76,12 @@ function quorumJson(state: ClusterState) {
   const { layout, revision, quorate, quorumNote: note } = state;
   const options = quorumValues(layout.quorum);
   const counted = sortedNames(votersOf(layout));
-  return { quorate, note, ...quorumFigures(state), options, counted, changing: revision.layoutBefore !== undefined };
+  return { quorate, note, ...voteCounts(state), options, counted, changing: revision.layoutBefore !== undefined };
 }
 
-function nodeJson(node: NodeView, picture: StatusModel) {
-  const { state } = picture;
-  const attributes = shownAttributes(node.name, picture);
+function nodeJson(node: NodeView, model: StatusModel) {
+  const { state } = model;
+  const attributes = nodeAttributes(node.name, model);
   const operations = state.status.nodes[node.name]?.operations ?? {};
   return {
     name: node.name,
@@ -92,7 +92,7 @@ function nodeJson(node: NodeView, picture: StatusModel) {
     online: node.online,
     pending: node.pending,
     unclean: node.unclean ?? null,
-    awaited: node.awaited ? { since: iso(node.awaited.since), until: iso(node.awaited.until) } : null,
+    awaited: node.awaited ? { since: isoTime(node.awaited.since), until: isoTime(node.awaited.until) } : null,
     watchdogMs: state.status.nodes[node.name]?.watchdogMs ?? null,
     standby: node.standby,
     maintenance: node.maintenance,
@@ -107,7 +107,7 @@ function nodeJson(node: NodeView, picture: StatusModel) {
 
 function recordJson(record: OperationRecord) {
   const { resource, operation, interval, callId, outcome, rc, exitReason, lastRcChange, execMs, queueMs } = record;
-  const when = { lastRcChange: lastRcChange > 0 ? iso(lastRcChange) : null };
+  const when = { lastRcChange: lastRcChange > 0 ? isoTime(lastRcChange) : null };
   return {
     resource,
     operation,
@@ -144,6 +144,6 @@ function instanceJson({ historyId: _, agent, ...instance }: InstanceView): objec
   return { ...instance, agent: formatAgent(agent) };
 }
 
-function iso(wall: number): string {
-  return new Date(wall).toISOString();
+function isoTime(epochMs: number): string {
+  return new Date(epochMs).toISOString();
 }

@@ -12,23 +12,23 @@ export function nodeId(name: string, { nodes }: MembershipConfig): number {
   return nodes[name]?.id ?? 0;
 }
 
-export interface QuorumFigures {
+export interface VoteCounts {
   readonly votes: number;
   readonly expected: number;
   readonly need: number;
 }
 
 /** Returns the vote counts that the DC published for the current view. Until then, or outside a view, `votes` is 0. */
-export function quorumFigures({ layout, status, view, quorate }: ClusterState): QuorumFigures {
-  const word = status.quorum;
+export function voteCounts({ layout, status, view, quorate }: ClusterState): VoteCounts {
+  const published = status.quorum;
   if (
     view &&
-    word &&
-    word.view.epoch === view.id.epoch &&
-    word.view.node === view.id.node &&
-    word.quorate === quorate
+    published &&
+    published.view.epoch === view.id.epoch &&
+    published.view.node === view.id.node &&
+    published.quorate === quorate
   ) {
-    return { votes: word.votes, expected: word.expected, need: word.need };
+    return { votes: published.votes, expected: published.expected, need: published.need };
   }
   const expected = expectedVotes(layout) + maxWitnessVotes(layout);
   return { votes: 0, expected, need: layout.quorum.twoNode ? 1 : majority(expected) };
@@ -38,20 +38,20 @@ export function quorumFigures({ layout, status, view, quorate }: ClusterState): 
  * Returns the failed links to peers that are still reachable on another link. Unreachable peers show in the node list.
  */
 export function failedLinks({ links }: ClusterState): readonly LinkStatus[] {
-  const heard = new Set(links.flatMap(({ peer, up }) => (up ? [peer] : [])));
-  return links.filter(({ peer, up }) => !up && heard.has(peer));
+  const reachable = new Set(links.flatMap(({ peer, up }) => (up ? [peer] : [])));
+  return links.filter(({ peer, up }) => !up && reachable.has(peer));
 }
 
-export function isGuarded(node: NodeName, { status, revision }: ClusterState): boolean {
+export function hasArmedWatchdog(node: NodeName, { status, revision }: ClusterState): boolean {
   return status.nodes[node]?.watchdogMs !== undefined && usesWatchdogFencing(revision.configuration);
 }
 
 /** Returns a warning if the local node cannot reach the witness. */
-export function witnessTrouble({ witness, self }: ClusterState): string | undefined {
+export function witnessWarning({ witness, self }: ClusterState): string | undefined {
   if (witness?.contact !== "silent") return undefined;
-  return printable(`${placeOf(witness)} cannot be asked by ${self} (${witness.why})`);
+  return printable(`${witnessAddress(witness)} cannot be asked by ${self} (${witness.why})`);
 }
 
-export function placeOf({ address, port }: WitnessStatus): string {
+export function witnessAddress({ address, port }: WitnessStatus): string {
   return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
 }

@@ -14,28 +14,28 @@ import { checkedView } from "../core/scheduler/checked-view.js";
 import { type ClusterView, currentView } from "../core/scheduler/current.js";
 
 /** Enough to list nodes, resources, attributes and fail counts. `crm_simulate` has no daemon, and so no `state`. */
-export interface ViewPicture {
+export interface BaseStatusModel {
   readonly view: ClusterView;
   readonly state?: ClusterState;
 }
 
-export interface StatusModel extends ViewPicture {
+export interface StatusModel extends BaseStatusModel {
   readonly state: ClusterState;
   /** When the model was built, in milliseconds since the epoch. */
   readonly now: number;
 }
 
 /** If the scheduler cannot read the configuration, the model has the nodes and the error, but no resources. */
-export function takePicture(state: ClusterState, now: number): StatusModel {
-  const facts = extractSchedulerInput(state, now);
+export function buildStatusModel(state: ClusterState, now: number): StatusModel {
+  const input = extractSchedulerInput(state, now);
   try {
-    const view = checkedView(facts);
+    const view = checkedView(input);
     return { state, now, view };
   } catch (error) {
     const nodes = Object.entries(state.status.nodes).map(([name, node]) => [name, { ...node, operations: {} }]);
     const status = { ...state.status, nodes: Object.fromEntries(nodes), schedulerError: errorSummary(error) };
-    const configuration = { ...EMPTY_CONFIGURATION, properties: plainProperties(facts.configuration) };
-    const view = currentView({ ...facts, status, configuration });
+    const configuration = { ...EMPTY_CONFIGURATION, properties: plainProperties(input.configuration) };
+    const view = currentView({ ...input, status, configuration });
     return { state: { ...state, status }, now, view };
   }
 }

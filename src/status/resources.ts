@@ -9,8 +9,8 @@ import type { StatusModel } from "./model.js";
 export function findResource(resources: readonly ResourceView[], id: string): ResourceView | undefined {
   for (const resource of resources) {
     if (resource.id === id) return resource;
-    const below = findResource(childViews(resource), id);
-    if (below) return below;
+    const descendant = findResource(childViews(resource), id);
+    if (descendant) return descendant;
     if (resource.kind === "clone" && resource.child === id) return resource;
   }
   return undefined;
@@ -28,7 +28,7 @@ function childViews(resource: ResourceView): readonly ResourceView[] {
 }
 
 /** A started instance of a promotable clone is displayed as Unpromoted. */
-export function shownRole(role: Role, promotable: boolean): Role {
+export function displayRole(role: Role, promotable: boolean): Role {
   return promotable && role === "Started" ? "Unpromoted" : role;
 }
 

@@ -9,14 +9,14 @@ import { findResource } from "../status/resources.js";
 import type { Subject } from "../status/text/lines.js";
 
 /** The arguments of a `crm` command. */
-export type CrmLine = readonly string[];
+export type CrmCommand = readonly string[];
 
 /** Returns at most nine actions, because each is chosen with a single digit. */
-export function actionsOn({ kind, id }: Subject, picture: StatusModel): CrmLine[] {
-  return kind === "node" ? nodeActions(id, picture) : resourceActions(id, picture);
+export function availableActions({ kind, id }: Subject, status: StatusModel): CrmCommand[] {
+  return kind === "node" ? nodeActions(id, status) : resourceActions(id, status);
 }
 
-function nodeActions(name: string, { view }: StatusModel): CrmLine[] {
+function nodeActions(name: string, { view }: StatusModel): CrmCommand[] {
   const node = view.nodes.find((each) => each.name === name);
   if (!node) return [];
   return [
@@ -27,17 +27,17 @@ function nodeActions(name: string, { view }: StatusModel): CrmLine[] {
   ];
 }
 
-function resourceActions(id: string, { state, view }: StatusModel): CrmLine[] {
+function resourceActions(id: string, { state, view }: StatusModel): CrmCommand[] {
   const resource = findResource(view.resources, id);
   if (!resource) return [["resource", "cleanup", id]];
-  const places = "on" in resource ? resource.on.map(({ node }) => node) : [];
-  const others = view.nodes.filter(({ name, online, standby }) => online && !standby && !places.includes(name));
+  const activeNodes = "on" in resource ? resource.on.map(({ node }) => node) : [];
+  const others = view.nodes.filter(({ name, online, standby }) => online && !standby && !activeNodes.includes(name));
   return [
     ["resource", "cleanup", id],
     ["resource", "restart", id],
     ["resource", resource.disabled ? "start" : "stop", id],
     ["resource", "maintenance", id, hasMaintenance(resource) ? "off" : "on"],
-    ...(isPinned(id, state) ? [["resource", "clear", id]] : []),
+    ...(hasCliConstraint(id, state) ? [["resource", "clear", id]] : []),
     ...(resource.kind === "clone" ? [] : others.map(({ name }) => ["resource", "move", id, name])),
   ].slice(0, 9);
 }
@@ -46,7 +46,7 @@ function hasMaintenance(resource: object): boolean {
   return "maintenance" in resource && resource.maintenance === true;
 }
 
-function isPinned(id: string, { revision }: ClusterState): boolean {
+function hasCliConstraint(id: string, { revision }: ClusterState): boolean {
   return revision.configuration.constraints.some(
     (constraint) => isCliConstraint(constraint) && constraint.resource === id,
   );

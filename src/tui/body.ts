@@ -5,63 +5,63 @@
  */
 import type { Millis } from "../core/model/duration.js";
 import type { DisplayOptions } from "../status/display-options.js";
-import { simpleStatus, type Trouble, troublesOf, type Verdict } from "../status/health.js";
+import { checkHealth, findProblems, type Health, type Problem } from "../status/health.js";
 import type { StatusModel } from "../status/model.js";
 import { heading, item, joinSections, type Line, plainText, type Subject, styled } from "../status/text/lines.js";
-import { statusScreen } from "../status/text/status-text.js";
-import type { Heirs } from "./lease-lines.js";
-import { movingLines } from "./progress-lines.js";
+import { statusText } from "../status/text/status-text.js";
+import type { Successors } from "./lease-lines.js";
+import { progressLines } from "./progress-lines.js";
 
 /** The position of a selectable node or resource name in the body. */
-interface Stop {
+interface Selectable {
   readonly line: number;
   readonly span: number;
-  readonly about: Subject;
+  readonly subject: Subject;
 }
 
 export interface Body {
-  readonly verdict: Verdict;
+  readonly health: Health;
   /** How often the body must be rebuilt to update its timers. Absent if it shows none. */
-  readonly countsEachMs?: Millis;
+  readonly refreshMs?: Millis;
   readonly lines: readonly Line[];
-  readonly stops: readonly Stop[];
+  readonly selectables: readonly Selectable[];
 }
 
-export const EMPTY_BODY: Body = { verdict: { exitCode: 2, text: "" }, lines: [], stops: [] };
+export const EMPTY_BODY: Body = { health: { exitCode: 2, text: "" }, lines: [], selectables: [] };
 
-export function liveBody(
-  picture: StatusModel,
-  heirs: Heirs,
+export function buildBody(
+  status: StatusModel,
+  successors: Successors,
   display: DisplayOptions,
   folded: ReadonlySet<string>,
 ): Body {
-  const statusLines = statusScreen(picture, display);
-  const moving = movingLines(picture, heirs);
-  const lines = withoutFolded(joinSections([troubleLines(picture), moving, statusLines]), folded);
-  const stops = lines.flatMap((line, at) =>
-    line.flatMap(({ about }, span) => (about === undefined ? [] : [{ line: at, span, about }])),
+  const statusLines = statusText(status, display);
+  const progress = progressLines(status, successors);
+  const lines = withoutFolded(joinSections([problemLines(status), progress, statusLines]), folded);
+  const selectables = lines.flatMap((line, index) =>
+    line.flatMap(({ subject }, span) => (subject === undefined ? [] : [{ line: index, span, subject }])),
   );
-  return { verdict: simpleStatus(picture), lines, stops, ...counting(picture, moving) };
+  return { health: checkHealth(status), lines, selectables, ...refreshInterval(status, progress) };
 }
 
 /** Lease countdowns show tenths of a second; other timers show seconds. */
-function counting({ state, view }: StatusModel, moving: readonly Line[]): Pick<Body, "countsEachMs"> {
-  if (state.status.leases?.over === false) return { countsEachMs: 100 };
-  const isWaiting = moving.length > 0 || view.nodes.some(({ unclean }) => unclean !== undefined);
-  return isWaiting ? { countsEachMs: 1000 } : {};
+function refreshInterval({ state, view }: StatusModel, progress: readonly Line[]): Pick<Body, "refreshMs"> {
+  if (state.status.leases?.over === false) return { refreshMs: 100 };
+  const isWaiting = progress.length > 0 || view.nodes.some(({ unclean }) => unclean !== undefined);
+  return isWaiting ? { refreshMs: 1000 } : {};
 }
 
 export function subjectKey({ kind, id }: Subject): string {
   return `${kind} ${id}`;
 }
 
-function troubleLines(picture: StatusModel): Line[] {
-  const troubles = troublesOf(picture);
-  return troubles.length > 0 ? [heading("Trouble:"), ...troubles.map(troubleLine)] : [];
+function problemLines(status: StatusModel): Line[] {
+  const problems = findProblems(status);
+  return problems.length > 0 ? [heading("Trouble:"), ...problems.map(problemLine)] : [];
 }
 
-function troubleLine({ text, critical, about }: Trouble): Line {
-  return item(1, { ...styled(text, critical ? "bad" : "warning"), ...(about ? { about } : {}) });
+function problemLine({ text, critical, subject }: Problem): Line {
+  return item(1, { ...styled(text, critical ? "bad" : "warning"), ...(subject ? { subject } : {}) });
 }
 
 function withoutFolded(lines: readonly Line[], folded: ReadonlySet<string>): readonly Line[] {
@@ -71,7 +71,7 @@ function withoutFolded(lines: readonly Line[], folded: ReadonlySet<string>): rea
   for (const line of lines) {
     const depth = depthOf(line);
     if (depth > hiddenBelow) continue;
-    const title = line.find(({ about }) => about !== undefined)?.about;
+    const title = line.find(({ subject }) => subject !== undefined)?.subject;
     const isFolded = title !== undefined && folded.has(subjectKey(title)) && plainText(line).endsWith(":");
     hiddenBelow = isFolded ? depth : Number.POSITIVE_INFINITY;
     kept.push(isFolded ? [...line, styled(" ...", "quiet")] : line);

@@ -3,7 +3,7 @@
  * details, and a status bar. A frame has exactly as many lines as the terminal has rows, and none is too wide.
  */
 import { formatVersion } from "../core/cib/revision.js";
-import type { Verdict } from "../status/health.js";
+import type { Health } from "../status/health.js";
 import type { StatusModel } from "../status/model.js";
 import { formatTime } from "../status/text/date.js";
 import {
@@ -21,43 +21,41 @@ import { HELP } from "./help.js";
 import type { Connection, LiveModel, Mode } from "./model.js";
 
 /** The journal pane is hidden on terminals with fewer rows. */
-const ROWS_FOR_JOURNAL = 20;
+const MIN_ROWS_FOR_JOURNAL = 20;
 const JOURNAL_ROWS = 4;
 
-export function liveFrame(model: LiveModel, now: number): readonly Line[] {
-  const head = headLines(model, now);
+export function renderFrame(model: LiveModel, now: number): readonly Line[] {
+  const header = headerLines(model, now);
   const pane = paneLines(model);
-  const rows = Math.max(0, model.rows - 1 - head.length - pane.length);
+  const rows = Math.max(0, model.rows - 1 - header.length - pane.length);
   const top = Math.min(model.top, Math.max(0, bodyLines(model).length - rows));
   const shown = bodyLines(model).slice(top, top + rows);
   const blank = Array.from({ length: rows - shown.length }, () => BLANK);
-  return [...head, ...shown, ...blank, ...pane, barLine(model, now, top, rows)]
+  return [...header, ...shown, ...blank, ...pane, statusBar(model, now, top, rows)]
     .slice(-Math.max(1, model.rows))
-    .map((each) => fitted(each, model.columns));
+    .map((each) => fitToWidth(each, model.columns));
 }
 
 /** Returns the number of rows available to the body. */
 export function bodyRows(model: LiveModel, now: number): number {
-  return Math.max(1, model.rows - 1 - headLines(model, now).length - paneLines(model).length);
+  return Math.max(1, model.rows - 1 - headerLines(model, now).length - paneLines(model).length);
 }
 
 // ---- header ----
 
-const VERDICTS: readonly Style[] = ["good", "warning", "bad"];
+const HEALTH_STYLES: readonly Style[] = ["good", "warning", "bad"];
 
-function headLines({ picture, connection, columns, body }: LiveModel, now: number): Line[] {
-  if (connection.kind === "lost") return [...lostLines(connection, picture !== undefined, columns, now), BLANK];
-  return picture
-    ? [verdictLine(picture, body.verdict), BLANK]
-    : [line("Waiting for the cluster daemon of this node...")];
+function headerLines({ status, connection, columns, body }: LiveModel, now: number): Line[] {
+  if (connection.kind === "lost") return [...disconnectedLines(connection, status !== undefined, columns, now), BLANK];
+  return status ? [healthLine(status, body.health), BLANK] : [line("Waiting for the cluster daemon of this node...")];
 }
 
 /** Shows only OK, WARN or CRIT, because the body lists the problems. */
-function verdictLine({ state }: StatusModel, { text, exitCode }: Verdict): Line {
+function healthLine({ state }: StatusModel, { text, exitCode }: Health): Line {
   const { cluster, dc, quorate, quorumNote, revision } = state;
   return line(
     `${cluster}: `,
-    styled(text.replace(/:.*/s, ""), VERDICTS[exitCode] ?? "bad"),
+    styled(text.replace(/:.*/s, ""), HEALTH_STYLES[exitCode] ?? "bad"),
     ", DC ",
     dc === undefined ? styled("NONE", "bad") : dc,
     ", ",
@@ -66,12 +64,17 @@ function verdictLine({ state }: StatusModel, { text, exitCode }: Verdict): Line 
   );
 }
 
-function lostLines(lost: Extract<Connection, { kind: "lost" }>, isOld: boolean, columns: number, now: number): Line[] {
+function disconnectedLines(
+  lost: Extract<Connection, { kind: "lost" }>,
+  isStale: boolean,
+  columns: number,
+  now: number,
+): Line[] {
   const seconds = Math.max(0, Math.round((now - lost.since) / 1000));
-  const old = isOld ? " What follows is old." : "";
+  const staleNote = isStale ? " What follows is old." : "";
   return [
-    line(styled(`NOT CONNECTED for ${seconds}s, trying again.${old}`, "bad")),
-    ...wrapped(lost.why, columns).map((part) => line(styled(part, "bad"))),
+    line(styled(`NOT CONNECTED for ${seconds}s, trying again.${staleNote}`, "bad")),
+    ...wrapText(lost.why, columns).map((part) => line(styled(part, "bad"))),
   ];
 }
 
@@ -79,10 +82,13 @@ function lostLines(lost: Extract<Connection, { kind: "lost" }>, isOld: boolean, 
 
 function bodyLines({ mode, body, selected }: LiveModel): readonly Line[] {
   if (mode.kind === "help")
-    return [heading("Keys:"), ...HELP.map(([key, does]) => line("  ", styled(key.padEnd(24), "heading"), does))];
-  const stop = body.stops[selected];
-  if (!stop) return body.lines;
-  return body.lines.map((each, at) => (at === stop.line ? withSelected(each, stop.span) : each));
+    return [
+      heading("Keys:"),
+      ...HELP.map(([key, description]) => line("  ", styled(key.padEnd(24), "heading"), description)),
+    ];
+  const selectable = body.selectables[selected];
+  if (!selectable) return body.lines;
+  return body.lines.map((each, index) => (index === selectable.line ? withSelected(each, selectable.span) : each));
 }
 
 function withSelected(content: Line, selected: number): Line {
@@ -91,34 +97,37 @@ function withSelected(content: Line, selected: number): Line {
 
 function paneLines({ mode, pane, journal, showsJournal, rows, columns }: LiveModel): Line[] {
   if (mode.kind === "choose") {
-    return [rule("Act", columns), ...mode.actions.map((words, at) => line(`${at + 1}  crm ${words.join(" ")}`))];
+    return [
+      paneTitle("Act", columns),
+      ...mode.actions.map((words, index) => line(`${index + 1}  crm ${words.join(" ")}`)),
+    ];
   }
   if (pane) {
     const height = Math.max(1, Math.floor(rows / 2) - 1);
-    const lines = pane.lines.flatMap((each) => wrappedLine(each, columns)).slice(pane.top, pane.top + height);
-    return [rule(pane.title, columns), ...lines];
+    const lines = pane.lines.flatMap((each) => wrapLine(each, columns)).slice(pane.top, pane.top + height);
+    return [paneTitle(pane.title, columns), ...lines];
   }
-  if (!showsJournal || rows < ROWS_FOR_JOURNAL || journal.length === 0) return [];
-  return [rule("Journal", columns), ...journal.slice(-JOURNAL_ROWS)];
+  if (!showsJournal || rows < MIN_ROWS_FOR_JOURNAL || journal.length === 0) return [];
+  return [paneTitle("Journal", columns), ...journal.slice(-JOURNAL_ROWS)];
 }
 
-function rule(title: string, columns: number): Line {
+function paneTitle(title: string, columns: number): Line {
   return line(styled(`-- ${title} `.padEnd(columns, "-"), "quiet"));
 }
 
 // ---- status bar ----
 
-function barLine(model: LiveModel, now: number, top: number, rows: number): Line {
-  const question = questionOf(model.mode);
-  if (question !== undefined) return line(styled(question, "heading"));
+function statusBar(model: LiveModel, now: number, top: number, rows: number): Line {
+  const prompt = promptText(model.mode);
+  if (prompt !== undefined) return line(styled(prompt, "heading"));
   const time = styled(formatTime(now), "quiet");
   if (model.notice) return line(time, styled(`  ${model.notice}`, "warning"));
   const total = bodyLines(model).length;
-  const where = total > rows ? `  lines ${top + 1}-${Math.min(total, top + rows)} of ${total}` : "";
-  return line(time, styled(`  ?: help  Enter: why  a: act  q: quit${where}`, "quiet"));
+  const position = total > rows ? `  lines ${top + 1}-${Math.min(total, top + rows)} of ${total}` : "";
+  return line(time, styled(`  ?: help  Enter: why  a: act  q: quit${position}`, "quiet"));
 }
 
-function questionOf(mode: Mode): string | undefined {
+function promptText(mode: Mode): string | undefined {
   switch (mode.kind) {
     case "search":
       return `/${mode.text}_`;
@@ -134,7 +143,7 @@ function questionOf(mode: Mode): string | undefined {
 // ---- wrapping and truncation ----
 
 /** Wraps text at spaces. A word longer than `columns` is not split. */
-function wrapped(text: string, columns: number): string[] {
+function wrapText(text: string, columns: number): string[] {
   const rows: string[] = [];
   for (const word of text.split(" ")) {
     const last = rows.at(-1);
@@ -145,33 +154,33 @@ function wrapped(text: string, columns: number): string[] {
 }
 
 /** Wraps a line with a hanging indent. */
-function wrappedLine(content: Line, columns: number): Line[] {
+function wrapLine(content: Line, columns: number): Line[] {
   const text = plainText(content);
   if (text.length <= columns) return [content];
   const indent = /^[ *]*/.exec(text)?.[0].length ?? 0;
-  const [first = "", ...more] = wrapped(text.slice(indent), Math.max(1, columns - indent));
+  const [first = "", ...more] = wrapText(text.slice(indent), Math.max(1, columns - indent));
   return [line(text.slice(0, indent) + first), ...more.map((part) => line(" ".repeat(indent) + part))];
 }
 
 const TAB_STOP = 8;
 
 /** Expands tabs and truncates the line, so that it occupies exactly one row. */
-function fitted(content: Line, columns: number): Line {
+function fitToWidth(content: Line, columns: number): Line {
   let column = 0;
   return content.flatMap((span): Span[] => {
-    const letters = [...withoutTabs(printable(span.text), column)].slice(0, Math.max(0, columns - column));
-    column += letters.length;
-    return letters.length > 0 ? [{ ...span, text: letters.join("") }] : [];
+    const characters = [...expandTabs(printable(span.text), column)].slice(0, Math.max(0, columns - column));
+    column += characters.length;
+    return characters.length > 0 ? [{ ...span, text: characters.join("") }] : [];
   });
 }
 
-function withoutTabs(text: string, startColumn: number): string {
+function expandTabs(text: string, startColumn: number): string {
   let column = startColumn;
-  let spaced = "";
-  for (const letter of text) {
-    const shown = letter === "\t" ? " ".repeat(TAB_STOP - (column % TAB_STOP)) : letter;
-    spaced += shown;
-    column += letter === "\t" ? shown.length : 1;
+  let expanded = "";
+  for (const character of text) {
+    const shown = character === "\t" ? " ".repeat(TAB_STOP - (column % TAB_STOP)) : character;
+    expanded += shown;
+    column += character === "\t" ? shown.length : 1;
   }
-  return spaced;
+  return expanded;
 }

@@ -10,25 +10,25 @@ import {
   withSections,
 } from "../status/display-options.js";
 import { plainText, type Subject } from "../status/text/lines.js";
-import { statusScreen } from "../status/text/status-text.js";
-import { actionsOn, type CrmLine } from "./actions.js";
+import { statusText } from "../status/text/status-text.js";
+import { availableActions, type CrmCommand } from "./actions.js";
 import { subjectKey } from "./body.js";
 import { bodyRows } from "./frame.js";
-import { type LiveModel, rebuilt } from "./model.js";
+import { type LiveModel, rebuildBody } from "./model.js";
 
-export interface Pressed {
+export interface KeyResult {
   readonly model: LiveModel;
   /** A command to run. Its output is shown in the pane. */
-  readonly crm?: CrmLine;
+  readonly crm?: CrmCommand;
 }
 
 /** `key` is a printable character or a key name such as `up`, `pagedown` or `C-c`. */
-export function pressKey(before: LiveModel, key: string, now: number): Pressed | "quit" {
+export function pressKey(before: LiveModel, key: string, now: number): KeyResult | "quit" {
   const model = { ...before, notice: "" };
   if (key === "C-c") return "quit";
   switch (model.mode.kind) {
     case "search":
-      return { model: typed(model, model.mode.text, key, now) };
+      return { model: editSearch(model, model.mode.text, key, now) };
     case "choose": {
       const action = model.mode.actions[Number(key) - 1];
       return { model: { ...model, mode: action ? { kind: "confirm", action } : { kind: "browse" } } };
@@ -44,10 +44,10 @@ export function pressKey(before: LiveModel, key: string, now: number): Pressed |
   }
 }
 
-function browse(model: LiveModel, key: string, now: number): Pressed {
-  const display = toggled(model.display, key);
-  if (display) return { model: rebuilt({ ...model, display, mode: { kind: "browse" } }) };
-  const subject = model.body.stops[model.selected]?.about;
+function browse(model: LiveModel, key: string, now: number): KeyResult {
+  const display = toggleDisplay(model.display, key);
+  if (display) return { model: rebuildBody({ ...model, display, mode: { kind: "browse" } }) };
+  const subject = model.body.selectables[model.selected]?.subject;
   switch (key) {
     case "?":
       return { model: { ...model, mode: { kind: model.mode.kind === "help" ? "browse" : "help" }, top: 0 } };
@@ -60,19 +60,19 @@ function browse(model: LiveModel, key: string, now: number): Pressed {
     case "j":
       return { model: { ...model, notice: "actions under way are always shown" } };
     case "escape":
-      return { model: closed(model) };
+      return { model: closePane(model) };
     case "enter":
-      return subject ? explained(model, subject) : { model };
+      return subject ? showDetails(model, subject) : { model };
     case "a":
-      return { model: subject ? offered(model, subject) : model };
+      return { model: subject ? offerActions(model, subject) : model };
     case "space":
-      return { model: subject ? folded(model, subject) : model };
+      return { model: subject ? toggleFold(model, subject) : model };
     default:
-      return { model: moved(model, key, now) };
+      return { model: navigate(model, key, now) };
   }
 }
 
-function toggled(display: DisplayOptions, key: string): DisplayOptions | undefined {
+function toggleDisplay(display: DisplayOptions, key: string): DisplayOptions | undefined {
   switch (key) {
     case "n":
       return { ...display, groupByNode: !display.groupByNode };
@@ -106,91 +106,92 @@ function toggled(display: DisplayOptions, key: string): DisplayOptions | undefin
 // ---- acting on the selection ----
 
 /** Shows a node's details from the status model, or runs `crm explain` for a resource. */
-function explained(model: LiveModel, { kind, id }: Subject): Pressed {
-  const { picture, display } = model;
+function showDetails(model: LiveModel, { kind, id }: Subject): KeyResult {
+  const { status, display } = model;
   if (kind === "resource") return { model: { ...model, notice: `crm explain ${id} ...` }, crm: ["explain", id] };
-  if (!picture) return { model };
+  if (!status) return { model };
   const shown = withSections(display, ["attributes", "failcounts", "links", "fencing-succeeded"]);
-  const lines = statusScreen(picture, { ...shown, groupByNode: true, detail: true, fencingLevel: 3, onlyNode: id });
+  const lines = statusText(status, { ...shown, groupByNode: true, detail: true, fencingLevel: 3, onlyNode: id });
   return { model: { ...model, pane: { title: `Node ${id}`, lines, top: 0 } } };
 }
 
-function offered(model: LiveModel, subject: Subject): LiveModel {
-  const actions = model.picture ? actionsOn(subject, model.picture) : [];
+function offerActions(model: LiveModel, subject: Subject): LiveModel {
+  const actions = model.status ? availableActions(subject, model.status) : [];
   if (model.connection.kind !== "connected") return { ...model, notice: "not connected: nothing can be done now" };
   return actions.length > 0 ? { ...model, mode: { kind: "choose", actions } } : model;
 }
 
-function folded(model: LiveModel, subject: Subject): LiveModel {
+function toggleFold(model: LiveModel, subject: Subject): LiveModel {
   const key = subjectKey(subject);
   const others = [...model.folded].filter((each) => each !== key);
-  return rebuilt({ ...model, folded: new Set(model.folded.has(key) ? others : [...others, key]) });
+  return rebuildBody({ ...model, folded: new Set(model.folded.has(key) ? others : [...others, key]) });
 }
 
-function closed({ pane: _, ...model }: LiveModel): LiveModel {
+function closePane({ pane: _, ...model }: LiveModel): LiveModel {
   return { ...model, mode: { kind: "browse" } };
 }
 
 // ---- navigation ----
 
-function moved(model: LiveModel, key: string, now: number): LiveModel {
+function navigate(model: LiveModel, key: string, now: number): LiveModel {
   const page = Math.max(1, bodyRows(model, now) - 1);
   if (model.pane && (key === "pageup" || key === "pagedown")) {
     const last = Math.max(0, model.pane.lines.length - 1);
     const top = Math.max(0, Math.min(last, model.pane.top + (key === "pagedown" ? page : -page)));
     return { ...model, pane: { ...model.pane, top } };
   }
-  const { stops, lines } = model.body;
-  const here = stops[model.selected]?.line ?? 0;
-  const above = stops.findLastIndex(({ line }) => line < here);
+  const { selectables, lines } = model.body;
+  const currentLine = selectables[model.selected]?.line ?? 0;
+  const above = selectables.findLastIndex(({ line }) => line < currentLine);
   const targets: Readonly<Record<string, number>> = {
     left: model.selected - 1,
     right: model.selected + 1,
-    up: stops.findIndex(({ line }) => line === stops[above]?.line),
-    down: stops.findIndex(({ line }) => line > here),
-    pageup: stops.findIndex(({ line }) => line >= here - page),
-    pagedown: stops.findLastIndex(({ line }) => line <= here + page),
+    up: selectables.findIndex(({ line }) => line === selectables[above]?.line),
+    down: selectables.findIndex(({ line }) => line > currentLine),
+    pageup: selectables.findIndex(({ line }) => line >= currentLine - page),
+    pagedown: selectables.findLastIndex(({ line }) => line <= currentLine + page),
     home: 0,
-    end: stops.length - 1,
+    end: selectables.length - 1,
   };
   const target = targets[key];
   if (target === undefined) return model;
   // Scroll past the last selectable name, so that the remaining lines can be read.
-  if (target < 0 || target >= stops.length)
+  if (target < 0 || target >= selectables.length)
     return { ...model, top: key === "down" ? Math.max(0, lines.length - page - 1) : 0 };
   return select(model, target, now);
 }
 
 function select(model: LiveModel, selected: number, now: number): LiveModel {
-  const at = model.body.stops[selected]?.line ?? 0;
+  const at = model.body.selectables[selected]?.line ?? 0;
   const rows = bodyRows(model, now);
   const isFirst = selected === 0 || at < rows - 1;
   const top = isFirst && at < rows ? 0 : Math.min(Math.max(model.top, at - rows + 2), at);
   return { ...model, selected, top };
 }
 
-function typed(model: LiveModel, text: string, key: string, now: number): LiveModel {
+function editSearch(model: LiveModel, text: string, key: string, now: number): LiveModel {
   if (key === "escape") return { ...model, mode: { kind: "browse" } };
   if (key === "backspace") return { ...model, mode: { kind: "search", text: text.slice(0, -1) } };
-  if (key === "enter") return found({ ...model, mode: { kind: "browse" }, searched: text || model.searched }, now);
-  const letter = key === "space" ? " " : key;
-  return letter.length === 1 ? { ...model, mode: { kind: "search", text: text + letter } } : model;
+  if (key === "enter")
+    return findNext({ ...model, mode: { kind: "browse" }, lastSearch: text || model.lastSearch }, now);
+  const character = key === "space" ? " " : key;
+  return character.length === 1 ? { ...model, mode: { kind: "search", text: text + character } } : model;
 }
 
 /** Selects the next match after the current selection, wrapping around at the end. */
-function found(model: LiveModel, now: number): LiveModel {
-  const { stops, lines } = model.body;
-  const word = model.searched.toLowerCase();
-  const order = stops.map((_, index) => (model.selected + 1 + index) % stops.length);
-  const isHit = (index: number) => {
-    const stop = stops[index];
+function findNext(model: LiveModel, now: number): LiveModel {
+  const { selectables, lines } = model.body;
+  const query = model.lastSearch.toLowerCase();
+  const order = selectables.map((_, index) => (model.selected + 1 + index) % selectables.length);
+  const isMatch = (index: number) => {
+    const selectable = selectables[index];
     return (
-      stop !== undefined &&
-      plainText([lines[stop.line]?.[stop.span] ?? { text: "" }])
+      selectable !== undefined &&
+      plainText([lines[selectable.line]?.[selectable.span] ?? { text: "" }])
         .toLowerCase()
-        .includes(word)
+        .includes(query)
     );
   };
-  const hit = word === "" ? undefined : order.find(isHit);
-  return hit === undefined ? { ...model, notice: `'${model.searched}' is not there` } : select(model, hit, now);
+  const match = query === "" ? undefined : order.find(isMatch);
+  return match === undefined ? { ...model, notice: `'${model.lastSearch}' is not there` } : select(model, match, now);
 }

@@ -7,13 +7,13 @@
 import type { JournalEntry } from "../core/journal/entry.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { type DisplayOptions, SUMMARY, withoutSections } from "../status/display-options.js";
-import { type StatusModel, takePicture } from "../status/model.js";
+import { buildStatusModel, type StatusModel } from "../status/model.js";
 import { formatTime } from "../status/text/date.js";
-import { tell } from "../status/text/journal-entries.js";
+import { describeEntry } from "../status/text/journal-entries.js";
 import { type Line, line, styled } from "../status/text/lines.js";
-import type { CrmLine } from "./actions.js";
-import { type Body, EMPTY_BODY, liveBody, subjectKey } from "./body.js";
-import { type Heirs, heirsOf } from "./lease-lines.js";
+import type { CrmCommand } from "./actions.js";
+import { type Body, buildBody, EMPTY_BODY, subjectKey } from "./body.js";
+import { predictSuccessors, type Successors } from "./lease-lines.js";
 
 export interface LiveModel {
   readonly display: DisplayOptions;
@@ -21,9 +21,9 @@ export interface LiveModel {
   readonly columns: number;
   readonly connection: Connection;
   /** The latest status. Not refreshed while the connection is lost. */
-  readonly picture?: StatusModel;
+  readonly status?: StatusModel;
   /** Computed once per cluster state, because it takes a scheduler run. */
-  readonly heirs: Heirs;
+  readonly successors: Successors;
   readonly body: Body;
   /** The `subjectKey` of each folded heading. */
   readonly folded: ReadonlySet<string>;
@@ -36,7 +36,7 @@ export interface LiveModel {
   /** Details or command output, shown in place of the journal. */
   readonly pane?: Pane;
   readonly mode: Mode;
-  readonly searched: string;
+  readonly lastSearch: string;
   /** A message in the status bar, cleared by the next key. */
   readonly notice: string;
 }
@@ -51,8 +51,8 @@ export type Mode =
   | { readonly kind: "browse" }
   | { readonly kind: "help" }
   | { readonly kind: "search"; readonly text: string }
-  | { readonly kind: "choose"; readonly actions: readonly CrmLine[] }
-  | { readonly kind: "confirm"; readonly action: CrmLine };
+  | { readonly kind: "choose"; readonly actions: readonly CrmCommand[] }
+  | { readonly kind: "confirm"; readonly action: CrmCommand };
 
 export type Connection =
   | { readonly kind: "connecting" }
@@ -62,11 +62,11 @@ export type Connection =
 /** The summary starts hidden, because the header has its essentials. The `D` key shows it. */
 export function newLiveModel(display: DisplayOptions, rows: number, columns: number): LiveModel {
   return {
-    display: { ...withoutSections(display, SUMMARY), nodeFacts: true },
+    display: { ...withoutSections(display, SUMMARY), nodeDetails: true },
     rows,
     columns,
     connection: { kind: "connecting" },
-    heirs: {},
+    successors: {},
     body: EMPTY_BODY,
     folded: new Set(),
     selected: 0,
@@ -74,55 +74,55 @@ export function newLiveModel(display: DisplayOptions, rows: number, columns: num
     journal: [],
     showsJournal: true,
     mode: { kind: "browse" },
-    searched: "",
+    lastSearch: "",
     notice: "",
   };
 }
 
-export function stateSeen(model: LiveModel, state: ClusterState, now: number): LiveModel {
-  const heirs = heirsOf(state);
-  return rebuilt({ ...model, connection: { kind: "connected" }, picture: takePicture(state, now), heirs });
+export function applyState(model: LiveModel, state: ClusterState, now: number): LiveModel {
+  const successors = predictSuccessors(state);
+  return rebuildBody({ ...model, connection: { kind: "connected" }, status: buildStatusModel(state, now), successors });
 }
 
 /** Rebuilds the status for the current time from the unchanged cluster state. */
-export function stillSo(model: LiveModel, now: number): LiveModel {
-  const { picture, connection } = model;
-  if (!picture || connection.kind !== "connected") return model;
-  return rebuilt({ ...model, picture: takePicture(picture.state, now) });
+export function advanceTime(model: LiveModel, now: number): LiveModel {
+  const { status, connection } = model;
+  if (!status || connection.kind !== "connected") return model;
+  return rebuildBody({ ...model, status: buildStatusModel(status.state, now) });
 }
 
-export function connectionLost(model: LiveModel, why: string, now: number): LiveModel {
+export function markDisconnected(model: LiveModel, why: string, now: number): LiveModel {
   const since = model.connection.kind === "lost" ? model.connection.since : now;
   return { ...model, connection: { kind: "lost", why, since } };
 }
 
-export function resized(model: LiveModel, rows: number, columns: number): LiveModel {
+export function resize(model: LiveModel, rows: number, columns: number): LiveModel {
   return { ...model, rows, columns };
 }
 
 /** `entries` must be sorted oldest first. */
-export function journalSeen(model: LiveModel, entries: readonly JournalEntry[]): LiveModel {
+export function applyJournal(model: LiveModel, entries: readonly JournalEntry[]): LiveModel {
   const journal = entries.map((entry) => {
-    const { text, style } = tell(entry, () => undefined);
+    const { text, style } = describeEntry(entry, () => undefined);
     return line(styled(`${formatTime(entry.time)} `, "quiet"), style ? styled(text, style) : text);
   });
   return { ...model, journal };
 }
 
 /** Shows the output of a `crm` command in the pane. */
-export function answered(model: LiveModel, title: string, lines: readonly string[]): LiveModel {
+export function showOutput(model: LiveModel, title: string, lines: readonly string[]): LiveModel {
   return { ...model, notice: "", pane: { title, lines: lines.map((text) => line(text)), top: 0 } };
 }
 
 /** Rebuilds the body after one of its inputs has changed. The same node or resource stays selected. */
-export function rebuilt(model: LiveModel): LiveModel {
-  if (!model.picture) return model;
-  const body = liveBody(model.picture, model.heirs, model.display, model.folded);
-  const before = model.body.stops[model.selected]?.about;
-  const same = body.stops.flatMap(({ about }, index) =>
-    before !== undefined && subjectKey(about) === subjectKey(before) ? [index] : [],
+export function rebuildBody(model: LiveModel): LiveModel {
+  if (!model.status) return model;
+  const body = buildBody(model.status, model.successors, model.display, model.folded);
+  const before = model.body.selectables[model.selected]?.subject;
+  const same = body.selectables.flatMap(({ subject }, index) =>
+    before !== undefined && subjectKey(subject) === subjectKey(before) ? [index] : [],
   );
   const nearest = same.sort((a, b) => Math.abs(a - model.selected) - Math.abs(b - model.selected))[0];
-  const selected = nearest ?? Math.max(0, Math.min(model.selected, body.stops.length - 1));
+  const selected = nearest ?? Math.max(0, Math.min(model.selected, body.selectables.length - 1));
   return { ...model, body, selected };
 }

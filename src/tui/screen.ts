@@ -8,25 +8,25 @@ import { ClusterClient } from "../client/cluster-client.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import type { DisplayOptions } from "../status/display-options.js";
 import { colouredText, type Line, printable } from "../status/text/lines.js";
-import type { CrmLine } from "./actions.js";
-import { liveFrame } from "./frame.js";
+import type { CrmCommand } from "./actions.js";
+import { renderFrame } from "./frame.js";
 import { pressKey } from "./keys.js";
 import {
-  answered,
-  connectionLost,
-  journalSeen,
+  advanceTime,
+  applyJournal,
+  applyState,
   type LiveModel,
+  markDisconnected,
   newLiveModel,
-  resized,
-  stateSeen,
-  stillSo,
+  resize,
+  showOutput,
 } from "./model.js";
 
 const RETRY_MS = 1000;
 /** The ticking clock in the status bar shows that the screen is not frozen. */
 const CLOCK_MS = 1000;
 /** Repaints are delayed by this long, so that a burst of changes is painted once. */
-const PAINT_MS = 40;
+const PAINT_DELAY_MS = 40;
 const JOURNAL_ENTRIES = 50;
 
 export interface LiveOptions {
@@ -34,11 +34,11 @@ export interface LiveOptions {
   /** How often the status is rebuilt when the cluster state does not change. */
   readonly intervalMs: number;
   /** Runs a `crm` command and resolves to its output lines. */
-  readonly crm: (line: CrmLine) => Promise<readonly string[]>;
+  readonly crm: (line: CrmCommand) => Promise<readonly string[]>;
 }
 
 /** Runs the live screen until the user quits. Resolves to the exit code. */
-export async function liveScreen(options: LiveOptions): Promise<number> {
+export async function runLiveScreen(options: LiveOptions): Promise<number> {
   const screen = blessed.screen({ smartCSR: true, title: "crm_mon" });
   const live = new LiveScreen(screen, options);
   try {
@@ -57,7 +57,7 @@ class LiveScreen {
   private model: LiveModel;
   private client: ClusterClient | undefined;
   private stopped = false;
-  private seenAt = 0;
+  private refreshedAt = 0;
   private paintTimer: NodeJS.Timeout | undefined;
   private retryTimer: NodeJS.Timeout | undefined;
   private clock: NodeJS.Timeout | undefined;
@@ -75,10 +75,10 @@ class LiveScreen {
     screen.on("keypress", (character: string | undefined, key: { full?: string; name?: string }) =>
       this.press(keyName(character, key)),
     );
-    screen.on("resize", () => this.show(resized(this.model, Number(screen.height), Number(screen.width))));
+    screen.on("resize", () => this.show(resize(this.model, Number(screen.height), Number(screen.width))));
     for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"] as const) process.once(signal, () => this.end());
     this.tick();
-    void this.follow();
+    void this.watchCluster();
   }
 
   untilQuit(): Promise<void> {
@@ -94,46 +94,46 @@ class LiveScreen {
   }
 
   private press(key: string): void {
-    const pressed = pressKey(this.model, key, Date.now());
-    if (pressed === "quit") {
+    const result = pressKey(this.model, key, Date.now());
+    if (result === "quit") {
       this.end();
       return;
     }
-    this.show(pressed.model);
-    if (pressed.crm) void this.carryOut(pressed.crm);
+    this.show(result.model);
+    if (result.crm) void this.runCommand(result.crm);
   }
 
-  private async carryOut(line: CrmLine): Promise<void> {
-    const said = await this.options.crm(line);
-    const typed = line.filter((word) => word !== "--yes").join(" ");
-    this.show(answered(this.model, `crm ${typed}`, said));
+  private async runCommand(line: CrmCommand): Promise<void> {
+    const output = await this.options.crm(line);
+    const commandLine = line.filter((word) => word !== "--yes").join(" ");
+    this.show(showOutput(this.model, `crm ${commandLine}`, output));
   }
 
   private tick(): void {
     const now = Date.now();
-    const isDue = this.goodForMs(now) <= 0;
-    if (isDue) this.seenAt = now;
-    this.show(isDue ? stillSo(this.model, now) : this.model);
+    const isDue = this.msUntilRefresh(now) <= 0;
+    if (isDue) this.refreshedAt = now;
+    this.show(isDue ? advanceTime(this.model, now) : this.model);
     this.armClock(now);
   }
 
   private armClock(now: number): void {
     clearTimeout(this.clock);
-    this.clock = setTimeout(() => this.tick(), Math.min(CLOCK_MS, Math.max(1, this.goodForMs(now))));
+    this.clock = setTimeout(() => this.tick(), Math.min(CLOCK_MS, Math.max(1, this.msUntilRefresh(now))));
   }
 
   /** Returns the time until the status must be rebuilt to keep its timers current. */
-  private goodForMs(now: number): number {
-    return this.seenAt + (this.model.body.countsEachMs ?? this.options.intervalMs) - now;
+  private msUntilRefresh(now: number): number {
+    return this.refreshedAt + (this.model.body.refreshMs ?? this.options.intervalMs) - now;
   }
 
-  private async follow(): Promise<void> {
+  private async watchCluster(): Promise<void> {
     while (!this.stopped) {
       try {
         this.client = await ClusterClient.open();
-        for await (const state of this.client.watch()) await this.see(state, this.client);
+        for await (const state of this.client.watch()) await this.handleState(state, this.client);
       } catch (error) {
-        this.show(connectionLost(this.model, reason(error), Date.now()));
+        this.show(markDisconnected(this.model, errorMessage(error), Date.now()));
       }
       this.client?.close();
       if (!this.stopped) await this.pause();
@@ -141,12 +141,12 @@ class LiveScreen {
   }
 
   /** Fetches the journal after each state, because the events that led to the state are recorded by then. */
-  private async see(state: ClusterState, client: ClusterClient): Promise<void> {
-    this.seenAt = Date.now();
-    this.show(stateSeen(this.model, state, this.seenAt));
-    this.armClock(this.seenAt);
-    const answer = await client.request({ kind: "get-journal", limit: JOURNAL_ENTRIES });
-    if (answer.kind === "journal") this.show(journalSeen(this.model, answer.entries));
+  private async handleState(state: ClusterState, client: ClusterClient): Promise<void> {
+    this.refreshedAt = Date.now();
+    this.show(applyState(this.model, state, this.refreshedAt));
+    this.armClock(this.refreshedAt);
+    const response = await client.request({ kind: "get-journal", limit: JOURNAL_ENTRIES });
+    if (response.kind === "journal") this.show(applyJournal(this.model, response.entries));
   }
 
   private pause(): Promise<void> {
@@ -158,13 +158,13 @@ class LiveScreen {
   private show(model: LiveModel): void {
     this.model = model;
     if (this.stopped) return;
-    this.paintTimer ??= setTimeout(() => this.paint(), PAINT_MS);
+    this.paintTimer ??= setTimeout(() => this.paint(), PAINT_DELAY_MS);
   }
 
   private paint(): void {
     this.paintTimer = undefined;
     const print = this.hasColours() ? colouredText : inverseText;
-    this.box.setContent(liveFrame(this.model, Date.now()).map(print).join("\n"));
+    this.box.setContent(renderFrame(this.model, Date.now()).map(print).join("\n"));
     this.screen.render();
   }
 
@@ -179,7 +179,7 @@ function inverseText(content: Line): string {
   return content.map((span) => (span.style === "selected" ? colouredText([span]) : printable(span.text))).join("");
 }
 
-function reason(error: unknown): string {
+function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 

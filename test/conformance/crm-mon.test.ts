@@ -11,7 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { readMonOptions } from "../../src/cli/crm-mon/options.js";
-import { statusOutput } from "../../src/cli/operations/render-status.js";
+import { renderStatus } from "../../src/cli/operations/render-status.js";
 import { nodeIdsByName } from "../../src/core/cib/membership-config.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { snapshotToInput } from "../../src/core/scheduler/snapshot.js";
@@ -172,7 +172,7 @@ function pacemakerOutput(cib: string, argv: readonly string[]): string {
 
 function quorateOutput(state: ClusterState, argv: readonly string[]): string {
   const { display, form } = readMonOptions(argv, false);
-  return `${statusOutput(state, NOW, { display, form, colour: false }).lines.join("\n")}\n`;
+  return `${renderStatus(state, NOW, { display, form, colour: false }).lines.join("\n")}\n`;
 }
 
 function comparable(text: string): string {

@@ -55,11 +55,11 @@ async function run(options: MonOptions, terminal: Terminal): Promise<number> {
       terminal.print(formatHelp(CRM_MON_PROGRAM));
       return ExitCode.ok;
     case "live": {
-      const [{ liveScreen }, { runCrm: crmAnswer }] = await Promise.all([
+      const [{ runLiveScreen }, { runCrm }] = await Promise.all([
         import("../../tui/screen.js"),
         import("./run-crm.js"),
       ]);
-      return liveScreen({ display: options.display, intervalMs: options.intervalMs, crm: crmAnswer });
+      return runLiveScreen({ display: options.display, intervalMs: options.intervalMs, crm: runCrm });
     }
     case "once":
     case "follow":
@@ -68,7 +68,7 @@ async function run(options: MonOptions, terminal: Terminal): Promise<number> {
 }
 
 async function printStates(options: MonOptions, terminal: Terminal): Promise<number> {
-  const { statusOutput } = await import("../operations/render-status.js");
+  const { renderStatus } = await import("../operations/render-status.js");
   const { display, form, page, intervalMs: refreshMs, outputTo } = options;
   const colour =
     outputTo === undefined && process.stdout.isTTY === true && !process.env.NO_COLOR && process.env.TERM !== "dumb";
@@ -79,7 +79,7 @@ async function printStates(options: MonOptions, terminal: Terminal): Promise<num
     withoutAgentPipe(process.env),
   );
   const print = (state: Awaited<ReturnType<Session["state"]>>) => {
-    const { lines, exitCode } = statusOutput(state, Date.now(), { display, form, colour, page, refreshMs });
+    const { lines, exitCode } = renderStatus(state, Date.now(), { display, form, colour, page, refreshMs });
     if (outputTo === undefined) session.print(lines);
     else replaceFile(outputTo, `${lines.join("\n")}\n`);
     return exitCode;

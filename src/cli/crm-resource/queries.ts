@@ -8,7 +8,7 @@ import { printResource } from "../../formats/cib-xml/print-resources.js";
 import { element, textElement } from "../../formats/xml/element.js";
 import { printXml } from "../../formats/xml/printer.js";
 import { DEFAULT_DISPLAY } from "../../status/display-options.js";
-import { takePicture } from "../../status/model.js";
+import { buildStatusModel } from "../../status/model.js";
 import { findResource } from "../../status/resources.js";
 import { plainText } from "../../status/text/lines.js";
 import { resourceLines, resourceTree } from "../../status/text/resource-lines.js";
@@ -19,7 +19,7 @@ import { requireResource } from "../operations/object-names.js";
 import { locationLines } from "../operations/resource-location.js";
 
 export function listResources(state: ClusterState): CommandOutput {
-  const status = takePicture(state, Date.now());
+  const status = buildStatusModel(state, Date.now());
   const lines = resourceLines(status, { ...DEFAULT_DISPLAY, inactive: true }).map(plainText);
   return { lines, xml: [resourcesXml(status.view.resources, status)] };
 }
@@ -43,13 +43,13 @@ export function nameList(
 }
 
 function instancesOf(state: ClusterState): readonly InstanceView[] {
-  return takePicture(state, Date.now()).view.resources.flatMap(instanceViews);
+  return buildStatusModel(state, Date.now()).view.resources.flatMap(instanceViews);
 }
 
 /** With `quiet`, prints only the node names. */
 export function locateResource(state: ClusterState, id: string, quiet: boolean): CommandOutput {
   const resourceId = requireResource(state, id);
-  const resource = findResource(takePicture(state, Date.now()).view.resources, resourceId);
+  const resource = findResource(buildStatusModel(state, Date.now()).view.resources, resourceId);
   const activities = resource ? instanceViews(resource).flatMap(({ on }) => on) : [];
   const nodes = activities.map(({ node, role }) =>
     textElement("node", node, role === "Promoted" ? { state: "promoted" } : {}),
@@ -68,7 +68,7 @@ export function showResourceXml(state: ClusterState, id: string, raw: boolean): 
   if (!raw && config?.kind === "primitive" && config.template !== undefined) {
     throw notSupported(`--query-xml for a resource with a template (${config.template})`, "use --query-xml-raw");
   }
-  const status = takePicture(state, Date.now());
+  const status = buildStatusModel(state, Date.now());
   const resource = findResource(status.view.resources, resourceId);
   const tree = resource ? resourceTree(resource, status, DEFAULT_DISPLAY).map(plainText) : [];
   const xml = config ? [printResource(config)] : [];

@@ -80,8 +80,8 @@ function parseKeyword(word: string): DisplayChange | StatusForm {
 async function status({ args, session }: Invocation): Promise<number> {
   const request = { ...parseStatusArguments(args), colour: session.options.colour };
   // Load the renderer while waiting for the daemon.
-  const [state, { statusOutput }] = await Promise.all([session.state(), import("../operations/render-status.js")]);
-  const output = statusOutput(state, Date.now(), request);
+  const [state, { renderStatus }] = await Promise.all([session.state(), import("../operations/render-status.js")]);
+  const output = renderStatus(state, Date.now(), request);
   session.print(output.lines);
   return output.exitCode;
 }

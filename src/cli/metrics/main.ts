@@ -108,12 +108,12 @@ function createStatusSource(logError: (reason: string) => void): StatusSource {
 
 /** Rejects if the daemon is unreachable or denies access. */
 async function fetchStatus(): Promise<StatusModel | undefined> {
-  const [{ ClusterClient }, { takePicture }] = await Promise.all([
+  const [{ ClusterClient }, { buildStatusModel }] = await Promise.all([
     import("../../client/cluster-client.js"),
     import("../../status/model.js"),
   ]);
   const client = await ClusterClient.open();
   const response = await client.request({ kind: "get-state" }).finally(() => client.close());
   if (response.kind === "refused") throw new Error(response.message);
-  return response.kind === "state" ? takePicture(response.state, Date.now()) : undefined;
+  return response.kind === "state" ? buildStatusModel(response.state, Date.now()) : undefined;
 }

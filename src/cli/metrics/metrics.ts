@@ -8,11 +8,11 @@
 import { Gauge, Registry } from "prom-client";
 import { lastConfirmedFencing } from "../../core/fencing/summary.js";
 import { type InstanceView, instanceViews } from "../../core/scheduler/current.js";
-import { backendsOn } from "../../status/backends.js";
+import { nodeBackends } from "../../status/backends.js";
 import { DEFAULT_DISPLAY } from "../../status/display-options.js";
-import { simpleStatus } from "../../status/health.js";
-import { failureBans, historyOn } from "../../status/history.js";
-import { quorumFigures } from "../../status/membership.js";
+import { checkHealth } from "../../status/health.js";
+import { failureBans, nodeHistory } from "../../status/history.js";
+import { voteCounts } from "../../status/membership.js";
 import type { StatusModel } from "../../status/model.js";
 
 type Sample = readonly [labels: Readonly<Record<string, string | number>>, value: number | boolean];
@@ -35,14 +35,14 @@ const METRICS: readonly Metric[] = [
   {
     name: "health",
     help: "Overall health as reported by crm_mon -s: 0 OK, 1 WARN, 2 CRIT",
-    samples: (status) => [[{}, simpleStatus(status).exitCode]],
+    samples: (status) => [[{}, checkHealth(status).exitCode]],
   },
   { name: "quorate", help: "Whether the local partition has quorum", samples: ({ state }) => [[{}, state.quorate]] },
   {
     name: "votes",
     help: "Number of votes: counted, expected, and needed for quorum",
     samples: ({ state }) => {
-      const { votes, expected, need } = quorumFigures(state);
+      const { votes, expected, need } = voteCounts(state);
       return [
         [{ kind: "counted" }, votes],
         [{ kind: "expected" }, expected],
@@ -104,7 +104,7 @@ const METRICS: readonly Metric[] = [
     help: "Fail count of a resource on a node",
     samples: (status) =>
       status.view.nodes.flatMap(({ name: node }) =>
-        historyOn(node, status, DEFAULT_DISPLAY).map(
+        nodeHistory(node, status, DEFAULT_DISPLAY).map(
           ({ instance, failures }): Sample => [{ resource: instance.historyId, node }, failures.count],
         ),
       ),
@@ -144,7 +144,7 @@ const METRICS: readonly Metric[] = [
     name: "backend_servers",
     help: "Number of servers in a proxy backend, as reported by its agent",
     samples: (status) => {
-      const reports = status.view.nodes.map(({ name: node }) => ({ node, backends: backendsOn(node, status) }));
+      const reports = status.view.nodes.map(({ name: node }) => ({ node, backends: nodeBackends(node, status) }));
       const names = new Set(reports.flatMap(({ backends }) => backends.map(({ backend }) => backend)));
       return reports.flatMap(({ node, backends }) =>
         [...names].flatMap((backend): Sample[] => {

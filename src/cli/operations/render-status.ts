@@ -5,13 +5,13 @@ import { sortedKeys } from "../../core/model/names.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { DEFAULT_DISPLAY, type DisplayOptions } from "../../status/display-options.js";
-import { focusedResources, showsNode } from "../../status/filter.js";
-import { simpleStatus } from "../../status/health.js";
-import { type PageOptions, PLAIN_PAGE, statusHtml } from "../../status/html.js";
+import { filterResources, isNodeShown } from "../../status/filter.js";
+import { checkHealth } from "../../status/health.js";
+import { DEFAULT_PAGE, type PageOptions, statusHtml } from "../../status/html.js";
 import { statusJson } from "../../status/json.js";
-import { type StatusModel, takePicture } from "../../status/model.js";
+import { buildStatusModel, type StatusModel } from "../../status/model.js";
 import { colouredText, plainText } from "../../status/text/lines.js";
-import { statusScreen } from "../../status/text/status-text.js";
+import { statusText } from "../../status/text/status-text.js";
 import { statusXml } from "../../status/xml/status-xml.js";
 import { type CommandError, noSuchObject } from "../common/command-error.js";
 
@@ -38,38 +38,38 @@ export interface StatusOutput {
  *
  * Throws a CommandError if the node or resource filter matches nothing.
  */
-export function statusOutput(state: ClusterState, now: number, request: StatusRequest): StatusOutput {
-  const picture = takePicture(state, now);
-  checkFocus(picture, request.display);
-  if (request.form !== "simple") return { lines: statusLines(picture, request), exitCode: 0 };
-  const { text, exitCode } = simpleStatus(picture);
+export function renderStatus(state: ClusterState, now: number, request: StatusRequest): StatusOutput {
+  const model = buildStatusModel(state, now);
+  checkFilters(model, request.display);
+  if (request.form !== "simple") return { lines: statusLines(model, request), exitCode: 0 };
+  const { text, exitCode } = checkHealth(model);
   return { lines: [text], exitCode };
 }
 
-function statusLines(picture: StatusModel, request: StatusRequest): readonly string[] {
-  const { display, form, colour, page = PLAIN_PAGE, refreshMs = REFRESH_MS } = request;
+function statusLines(model: StatusModel, request: StatusRequest): readonly string[] {
+  const { display, form, colour, page = DEFAULT_PAGE, refreshMs = REFRESH_MS } = request;
   switch (form) {
     case "json":
-      return [JSON.stringify(statusJson(picture), undefined, 2)];
+      return [JSON.stringify(statusJson(model), undefined, 2)];
     case "xml":
-      return [statusXml(picture, display)];
+      return [statusXml(model, display)];
     case "html":
-      return [statusHtml(statusScreen(picture, display), simpleStatus(picture), page, refreshMs)];
+      return [statusHtml(statusText(model, display), checkHealth(model), page, refreshMs)];
     case "text":
-      return statusScreen(picture, display).map(colour ? colouredText : plainText);
+      return statusText(model, display).map(colour ? colouredText : plainText);
     default:
       return [];
   }
 }
 
 /** Rejects unknown names: the empty output for a misspelt name would look like a healthy node. */
-function checkFocus(picture: StatusModel, options: DisplayOptions): void {
+function checkFilters(model: StatusModel, options: DisplayOptions): void {
   const { onlyNode, onlyResource } = options;
-  const { layout, revision } = picture.state;
+  const { layout, revision } = model.state;
   const tags = (revision.configuration.tags ?? []).map(({ id }) => id);
-  if (onlyNode !== undefined && !picture.view.nodes.some(({ name }) => showsNode(name, picture, options)))
+  if (onlyNode !== undefined && !model.view.nodes.some(({ name }) => isNodeShown(name, model, options)))
     throw unknownName("node", onlyNode, [...sortedKeys(layout.nodes), ...tags]);
-  if (onlyResource !== undefined && focusedResources(picture, { ...DEFAULT_DISPLAY, onlyResource }).length === 0)
+  if (onlyResource !== undefined && filterResources(model, { ...DEFAULT_DISPLAY, onlyResource }).length === 0)
     throw unknownName("resource", onlyResource, [...allResources(revision.configuration).map(({ id }) => id), ...tags]);
 }
 

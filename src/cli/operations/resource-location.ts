@@ -3,7 +3,7 @@
 import type { NodeName } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { instanceViews, type ResourceView } from "../../core/scheduler/current.js";
-import { takePicture } from "../../status/model.js";
+import { buildStatusModel } from "../../status/model.js";
 import { findResource } from "../../status/resources.js";
 
 /** One line per node on which the resource is active. Only the Promoted role is named. */
@@ -18,7 +18,7 @@ export function locationLines(id: string, resource: ResourceView): string[] {
 
 /** The nodes on which the resource is, or may be, active. */
 export function activeNodesOf(resource: string, state: ClusterState, now: number): NodeName[] {
-  const found = findResource(takePicture(state, now).view.resources, resource);
+  const found = findResource(buildStatusModel(state, now).view.resources, resource);
   const nodes = found ? instanceViews(found).flatMap((instance) => instance.on.map((on) => on.node)) : [];
   return [...new Set(nodes)];
 }

@@ -9,7 +9,7 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { ExecutionStatus, type OperationHistory } from "../../core/scheduler/input.js";
 import type { ObservedInstance, ObservedNode } from "../../core/scheduler/observe/observation.js";
 import { element, type XmlElement } from "../../formats/xml/element.js";
-import { takePicture } from "../../status/model.js";
+import { buildStatusModel } from "../../status/model.js";
 import { formatDate } from "../../status/text/date.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { requireNode, requireResource } from "./object-names.js";
@@ -22,7 +22,7 @@ export interface OperationQuery {
 }
 
 export function listOperations(state: ClusterState, { resource, node, all }: OperationQuery): CommandOutput {
-  const { observation } = takePicture(state, Date.now()).view;
+  const { observation } = buildStatusModel(state, Date.now()).view;
   const { states } = buildSchedulerInput(state, Date.now());
   const resourceId = resource === undefined ? undefined : requireResource(state, resource);
   const nodeName = node === undefined ? undefined : requireNode(state, node);

@@ -6,7 +6,7 @@ import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import { confirmationRequest } from "../../core/protocol/client-api.js";
 import { makeXmlId } from "../../formats/cib-xml/ids.js";
 import { element, textElement } from "../../formats/xml/element.js";
-import { takePicture } from "../../status/model.js";
+import { buildStatusModel } from "../../status/model.js";
 import { noSuchObject } from "../common/command-error.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { requireResource } from "./object-names.js";
@@ -32,7 +32,7 @@ export function queryValue(state: ClusterState, kind: ValueKind, id: string, nam
 }
 
 function effectiveValues(state: ClusterState, kind: ValueKind, id: string): Values {
-  const { resourcesById, nodesByName, nodes } = takePicture(state, Date.now()).view.settings;
+  const { resourcesById, nodesByName, nodes } = buildStatusModel(state, Date.now()).view.settings;
   const resource = resourcesById.get(id);
   const node = nodesByName.get(state.self) ?? nodes[0];
   if (kind === "meta") return resource?.meta ?? {};

@@ -8,7 +8,7 @@
 import { describeSchedulerError } from "../../core/cib/status.js";
 import { sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { wishText } from "../../status/text/request-lines.js";
+import { describeRequest } from "../../status/text/request-lines.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "./session.js";
@@ -21,7 +21,7 @@ export function describeActivity(state: ClusterState): string | undefined {
   if (state.dc === undefined) return "the cluster has no DC";
   if (state.status.schedulerError !== undefined) return describeSchedulerError(state.status.schedulerError);
   const [wish] = state.status.oneShotRequests;
-  if (wish) return wishText(wish);
+  if (wish) return describeRequest(wish);
   const fencing = state.status.fencing.find((record) => record.state === "pending");
   if (fencing) return `${fencing.action} of ${fencing.target}`;
   return state.activity || pendingOperation(state);

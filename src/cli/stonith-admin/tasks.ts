@@ -11,7 +11,7 @@ import { assertNever } from "../../core/model/invariant.js";
 import { sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { DEFAULT_DISPLAY, withFencingLevel } from "../../status/display-options.js";
-import { takePicture } from "../../status/model.js";
+import { buildStatusModel } from "../../status/model.js";
 import { formatDate } from "../../status/text/date.js";
 import { fencingLines } from "../../status/text/fencing-lines.js";
 import { plainText } from "../../status/text/lines.js";
@@ -168,7 +168,7 @@ async function history(session: Session, name: string, all: boolean, quiet: bool
     return ExitCode.ok;
   }
   const options = { ...withFencingLevel(DEFAULT_DISPLAY, all ? 3 : 2), ...(onlyNode && { onlyNode }) };
-  const [, ...lines] = fencingLines(takePicture(state, Date.now()), options).map(plainText);
+  const [, ...lines] = fencingLines(buildStatusModel(state, Date.now()), options).map(plainText);
   return list(session, lines, "event", false);
 }
 

@@ -2,14 +2,14 @@
 
 import type { LocationConstraint } from "../../core/cib/configuration.js";
 import { expiryTime } from "../../core/cib/constraint-expiry.js";
-import { pinsInForce, shownBans } from "../constraints.js";
+import { activeCliConstraints, filterBans } from "../constraints.js";
 import type { DisplayOptions } from "../display-options.js";
 import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { heading, item, type Line, styled } from "./lines.js";
 
-export function banLines(picture: StatusModel, options: DisplayOptions): Line[] {
-  const bans = options.sections.has("bans") ? shownBans(picture, options) : [];
+export function banLines(model: StatusModel, options: DisplayOptions): Line[] {
+  const bans = options.sections.has("bans") ? filterBans(model, options) : [];
   return bans.length > 0
     ? [heading("Negative Location Constraints:"), ...bans.map((ban) => item(1, banText(ban)))]
     : [];
@@ -20,16 +20,19 @@ function banText({ id, resource, node, role }: LocationConstraint): string {
 }
 
 /** Shown by default, because a forgotten `move` or `ban` looks like a cluster that does not fail over. */
-export function pinLines(picture: StatusModel, options: DisplayOptions): Line[] {
+export function cliConstraintLines(model: StatusModel, options: DisplayOptions): Line[] {
   if (!options.sections.has("resources")) return [];
-  const pins = pinsInForce(picture);
-  if (pins.length === 0) return [];
-  return [heading("Pins by operators:"), ...pins.map((pin) => item(1, styled(pinText(pin), "warning")))];
+  const constraints = activeCliConstraints(model);
+  if (constraints.length === 0) return [];
+  return [
+    heading("Pins by operators:"),
+    ...constraints.map((constraint) => item(1, styled(cliConstraintText(constraint), "warning"))),
+  ];
 }
 
-function pinText(pin: LocationConstraint): string {
-  const { resource, node, score } = pin;
-  const until = expiryTime(pin);
+function cliConstraintText(constraint: LocationConstraint): string {
+  const { resource, node, score } = constraint;
+  const until = expiryTime(constraint);
   const end = until === undefined ? "" : ` until ${formatDate(until)}`;
   const undo = `undo: crm resource clear ${resource}`;
   return `${resource} is ${score < 0 ? "kept off" : "pinned to"} ${node}${end} (${undo})`;

@@ -2,38 +2,38 @@
 import type { FencingAction, FencingRecord } from "../../core/cib/status.js";
 import { visibleFencingHistory } from "../../core/fencing/summary.js";
 import type { DisplayOptions } from "../display-options.js";
-import { showsNode } from "../filter.js";
+import { isNodeShown } from "../filter.js";
 import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { heading, item, type Line, styled } from "./lines.js";
 
 /** Failed actions get their own section unless the full history is shown. */
-export function failedFencingLines(picture: StatusModel, options: DisplayOptions): Line[] {
-  if (showsHistory(options) || !options.sections.has("fencing-failed")) return [];
-  return section("Failed Fencing Actions:", picture, options, ["failed"]);
+export function failedFencingLines(model: StatusModel, options: DisplayOptions): Line[] {
+  if (showsFullHistory(options) || !options.sections.has("fencing-failed")) return [];
+  return section("Failed Fencing Actions:", model, options, ["failed"]);
 }
 
-export function fencingLines(picture: StatusModel, options: DisplayOptions): Line[] {
-  if (showsHistory(options)) return section("Fencing History:", picture, options, ["failed", "pending", "succeeded"]);
+export function fencingLines(model: StatusModel, options: DisplayOptions): Line[] {
+  if (showsFullHistory(options)) return section("Fencing History:", model, options, ["failed", "pending", "succeeded"]);
   if (!options.sections.has("fencing-pending")) return [];
-  return section("Pending Fencing Actions:", picture, options, ["pending"]);
+  return section("Pending Fencing Actions:", model, options, ["pending"]);
 }
 
-function showsHistory({ sections }: DisplayOptions): boolean {
+function showsFullHistory({ sections }: DisplayOptions): boolean {
   return sections.has("fencing-succeeded");
 }
 
 function section(
   title: string,
-  picture: StatusModel,
+  model: StatusModel,
   options: DisplayOptions,
   states: readonly FencingRecord["state"][],
 ): Line[] {
-  const newestFirst = [...visibleFencingHistory(picture.state.status)]
+  const newestFirst = [...visibleFencingHistory(model.state.status)]
     .reverse()
     .filter((record) => states.includes(record.state));
-  const mine = newestFirst.filter(({ target }) => showsNode(target, picture, options));
-  const records = options.fencingLevel === 3 ? mine : lastOfEachKind(mine);
+  const shown = newestFirst.filter(({ target }) => isNodeShown(target, model, options));
+  const records = options.fencingLevel === 3 ? shown : lastOfEachKind(shown);
   return records.length > 0 ? [heading(title), ...records.map((record) => fencingLine(record, options))] : [];
 }
 
@@ -48,7 +48,7 @@ function lastOfEachKind(newestFirst: readonly FencingRecord[]): FencingRecord[] 
 function fencingLine(record: FencingRecord, options: DisplayOptions): Line {
   const by = record.delegate ? ` by ${record.delegate}` : "";
   const last = options.fencingLevel === 3 ? "" : " last";
-  const start = `${fencedAction(record.action)} of ${record.target}${by} for ${record.origin}${last} `;
+  const start = `${fencingActionNoun(record.action)} of ${record.target}${by} for ${record.origin}${last} `;
   const reason = record.reason ? ` (${record.reason})` : "";
   const at = ` at ${formatDate(record.time)}`;
   switch (record.state) {
@@ -62,11 +62,11 @@ function fencingLine(record: FencingRecord, options: DisplayOptions): Line {
 }
 
 /** Returns the action as a noun that can precede "of NODE": `reboot`, `turning off`. */
-export function fencedAction(action: FencingAction): string {
+export function fencingActionNoun(action: FencingAction): string {
   return action === "reboot" ? "reboot" : `turning ${action}`;
 }
 
 /** Formats a fencing action with its delegate and device: `reboot of lb1 by lb2 with fence-lb1`. */
 export function describeFencing({ action, target, delegate, device }: FencingRecord): string {
-  return `${fencedAction(action)} of ${target}${delegate ? ` by ${delegate}` : ""}${device ? ` with ${device}` : ""}`;
+  return `${fencingActionNoun(action)} of ${target}${delegate ? ` by ${delegate}` : ""}${device ? ` with ${device}` : ""}`;
 }

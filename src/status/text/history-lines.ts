@@ -5,46 +5,48 @@ import type { OperationRecord } from "../../core/cib/status.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import type { DisplayOptions } from "../display-options.js";
-import { shownNodes, showsHistory, showsNode } from "../filter.js";
+import { filterNodes, isHistoryShown, isNodeShown } from "../filter.js";
 import {
   type FailedAction,
   type FailureBan,
   failedActions,
   failureBans,
-  historyOn,
-  OUTCOMES,
+  nodeHistory,
+  OUTCOME_LABELS,
   operationName,
-  type ResourceRecords,
+  type ResourceHistory,
 } from "../history.js";
-import type { StatusModel, ViewPicture } from "../model.js";
+import type { BaseStatusModel, StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { heading, item, type Line, type Style, styled } from "./lines.js";
 
 /** Renders "Operations" if that section is enabled, or else "Migration Summary", which has only fail counts. */
-export function historyLines(picture: ViewPicture, options: DisplayOptions): Line[] {
+export function historyLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
   const operations = options.sections.has("operations");
   const failcounts = options.sections.has("failcounts");
   if (!operations && !failcounts) return [];
-  const below = shownNodes(picture, options).flatMap(({ name, online }) => {
-    const lines = online ? historyOn(name, picture, options).flatMap((one) => resourceHistory(one, options)) : [];
+  const nodeItems = filterNodes(model, options).flatMap(({ name, online }) => {
+    const lines = online
+      ? nodeHistory(name, model, options).flatMap((history) => resourceHistory(history, options))
+      : [];
     return lines.length > 0 ? [item(1, `Node: ${name}:`), ...lines] : [];
   });
-  return [heading(operations ? "Operations:" : "Migration Summary:"), ...below];
+  return [heading(operations ? "Operations:" : "Migration Summary:"), ...nodeItems];
 }
 
-function resourceHistory({ instance, failures, records }: ResourceRecords, options: DisplayOptions): Line[] {
+function resourceHistory({ instance, failures, records }: ResourceHistory, options: DisplayOptions): Line[] {
   const operations = options.sections.has("operations");
   if (operations ? records.length + failures.count === 0 : failures.count === 0) return [];
-  const counted = failures.count > 0 ? failCountText(failures) : "";
+  const failCount = failures.count > 0 ? failCountText(failures) : "";
   const threshold = `${instance.historyId}: migration-threshold=${instance.resource.migrationThreshold}`;
-  if (!operations) return [item(2, `${threshold}${counted}`)];
+  if (!operations) return [item(2, `${threshold}${failCount}`)];
   return [
-    item(2, `${threshold}${counted}:`),
+    item(2, `${threshold}${failCount}:`),
     ...records.map((record) => item(3, operationText(record, options.timing))),
   ];
 }
 
-function failCountText({ count, lastFailure }: ResourceRecords["failures"]): string {
+function failCountText({ count, lastFailure }: ResourceHistory["failures"]): string {
   return ` fail-count=${count}${lastFailure > 0 ? ` last-failure='${formatDate(lastFailure * 1000)}'` : ""}`;
 }
 
@@ -60,26 +62,26 @@ function timingText(record: OperationRecord): string {
   return ` last-rc-change="${formatDate(record.lastRcChange)}" ${times} rc=${record.rc} (${describeExitCode(record.rc)})`;
 }
 
-export function failureLines(picture: StatusModel, options: DisplayOptions): Line[] {
+export function failureLines(model: StatusModel, options: DisplayOptions): Line[] {
   if (!options.sections.has("failures")) return [];
-  const mine = failedActions(picture, options);
+  const actions = failedActions(model, options);
   const text = options.detail ? failureDetail : failureSentence;
-  return mine.length > 0
-    ? [heading("Failed Resource Actions:"), ...mine.map((each) => item(1, styled(text(each), styleOf(each))))]
+  return actions.length > 0
+    ? [heading("Failed Resource Actions:"), ...actions.map((each) => item(1, styled(text(each), failureStyle(each))))]
     : [];
 }
 
-function styleOf({ record }: FailedAction): Style {
+function failureStyle({ record }: FailedAction): Style {
   return isDegraded(record) ? "warning" : "bad";
 }
 
 function failureSentence({ node, record }: FailedAction): string {
   const interval = record.interval > 0 ? `${formatDuration(record.interval)}-interval ` : "";
   const start = `${record.resource} ${interval}${operationName(record)} on ${node}`;
-  return `${start} ${whatHappened(record)} at ${formatDate(record.lastRcChange)} after ${formatDuration(record.execMs)}`;
+  return `${start} ${describeResult(record)} at ${formatDate(record.lastRcChange)} after ${formatDuration(record.execMs)}`;
 }
 
-function whatHappened(record: OperationRecord): string {
+function describeResult(record: OperationRecord): string {
   const reason = record.exitReason;
   switch (record.outcome) {
     case "timed-out":
@@ -94,13 +96,13 @@ function whatHappened(record: OperationRecord): string {
 function failureDetail({ node, record }: FailedAction): string {
   const start = `${record.resource}_${record.operation}_${record.interval} on ${node} '${describeExitCode(record.rc)}' (${record.rc})`;
   const end = `last-rc-change='${formatDate(record.lastRcChange)}', queued=${record.queueMs}ms, exec=${record.execMs}ms`;
-  return `${start}: call=${record.callId}, status='${OUTCOMES[record.outcome]}', exitreason='${record.exitReason}', ${end}`;
+  return `${start}: call=${record.callId}, status='${OUTCOME_LABELS[record.outcome]}', exitreason='${record.exitReason}', ${end}`;
 }
 
-export function failureBanLines(picture: StatusModel, options: DisplayOptions): Line[] {
+export function failureBanLines(model: StatusModel, options: DisplayOptions): Line[] {
   if (!options.sections.has("failures")) return [];
-  const bans = failureBans(picture).filter(
-    ({ node, resource }) => showsNode(node, picture, options) && showsHistory(resource, picture, options),
+  const bans = failureBans(model).filter(
+    ({ node, resource }) => isNodeShown(node, model, options) && isHistoryShown(resource, model, options),
   );
   if (bans.length === 0) return [];
   return [heading("Bans by failures:"), ...bans.map((ban) => item(1, styled(failureBanText(ban), "bad")))];

@@ -6,13 +6,13 @@ import { assertNever } from "../../core/model/invariant.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { formatViewId } from "../../core/model/view-id.js";
 import type { SummaryLine } from "../../core/scheduler/graph.js";
-import { describeFencing, fencedAction } from "./fencing-lines.js";
+import { describeFencing, fencingActionNoun } from "./fencing-lines.js";
 import type { Style } from "./lines.js";
-import { stallSentence } from "./stall-lines.js";
+import { describeStall } from "./stall-lines.js";
 
 type EventOf<K extends JournalEvent["kind"]> = Extract<JournalEvent, { kind: K }>;
 
-export interface Told {
+export interface EntryDescription {
   readonly text: string;
   readonly style?: Style;
   /** Further lines that explain the cause of the event. */
@@ -22,52 +22,61 @@ export interface Told {
 /** Looks up a related entry. Returns undefined if the entry is not available. */
 export type FindEntry = (id: EntryId) => JournalEntry | undefined;
 
-export function tell(entry: JournalEntry, find: FindEntry): Told {
+export function describeEntry(entry: JournalEntry, find: FindEntry): EntryDescription {
   const { event, node, id } = entry;
   switch (event.kind) {
     case "view":
-      return plain(viewText(event, formatViewId(id.view), id.view.node), event.lost.length > 0 ? "bad" : undefined);
+      return withoutDetails(
+        viewText(event, formatViewId(id.view), id.view.node),
+        event.lost.length > 0 ? "bad" : undefined,
+      );
     case "quorum":
-      return plain(`quorum ${event.quorate ? "gained" : "LOST"}: ${event.note}`, event.quorate ? "good" : "bad");
+      return withoutDetails(
+        `quorum ${event.quorate ? "gained" : "LOST"}: ${event.note}`,
+        event.quorate ? "good" : "bad",
+      );
     case "decided":
       return {
-        text: decidedText(event, transitionName(entry, event.transition)),
-        details: [...triggerDetails(entry, event, find), ...event.summary.flatMap(why)],
+        text: transitionText(event, transitionName(entry, event.transition)),
+        details: [...triggerDetails(entry, event, find), ...event.summary.flatMap(reasonDetails)],
       };
     case "ordered":
-      return plain(`orders ${event.actions.map(actionText).join(", ")}`);
+      return withoutDetails(`orders ${event.actions.map(actionText).join(", ")}`);
     case "operation":
-      return plain(operationText(event), isFailure(event) ? "bad" : undefined);
+      return withoutDetails(operationText(event), isFailure(event) ? "bad" : undefined);
     case "transition-ended":
-      return plain(
-        endText(event, transitionName(entry, event.transition), tookSince(entry, find)),
+      return withoutDetails(
+        transitionEndText(event, transitionName(entry, event.transition), elapsedSinceCause(entry, find)),
         event.how === "failed" ? "bad" : undefined,
       );
     case "revision":
-      return plain(revisionText(event), event.orphaned ? "warning" : undefined);
+      return withoutDetails(revisionText(event), event.orphaned ? "warning" : undefined);
     case "fencing":
-      return plain(
-        fencingText(event.record, tookSince(entry, find)),
+      return withoutDetails(
+        fencingText(event.record, elapsedSinceCause(entry, find)),
         event.record.state === "failed" ? "bad" : "warning",
       );
     case "command":
-      return plain(commandText(event), event.refused ? "warning" : undefined);
+      return withoutDetails(commandText(event), event.refused ? "warning" : undefined);
     case "stall":
-      return plain(stallSentence({ ...event, node }), "warning");
+      return withoutDetails(describeStall({ ...event, node }), "warning");
     case "disk":
-      return plain(diskText(event), event.condition === "works" ? undefined : "bad");
+      return withoutDetails(diskText(event), event.condition === "works" ? undefined : "bad");
     case "link":
-      return plain(`link ${event.link} from ${node} to ${event.peer} is ${event.up ? "up again" : "down"}`, "warning");
+      return withoutDetails(
+        `link ${event.link} from ${node} to ${event.peer} is ${event.up ? "up again" : "down"}`,
+        "warning",
+      );
     case "fault":
-      return plain(event.message, "bad");
+      return withoutDetails(event.message, "bad");
     case "scheduler":
-      return plain(describeSchedulerError(event.error), event.error === undefined ? "good" : "bad");
+      return withoutDetails(describeSchedulerError(event.error), event.error === undefined ? "good" : "bad");
     case "awaited":
-      return plain(awaitedText(event), "warning");
+      return withoutDetails(restartGraceText(event), "warning");
     case "repair":
-      return plain(repairText(event), event.how === "failed" ? "bad" : "warning");
+      return withoutDetails(repairText(event), event.how === "failed" ? "bad" : "warning");
     case "stopping":
-      return plain(`${node} wishes to stop`);
+      return withoutDetails(`${node} wishes to stop`);
     default:
       return assertNever(event);
   }
@@ -78,7 +87,7 @@ export function transitionName({ id }: JournalEntry, transition: number): string
   return `${formatViewId(id.view)}#${transition}`;
 }
 
-export function summaryText(line: SummaryLine): string {
+export function formatChange(line: SummaryLine): string {
   const { change, subject, from, to } = line;
   if (change === "start" && to !== undefined) return `start ${subject} on ${to}`;
   if (change === "stop" && from !== undefined) return `stop ${subject} on ${from}`;
@@ -87,37 +96,37 @@ export function summaryText(line: SummaryLine): string {
 }
 
 /** Formats a duration: `40 ms`, `1.2 s`, `1 min 5 s`. */
-export function spanText(ms: number): string {
+export function formatElapsed(ms: number): string {
   if (ms < 1000) return `${Math.max(0, Math.round(ms))} ms`;
   if (ms < 60_000) return `${(ms / 1000).toFixed(1)} s`;
   return `${Math.floor(ms / 60_000)} min ${Math.round((ms % 60_000) / 1000)} s`;
 }
 
-function plain(text: string, style?: Style): Told {
+function withoutDetails(text: string, style?: Style): EntryDescription {
   return { text, details: [], ...(style ? { style } : {}) };
 }
 
 function viewText({ members, joined, lost, left }: EventOf<"view">, view: string, dc: string): string {
-  const news = [
+  const changes = [
     ...(lost.length > 0 ? [`lost ${lost.join(" ")}`] : []),
     ...(left.length > 0 ? [`${left.join(" ")} left`] : []),
     ...(joined.length > 0 ? [`${joined.join(" ")} joined`] : []),
   ];
-  return `view ${view}: ${members.join(" ")}; DC ${dc}${news.length > 0 ? `; ${news.join("; ")}` : ""}`;
+  return `view ${view}: ${members.join(" ")}; DC ${dc}${changes.length > 0 ? `; ${changes.join("; ")}` : ""}`;
 }
 
-function decidedText({ summary, more }: EventOf<"decided">, name: string): string {
-  const what = summary.map(summaryText).join("; ") || "look and watch";
-  return `transition ${name}: ${what}${more > 0 ? ` (and ${more} more)` : ""}`;
+function transitionText({ summary, more }: EventOf<"decided">, name: string): string {
+  const changes = summary.map(formatChange).join("; ") || "look and watch";
+  return `transition ${name}: ${changes}${more > 0 ? ` (and ${more} more)` : ""}`;
 }
 
-function triggerDetails({ cause }: JournalEntry, { why: because }: EventOf<"decided">, find: FindEntry): string[] {
+function triggerDetails({ cause }: JournalEntry, { why: reason }: EventOf<"decided">, find: FindEntry): string[] {
   const trigger = cause && find(cause);
-  return [`triggered by: ${trigger ? tell(trigger, find).text : because}`];
+  return [`triggered by: ${trigger ? describeEntry(trigger, find).text : reason}`];
 }
 
-function why(line: SummaryLine): string[] {
-  return line.because.length === 0 ? [] : [`${summaryText(line)}: because ${line.because.join("; ")}`];
+function reasonDetails(line: SummaryLine): string[] {
+  return line.because.length === 0 ? [] : [`${formatChange(line)}: because ${line.because.join("; ")}`];
 }
 
 function actionText({ operation, resource, interval, node }: DispatchedAction): string {
@@ -131,46 +140,46 @@ export function isFailure({ outcome, rc, expectedRc }: EventOf<"operation">): bo
 
 function operationText(event: EventOf<"operation">): string {
   const { outcome, rc, exitReason, execMs } = event;
-  const how =
+  const result =
     outcome === "complete" ? describeExitCode(rc) : outcome === "timed-out" ? "timed out" : "could not be run";
   const reason = exitReason ? ` (${exitReason})` : "";
-  return `${actionText(event)}: ${how}${reason} after ${spanText(execMs)}`;
+  return `${actionText(event)}: ${result}${reason} after ${formatElapsed(execMs)}`;
 }
 
-function endText(
-  { how, why: stopped, uneventfulMonitors: looks }: EventOf<"transition-ended">,
+function transitionEndText(
+  { how, why: reason, uneventfulMonitors }: EventOf<"transition-ended">,
   name: string,
-  took: string,
+  elapsed: string,
 ): string {
-  const ended = { complete: "complete", failed: "ended with failures", stopped: `stopped: ${stopped}` }[how];
-  const looked = looks > 0 ? `; ${looks} probes and monitors as expected` : "";
-  return `transition ${name} ${ended}${took}${looked}`;
+  const ended = { complete: "complete", failed: "ended with failures", stopped: `stopped: ${reason}` }[how];
+  const monitors = uneventfulMonitors > 0 ? `; ${uneventfulMonitors} probes and monitors as expected` : "";
+  return `transition ${name} ${ended}${elapsed}${monitors}`;
 }
 
 function revisionText({ version, author, comment, orphaned }: EventOf<"revision">): string {
   const revision = `revision ${formatVersion(version)} by ${author}`;
-  const what = comment ? `: ${comment}` : "";
-  return orphaned ? `${revision} is orphaned (written on the losing side of a split)${what}` : `${revision}${what}`;
+  const suffix = comment ? `: ${comment}` : "";
+  return orphaned ? `${revision} is orphaned (written on the losing side of a split)${suffix}` : `${revision}${suffix}`;
 }
 
-function fencingText(record: FencingRecord, took: string): string {
+function fencingText(record: FencingRecord, elapsed: string): string {
   const { target, action, origin, state, reason } = record;
   switch (state) {
     case "pending":
-      return `${fencedAction(action)} of ${target} begins, asked for by ${origin}: ${reason}`;
+      return `${fencingActionNoun(action)} of ${target} begins, asked for by ${origin}: ${reason}`;
     case "succeeded":
-      return `${describeFencing(record)} succeeded${took}`;
+      return `${describeFencing(record)} succeeded${elapsed}`;
     case "failed":
-      return `${describeFencing(record)} failed${took}: ${reason}`;
+      return `${describeFencing(record)} failed${elapsed}: ${reason}`;
   }
 }
 
 function commandText({ author, command, refused }: EventOf<"command">): string {
   const end = refused ? ` - refused (${refused.code}): ${refused.message}` : "";
-  return `${author}: ${command.comment || askedText(command)}${end}`;
+  return `${author}: ${command.comment || requestText(command)}${end}`;
 }
 
-function askedText({ request, resource, node, to, from, names }: CommandSummary): string {
+function requestText({ request, resource, node, to, from, names }: CommandSummary): string {
   const words = [
     request,
     resource,
@@ -183,17 +192,17 @@ function askedText({ request, resource, node, to, from, names }: CommandSummary)
 }
 
 function diskText({ what, condition, detail }: EventOf<"disk">): string {
-  const words = { damaged: "was damaged", refuses: "cannot be written", works: "can be written again" };
-  return `the ${what} on disk ${words[condition]}${detail ? `: ${detail}` : ""}`;
+  const conditions = { damaged: "was damaged", refuses: "cannot be written", works: "can be written again" };
+  return `the ${what} on disk ${conditions[condition]}${detail ? `: ${detail}` : ""}`;
 }
 
-function awaitedText({ peer, forMs }: EventOf<"awaited">): string {
-  return `the daemon of ${peer} has ended, and its machine lives: it has ${spanText(forMs)} to come back`;
+function restartGraceText({ peer, forMs }: EventOf<"awaited">): string {
+  return `the daemon of ${peer} has ended, and its machine lives: it has ${formatElapsed(forMs)} to come back`;
 }
 
 function repairText({ resource, what, how, why, tookMs }: EventOf<"repair">): string {
   const outcome = {
-    repaired: `put back after ${spanText(tookMs)}`,
+    repaired: `put back after ${formatElapsed(tookMs)}`,
     failed: "it could not be put back",
     left: "not put back",
   };
@@ -201,7 +210,7 @@ function repairText({ resource, what, how, why, tookMs }: EventOf<"repair">): st
 }
 
 /** Formats the time since the entry's cause. The same DC wrote both entries, so their times are comparable. */
-function tookSince({ time, cause }: JournalEntry, find: FindEntry): string {
-  const began = cause && find(cause);
-  return began ? ` after ${spanText(time - began.time)}` : "";
+function elapsedSinceCause({ time, cause }: JournalEntry, find: FindEntry): string {
+  const start = cause && find(cause);
+  return start ? ` after ${formatElapsed(time - start.time)}` : "";
 }

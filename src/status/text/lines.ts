@@ -11,7 +11,7 @@ export interface Span {
   readonly text: string;
   readonly style?: Style;
   /** The node or resource that the text refers to. Such spans can be selected on the live screen. */
-  readonly about?: Subject;
+  readonly subject?: Subject;
 }
 
 export interface Subject {
@@ -39,8 +39,8 @@ export function styled(text: string, style: Style): Span {
 }
 
 /** Builds a span that refers to a node or resource. */
-export function naming(kind: Subject["kind"], id: string, text = id): Span {
-  return { text, about: { kind, id } };
+export function subjectSpan(kind: Subject["kind"], id: string, text = id): Span {
+  return { text, subject: { kind, id } };
 }
 
 export const BLANK: Line = [];
@@ -68,7 +68,7 @@ const SGR: Readonly<Record<Style, string>> = {
 /** Replaces every control character except tab with U+FFFD. */
 export function printable(text: string): string {
   if (!hasControlCharacter(text)) return text;
-  return text.replace(/\p{Cc}/gu, (letter) => (letter === "\t" ? letter : "\ufffd"));
+  return text.replace(/\p{Cc}/gu, (character) => (character === "\t" ? character : "\ufffd"));
 }
 
 function hasControlCharacter(text: string): boolean {
@@ -81,15 +81,15 @@ function hasControlCharacter(text: string): boolean {
 
 /** Joins the non-empty sections with blank lines. */
 export function joinSections(sections: readonly (readonly Line[])[]): readonly Line[] {
-  const filled = sections.filter((section) => section.length > 0);
-  return filled.flatMap((section, index) => (index === 0 ? section : [BLANK, ...section]));
+  const nonEmpty = sections.filter((section) => section.length > 0);
+  return nonEmpty.flatMap((section, index) => (index === 0 ? section : [BLANK, ...section]));
 }
 
 /** Formats a count with a regular noun: `1 node`, `2 nodes`. */
-export function counted(count: number, noun: string): string {
+export function pluralize(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-export function titled(title: string): string[] {
+export function underlined(title: string): string[] {
   return [title, "-".repeat(title.length)];
 }

@@ -4,27 +4,27 @@ import { linkCount, nodesById } from "../../core/cib/membership-config.js";
 import type { LinkStatus } from "../../core/links/links.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import type { DisplayOptions } from "../display-options.js";
-import { showsNode } from "../filter.js";
+import { isNodeShown } from "../filter.js";
 import { failedLinks } from "../membership.js";
 import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { heading, item, type Line, line, styled } from "./lines.js";
 
-export function failedLinkLines(picture: StatusModel, options: DisplayOptions): Line[] {
-  const { state } = picture;
+export function failedLinkLines(model: StatusModel, options: DisplayOptions): Line[] {
+  const { state } = model;
   const failed = options.sections.has("links") ? failedLinks(state) : [];
-  const mine = failed.filter(({ peer }) => showsNode(peer, picture, options));
-  if (mine.length === 0) return [];
-  return [heading("Failed Links:"), ...mine.map((link) => item(1, ...failedLink(link, state)))];
+  const shown = failed.filter(({ peer }) => isNodeShown(peer, model, options));
+  if (shown.length === 0) return [];
+  return [heading("Failed Links:"), ...shown.map((link) => item(1, ...failedLinkLine(link, state)))];
 }
 
-function failedLink({ peer, link, address, since }: LinkStatus, { self, links }: ClusterState): Line {
+function failedLinkLine({ peer, link, address, since }: LinkStatus, { self, links }: ClusterState): Line {
   const others = links.filter((other) => other.peer === peer && other.up).map((other) => other.link);
-  const left = `link ${others.join(", ")} ${others.length === 1 ? "is" : "are"} left`;
+  const remaining = `link ${others.join(", ")} ${others.length === 1 ? "is" : "are"} left`;
   return line(
     `link ${link} from ${self} to ${peer} (${address}): `,
     styled("down", "bad"),
-    ` since ${formatDate(since)}; ${left}`,
+    ` since ${formatDate(since)}; ${remaining}`,
   );
 }
 
@@ -32,38 +32,38 @@ function failedLink({ peer, link, address, since }: LinkStatus, { self, links }:
 export function ringStatusLines(state: ClusterState): readonly string[] {
   const { layout, self, links } = state;
   const nodes = Object.entries(layout.nodes).sort(([, a], [, b]) => a.id - b.id);
-  const here = layout.nodes[self];
+  const localNode = layout.nodes[self];
   const numbers = Array.from({ length: linkCount(layout) }, (_, number) => number);
   const report = numbers.flatMap((number) => [
     `LINK ID ${number} udp`,
-    `\taddr\t= ${here?.addresses[number] ?? ""}`,
+    `\taddr\t= ${localNode?.addresses[number] ?? ""}`,
     "\tstatus:",
     ...nodes.map(([name, { id }]) => {
       const status = links.find((link) => link.peer === name && link.link === number);
-      return `\t\tnodeid: ${String(id).padStart(10)}:\t${name === self ? "localhost" : connection(status)}`;
+      return `\t\tnodeid: ${String(id).padStart(10)}:\t${name === self ? "localhost" : connectionText(status)}`;
     }),
   ]);
-  return [`Local node ID ${here?.id ?? 0}, transport quorate`, ...report];
+  return [`Local node ID ${localNode?.id ?? 0}, transport quorate`, ...report];
 }
 
-function connection(status: LinkStatus | undefined): string {
+function connectionText(status: LinkStatus | undefined): string {
   if (status?.up) return "connected";
   return status ? `disconnected since ${formatDate(status.since)}` : "disconnected";
 }
 
 /** Renders the output of `corosync-cfgtool -n`: the reachable nodes and the links to each. */
 export function nodeStatusLines({ layout, self, links }: ClusterState): readonly string[] {
-  const here = layout.nodes[self];
-  const heard = nodesById(layout).filter((node) => links.some(({ peer, up }) => peer === node && up));
-  const report = heard.flatMap((node) => [
+  const localNode = layout.nodes[self];
+  const reachable = nodesById(layout).filter((node) => links.some(({ peer, up }) => peer === node && up));
+  const report = reachable.flatMap((node) => [
     `nodeid: ${layout.nodes[node]?.id} reachable`,
     ...links
       .filter(({ peer }) => peer === node)
       .map(({ link, address, up }) => {
-        const ends = `(${here?.addresses[link] ?? ""}->${address})`;
-        return `   LINK: ${link} ${ends} enabled${up ? " connected" : ""}`;
+        const endpoints = `(${localNode?.addresses[link] ?? ""}->${address})`;
+        return `   LINK: ${link} ${endpoints} enabled${up ? " connected" : ""}`;
       }),
     "",
   ]);
-  return [`Local node ID ${here?.id ?? 0}, transport quorate`, ...report];
+  return [`Local node ID ${localNode?.id ?? 0}, transport quorate`, ...report];
 }

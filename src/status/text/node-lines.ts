@@ -8,32 +8,32 @@ import type { FencingRecord, RestartGrace } from "../../core/cib/status.js";
 import { compareNames, type NodeName } from "../../core/model/names.js";
 import type { NodeView } from "../../core/scheduler/current.js";
 import type { DisplayOptions } from "../display-options.js";
-import { nodeTrust } from "../fencing-readiness.js";
-import { shownNodes } from "../filter.js";
-import { isGuarded } from "../membership.js";
-import type { StatusModel, ViewPicture } from "../model.js";
+import { assessNodeFencing } from "../fencing-readiness.js";
+import { filterNodes } from "../filter.js";
+import { hasArmedWatchdog } from "../membership.js";
+import type { BaseStatusModel, StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { describeFencing } from "./fencing-lines.js";
-import { counted, heading, item, type Line, naming, type Span, type Style, styled } from "./lines.js";
+import { heading, item, type Line, pluralize, type Span, type Style, styled, subjectSpan } from "./lines.js";
 
-export function nodeLines(picture: ViewPicture, options: DisplayOptions): Line[] {
-  const nodes = shownNodes(picture, options);
-  const together = (words: string) =>
-    options.detail || options.nodeFacts ? [] : nodes.filter((node) => node.statusText === words);
-  const [online, offline] = [together("online"), together("OFFLINE")];
-  const alone = nodes.filter((node) => !online.includes(node) && !offline.includes(node));
+export function nodeLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
+  const nodes = filterNodes(model, options);
+  const nodesInState = (stateText: string) =>
+    options.detail || options.nodeDetails ? [] : nodes.filter((node) => node.statusText === stateText);
+  const [online, offline] = [nodesInState("online"), nodesInState("OFFLINE")];
+  const listedSeparately = nodes.filter((node) => !online.includes(node) && !offline.includes(node));
   return [
     heading("Node List:"),
-    ...alone.flatMap((node) => [
+    ...listedSeparately.flatMap((node) => [
       item(
         1,
-        ...nodeName(node, picture, options),
+        ...nodeNameSpans(node, model, options),
         ": ",
-        nodeWords(node),
-        ...watchdogWords(node, picture, options),
-        ...nodeFacts(node, picture, options),
+        nodeStateSpan(node),
+        ...watchdogSpans(node, model, options),
+        ...nodeDetailSpans(node, model, options),
       ),
-      ...fencingWait(node, picture, 2),
+      ...uncleanNodeLines(node, model, 2),
     ]),
     ...nodeList("Online", "good", online),
     ...nodeList("OFFLINE", "bad", offline),
@@ -46,71 +46,71 @@ function nodeList(label: string, style: Style, nodes: readonly NodeView[]): Line
 
 /** Formats node names as `[ lb1 lb2 ]`. */
 export function bracketed(names: readonly NodeName[]): Span[] {
-  return [{ text: "[ " }, ...names.flatMap((name) => [naming("node", name), { text: " " }]), { text: "]" }];
+  return [{ text: "[ " }, ...names.flatMap((name) => [subjectSpan("node", name), { text: " " }]), { text: "]" }];
 }
 
-export function nodeName(node: NodeView, picture: ViewPicture, options: DisplayOptions): Span[] {
-  const id = options.detail ? ` (${picture.view.settings.nodesByName.get(node.name)?.id ?? "?"})` : "";
-  return [{ text: "Node " }, naming("node", node.name), { text: id }];
+export function nodeNameSpans(node: NodeView, model: BaseStatusModel, options: DisplayOptions): Span[] {
+  const id = options.detail ? ` (${model.view.settings.nodesByName.get(node.name)?.id ?? "?"})` : "";
+  return [{ text: "Node " }, subjectSpan("node", node.name), { text: id }];
 }
 
-export function nodeWords(node: NodeView): Span {
-  return styled(node.statusText, wordStyle(node.statusText));
+export function nodeStateSpan(node: NodeView): Span {
+  return styled(node.statusText, stateStyle(node.statusText));
 }
 
 /** Shows an online node's watchdog state in the detailed display, if the cluster uses watchdog fencing. */
-function watchdogWords({ name, online }: NodeView, { state }: ViewPicture, options: DisplayOptions): Span[] {
+function watchdogSpans({ name, online }: NodeView, { state }: BaseStatusModel, options: DisplayOptions): Span[] {
   if (!options.detail || !online || !state || !usesWatchdogFencing(state.revision.configuration)) return [];
-  const guarded = isGuarded(name, state);
-  return [{ text: ", " }, guarded ? styled("watchdog: fed", "good") : styled("watchdog: not used", "warning")];
+  const armed = hasArmedWatchdog(name, state);
+  return [{ text: ", " }, armed ? styled("watchdog: fed", "good") : styled("watchdog: not used", "warning")];
 }
 
 /** Extra details for the live screen: DC role, votes, links and fencing readiness. */
-function nodeFacts({ name }: NodeView, picture: ViewPicture, options: DisplayOptions): Span[] {
-  if (!options.nodeFacts || !isLive(picture)) return [];
-  const { dc, layout, links } = picture.state;
-  const own = links.filter(({ peer }) => peer === name);
-  const up = own.filter((link) => link.up).length;
-  const fencing = nodeTrust(name, picture);
-  const facts = [
+function nodeDetailSpans({ name }: NodeView, model: BaseStatusModel, options: DisplayOptions): Span[] {
+  if (!options.nodeDetails || !isLive(model)) return [];
+  const { dc, layout, links } = model.state;
+  const peerLinks = links.filter(({ peer }) => peer === name);
+  const up = peerLinks.filter((link) => link.up).length;
+  const fencing = assessNodeFencing(name, model);
+  const details = [
     ...(name === dc ? [styled("DC", "heading")] : []),
-    { text: counted(layout.nodes[name]?.votes ?? 0, "vote") },
-    ...(own.length > 0
-      ? [styled(`${up} of ${counted(own.length, "link")} up`, up === own.length ? "good" : "bad")]
+    { text: pluralize(layout.nodes[name]?.votes ?? 0, "vote") },
+    ...(peerLinks.length > 0
+      ? [styled(`${up} of ${pluralize(peerLinks.length, "link")} up`, up === peerLinks.length ? "good" : "bad")]
       : []),
     ...(fencing ? [styled(fencing.text, fencing.style)] : []),
   ];
-  return facts.flatMap((fact) => [{ text: ", " }, fact]);
+  return details.flatMap((detail) => [{ text: ", " }, detail]);
 }
 
-function isLive(picture: ViewPicture): picture is StatusModel {
-  return picture.state !== undefined;
+function isLive(model: BaseStatusModel): model is StatusModel {
+  return model.state !== undefined;
 }
 
-function wordStyle(words: string): Style {
-  if (words === "online") return "good";
-  return words.startsWith("UNCLEAN") || words.startsWith("OFFLINE") ? "bad" : "warning";
+function stateStyle(stateText: string): Style {
+  if (stateText === "online") return "good";
+  return stateText.startsWith("UNCLEAN") || stateText.startsWith("OFFLINE") ? "bad" : "warning";
 }
 
 /** Explains why the resources of an unclean node have not been recovered yet. Returns nothing for other nodes. */
-export function fencingWait(node: NodeView, picture: ViewPicture, depth: number): Line[] {
-  if (node.unclean === undefined || !isLive(picture)) return [];
-  if (node.awaited) return [item(depth, styled(awaitedText(node.awaited, picture), "warning"))];
-  const why = styled(`waiting for fencing: ${node.unclean}`, "bad");
-  return [item(depth, why), item(depth, fencingProgress(node.name, picture))];
+export function uncleanNodeLines(node: NodeView, model: BaseStatusModel, depth: number): Line[] {
+  if (node.unclean === undefined || !isLive(model)) return [];
+  if (node.awaited) return [item(depth, styled(restartGraceText(node.awaited, model), "warning"))];
+  const reason = styled(`waiting for fencing: ${node.unclean}`, "bad");
+  return [item(depth, reason), item(depth, fencingProgress(node.name, model))];
 }
 
 /** Clamps durations to zero, because they compare the DC's clock with the local one. */
-function awaitedText({ since, until }: RestartGrace, { now, view }: StatusModel): string {
+function restartGraceText({ since, until }: RestartGrace, { now, view }: StatusModel): string {
   const seconds = (ms: number) => `${(Math.max(0, ms) / 1000).toFixed(1)} s`;
-  const then = view.settings.options["stonith-enabled"] ? "it is fenced" : "what it ran is recovered";
-  return `its daemon ended ${seconds(now - since)} ago; it has until +${seconds(until - since)} to come back before ${then}`;
+  const consequence = view.settings.options["stonith-enabled"] ? "it is fenced" : "what it ran is recovered";
+  return `its daemon ended ${seconds(now - since)} ago; it has until +${seconds(until - since)} to come back before ${consequence}`;
 }
 
 function fencingProgress(node: NodeName, { state, view, now }: StatusModel): Span {
   if (!state.quorate && view.settings.options["no-quorum-policy"] !== "ignore")
     return styled("nothing is fenced without quorum: bring other nodes back first", "warning");
-  if (!view.settings.hasFenceDevice) return styled(`there is no fence device; ${sayItIsOff(node)}`, "warning");
+  if (!view.settings.hasFenceDevice) return styled(`there is no fence device; ${confirmHint(node)}`, "warning");
   const newest = [...state.status.fencing]
     .filter(({ target }) => target === node)
     .sort(byTime)
@@ -118,7 +118,10 @@ function fencingProgress(node: NodeName, { state, view, now }: StatusModel): Spa
   if (newest?.state === "pending") return styled(pendingText(newest, now), "warning");
   if (newest?.state !== "failed") return styled("not tried yet", "warning");
   const reason = newest.reason ? ` (${newest.reason})` : "";
-  return styled(`${describeFencing(newest)} failed at ${formatDate(newest.time)}${reason}; ${sayItIsOff(node)}`, "bad");
+  return styled(
+    `${describeFencing(newest)} failed at ${formatDate(newest.time)}${reason}; ${confirmHint(node)}`,
+    "bad",
+  );
 }
 
 function pendingText(record: FencingRecord, now: number): string {
@@ -127,7 +130,7 @@ function pendingText(record: FencingRecord, now: number): string {
   return `waiting for the watchdog timeout of ${record.target}, ${seconds} s more: then it has been reset for certain`;
 }
 
-function sayItIsOff(node: NodeName): string {
+function confirmHint(node: NodeName): string {
   return `if it is off, say so: crm node clearstate ${node}`;
 }
 

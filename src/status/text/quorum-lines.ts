@@ -6,17 +6,17 @@ import { memberNames } from "../../core/membership/view.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { votersOf } from "../../core/quorum/quorum.js";
-import { quorumFigures } from "../membership.js";
+import { voteCounts } from "../membership.js";
 import { formatDate } from "./date.js";
-import { titled } from "./lines.js";
+import { underlined } from "./lines.js";
 
 /** Renders the output of `corosync-quorumtool -s`. `parsable` corresponds to `-p`. */
-export function quorumToolLines(state: ClusterState, now: number, forPrograms = false): string[] {
-  const { votes, expected, need } = quorumFigures(state);
+export function quorumToolLines(state: ClusterState, now: number, parsable = false): string[] {
+  const { votes, expected, need } = voteCounts(state);
   const members = memberNames(state.view);
   const { layout, self } = state;
   return [
-    ...titled("Quorum information"),
+    ...underlined("Quorum information"),
     field("Date", formatDate(now)),
     field("Quorum provider", "quorate"),
     field("Nodes", String(members.length)),
@@ -24,28 +24,28 @@ export function quorumToolLines(state: ClusterState, now: number, forPrograms = 
     field("Ring ID", state.view ? `${layout.nodes[state.view.id.node]?.id ?? 0}.${state.view.id.epoch}` : ""),
     field("Quorate", state.quorate ? "Yes" : "No"),
     "",
-    ...titled("Votequorum information"),
+    ...underlined("Votequorum information"),
     field("Expected votes", String(expected)),
     field("Highest expected", String(expected)),
     field("Total votes", String(votes)),
     field("Quorum", `${need}${state.quorate ? "" : " Activity blocked"}`),
     field("Flags", quorumFlags(state).join(" ")),
     "",
-    ...memberLines(state, forPrograms),
+    ...memberLines(state, parsable),
   ];
 }
 
 /** Renders the output of `corosync-quorumtool -l`. `parsable` corresponds to `-p`, which adds the Qdevice column. */
-export function memberLines(state: ClusterState, forPrograms = false): string[] {
+export function memberLines(state: ClusterState, parsable = false): string[] {
   const members = memberNames(state.view);
-  const witness = (word: string) => (forPrograms ? ` ${word.padStart(10)}` : "");
+  const witness = (text: string) => (parsable ? ` ${text.padStart(10)}` : "");
   return [
-    ...titled("Membership information"),
+    ...underlined("Membership information"),
     `    Nodeid      Votes${witness("Qdevice")} Name`,
     ...nodesById(state.layout)
       .filter((node) => members.includes(node))
       .map((node) => memberLine(state, node, witness(witnessFlags(state)))),
-    ...witnessLine(state, quorumFigures(state).votes, witness("")),
+    ...witnessLine(state, voteCounts(state).votes, witness("")),
   ];
 }
 
@@ -60,9 +60,9 @@ function witnessFlags({ witness }: ClusterState): string {
 function witnessLine({ layout, view }: ClusterState, votes: number, column: string): string[] {
   if (!layout.quorum.witness) return [];
   const voters = votersOf(layout);
-  const own = memberNames(view).filter((node) => voters.includes(node));
-  const lent = votes - own.reduce((sum, node) => sum + (layout.nodes[node]?.votes ?? 0), 0);
-  return [`${"0".padStart(10)} ${String(Math.max(0, lent)).padStart(10)}${column} Qdevice`];
+  const votingMembers = memberNames(view).filter((node) => voters.includes(node));
+  const witnessVotes = votes - votingMembers.reduce((sum, node) => sum + (layout.nodes[node]?.votes ?? 0), 0);
+  return [`${"0".padStart(10)} ${String(Math.max(0, witnessVotes)).padStart(10)}${column} Qdevice`];
 }
 
 function field(name: string, value: string): string {
@@ -89,7 +89,7 @@ function quorumFlags({ layout, quorate }: ClusterState): string[] {
 
 /** Renders `crm cluster quorum show`: the quorum state, every option, and the votes of each node. */
 export function quorumLines(state: ClusterState): string[] {
-  const { need } = quorumFigures(state);
+  const { need } = voteCounts(state);
   const { layout, revision } = state;
   const values = quorumValues(layout.quorum);
   const voters = votersOf(layout);

@@ -7,18 +7,21 @@ import type { Line } from "./lines.js";
 import { heading, item, styled } from "./lines.js";
 
 export function requestLines({ state }: StatusModel, options: DisplayOptions): Line[] {
-  const { oneShotRequests: wishes } = state.status;
-  if (!options.sections.has("resources") || wishes.length === 0) return [];
-  return [heading("Requests under way:"), ...wishes.map((wish) => item(1, styled(wishText(wish), "warning")))];
+  const { oneShotRequests: requests } = state.status;
+  if (!options.sections.has("resources") || requests.length === 0) return [];
+  return [
+    heading("Requests under way:"),
+    ...requests.map((request) => item(1, styled(describeRequest(request), "warning"))),
+  ];
 }
 
-export function wishText(wish: OneShotRequest): string {
-  switch (wish.kind) {
+export function describeRequest(request: OneShotRequest): string {
+  switch (request.kind) {
     case "move":
-      return `move ${wish.resource} ${wish.to === undefined ? `away from ${wish.from}` : `to ${wish.to}`}`;
+      return `move ${request.resource} ${request.to === undefined ? `away from ${request.from}` : `to ${request.to}`}`;
     case "restart":
-      return `restart ${wish.resource}`;
+      return `restart ${request.resource}`;
     case "fence":
-      return `fence ${wish.node}`;
+      return `fence ${request.node}`;
   }
 }

@@ -19,16 +19,16 @@ import {
   type ResourceView,
 } from "../../core/scheduler/current.js";
 import type { DisplayOptions } from "../display-options.js";
-import { focusedResources } from "../filter.js";
-import type { ViewPicture } from "../model.js";
-import { shownRole } from "../resources.js";
-import { counted, heading, item, type Line, naming, type Span, type Style, styled } from "./lines.js";
+import { filterResources } from "../filter.js";
+import type { BaseStatusModel } from "../model.js";
+import { displayRole } from "../resources.js";
+import { heading, item, type Line, pluralize, type Span, type Style, styled, subjectSpan } from "./lines.js";
 import { bracketed } from "./node-lines.js";
 
-export function resourceLines(picture: ViewPicture, options: DisplayOptions): Line[] {
+export function resourceLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
   const title = options.inactive ? "Full List of Resources:" : "Active Resources:";
-  const shown = focusedResources(picture, options);
-  const lines = shownLines(shown, picture, options);
+  const shown = filterResources(model, options);
+  const lines = shownLines(shown, model, options);
   return [
     heading(title),
     ...(lines.length > 0 ? lines : [item(1, options.inactive ? "No resources" : "No active resources")]),
@@ -36,28 +36,28 @@ export function resourceLines(picture: ViewPicture, options: DisplayOptions): Li
 }
 
 /** Lists stopped and partly stopped resources, which a display grouped by node would otherwise omit. */
-export function inactiveLines(picture: ViewPicture, options: DisplayOptions): Line[] {
+export function inactiveLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
   const isStopped = (instance: InstanceView) => instance.on.length === 0;
-  const shown = focusedResources(picture, options).filter((resource) => instanceViews(resource).some(isStopped));
-  return shown.length > 0 ? [heading("Inactive Resources:"), ...shownLines(shown, picture, options)] : [];
+  const shown = filterResources(model, options).filter((resource) => instanceViews(resource).some(isStopped));
+  return shown.length > 0 ? [heading("Inactive Resources:"), ...shownLines(shown, model, options)] : [];
 }
 
 /** Renders one resource with all its children, including stopped ones. */
-export function resourceTree(resource: ResourceView, picture: ViewPicture, options: DisplayOptions): Line[] {
-  return resourceItem(resource, 1, picture, { ...options, inactive: true });
+export function resourceTree(resource: ResourceView, model: BaseStatusModel, options: DisplayOptions): Line[] {
+  return resourceItem(resource, 1, model, { ...options, inactive: true });
 }
 
 function isActive(resource: ResourceView): boolean {
   return instanceViews(resource).some((instance) => instance.on.length > 0);
 }
 
-function shownLines(resources: readonly ResourceView[], picture: ViewPicture, options: DisplayOptions): Line[] {
-  if (!options.brief) return resources.flatMap((resource) => resourceItem(resource, 1, picture, options));
-  const loose = resources.filter((resource) => resource.kind === "primitive");
+function shownLines(resources: readonly ResourceView[], model: BaseStatusModel, options: DisplayOptions): Line[] {
+  if (!options.brief) return resources.flatMap((resource) => resourceItem(resource, 1, model, options));
+  const primitives = resources.filter((resource) => resource.kind === "primitive");
   const nested = resources.filter((resource) => resource.kind !== "primitive");
   return [
-    ...briefLines(loose, 1, options.inactive),
-    ...nested.flatMap((resource) => resourceItem(resource, 1, picture, options)),
+    ...briefLines(primitives, 1, options.inactive),
+    ...nested.flatMap((resource) => resourceItem(resource, 1, model, options)),
   ];
 }
 
@@ -84,20 +84,20 @@ function countByNode(instances: readonly InstanceView[]): Map<NodeName, number> 
   return counts;
 }
 
-function resourceItem(resource: ResourceView, depth: number, picture: ViewPicture, options: DisplayOptions): Line[] {
-  if (!options.inactive && !isActive(resource) && !isUnderWay(resource)) return [];
+function resourceItem(resource: ResourceView, depth: number, model: BaseStatusModel, options: DisplayOptions): Line[] {
+  if (!options.inactive && !isActive(resource) && !hasPendingAction(resource)) return [];
   switch (resource.kind) {
     case "primitive":
       return [instanceLine(resource, depth)];
     case "group":
       return groupLines(resource, depth, options);
     case "clone":
-      return cloneLines(resource, depth, picture, options);
+      return cloneLines(resource, depth, model, options);
   }
 }
 
 /** Whether an action is starting a stopped resource. Pending probes do not count. */
-function isUnderWay(resource: ResourceView): boolean {
+function hasPendingAction(resource: ResourceView): boolean {
   return instanceViews(resource).some(({ pending }) => pending !== undefined && pending.task !== "Monitoring");
 }
 
@@ -105,9 +105,9 @@ function groupLines(group: GroupView, depth: number, options: DisplayOptions, pr
   const active = group.members.filter((member) => member.on.length > 0);
   const hidden = options.inactive ? 0 : group.members.length - active.length;
   const shown = options.inactive ? group.members : active;
-  const missing = hidden > 0 ? [styled(` (${counted(hidden, "member")} inactive)`, "warning")] : [];
+  const missing = hidden > 0 ? [styled(` (${pluralize(hidden, "member")} inactive)`, "warning")] : [];
   const flags = flagSpans(groupFlags(group));
-  const title = item(depth, "Resource Group: ", naming("resource", group.id), ...flags, ...missing, ":");
+  const title = item(depth, "Resource Group: ", subjectSpan("resource", group.id), ...flags, ...missing, ":");
   if (options.brief) return [title, ...briefLines(shown, depth + 1, options.inactive)];
   return [title, ...shown.map((member) => instanceLine(member, depth + 1, { promotable }))];
 }
@@ -122,16 +122,26 @@ function managementFlags(resource: GroupView | CloneView): string[] {
   return resource.managed ? [] : ["unmanaged"];
 }
 
-function cloneLines(clone: CloneView, depth: number, picture: ViewPicture, options: DisplayOptions): Line[] {
-  const plain = clone.unique || options.detail ? [] : clone.replicas.filter((copy) => isPlain(copy, clone));
-  const apart = clone.replicas.filter((copy) => !plain.includes(copy));
-  const stopped = apart.filter((copy) => !isActive(copy) && !isUnderWay(copy));
+function cloneLines(clone: CloneView, depth: number, model: BaseStatusModel, options: DisplayOptions): Line[] {
+  const summarized =
+    clone.unique || options.detail ? [] : clone.replicas.filter((instance) => canShareLine(instance, clone));
+  const separate = clone.replicas.filter((instance) => !summarized.includes(instance));
+  const stopped = separate.filter((instance) => !isActive(instance) && !hasPendingAction(instance));
   const listed = clone.unique || options.detail ? [] : stopped;
   return [
-    item(depth, "Clone Set: ", naming("resource", clone.id), ` [${clone.child}]`, ...flagSpans(cloneFlags(clone)), ":"),
-    ...apart.filter((copy) => !listed.includes(copy)).flatMap((copy) => copyLines(copy, clone, depth + 1, options)),
-    ...roleLists(plain, clone, depth + 1),
-    ...(options.inactive && listed.length > 0 ? stoppedLines(listed, clone, depth + 1, picture, options) : []),
+    item(
+      depth,
+      "Clone Set: ",
+      subjectSpan("resource", clone.id),
+      ` [${clone.child}]`,
+      ...flagSpans(cloneFlags(clone)),
+      ":",
+    ),
+    ...separate
+      .filter((instance) => !listed.includes(instance))
+      .flatMap((instance) => cloneInstanceLines(instance, clone, depth + 1, options)),
+    ...roleLists(summarized, clone, depth + 1),
+    ...(options.inactive && listed.length > 0 ? stoppedLines(listed, clone, depth + 1, model, options) : []),
   ];
 }
 
@@ -145,30 +155,35 @@ function cloneFlags(clone: CloneView): string[] {
 }
 
 /** Whether a clone instance is healthy and fully active on one node in one role, so that it can share a line. */
-function isPlain(copy: InstanceView | GroupView, clone: CloneView): boolean {
-  const members = instanceViews(copy);
+function canShareLine(instance: InstanceView | GroupView, clone: CloneView): boolean {
+  const members = instanceViews(instance);
   const [first] = members;
   const node = first?.on[0]?.node;
   const role = first?.on[0]?.role;
   return members.every((member) => {
     const [on, ...more] = member.on;
-    const quiet = on && !on.pending && !on.failed && !on.failureIgnored && !on.unclean && !member.blocked;
-    const asItsClone = member.managed === clone.managed && member.disabled === clone.disabled && !member.orphan;
-    return quiet && asItsClone && more.length === 0 && on.node === node && on.role === role;
+    const healthy = on && !on.pending && !on.failed && !on.failureIgnored && !on.unclean && !member.blocked;
+    const matchesClone = member.managed === clone.managed && member.disabled === clone.disabled && !member.orphan;
+    return healthy && matchesClone && more.length === 0 && on.node === node && on.role === role;
   });
 }
 
-function copyLines(copy: InstanceView | GroupView, clone: CloneView, depth: number, options: DisplayOptions): Line[] {
-  if (!options.inactive && !options.detail && !isActive(copy) && !isUnderWay(copy)) return [];
-  if (copy.kind === "group") return groupLines(copy, depth, options, clone.promotable);
-  return [instanceLine(copy, depth, { promotable: clone.promotable })];
+function cloneInstanceLines(
+  instance: InstanceView | GroupView,
+  clone: CloneView,
+  depth: number,
+  options: DisplayOptions,
+): Line[] {
+  if (!options.inactive && !options.detail && !isActive(instance) && !hasPendingAction(instance)) return [];
+  if (instance.kind === "group") return groupLines(instance, depth, options, clone.promotable);
+  return [instanceLine(instance, depth, { promotable: clone.promotable })];
 }
 
-function roleLists(plain: readonly (InstanceView | GroupView)[], clone: CloneView, depth: number): Line[] {
+function roleLists(summarized: readonly (InstanceView | GroupView)[], clone: CloneView, depth: number): Line[] {
   const nodesIn = (role: Role) =>
-    plain.flatMap((copy) => {
-      const on = instanceViews(copy)[0]?.on[0];
-      return on && shownRole(on.role, clone.promotable) === role ? [on.node] : [];
+    summarized.flatMap((instance) => {
+      const on = instanceViews(instance)[0]?.on[0];
+      return on && displayRole(on.role, clone.promotable) === role ? [on.node] : [];
     });
   return (["Promoted", "Started", "Unpromoted"] as const).flatMap((role) => {
     const nodes = nodesIn(role);
@@ -181,34 +196,38 @@ function stoppedLines(
   stopped: readonly (InstanceView | GroupView)[],
   clone: CloneView,
   depth: number,
-  { view }: ViewPicture,
+  { view }: BaseStatusModel,
   options: DisplayOptions,
 ): Line[] {
-  const taken = new Set(instanceViews(clone).flatMap((instance) => instance.on.map((on) => on.node)));
-  const nodes = view.nodes.map((node) => node.name).filter((node) => !taken.has(node));
-  const word = clone.disabled ? "Stopped (disabled)" : "Stopped";
-  if (nodes.length > 0) return [item(depth, styled(word, "warning"), ": ", ...bracketed(nodes))];
-  return stopped.flatMap((copy) => copyLines(copy, clone, depth, options));
+  const occupied = new Set(instanceViews(clone).flatMap((instance) => instance.on.map((on) => on.node)));
+  const nodes = view.nodes.map((node) => node.name).filter((node) => !occupied.has(node));
+  const label = clone.disabled ? "Stopped (disabled)" : "Stopped";
+  if (nodes.length > 0) return [item(depth, styled(label, "warning"), ": ", ...bracketed(nodes))];
+  return stopped.flatMap((instance) => cloneInstanceLines(instance, clone, depth, options));
 }
 
 interface InstanceLayout {
   readonly promotable?: boolean;
   /** The node under whose heading the line appears. The line then omits the node name. */
-  readonly below?: NodeName;
+  readonly underNode?: NodeName;
 }
 
 function instanceLine(instance: InstanceView, depth: number, layout: InstanceLayout = {}): Line {
-  const { promotable = false, below } = layout;
-  const places = below === undefined ? instance.on : instance.on.filter((on) => on.node === below);
-  const [on, ...more] = places;
-  const flags = flagSpans(instanceFlags(instance, places.find((place) => place.unclean) ?? on));
+  const { promotable = false, underNode } = layout;
+  const locations = underNode === undefined ? instance.on : instance.on.filter((on) => on.node === underNode);
+  const [on, ...more] = locations;
+  const flags = flagSpans(instanceFlags(instance, locations.find((location) => location.unclean) ?? on));
   const name = `${instance.id.includes(":") && !isUnique(instance) ? instance.historyId : instance.id}`;
   const orphan = instance.orphan ? [styled("ORPHANED ", "warning")] : [];
-  const start = [naming("resource", instance.historyId, name), `\t(${formatAgent(instance.agent)}):\t `, ...orphan];
-  const state = instanceState(instance, places, promotable);
-  if (on === undefined || below !== undefined) return item(depth, ...start, state, ...flags);
+  const start = [
+    subjectSpan("resource", instance.historyId, name),
+    `\t(${formatAgent(instance.agent)}):\t `,
+    ...orphan,
+  ];
+  const state = instanceState(instance, locations, promotable);
+  if (on === undefined || underNode !== undefined) return item(depth, ...start, state, ...flags);
   if (more.length > 0)
-    return item(depth, ...start, state, ...flags, " ", ...bracketed(places.map((place) => place.node)));
+    return item(depth, ...start, state, ...flags, " ", ...bracketed(locations.map((location) => location.node)));
   return item(depth, ...start, state, ` ${on.node}`, ...flags);
 }
 
@@ -217,14 +236,14 @@ function isUnique(instance: InstanceView): boolean {
   return instance.historyId === instance.id;
 }
 
-function instanceState(instance: InstanceView, places: readonly ActiveView[], promotable: boolean): Span {
-  if (places.length === 0) return stoppedState(instance);
-  const promoted = places.some((place) => place.role === "Promoted");
-  if (places.some((place) => place.failed)) return styled(promoted ? "FAILED Promoted" : "FAILED", "bad");
-  const task = places.find((place) => place.pending && place.pending !== "Monitoring")?.pending;
+function instanceState(instance: InstanceView, locations: readonly ActiveView[], promotable: boolean): Span {
+  if (locations.length === 0) return stoppedState(instance);
+  const promoted = locations.some((location) => location.role === "Promoted");
+  if (locations.some((location) => location.failed)) return styled(promoted ? "FAILED Promoted" : "FAILED", "bad");
+  const task = locations.find((location) => location.pending && location.pending !== "Monitoring")?.pending;
   if (task) return styled(task, "warning");
-  const role = promoted ? "Promoted" : shownRole(places[0]?.role ?? "Started", promotable);
-  return styled(role, places.length > 1 ? "bad" : "good");
+  const role = promoted ? "Promoted" : displayRole(locations[0]?.role ?? "Started", promotable);
+  return styled(role, locations.length > 1 ? "bad" : "good");
 }
 
 function stoppedState({ pending }: InstanceView): Span {
@@ -239,22 +258,27 @@ function flagSpans(flags: readonly string[]): Span[] {
 }
 
 /** Lists the resources that are active on a node, for the display grouped by node. */
-export function resourcesOnNode(node: NodeName, picture: ViewPicture, options: DisplayOptions): Line[] {
+export function nodeResourceLines(node: NodeName, model: BaseStatusModel, options: DisplayOptions): Line[] {
   const promotableIds = new Set(
-    picture.view.resources
+    model.view.resources
       .filter((resource) => resource.kind === "clone" && resource.promotable)
       .flatMap(instanceViews)
       .map((instance) => instance.id),
   );
-  const here = focusedResources(picture, options)
+  const instances = filterResources(model, options)
     .flatMap(instanceViews)
     .filter((instance) => instance.on.some((on) => on.node === node))
     .sort((a, b) => compareNames(a.id, b.id));
-  if (options.brief) return briefOnNode(here, node);
-  return here.map((instance) => instanceLine(instance, 3, { promotable: promotableIds.has(instance.id), below: node }));
+  if (options.brief) return briefOnNode(instances, node);
+  return instances.map((instance) =>
+    instanceLine(instance, 3, { promotable: promotableIds.has(instance.id), underNode: node }),
+  );
 }
 
-function briefOnNode(here: readonly InstanceView[], node: NodeName): Line[] {
-  const only = here.map((instance) => ({ ...instance, on: instance.on.filter((on) => on.node === node) }));
-  return briefLines(only, 3, false);
+function briefOnNode(instances: readonly InstanceView[], node: NodeName): Line[] {
+  const localInstances = instances.map((instance) => ({
+    ...instance,
+    on: instance.on.filter((on) => on.node === node),
+  }));
+  return briefLines(localInstances, 3, false);
 }

@@ -5,10 +5,10 @@ import { formatDate } from "./date.js";
 import { item, type Line, styled } from "./lines.js";
 
 export function stallLines({ state }: StatusModel): Line[] {
-  return state.stalls.map((stall) => item(1, styled(stallSentence(stall, ` at ${formatDate(stall.time)}`), "warning")));
+  return state.stalls.map((stall) => item(1, styled(describeStall(stall, ` at ${formatDate(stall.time)}`), "warning")));
 }
 
-export function stallSentence(stall: Omit<StallReport, "time">, when = ""): string {
+export function describeStall(stall: Omit<StallReport, "time">, when = ""): string {
   const { node, lateMs, tokenMs, suggestedTokenMs } = stall;
   const advice = `token ${tokenMs} ms is short for this machine, suggested ${suggestedTokenMs} ms`;
   return `${node} was not run for ${lateMs} ms${when}: ${advice}`;

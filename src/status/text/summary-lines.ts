@@ -2,31 +2,31 @@
 
 import { describeSchedulerError } from "../../core/cib/status.js";
 import type { DisplayOptions, Section } from "../display-options.js";
-import { ADD_DEVICE, fencingTrust } from "../fencing-readiness.js";
-import type { StatusModel, ViewPicture } from "../model.js";
+import { assessClusterFencing, NO_DEVICE_MESSAGE } from "../fencing-readiness.js";
+import type { BaseStatusModel, StatusModel } from "../model.js";
 import { resourceCounts } from "../resources.js";
 import { formatDate } from "./date.js";
 import { keyRotationWarnings } from "./key-rotation.js";
-import { counted, heading, item, type Line, line, type Span, styled } from "./lines.js";
+import { heading, item, type Line, line, pluralize, type Span, styled } from "./lines.js";
 import { stallLines } from "./stall-lines.js";
 import { witnessLines } from "./witness-lines.js";
 
-export function summaryLines(picture: StatusModel, options: DisplayOptions): Line[] {
+export function summaryLines(model: StatusModel, options: DisplayOptions): Line[] {
   const shown = (section: Section, lines: () => readonly Line[]) => (options.sections.has(section) ? lines() : []);
   const items = [
     ...shown("stack", () => [item(1, "Stack: quorate")]),
-    ...shown("dc", () => dcLines(picture, options)),
-    ...shown("times", () => timeLines(picture)),
-    ...shown("counts", () => countLines(picture)),
-    ...shown("options", () => optionLines(picture)),
-    ...shown("dc", () => warningLines(picture)),
-    ...shown("dc", () => witnessLines(picture, options.detail)),
+    ...shown("dc", () => dcLines(model, options)),
+    ...shown("times", () => timeLines(model)),
+    ...shown("counts", () => countLines(model)),
+    ...shown("options", () => optionLines(model)),
+    ...shown("dc", () => warningLines(model)),
+    ...shown("dc", () => witnessLines(model, options.detail)),
   ];
   return items.length > 0 ? [heading("Cluster Summary:"), ...items] : [];
 }
 
 /** Renders the maintenance mode banner that follows the summary. */
-export function maintenanceLines({ view }: ViewPicture, options: DisplayOptions): Line[] {
+export function maintenanceLines({ view }: BaseStatusModel, options: DisplayOptions): Line[] {
   if (!options.sections.has("maint-mode") || !view.settings.options["maintenance-mode"]) return [];
   return [
     line("              ", styled("*** Resource management is DISABLED ***", "warning")),
@@ -49,16 +49,16 @@ function timeLines({ state, now }: StatusModel): Line[] {
   return [updated, item(1, `Last change:  ${formatDate(time)} by ${author}${via}`)];
 }
 
-function countLines(picture: StatusModel): Line[] {
-  const { total, disabled, blocked } = resourceCounts(picture);
+function countLines(model: StatusModel): Line[] {
+  const { total, disabled, blocked } = resourceCounts(model);
   const notes = [
     ...(disabled > 0 ? [`${disabled} DISABLED`] : []),
     ...(blocked > 0 ? [`${blocked} BLOCKED from further action due to failure`] : []),
   ];
   const note = notes.length > 0 ? [styled(` (${notes.join(", ")})`, "warning")] : [];
   return [
-    item(1, counted(Object.keys(picture.state.layout.nodes).length, "node"), " configured"),
-    item(1, counted(total, "resource instance"), " configured", ...note),
+    item(1, pluralize(Object.keys(model.state.layout.nodes).length, "node"), " configured"),
+    item(1, pluralize(total, "resource instance"), " configured", ...note),
   ];
 }
 
@@ -71,20 +71,22 @@ function optionLines({ view }: StatusModel): Line[] {
   ];
 }
 
-const NO_DEVICE_YET = { style: "warning", text: ADD_DEVICE } as const;
+const NO_DEVICE_YET = { style: "warning", text: NO_DEVICE_MESSAGE } as const;
 
 /** Renders cluster-wide warnings and the fencing readiness. */
-function warningLines(picture: StatusModel): Line[] {
-  const { state, view } = picture;
+function warningLines(model: StatusModel): Line[] {
+  const { state, view } = model;
   const { schedulerError } = state.status;
   // Report a missing fence device even without resources: adding one is the next step in a new cluster.
-  const fencing = view.settings.hasFenceDevice ? fencingTrust(picture) : (fencingTrust(picture) ?? NO_DEVICE_YET);
+  const fencing = view.settings.hasFenceDevice
+    ? assessClusterFencing(model)
+    : (assessClusterFencing(model) ?? NO_DEVICE_YET);
   return [
     ...(state.quorate ? [] : [item(1, "Quorum: ", styled(`no, ${state.quorumNote}`, "bad"))]),
     ...(schedulerError === undefined ? [] : [item(1, styled(describeSchedulerError(schedulerError), "bad"))]),
     ...(fencing === undefined ? [] : [item(1, "Fencing: ", styled(fencing.text, fencing.style))]),
-    ...stallLines(picture),
-    ...keyRotationWarnings(picture.state).map((warning) => item(1, styled(warning, "warning"))),
-    ...(picture.state.faults ?? []).map(({ message }) => item(1, styled(message, "bad"))),
+    ...stallLines(model),
+    ...keyRotationWarnings(model.state).map((warning) => item(1, styled(warning, "warning"))),
+    ...(model.state.faults ?? []).map(({ message }) => item(1, styled(message, "bad"))),
   ];
 }

@@ -4,20 +4,22 @@ import { nodesById, type TieBreaker } from "../../core/cib/membership-config.js"
 import { memberNames } from "../../core/membership/view.js";
 import { assertNever } from "../../core/model/invariant.js";
 import type { ClusterState, WitnessStatus } from "../../core/protocol/client-api.js";
-import { placeOf, witnessTrouble } from "../membership.js";
+import { witnessAddress, witnessWarning } from "../membership.js";
 import type { StatusModel } from "../model.js";
-import { item, type Line, printable, styled, titled } from "./lines.js";
+import { item, type Line, printable, styled, underlined } from "./lines.js";
 
 /** Shows the witness if it is unreachable or if details are requested. */
 export function witnessLines({ state }: StatusModel, detail: boolean): Line[] {
   const { witness } = state;
   if (!witness) return [];
-  const trouble = witnessTrouble(state);
-  if (trouble !== undefined) return [item(1, "Witness: ", styled(trouble, "warning"))];
-  return detail ? [item(1, `Witness: ${placeOf(witness)} (${witness.algorithm}) ${lending(witness)}`)] : [];
+  const warning = witnessWarning(state);
+  if (warning !== undefined) return [item(1, "Witness: ", styled(warning, "warning"))];
+  return detail
+    ? [item(1, `Witness: ${witnessAddress(witness)} (${witness.algorithm}) ${describeVotes(witness)}`)]
+    : [];
 }
 
-function lending({ lent, most, why, leaseLeftMs, contact }: WitnessStatus): string {
+function describeVotes({ lent, most, why, leaseLeftMs, contact }: WitnessStatus): string {
   const votes = `lends ${lent} of ${most} votes`;
   const lease = leaseLeftMs > 0 ? `, for another ${(leaseLeftMs / 1000).toFixed(1)} s` : "";
   const reason = lent === 0 && contact === "answers" && why !== "" ? `: ${printable(why)}` : "";
@@ -30,26 +32,26 @@ export function qdeviceLines(state: ClusterState): string[] {
   if (!witness || !layout.quorum.witness) return ["no witness is configured (quorum.witness)"];
   const id = (node: string) => String(layout.nodes[node]?.id ?? "?");
   return [
-    ...titled("Qdevice information"),
+    ...underlined("Qdevice information"),
     field("Model", "Net"),
     field("Node ID", id(self)),
     "Configured node list:",
     ...nodesById(layout).map((node, index) => `    ${index}   Node ID = ${id(node)}`),
     field("Membership node list", memberNames(state.view).map(id).join(", ")),
     "",
-    ...titled("Qdevice-net information"),
+    ...underlined("Qdevice-net information"),
     field("Cluster name", cluster),
-    field("QNetd host", placeOf(witness)),
+    field("QNetd host", witnessAddress(witness)),
     field("Algorithm", witness.algorithm === "ffsplit" ? "Fifty-Fifty split" : "Last man standing"),
-    field("Tie-breaker", tieBreakerWords(layout.quorum.witness.tieBreaker)),
-    field("State", stateWords(witness)),
+    field("Tie-breaker", describeTieBreaker(layout.quorum.witness.tieBreaker)),
+    field("State", connectionState(witness)),
     field("Votes", `${witness.lent} of ${witness.most}`),
     ...(witness.leaseLeftMs > 0 ? [field("Lease", `${(witness.leaseLeftMs / 1000).toFixed(1)} s left`)] : []),
     ...(witness.why === "" ? [] : [field("Reason", printable(witness.why))]),
   ];
 }
 
-function stateWords({ contact }: WitnessStatus): string {
+function connectionState({ contact }: WitnessStatus): string {
   switch (contact) {
     case "none":
       return "Not asked yet";
@@ -62,7 +64,7 @@ function stateWords({ contact }: WitnessStatus): string {
   }
 }
 
-function tieBreakerWords(tieBreaker: TieBreaker): string {
+function describeTieBreaker(tieBreaker: TieBreaker): string {
   if (tieBreaker.kind === "nodes") return `Node ${tieBreaker.nodes.join(" ")}`;
   return `Node with ${tieBreaker.kind} node ID`;
 }

@@ -6,28 +6,28 @@ import { describeExitCode } from "../../core/model/ocf.js";
 import type { XmlElement } from "../../formats/xml/element.js";
 import { element } from "../../formats/xml/element.js";
 import type { DisplayOptions } from "../display-options.js";
-import { shownNodes, showsNode } from "../filter.js";
+import { filterNodes, isNodeShown } from "../filter.js";
 import {
   type FailedAction,
   failedActions,
-  historyOn,
-  OUTCOMES,
+  nodeHistory,
+  OUTCOME_LABELS,
   operationName,
-  type ResourceRecords,
+  type ResourceHistory,
 } from "../history.js";
 import type { StatusModel } from "../model.js";
-import { formatDate, formatStamp } from "../text/date.js";
+import { formatDate, formatUtcTimestamp } from "../text/date.js";
 
-export function historyXml(picture: StatusModel, options: DisplayOptions): XmlElement {
-  const nodes = shownNodes(picture, options).filter(({ online }) => online);
+export function historyXml(model: StatusModel, options: DisplayOptions): XmlElement {
+  const nodes = filterNodes(model, options).filter(({ online }) => online);
   const histories = nodes.flatMap(({ name }) => {
-    const resources = historyOn(name, picture, options).filter(({ records }) => records.length > 0);
+    const resources = nodeHistory(name, model, options).filter(({ records }) => records.length > 0);
     return resources.length > 0 ? [element("node", { name }, resources.map(resourceHistory))] : [];
   });
   return element("node_history", {}, histories);
 }
 
-function resourceHistory({ instance, failures, records }: ResourceRecords): XmlElement {
+function resourceHistory({ instance, failures, records }: ResourceHistory): XmlElement {
   const { count, lastFailure } = failures;
   return element(
     "resource_history",
@@ -55,8 +55,8 @@ function operationXml(record: OperationRecord): XmlElement {
   });
 }
 
-export function failuresXml(picture: StatusModel, options: DisplayOptions): XmlElement {
-  return element("failures", {}, failedActions(picture, options).map(failureXml));
+export function failuresXml(model: StatusModel, options: DisplayOptions): XmlElement {
+  return element("failures", {}, failedActions(model, options).map(failureXml));
 }
 
 function failureXml({ node, record }: FailedAction): XmlElement {
@@ -67,8 +67,8 @@ function failureXml({ node, record }: FailedAction): XmlElement {
     exitreason: record.exitReason,
     exitcode: record.rc,
     call: record.callId,
-    status: OUTCOMES[record.outcome],
-    "last-rc-change": formatStamp(record.lastRcChange),
+    status: OUTCOME_LABELS[record.outcome],
+    "last-rc-change": formatUtcTimestamp(record.lastRcChange),
     queued: record.queueMs,
     exec: record.execMs,
     interval: record.interval,
@@ -77,10 +77,8 @@ function failureXml({ node, record }: FailedAction): XmlElement {
 }
 
 /** Lists fencing actions, newest first. */
-export function fencingXml(picture: StatusModel, options: DisplayOptions): XmlElement {
-  const records = visibleFencingHistory(picture.state.status).filter(({ target }) =>
-    showsNode(target, picture, options),
-  );
+export function fencingXml(model: StatusModel, options: DisplayOptions): XmlElement {
+  const records = visibleFencingHistory(model.state.status).filter(({ target }) => isNodeShown(target, model, options));
   return element("fence_history", { status: 0 }, [...records].reverse().map(fenceEvent));
 }
 
@@ -94,6 +92,6 @@ function fenceEvent({ state, delegate, action, target, origin, time, reason }: F
     target,
     client: at < 0 ? origin : origin.slice(0, at),
     origin: origin.slice(at + 1),
-    completed: state === "pending" ? undefined : formatStamp(time),
+    completed: state === "pending" ? undefined : formatUtcTimestamp(time),
   });
 }

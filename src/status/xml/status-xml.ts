@@ -9,10 +9,10 @@ import { sortedKeys } from "../../core/model/names.js";
 import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
 import type { XmlElement } from "../../formats/xml/element.js";
 import { element } from "../../formats/xml/element.js";
-import { listedAttributes } from "../attributes.js";
-import { shownBans } from "../constraints.js";
+import { userAttributes } from "../attributes.js";
+import { filterBans } from "../constraints.js";
 import type { DisplayOptions, Section } from "../display-options.js";
-import { focusedResources, shownNodes } from "../filter.js";
+import { filterNodes, filterResources } from "../filter.js";
 import { nodeId } from "../membership.js";
 import type { StatusModel } from "../model.js";
 import { resourceCounts } from "../resources.js";
@@ -21,48 +21,48 @@ import { resultXml } from "./envelope.js";
 import { failuresXml, fencingXml, historyXml } from "./history-xml.js";
 import { resourcesXml } from "./resource-xml.js";
 
-export function statusXml(picture: StatusModel, options: DisplayOptions): string {
-  const shown = (section: Section, part: () => XmlElement) => (options.sections.has(section) ? [part()] : []);
-  const nodes = shownNodes(picture, options);
-  const parts = [
-    ...summaryXml(picture, options),
+export function statusXml(model: StatusModel, options: DisplayOptions): string {
+  const shown = (section: Section, build: () => XmlElement) => (options.sections.has(section) ? [build()] : []);
+  const nodes = filterNodes(model, options);
+  const elements = [
+    ...summaryXml(model, options),
     ...shown("nodes", () =>
       element(
         "nodes",
         {},
-        nodes.map((node) => nodeXml(node, picture)),
+        nodes.map((node) => nodeXml(node, model)),
       ),
     ),
-    ...shown("resources", () => resourcesXml(focusedResources(picture, options), picture)),
+    ...shown("resources", () => resourcesXml(filterResources(model, options), model)),
     ...shown("attributes", () =>
       element(
         "node_attributes",
         {},
-        nodes.flatMap((node) => attributesXml(node, picture)),
+        nodes.flatMap((node) => attributesXml(node, model)),
       ),
     ),
-    ...shown("operations", () => historyXml(picture, options)),
-    ...shown("failures", () => failuresXml(picture, options)),
-    ...shown("fencing-succeeded", () => fencingXml(picture, options)),
-    ...shown("bans", () => element("bans", {}, shownBans(picture, options).map(banXml))),
+    ...shown("operations", () => historyXml(model, options)),
+    ...shown("failures", () => failuresXml(model, options)),
+    ...shown("fencing-succeeded", () => fencingXml(model, options)),
+    ...shown("bans", () => element("bans", {}, filterBans(model, options).map(banXml))),
   ];
-  const filled = parts.filter(({ tag, children }) => children.length > 0 || REQUIRED.includes(tag));
-  const document = resultXml("crm_mon -1 --output-as=xml", filled, { code: 0, message: "OK" });
+  const nonEmpty = elements.filter(({ tag, children }) => children.length > 0 || REQUIRED_ELEMENTS.includes(tag));
+  const document = resultXml("crm_mon -1 --output-as=xml", nonEmpty, { code: 0, message: "OK" });
   return `<?xml version="1.0"?>\n${document}`;
 }
 
 /** Consumers expect these elements even if they are empty. */
-const REQUIRED: readonly string[] = ["nodes", "resources"];
+const REQUIRED_ELEMENTS: readonly string[] = ["nodes", "resources"];
 
-function summaryXml(picture: StatusModel, { sections }: DisplayOptions): XmlElement[] {
-  const parts = [
+function summaryXml(model: StatusModel, { sections }: DisplayOptions): XmlElement[] {
+  const elements = [
     ...(sections.has("stack") ? [element("stack", { type: "quorate" })] : []),
-    ...(sections.has("dc") ? [dcXml(picture)] : []),
-    ...(sections.has("times") ? timesXml(picture) : []),
-    ...(sections.has("counts") ? countsXml(picture) : []),
-    ...(sections.has("options") ? [optionsXml(picture)] : []),
+    ...(sections.has("dc") ? [dcXml(model)] : []),
+    ...(sections.has("times") ? timesXml(model) : []),
+    ...(sections.has("counts") ? countsXml(model) : []),
+    ...(sections.has("options") ? [optionsXml(model)] : []),
   ];
-  return parts.length > 0 ? [element("summary", {}, parts)] : [];
+  return elements.length > 0 ? [element("summary", {}, elements)] : [];
 }
 
 function dcXml({ state }: StatusModel): XmlElement {
@@ -78,10 +78,10 @@ function timesXml({ state, now }: StatusModel): XmlElement[] {
   return [element("last_update", { time: formatDate(now) }), element("last_change", change)];
 }
 
-function countsXml(picture: StatusModel): XmlElement[] {
-  const { total, disabled, blocked } = resourceCounts(picture);
+function countsXml(model: StatusModel): XmlElement[] {
+  const { total, disabled, blocked } = resourceCounts(model);
   return [
-    element("nodes_configured", { number: Object.keys(picture.state.layout.nodes).length }),
+    element("nodes_configured", { number: Object.keys(model.state.layout.nodes).length }),
     element("resources_configured", { number: total, disabled, blocked }),
   ];
 }
@@ -114,7 +114,7 @@ function nodeXml(node: NodeView, { state, view }: StatusModel): XmlElement {
     shutdown: node.shutdown,
     expected_up: node.state !== "left",
     is_dc: node.name === state.dc,
-    resources_running: instances.filter(({ on }) => on.some((place) => place.node === node.name)).length,
+    resources_running: instances.filter(({ on }) => on.some((location) => location.node === node.name)).length,
     type: "member",
   });
 }
@@ -128,8 +128,8 @@ function healthColor(attributes: Values): string {
   return values.includes("yellow") ? "yellow" : "green";
 }
 
-function attributesXml({ name }: NodeView, picture: StatusModel): XmlElement[] {
-  const shown = listedAttributes(name, picture);
+function attributesXml({ name }: NodeView, model: StatusModel): XmlElement[] {
+  const shown = userAttributes(name, model);
   const attributes = sortedKeys(shown).map((each) => element("attribute", { name: each, value: shown[each] }));
   return attributes.length > 0 ? [element("node", { name }, attributes)] : [];
 }

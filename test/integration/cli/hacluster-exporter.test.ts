@@ -28,8 +28,8 @@ async function scrape(context: TestContext, socket: string): Promise<string> {
   const child = spawn(EXPORTER, argv, { env: { ...process.env, QUORATE_SOCKET: socket, TZ: "UTC" }, stdio: "ignore" });
   context.after(() => child.kill("SIGKILL"));
   for (const until = Date.now() + 30_000; Date.now() < until; await delay(50)) {
-    const answer = await fetch(`http://127.0.0.1:${port}/metrics`).catch(() => undefined);
-    if (answer) return answer.text();
+    const response = await fetch(`http://127.0.0.1:${port}/metrics`).catch(() => undefined);
+    if (response) return response.text();
   }
   throw new Error(`${EXPORTER} did not start listening within 30 s`);
 }

@@ -31,13 +31,13 @@ function tmux(...words: readonly string[]): string {
 }
 
 /** Opens an 80x24 terminal and types a command into its shell. */
-function terminal(name: string, line: string): void {
+function openTerminal(name: string, line: string): void {
   tmux("-f", "/dev/null", "new-session", "-d", "-s", name, "-x", "80", "-y", "24", "sh");
   tmux("send-keys", "-t", name, `${line}; echo ended $?`, "Enter");
 }
 
 /** Waits until the screen matches `expected` and returns its contents. */
-async function seen(name: string, expected: RegExp): Promise<string> {
+async function waitForScreen(name: string, expected: RegExp): Promise<string> {
   const until = Date.now() + 30_000;
   for (;;) {
     const screen = tmux("capture-pane", "-p", "-t", name);
@@ -49,15 +49,15 @@ async function seen(name: string, expected: RegExp): Promise<string> {
 
 test("crm_mon handles keys, an action and a resize in an 80x24 terminal", { skip }, async () => {
   const press = (...keys: readonly string[]) => tmux("send-keys", "-t", "keys", ...keys);
-  terminal("keys", `QUORATE_SOCKET=${daemon.socket} ${process.execPath} ${LAUNCHER}`);
-  const first = await seen("keys", /CLUSTER OK/);
+  openTerminal("keys", `QUORATE_SOCKET=${daemon.socket} ${process.execPath} ${LAUNCHER}`);
+  const first = await waitForScreen("keys", /CLUSTER OK/);
   assert.match(first, /^web: CLUSTER OK, DC lb1, quorum/);
   assert.match(first, /Started: \[ lb1 lb2 \]/);
 
   press("Down", "a");
-  await seen("keys", /1 {2}crm node standby lb2/);
+  await waitForScreen("keys", /1 {2}crm node standby lb2/);
   press("1", "y");
-  await seen("keys", /standby node lb2/);
+  await waitForScreen("keys", /standby node lb2/);
   assert.deepEqual(
     daemon.requests.find(({ kind }) => kind === "edit"),
     {
@@ -69,32 +69,32 @@ test("crm_mon handles keys, an action and a resize in an 80x24 terminal", { skip
 
   press("Escape");
   tmux("resize-window", "-t", "keys", "-x", "60", "-y", "12");
-  await seen("keys", /lines 1-\d+ of/);
+  await waitForScreen("keys", /lines 1-\d+ of/);
   press("q");
-  await seen("keys", /ended 0/);
+  await waitForScreen("keys", /ended 0/);
 });
 
 test("an idle screen repaints only the clock, and reconnects after a daemon restart", { skip }, async () => {
   const [socket, painted] = [join(directory, "socket"), join(directory, "painted")];
   const first = await cannedDaemon(clusterState());
   symlinkSync(first.socket, socket);
-  terminal("calm", `NO_COLOR=1 QUORATE_SOCKET=${socket} ${process.execPath} ${LAUNCHER}`);
-  const clock = /(\d\d:\d\d:\d\d) {2}\?: help/.exec(await seen("calm", /CLUSTER OK[\s\S]*\?: help/))?.[1];
+  openTerminal("calm", `NO_COLOR=1 QUORATE_SOCKET=${socket} ${process.execPath} ${LAUNCHER}`);
+  const clock = /(\d\d:\d\d:\d\d) {2}\?: help/.exec(await waitForScreen("calm", /CLUSTER OK[\s\S]*\?: help/))?.[1];
   const beganMs = performance.now();
   tmux("pipe-pane", "-t", "calm", `cat > ${painted}`);
-  await seen("calm", new RegExp(`^(?!${clock})\\d\\d:\\d\\d:\\d\\d {2}\\?: help`, "m"));
+  await waitForScreen("calm", new RegExp(`^(?!${clock})\\d\\d:\\d\\d:\\d\\d {2}\\?: help`, "m"));
   const bytes = readFileSync(painted, "latin1");
   const ticks = Math.ceil((performance.now() - beganMs) / 1000);
   assert.ok(bytes.length < 100 * ticks, JSON.stringify(bytes));
   assert.doesNotMatch(tmux("capture-pane", "-e", "-p", "-t", "calm"), /\[3[0-7]m/, "a colour");
 
   await first.close();
-  await seen("calm", /^NOT CONNECTED for \d+s/);
+  await waitForScreen("calm", /^NOT CONNECTED for \d+s/);
   const second = await cannedDaemon(clusterState({ state: { quorumNote: "back again" } }));
   rmSync(socket);
   symlinkSync(second.socket, socket);
-  await seen("calm", /^web: CLUSTER OK, DC lb1, quorum \(back again\)/);
+  await waitForScreen("calm", /^web: CLUSTER OK, DC lb1, quorum \(back again\)/);
   tmux("send-keys", "-t", "calm", "q");
-  await seen("calm", /ended 0/);
+  await waitForScreen("calm", /ended 0/);
   await second.close();
 });

@@ -5,17 +5,17 @@ import { existsSync } from "node:fs";
 import { test } from "node:test";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { FULL_DISPLAY } from "../../../src/status/display-options.js";
-import { takePicture } from "../../../src/status/model.js";
+import { buildStatusModel } from "../../../src/status/model.js";
 import { statusXml } from "../../../src/status/xml/status-xml.js";
 import {
   API,
   CONFIGURATION,
   clusterState,
   FENCE,
+  FENCING_TESTS,
   HAPROXY,
   member,
   NOW,
-  PROVED,
   record,
   running,
   VIP,
@@ -32,7 +32,15 @@ test("the XML status of healthy and failing clusters conforms to Pacemaker's sch
     outcome: "timed-out",
     exitReason: `"<slow>"`,
   });
-  const shot = { id: "1", target: "lb3", origin: "quorated@lb1", delegate: "", device: "", reason: "", progress: "" };
+  const fencing = {
+    id: "1",
+    target: "lb3",
+    origin: "quorated@lb1",
+    delegate: "",
+    device: "",
+    reason: "",
+    progress: "",
+  };
   const states: readonly ClusterState[] = [
     clusterState(),
     clusterState({ state: { dc: undefined, quorate: false } }),
@@ -47,15 +55,15 @@ test("the XML status of healthy and failing clusters conforms to Pacemaker's sch
       },
       status: {
         fencing: [
-          { ...shot, action: "off", state: "failed", reason: "no answer", time: NOW },
-          { ...shot, action: "reboot", state: "pending", time: NOW },
-          ...PROVED,
+          { ...fencing, action: "off", state: "failed", reason: "no answer", time: NOW },
+          { ...fencing, action: "reboot", state: "pending", time: NOW },
+          ...FENCING_TESTS,
         ],
       },
     }),
   ];
   for (const state of states) {
-    const input = statusXml(takePicture(state, NOW), FULL_DISPLAY);
+    const input = statusXml(buildStatusModel(state, NOW), FULL_DISPLAY);
     const { status, stderr } = spawnSync("xmllint", ["--noout", "--relaxng", SCHEMA, "-"], { input, encoding: "utf8" });
     assert.equal(status, 0, stderr);
   }

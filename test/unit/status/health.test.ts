@@ -2,17 +2,17 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
-import { simpleStatus } from "../../../src/status/health.js";
-import { takePicture } from "../../../src/status/model.js";
+import { checkHealth } from "../../../src/status/health.js";
+import { buildStatusModel } from "../../../src/status/model.js";
 import {
   API,
   CONFIGURATION,
   clusterState,
   FENCE,
+  FENCING_TESTS,
   HAPROXY,
   member,
   NOW,
-  PROVED,
   record,
   running,
   stopped,
@@ -20,8 +20,8 @@ import {
   WEB,
 } from "../tui/cluster-states.js";
 
-function verdict(state: ClusterState): string {
-  const { exitCode, text } = simpleStatus(takePicture(state, NOW));
+function health(state: ClusterState): string {
+  const { exitCode, text } = checkHealth(buildStatusModel(state, NOW));
   return `${exitCode} ${text}`;
 }
 
@@ -30,36 +30,36 @@ test("a failed link is a warning if the peer has another working link", () => {
     { peer: "lb2", link: 0, address: "198.18.0.2", up: false, since: NOW },
     { peer: "lb2", link: 1, address: "198.18.1.2", up: true, since: NOW },
   ];
-  assert.equal(verdict(clusterState({ state: { links } })), "1 CLUSTER WARN: failed link: 0 to lb2");
-  const silent = links.map((link) => ({ ...link, up: false }));
-  assert.match(verdict(clusterState({ state: { links: silent } })), /^0/);
+  assert.equal(health(clusterState({ state: { links } })), "1 CLUSTER WARN: failed link: 0 to lb2");
+  const allDown = links.map((link) => ({ ...link, up: false }));
+  assert.match(health(clusterState({ state: { links: allDown } })), /^0/);
 });
 
 test("a healthy cluster is OK, even with standby nodes", () => {
-  assert.equal(verdict(clusterState()), "0 CLUSTER OK: 3 nodes online, 6 resource instances configured");
+  assert.equal(health(clusterState()), "0 CLUSTER OK: 3 nodes online, 6 resource instances configured");
   const configuration = { ...CONFIGURATION, nodes: { lb3: { attributes: { standby: "on" } } } };
   assert.equal(
-    verdict(clusterState({ configuration })),
+    health(clusterState({ configuration })),
     "0 CLUSTER OK: 2 nodes online, 1 standby node, 6 resource instances configured",
   );
 });
 
 test("warnings: no DC, an offline node, disabled fencing, a stopped fence device", () => {
-  assert.match(verdict(clusterState({ state: { dc: undefined } })), /^1 CLUSTER WARN: No DC$/);
+  assert.match(health(clusterState({ state: { dc: undefined } })), /^1 CLUSTER WARN: No DC$/);
   const left = { ...member([]), state: "left" as const };
-  assert.equal(verdict(clusterState({ nodes: { lb3: left } })), "1 CLUSTER WARN: offline node: lb3");
+  assert.equal(health(clusterState({ nodes: { lb3: left } })), "1 CLUSTER WARN: offline node: lb3");
   const unsafe = { ...CONFIGURATION, properties: { "stonith-enabled": "false" } };
-  assert.equal(verdict(clusterState({ configuration: unsafe })), "1 CLUSTER WARN: fencing: off (unsafe)");
+  assert.equal(health(clusterState({ configuration: unsafe })), "1 CLUSTER WARN: fencing: off (unsafe)");
   const idle = member([...stopped(FENCE), ...running(VIP, HAPROXY, API)]);
-  assert.equal(verdict(clusterState({ nodes: { lb1: idle } })), "1 CLUSTER WARN: stopped resource: fence-lb1");
+  assert.equal(health(clusterState({ nodes: { lb1: idle } })), "1 CLUSTER WARN: stopped resource: fence-lb1");
 });
 
 test("critical: a stopped resource, unless it is disabled", () => {
   const idle = member([...stopped(VIP, HAPROXY), ...running(FENCE, API)]);
-  assert.equal(verdict(clusterState({ nodes: { lb1: idle } })), "2 CLUSTER CRIT: stopped resource: g-web");
+  assert.equal(health(clusterState({ nodes: { lb1: idle } })), "2 CLUSTER CRIT: stopped resource: g-web");
   const disabled = { ...WEB, meta: { "target-role": "Stopped" } };
   const configuration = { ...CONFIGURATION, resources: [FENCE, disabled] };
-  assert.match(verdict(clusterState({ nodes: { lb1: member(running(FENCE)) }, configuration })), /^0/);
+  assert.match(health(clusterState({ nodes: { lb1: member(running(FENCE)) }, configuration })), /^0/);
 });
 
 test("critical: a proxy backend with no server up", () => {
@@ -68,58 +68,64 @@ test("critical: a proxy backend with no server up", () => {
       attributes: { "servers-up.haproxy.app": up, "servers-down.haproxy.app": down },
     });
   const state = clusterState({ nodes: { lb1: proxy("0", "2") } });
-  assert.equal(verdict(state), "2 CLUSTER CRIT: no server up: haproxy.app on lb1");
-  assert.match(verdict(clusterState({ nodes: { lb1: proxy("1", "1") } })), /^0/);
+  assert.equal(health(state), "2 CLUSTER CRIT: no server up: haproxy.app on lb1");
+  assert.match(health(clusterState({ nodes: { lb1: proxy("1", "1") } })), /^0/);
 });
 
 test("disabled fencing is OK if addresses are leased and all other resources may run twice", () => {
   const leased = { ...VIP, meta: { requires: "lease" } };
-  const verdictOf = (meta: Readonly<Record<string, string>>) => {
+  const healthWith = (meta: Readonly<Record<string, string>>) => {
     const properties = { "stonith-enabled": "false" };
     const configuration = { ...CONFIGURATION, properties, resources: [leased, { ...HAPROXY, meta }] };
-    return verdict(clusterState({ configuration, nodes: { lb1: member(running(VIP, HAPROXY)) } }));
+    return health(clusterState({ configuration, nodes: { lb1: member(running(VIP, HAPROXY)) } }));
   };
-  assert.match(verdictOf({ requires: "quorum" }), /^0/);
-  assert.equal(verdictOf({}), "1 CLUSTER WARN: fencing: off (unsafe)");
+  assert.match(healthWith({ requires: "quorum" }), /^0/);
+  assert.equal(healthWith({}), "1 CLUSTER WARN: fencing: off (unsafe)");
 });
 
 test("a degraded resource is a warning", () => {
   const degraded = record(HAPROXY, "monitor", { interval: 10_000, rc: 190 });
   const lb1 = member([...running(FENCE, VIP, HAPROXY, API), degraded]);
-  assert.equal(verdict(clusterState({ nodes: { lb1 } })), "1 CLUSTER WARN: degraded resource: haproxy on lb1");
+  assert.equal(health(clusterState({ nodes: { lb1 } })), "1 CLUSTER WARN: degraded resource: haproxy on lb1");
 });
 
 test("critical: no quorum, an unclean node, a failed resource", () => {
   const partition = clusterState({ state: { quorate: false, quorumNote: "1 of 3 votes" } });
-  assert.equal(verdict(partition), "2 CLUSTER CRIT: no quorum (1 of 3 votes)");
+  assert.equal(health(partition), "2 CLUSTER CRIT: no quorum (1 of 3 votes)");
   const lost = { ...member([]), state: "lost" as const };
-  assert.equal(verdict(clusterState({ nodes: { lb3: lost } })), "2 CLUSTER CRIT: unclean node: lb3");
+  assert.equal(health(clusterState({ nodes: { lb3: lost } })), "2 CLUSTER CRIT: unclean node: lb3");
   const failed = record(VIP, "monitor", { interval: 10_000, callId: 99, rc: 1 });
   const state = clusterState({ nodes: { lb1: member([...running(FENCE, VIP, HAPROXY, API), failed]) } });
-  assert.equal(verdict(state), "2 CLUSTER CRIT: failed resource: vip, 1 failed resource action");
+  assert.equal(health(state), "2 CLUSTER CRIT: failed resource: vip, 1 failed resource action");
 });
 
 test("critical: a primitive that is active on two nodes", () => {
   const state = clusterState({ nodes: { lb2: member(running(VIP, API)) } });
-  assert.equal(verdict(state), "2 CLUSTER CRIT: active on 2 nodes: vip");
+  assert.equal(health(state), "2 CLUSTER CRIT: active on 2 nodes: vip");
 });
 
 test("warnings: fencing untested for 180 days, and a move constraint without expiry", () => {
   const day = 86_400_000;
-  const tested = (age: number) => PROVED.map((record) => ({ ...record, time: NOW - age * day }));
-  assert.match(verdict(clusterState({ status: { fencing: tested(179) } })), /^0/);
+  const tested = (age: number) => FENCING_TESTS.map((record) => ({ ...record, time: NOW - age * day }));
+  assert.match(health(clusterState({ status: { fencing: tested(179) } })), /^0/);
   assert.equal(
-    verdict(clusterState({ status: { fencing: tested(181) } })),
+    health(clusterState({ status: { fencing: tested(181) } })),
     "1 CLUSTER WARN: fencing: tested 181 d ago on lb1 (crm fence test lb1)",
   );
   assert.equal(
-    verdict(clusterState({ status: { fencing: PROVED.slice(0, 1) } })),
+    health(clusterState({ status: { fencing: FENCING_TESTS.slice(0, 1) } })),
     "1 CLUSTER WARN: fencing: never tested on lb2 lb3 (crm fence test lb2)",
   );
-  const pinned = (until: { readonly until?: string }) => {
-    const pin = { kind: "location", id: "cli-prefer-vip", resource: "vip", node: "lb1", score: 1_000_000 } as const;
-    return clusterState({ configuration: { ...CONFIGURATION, constraints: [{ ...pin, ...until }] } });
+  const moved = (until: { readonly until?: string }) => {
+    const constraint = {
+      kind: "location",
+      id: "cli-prefer-vip",
+      resource: "vip",
+      node: "lb1",
+      score: 1_000_000,
+    } as const;
+    return clusterState({ configuration: { ...CONFIGURATION, constraints: [{ ...constraint, ...until }] } });
   };
-  assert.equal(verdict(pinned({})), "1 CLUSTER WARN: pinned resource: vip on lb1");
-  assert.match(verdict(pinned({ until: "2026-12-01" })), /^0/);
+  assert.equal(health(moved({})), "1 CLUSTER WARN: pinned resource: vip on lb1");
+  assert.match(health(moved({ until: "2026-12-01" })), /^0/);
 });

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { statusJson } from "../../../src/status/json.js";
-import { takePicture } from "../../../src/status/model.js";
+import { buildStatusModel } from "../../../src/status/model.js";
 import {
   API,
   CONFIGURATION,
@@ -21,15 +21,15 @@ import {
 } from "../tui/cluster-states.js";
 
 const path = join(process.env.QUORATE_ROOT ?? process.cwd(), "src/status/status.schema.json");
-const schema: object = JSON.parse(readFileSync(path, "utf8"), (_, value) => closed(value));
+const schema: object = JSON.parse(readFileSync(path, "utf8"), (_, value) => forbidExtraFields(value));
 
 /** Forbids additional properties, which the published schema allows, to detect undocumented fields. */
-function closed(value: unknown): unknown {
-  const describes = typeof value === "object" && value !== null && "properties" in value;
-  return describes ? { ...value, additionalProperties: false } : value;
+function forbidExtraFields(value: unknown): unknown {
+  const isObjectSchema = typeof value === "object" && value !== null && "properties" in value;
+  return isObjectSchema ? { ...value, additionalProperties: false } : value;
 }
 
-const TROUBLE: ClusterState = clusterState({
+const FAILING_CLUSTER: ClusterState = clusterState({
   nodes: {
     lb1: member([...running(FENCE, VIP, API), record(HAPROXY, "monitor", { interval: 10_000, callId: 99, rc: 7 })], {
       attributes: { "fail-count-haproxy#monitor_10000": "3" },
@@ -69,10 +69,10 @@ const TROUBLE: ClusterState = clusterState({
   },
 });
 
-for (const [name, state] of Object.entries({ healthy: clusterState(), failing: TROUBLE })) {
+for (const [name, state] of Object.entries({ healthy: clusterState(), failing: FAILING_CLUSTER })) {
   test(`the status of a ${name} cluster matches the schema`, () => {
     const validate = new Ajv2020({ allErrors: true, formats: { "date-time": ISO_TIME } }).compile(schema);
-    validate(JSON.parse(JSON.stringify(statusJson(takePicture(state, NOW)))));
+    validate(JSON.parse(JSON.stringify(statusJson(buildStatusModel(state, NOW)))));
     assert.deepEqual(validate.errors ?? [], []);
   });
 }

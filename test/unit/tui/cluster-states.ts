@@ -98,14 +98,14 @@ export function member(records: readonly OperationRecord[], extra: Partial<NodeS
   return { ...NEW_NODE_STATUS, state: "member", incarnation: 1, operations, ...extra };
 }
 
-export interface Picture {
+export interface StateOverrides {
   readonly nodes?: Readonly<Record<string, NodeStatus>>;
   readonly configuration?: Configuration;
   readonly state?: Partial<ClusterState>;
   readonly status?: Partial<ClusterState["status"]>;
 }
 
-const LAYOUT: MembershipConfig = {
+const MEMBERSHIP: MembershipConfig = {
   nodes: Object.fromEntries(
     ["lb1", "lb2", "lb3"].map((name, index) => [
       name,
@@ -116,7 +116,7 @@ const LAYOUT: MembershipConfig = {
 };
 
 /** A successful fencing action against every node, three days ago. */
-export const PROVED: readonly FencingRecord[] = ["lb1", "lb2", "lb3"].map((target) => ({
+export const FENCING_TESTS: readonly FencingRecord[] = ["lb1", "lb2", "lb3"].map((target) => ({
   id: `proof-${target}`,
   target,
   action: "reboot",
@@ -130,13 +130,18 @@ export const PROVED: readonly FencingRecord[] = ["lb1", "lb2", "lb3"].map((targe
 }));
 
 /** Builds a three-node cluster. By default it is healthy: lb1 runs the group, and lb1 and lb2 run the clone. */
-export function clusterState({ nodes = {}, configuration = CONFIGURATION, state, status }: Picture = {}): ClusterState {
+export function clusterState({
+  nodes = {},
+  configuration = CONFIGURATION,
+  state,
+  status,
+}: StateOverrides = {}): ClusterState {
   calls = 0;
   return {
     cluster: "web",
     self: "lb1",
     version: "0.1.0",
-    layout: LAYOUT,
+    layout: MEMBERSHIP,
     dc: "lb1",
     quorate: true,
     quorumNote: "3 of 3 votes",
@@ -157,7 +162,7 @@ export function clusterState({ nodes = {}, configuration = CONFIGURATION, state,
         lb3: member(stopped(FENCE, VIP, HAPROXY, API)),
         ...nodes,
       },
-      fencing: PROVED,
+      fencing: FENCING_TESTS,
       oneShotRequests: [],
       ...status,
     },
@@ -167,7 +172,7 @@ export function clusterState({ nodes = {}, configuration = CONFIGURATION, state,
 }
 
 /** haproxy has failed on lb1, api is starting on lb2, and lb3 is lost. */
-export const TROUBLE = clusterState({
+export const FAILING_CLUSTER = clusterState({
   nodes: {
     lb1: member([
       ...running(FENCE, VIP, API),

@@ -6,26 +6,26 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_DISPLAY } from "../../../src/status/display-options.js";
 import type { Line } from "../../../src/status/text/lines.js";
-import { liveFrame } from "../../../src/tui/frame.js";
+import { renderFrame } from "../../../src/tui/frame.js";
 import { pressKey } from "../../../src/tui/keys.js";
 import {
-  answered,
-  connectionLost,
-  journalSeen,
+  advanceTime,
+  applyJournal,
+  applyState,
   type LiveModel,
+  markDisconnected,
   newLiveModel,
-  resized,
-  stateSeen,
-  stillSo,
+  resize,
+  showOutput,
 } from "../../../src/tui/model.js";
-import { CONFIGURATION, clusterState, NOW, TROUBLE } from "./cluster-states.js";
+import { CONFIGURATION, clusterState, FAILING_CLUSTER, NOW } from "./cluster-states.js";
 
 function text(line: Line): string {
   return line.map((span) => (span.style === "selected" ? `>${span.text}<` : span.text)).join("");
 }
 
 function frame(model: LiveModel, now = NOW): string[] {
-  return liveFrame(model, now).map(text);
+  return renderFrame(model, now).map(text);
 }
 
 function shown(model: LiveModel): string {
@@ -33,7 +33,7 @@ function shown(model: LiveModel): string {
 }
 
 function live(rows = 24, columns = 80, state = clusterState()): LiveModel {
-  return stateSeen(newLiveModel(DEFAULT_DISPLAY, rows, columns), state, NOW);
+  return applyState(newLiveModel(DEFAULT_DISPLAY, rows, columns), state, NOW);
 }
 
 function press(model: LiveModel, ...keys: readonly string[]): LiveModel {
@@ -45,8 +45,14 @@ function press(model: LiveModel, ...keys: readonly string[]): LiveModel {
 }
 
 test("a frame fits the terminal exactly, at any size and in any mode", () => {
-  const models = [live(), live(24, 80, TROUBLE), press(live(), "?"), press(live(), "a"), press(live(), "enter")];
-  for (const model of [...models, connectionLost(live(), "no daemon answers", NOW)]) {
+  const models = [
+    live(),
+    live(24, 80, FAILING_CLUSTER),
+    press(live(), "?"),
+    press(live(), "a"),
+    press(live(), "enter"),
+  ];
+  for (const model of [...models, markDisconnected(live(), "no daemon answers", NOW)]) {
     for (const [rows, columns] of [
       [24, 80],
       [10, 20],
@@ -54,7 +60,7 @@ test("a frame fits the terminal exactly, at any size and in any mode", () => {
       [1, 1],
       [200, 300],
     ] as const) {
-      const lines = liveFrame(resized(model, rows, columns), NOW);
+      const lines = renderFrame(resize(model, rows, columns), NOW);
       assert.equal(lines.length, rows, `${rows}x${columns}`);
       for (const line of lines) {
         const plain = line.map((span) => span.text).join("");
@@ -82,7 +88,7 @@ test("arrow keys move the selection and scroll to keep it visible", () => {
 test("the selection is preserved when the status changes", () => {
   const vip = press(live(), "/", "v", "i", "p", "enter");
   assert.equal(selected(vip), "vip");
-  assert.equal(selected(stateSeen(resized(vip, 40, 80), TROUBLE, NOW)), "vip");
+  assert.equal(selected(applyState(resize(vip, 40, 80), FAILING_CLUSTER, NOW)), "vip");
 });
 
 test("search continues from the selection and reports a missing match", () => {
@@ -99,32 +105,32 @@ test("a group is folded and unfolded", () => {
 });
 
 test("an action is chosen, confirmed and run as a crm command", () => {
-  const offered = press(live(), "down", "a");
+  const menu = press(live(), "down", "a");
   assert.match(
-    shown(offered),
+    shown(menu),
     /-- Act -+\n1 {2}crm node standby lb2\n2 {2}crm node maintenance lb2\n3 {2}crm node fence lb2\n1 to 3, or any/,
   );
-  const asked = press(offered, "1");
-  assert.match(shown(asked), /\ncrm node standby lb2 \(y\/n\)\?$/);
-  assert.match(shown(press(asked, "n")), /nothing was done$/);
-  const done = pressKey(asked, "y", NOW);
+  const pending = press(menu, "1");
+  assert.match(shown(pending), /\ncrm node standby lb2 \(y\/n\)\?$/);
+  assert.match(shown(press(pending, "n")), /nothing was done$/);
+  const done = pressKey(pending, "y", NOW);
   assert.ok(done !== "quit");
   assert.deepEqual(done.crm, ["--yes", "node", "standby", "lb2"]);
   assert.match(
-    shown(answered(done.model, "crm node standby lb2", ["INFO: standby node lb2"])),
+    shown(showOutput(done.model, "crm node standby lb2", ["INFO: standby node lb2"])),
     /\nINFO: standby node lb2\n/,
   );
 });
 
 test("actions are refused while disconnected", () => {
-  const lost = connectionLost(live(), "gone", NOW);
+  const lost = markDisconnected(live(), "gone", NOW);
   assert.match(shown(press(lost, "a")), /not connected: nothing can be done now$/);
 });
 
 test("Enter runs crm explain for a resource and shows details for a node", () => {
-  const asked = pressKey(press(live(), "/", "v", "i", "p", "enter"), "enter", NOW);
-  assert.ok(asked !== "quit");
-  assert.deepEqual(asked.crm, ["explain", "vip"]);
+  const pending = pressKey(press(live(), "/", "v", "i", "p", "enter"), "enter", NOW);
+  assert.ok(pending !== "quit");
+  assert.deepEqual(pending.crm, ["explain", "vip"]);
   const node = press(live(), "enter");
   assert.match(shown(node), /-- Node lb1 -+\nNode List:\n {2}\* Node lb1 \(1\): online:\n {4}\* Resources:/);
   assert.doesNotMatch(shown(press(node, "escape")), /-- Node lb1/);
@@ -133,7 +139,7 @@ test("Enter runs crm explain for a resource and shows details for a node", () =>
 test("the journal pane is shown until J hides it", () => {
   const id = { view: { epoch: 1, node: "lb1", incarnation: 1 }, number: 1 };
   const event = { kind: "quorum", quorate: false, note: "1 of 3 votes" } as const;
-  const model = journalSeen(live(), [{ id, time: NOW, node: "lb1", event }]);
+  const model = applyJournal(live(), [{ id, time: NOW, node: "lb1", event }]);
   assert.match(shown(model), /-- Journal -+\n09:28:33 quorum LOST: 1 of 3 votes\n09:28:33 {2}\?: help/);
   assert.doesNotMatch(shown(press(model, "J")), /Journal/);
 });
@@ -175,22 +181,22 @@ test("? toggles the help; q and Ctrl-C quit", () => {
 
 test("a lost connection keeps the last status and marks it as stale", () => {
   assert.equal(frame(newLiveModel(DEFAULT_DISPLAY, 24, 80))[0], "Waiting for the cluster daemon of this node...");
-  const lost = connectionLost(live(), "the daemon closed the connection", NOW);
-  const later = connectionLost(lost, "no daemon answers", NOW + 2000);
+  const lost = markDisconnected(live(), "the daemon closed the connection", NOW);
+  const later = markDisconnected(lost, "no daemon answers", NOW + 2000);
   const lines = frame(later, NOW + 5000);
   assert.equal(lines[0], "NOT CONNECTED for 5s, trying again. What follows is old.");
   assert.equal(lines[1], "no daemon answers");
   assert.ok(lines.includes("Active Resources:"));
-  assert.deepEqual(stillSo(later, NOW + 5000).picture, later.picture);
-  assert.match(frame(stateSeen(later, clusterState(), NOW + 6000))[0] ?? "", /^web: CLUSTER OK/);
+  assert.deepEqual(advanceTime(later, NOW + 5000).status, later.status);
+  assert.match(frame(applyState(later, clusterState(), NOW + 6000))[0] ?? "", /^web: CLUSTER OK/);
 });
 
 test("a long connection error is wrapped", () => {
-  const lost = connectionLost(newLiveModel(DEFAULT_DISPLAY, 24, 20), "no cluster daemon answers: start it", NOW);
+  const lost = markDisconnected(newLiveModel(DEFAULT_DISPLAY, 24, 20), "no cluster daemon answers: start it", NOW);
   assert.deepEqual(frame(lost).slice(1, 3), ["no cluster daemon", "answers: start it"]);
 });
 
 test("the update time advances while the state is unchanged", () => {
-  const later = stillSo(press(live(), "D"), NOW + 60_000);
+  const later = advanceTime(press(live(), "D"), NOW + 60_000);
   assert.ok(frame(later).includes("  * Last updated: Sat Nov 21 09:29:33 2026"));
 });

@@ -8,20 +8,20 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { DEFAULT_DISPLAY } from "../../../src/status/display-options.js";
-import { liveFrame } from "../../../src/tui/frame.js";
+import { renderFrame } from "../../../src/tui/frame.js";
 import { pressKey } from "../../../src/tui/keys.js";
-import { connectionLost, journalSeen, type LiveModel, newLiveModel, stateSeen } from "../../../src/tui/model.js";
+import { applyJournal, applyState, type LiveModel, markDisconnected, newLiveModel } from "../../../src/tui/model.js";
 import {
   API,
   CONFIGURATION,
   clusterState,
+  FAILING_CLUSTER,
   FENCE,
   HAPROXY,
   member,
   NOW,
   running,
   stopped,
-  TROUBLE,
   VIP,
 } from "./cluster-states.js";
 
@@ -52,7 +52,7 @@ const LEASED = clusterState({
 const VIEW = { epoch: 7, node: "lb2", incarnation: 1 };
 
 function live(state: ClusterState, ...keys: readonly string[]): LiveModel {
-  const opened = stateSeen(newLiveModel(DEFAULT_DISPLAY, 24, 80), state, NOW);
+  const opened = applyState(newLiveModel(DEFAULT_DISPLAY, 24, 80), state, NOW);
   return keys.reduce((model, key) => {
     const pressed = pressKey(model, key, NOW);
     if (pressed === "quit") throw new Error(`${key} quits`);
@@ -62,8 +62,8 @@ function live(state: ClusterState, ...keys: readonly string[]): LiveModel {
 
 const MODELS: Readonly<Record<string, LiveModel>> = {
   "a healthy cluster": live(HEALTHY),
-  "problems and pending actions precede the status": live(TROUBLE),
-  "failover of a leased address": journalSeen(live(LEASED), [
+  "problems and pending actions precede the status": live(FAILING_CLUSTER),
+  "failover of a leased address": applyJournal(live(LEASED), [
     {
       id: { view: VIEW, number: 1 },
       time: NOW - 50,
@@ -73,12 +73,12 @@ const MODELS: Readonly<Record<string, LiveModel>> = {
   ]),
   "the action menu of a resource": live(HEALTHY, "/", "v", "i", "p", "enter", "a"),
   "a node in detail": live(HEALTHY, "enter"),
-  "the connection is lost": connectionLost(live(HEALTHY), "no cluster daemon answers", NOW - 4000),
+  "the connection is lost": markDisconnected(live(HEALTHY), "no cluster daemon answers", NOW - 4000),
   "the help screen": live(HEALTHY, "?"),
 };
 
 function shown(model: LiveModel): string {
-  const lines = liveFrame(model, NOW).map((line) =>
+  const lines = renderFrame(model, NOW).map((line) =>
     line.map(({ text, style }) => (style === "selected" ? `>${text}<` : text)).join(""),
   );
   return `${lines.join("\n")}\n`;

@@ -6,7 +6,7 @@
  */
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
-import { takePicture } from "../../../status/model.js";
+import { buildStatusModel } from "../../../status/model.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { standbyRequest } from "../../operations/node-attributes.js";
@@ -116,5 +116,5 @@ function checkReady(state: ClusterState, node: NodeName, services: readonly stri
 }
 
 function clusterView(state: ClusterState) {
-  return takePicture(state, Date.now()).view;
+  return buildStatusModel(state, Date.now()).view;
 }

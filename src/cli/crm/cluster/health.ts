@@ -9,10 +9,10 @@ import { formatRoundedDuration } from "../../../core/model/duration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
-import { ADD_DEVICE, fencingTrust } from "../../../status/fencing-readiness.js";
-import { takePicture } from "../../../status/model.js";
+import { assessClusterFencing, NO_DEVICE_MESSAGE } from "../../../status/fencing-readiness.js";
+import { buildStatusModel } from "../../../status/model.js";
 import { keyRotationWarnings } from "../../../status/text/key-rotation.js";
-import { stallSentence } from "../../../status/text/stall-lines.js";
+import { describeStall } from "../../../status/text/stall-lines.js";
 
 export interface LocalHealth {
   /** The contents of quorate.yaml, or undefined if it is not at the standard path. */
@@ -47,7 +47,7 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
     { subject: "fencing", problems: checkFencing(state), okText: "tested" },
     {
       subject: "token",
-      problems: state.stalls.map((stall) => stallSentence(stall)),
+      problems: state.stalls.map((stall) => describeStall(stall)),
       okText: "no node has stalled",
     },
     {
@@ -97,9 +97,9 @@ function checkVersions({ peers, version, self }: ClusterState): readonly string[
 }
 
 function checkFencing(state: ClusterState): readonly string[] {
-  const model = takePicture(state, Date.now());
-  const trust = fencingTrust(model);
-  if (!trust) return model.view.settings.hasFenceDevice ? [] : [ADD_DEVICE];
+  const model = buildStatusModel(state, Date.now());
+  const trust = assessClusterFencing(model);
+  if (!trust) return model.view.settings.hasFenceDevice ? [] : [NO_DEVICE_MESSAGE];
   return trust.style === "good" ? [] : [trust.text];
 }
 

@@ -1,12 +1,12 @@
 /** Formats journal entries as text or JSON. */
 import { formatEntryId, type JournalEntry } from "../../../core/journal/entry.js";
-import { type FindEntry, tell } from "../../../status/text/journal-entries.js";
+import { describeEntry, type FindEntry } from "../../../status/text/journal-entries.js";
 import { colouredText, type Line, line, plainText, styled } from "../../../status/text/lines.js";
 import type { Session } from "../../operations/session.js";
 
 export function formatEntries(entries: readonly JournalEntry[], find: FindEntry, detailed: boolean): Line[] {
   return entries.flatMap((entry) => {
-    const { text, style, details } = tell(entry, find);
+    const { text, style, details } = describeEntry(entry, find);
     const head = `${formatTimestamp(entry.time)}  ${entry.node}  `;
     const more = detailed ? details.map((each) => line(" ".repeat(head.length), styled(each, "quiet"))) : [];
     return [line(head, style ? styled(text, style) : text), ...more];

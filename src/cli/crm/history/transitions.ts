@@ -3,7 +3,7 @@
  */
 
 import { type EntryId, entryKey, type JournalEntry } from "../../../core/journal/entry.js";
-import { spanText, summaryText, transitionName } from "../../../status/text/journal-entries.js";
+import { formatChange, formatElapsed, transitionName } from "../../../status/text/journal-entries.js";
 import { type Line, line } from "../../../status/text/lines.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -56,8 +56,10 @@ function formatTransitionName(entry: TransitionEntry): string {
 function formatTransition(entry: TransitionEntry, all: readonly JournalEntry[]): Line {
   const end = findEnd(entry, all);
   const result =
-    end?.event.kind === "transition-ended" ? `${end.event.how} after ${spanText(end.time - entry.time)}` : "unfinished";
-  const changes = entry.event.summary.map(summaryText).join("; ") || "probes and monitors only";
+    end?.event.kind === "transition-ended"
+      ? `${end.event.how} after ${formatElapsed(end.time - entry.time)}`
+      : "unfinished";
+  const changes = entry.event.summary.map(formatChange).join("; ") || "probes and monitors only";
   return line(
     `${formatTimestamp(entry.time)}  ${formatTransitionName(entry)}  ${result}  (${entry.event.why})  ${changes}`,
   );

@@ -4,16 +4,16 @@
 import type { NodeName } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { DEFAULT_DISPLAY, withFencingLevel } from "../../../status/display-options.js";
-import { takePicture } from "../../../status/model.js";
+import { buildStatusModel } from "../../../status/model.js";
 import { fencingLines } from "../../../status/text/fencing-lines.js";
 import { plainText } from "../../../status/text/lines.js";
 import { nodeLines } from "../../../status/text/node-lines.js";
-import { resourcesOnNode } from "../../../status/text/resource-lines.js";
+import { nodeResourceLines } from "../../../status/text/resource-lines.js";
 
 export function formatLastKnownState(node: NodeName, state: ClusterState, now: number): string[] {
-  const model = takePicture(state, now);
+  const model = buildStatusModel(state, now);
   const options = { ...withFencingLevel(DEFAULT_DISPLAY, 3), onlyNode: node };
-  const active = resourcesOnNode(node, model, options);
+  const active = nodeResourceLines(node, model, options);
   return [
     ...nodeLines(model, options),
     ...(active.length > 0 ? [[{ text: "Resources that may still be active there:" }], ...active] : []),

@@ -6,7 +6,7 @@ import { parseBoolean } from "../../../core/model/boolean.js";
 import { INFINITY } from "../../../core/model/score.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import { DEFAULT_DISPLAY } from "../../../status/display-options.js";
-import { takePicture } from "../../../status/model.js";
+import { buildStatusModel } from "../../../status/model.js";
 import { findResource } from "../../../status/resources.js";
 import { colouredText, plainText } from "../../../status/text/lines.js";
 import { resourceLines } from "../../../status/text/resource-lines.js";
@@ -160,7 +160,7 @@ async function scores({ session }: Invocation): Promise<number> {
 
 async function status({ args, session }: Invocation): Promise<number> {
   const state = await session.state();
-  const model = takePicture(state, Date.now());
+  const model = buildStatusModel(state, Date.now());
   if (args.length === 0) {
     const print = session.options.colour ? colouredText : plainText;
     session.print(resourceLines(model, { ...DEFAULT_DISPLAY, inactive: true }).map(print));

@@ -1,14 +1,14 @@
 /** The HTML status page: structure, options and escaping. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { statusOutput } from "../../../../src/cli/operations/render-status.js";
+import { renderStatus } from "../../../../src/cli/operations/render-status.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { DEFAULT_DISPLAY, withoutSections } from "../../../../src/status/display-options.js";
 import { clusterState, member, NOW, record, VIP } from "../../tui/cluster-states.js";
 
-function page(state: ClusterState, more: Partial<Parameters<typeof statusOutput>[2]> = {}): string {
+function page(state: ClusterState, more: Partial<Parameters<typeof renderStatus>[2]> = {}): string {
   const request = { display: DEFAULT_DISPLAY, form: "html" as const, colour: false, ...more };
-  return statusOutput(state, NOW, request).lines.join("\n");
+  return renderStatus(state, NOW, request).lines.join("\n");
 }
 
 test("the page has the health summary and nested lists, and needs no other file", () => {
@@ -25,8 +25,8 @@ test("the page has the health summary and nested lists, and needs no other file"
 });
 
 test("the refresh interval, title and stylesheet are configurable", () => {
-  const wanted = { title: "Web <1>", stylesheet: "/mon.css" };
-  const html = page(clusterState(), { page: wanted, refreshMs: 30_000 });
+  const options = { title: "Web <1>", stylesheet: "/mon.css" };
+  const html = page(clusterState(), { page: options, refreshMs: 30_000 });
   assert.match(html, /^<!DOCTYPE html>/);
   assert.match(html, /<meta http-equiv="refresh" content="30">/);
   assert.match(html, /<title>Web &lt;1&gt;<\/title>/);

@@ -8,8 +8,16 @@ import { maskExitReason } from "../../../../src/core/access/secret-masking.js";
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
 import { DENIED_LIMITS } from "../../../../src/core/journal/truncation.js";
 import { summariseCommand } from "../../../../src/core/node/journal/dc-events.js";
-import { takePicture } from "../../../../src/status/model.js";
-import { CONFIGURATION, clusterState, member, NOW, primitive, record, TROUBLE } from "../../tui/cluster-states.js";
+import { buildStatusModel } from "../../../../src/status/model.js";
+import {
+  CONFIGURATION,
+  clusterState,
+  FAILING_CLUSTER,
+  member,
+  NOW,
+  primitive,
+  record,
+} from "../../tui/cluster-states.js";
 
 const values = { anything: "LEAK" };
 const sets = [{ id: "set", score: 0, values }];
@@ -58,10 +66,13 @@ test("public readers and reports get no value or field that is not on an allow-l
 });
 
 test("the public view gives the same metrics as the full state", async () => {
-  for (const full of [clusterState(), TROUBLE]) {
+  for (const full of [clusterState(), FAILING_CLUSTER]) {
     const seen = project({ kind: "state", state: full }, PUBLIC);
     assert.ok(seen.kind === "state");
-    assert.equal(await renderMetrics(takePicture(seen.state, NOW)), await renderMetrics(takePicture(full, NOW)));
+    assert.equal(
+      await renderMetrics(buildStatusModel(seen.state, NOW)),
+      await renderMetrics(buildStatusModel(full, NOW)),
+    );
   }
 });
 

@@ -4,19 +4,19 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { MembershipConfig } from "../../../../src/core/cib/membership-config.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
-import { quorumFigures } from "../../../../src/status/membership.js";
+import { voteCounts } from "../../../../src/status/membership.js";
 import { quorumLines, quorumToolLines } from "../../../../src/status/text/quorum-lines.js";
 import { membershipConfig } from "../../core/quorum/membership-configs.js";
 import { clusterState, NOW } from "../../tui/cluster-states.js";
 
-function stateOf(
+function quorumState(
   layout: MembershipConfig,
   members: readonly string[],
-  figures: readonly [number, number, number],
+  counts: readonly [number, number, number],
   quorate: boolean,
 ): ClusterState {
   const id = { epoch: 7, node: "lb1", incarnation: 1 };
-  const [votes, expected, need] = figures;
+  const [votes, expected, need] = counts;
   const state = clusterState();
   return {
     ...state,
@@ -30,7 +30,7 @@ function stateOf(
 
 test("the quorum status has the format of corosync-quorumtool", () => {
   const layout = membershipConfig("lb1 lb2:2 lb3", { waitForAll: true, autoTieBreaker: { kind: "lowest" } });
-  assert.deepEqual(quorumToolLines(stateOf(layout, ["lb1", "lb2"], [3, 4, 3], true), NOW), [
+  assert.deepEqual(quorumToolLines(quorumState(layout, ["lb1", "lb2"], [3, 4, 3], true), NOW), [
     "Quorum information",
     "------------------",
     "Date:             Sat Nov 21 09:28:33 2026",
@@ -58,19 +58,19 @@ test("the quorum status has the format of corosync-quorumtool", () => {
 
 test("a partition without quorum shows 'Activity blocked', and the witness is listed as Qdevice", () => {
   const witness = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
-  const state = stateOf(membershipConfig("lb1 lb2 lb3 lb4", { witness }), ["lb1", "lb2"], [2, 5, 3], false);
+  const state = quorumState(membershipConfig("lb1 lb2 lb3 lb4", { witness }), ["lb1", "lb2"], [2, 5, 3], false);
   const lines = quorumToolLines(state, NOW);
   assert.ok(lines.includes("Quorum:           3 Activity blocked"));
   assert.equal(lines.at(-1), "         0          0 Qdevice");
   assert.equal(
-    quorumToolLines(stateOf(state.layout, ["lb1", "lb2"], [3, 5, 3], true), NOW).at(-1),
+    quorumToolLines(quorumState(state.layout, ["lb1", "lb2"], [3, 5, 3], true), NOW).at(-1),
     "         0          1 Qdevice",
   );
 });
 
 test("quorum show lists the options and each node's votes", () => {
   const layout = membershipConfig("lb1 lb2 lb3", {}, { voters: ["lb1", "lb2"] });
-  assert.deepEqual(quorumLines(stateOf(layout, ["lb1", "lb2"], [2, 2, 2], true)), [
+  assert.deepEqual(quorumLines(quorumState(layout, ["lb1", "lb2"], [2, 2, 2], true)), [
     "quorum: yes, 2 of 2 votes, 2 needed",
     "options:",
     "  expected_votes            (the nodes' votes)",
@@ -87,6 +87,6 @@ test("quorum show lists the options and each node's votes", () => {
 });
 
 test("a node outside any view counts no votes", () => {
-  const { view: _view, ...state } = stateOf(membershipConfig("lb1 lb2 lb3"), ["lb1"], [1, 3, 2], false);
-  assert.deepEqual(quorumFigures(state), { votes: 0, expected: 3, need: 2 });
+  const { view: _view, ...state } = quorumState(membershipConfig("lb1 lb2 lb3"), ["lb1"], [1, 3, 2], false);
+  assert.deepEqual(voteCounts(state), { votes: 0, expected: 3, need: 2 });
 });

@@ -2,30 +2,30 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_DISPLAY } from "../../../../src/status/display-options.js";
-import { simpleStatus } from "../../../../src/status/health.js";
+import { checkHealth } from "../../../../src/status/health.js";
 import { statusJson } from "../../../../src/status/json.js";
-import { takePicture } from "../../../../src/status/model.js";
+import { buildStatusModel } from "../../../../src/status/model.js";
 import { plainText } from "../../../../src/status/text/lines.js";
-import { statusScreen } from "../../../../src/status/text/status-text.js";
+import { statusText } from "../../../../src/status/text/status-text.js";
 import { clusterState, FAILED, NOW } from "../../tui/cluster-states.js";
 
 const STALL = { node: "lb2", lateMs: 700, time: FAILED, tokenMs: 1000, suggestedTokenMs: 3500 };
-const PICTURE = takePicture(clusterState({ state: { stalls: [STALL] } }), NOW);
+const MODEL = buildStatusModel(clusterState({ state: { stalls: [STALL] } }), NOW);
 
 test("the summary warns of a stall and suggests a token timeout", () => {
-  const lines = statusScreen(PICTURE, DEFAULT_DISPLAY).map(plainText);
+  const lines = statusText(MODEL, DEFAULT_DISPLAY).map(plainText);
   const warning =
     "  * lb2 was not run for 700 ms at Sat Nov 21 09:20:30 2026: token 1000 ms is short for this machine, suggested 3500 ms";
   assert.ok(lines.includes(warning), lines.join("\n"));
 });
 
 test("a stall is a warning in crm_mon -s", () => {
-  assert.deepEqual(simpleStatus(PICTURE), {
+  assert.deepEqual(checkHealth(MODEL), {
     exitCode: 1,
     text: "CLUSTER WARN: stalled node: lb2 (700 ms, token 1000 ms)",
   });
 });
 
 test("the JSON status includes stalls", () => {
-  assert.deepEqual(statusJson(PICTURE).stalls, [{ ...STALL, time: "2026-11-21T09:20:30.000Z" }]);
+  assert.deepEqual(statusJson(MODEL).stalls, [{ ...STALL, time: "2026-11-21T09:20:30.000Z" }]);
 });

@@ -12,10 +12,10 @@ import {
   withoutSections,
   withSections,
 } from "../../../../src/status/display-options.js";
-import { takePicture } from "../../../../src/status/model.js";
+import { buildStatusModel } from "../../../../src/status/model.js";
 import { colouredText, plainText } from "../../../../src/status/text/lines.js";
 import { ringStatusLines } from "../../../../src/status/text/link-lines.js";
-import { statusScreen } from "../../../../src/status/text/status-text.js";
+import { statusText } from "../../../../src/status/text/status-text.js";
 import {
   API,
   CONFIGURATION,
@@ -33,13 +33,13 @@ import {
 } from "../../tui/cluster-states.js";
 
 function screen(state: ClusterState, options: Partial<DisplayOptions> = {}): string {
-  return statusScreen(takePicture(state, NOW), { ...DEFAULT_DISPLAY, ...options })
+  return statusText(buildStatusModel(state, NOW), { ...DEFAULT_DISPLAY, ...options })
     .map(plainText)
     .join("\n");
 }
 
 /** Renders the status without the cluster summary. */
-function below(state: ClusterState, options: Partial<DisplayOptions> = {}): string {
+function withoutSummary(state: ClusterState, options: Partial<DisplayOptions> = {}): string {
   const text = screen(state, options);
   return text.slice(text.indexOf("\n\n") + 2);
 }
@@ -78,12 +78,15 @@ Active Resources:
 });
 
 test("inactive resources are listed on request", () => {
-  assert.match(below(clusterState(), { inactive: true }), /Full List of Resources:\n.*\n {4}\* Stopped: \[ lb3 \]$/s);
+  assert.match(
+    withoutSummary(clusterState(), { inactive: true }),
+    /Full List of Resources:\n.*\n {4}\* Stopped: \[ lb3 \]$/s,
+  );
 });
 
 test("a lost node is shown as waiting for fencing, and its resources as unclean", () => {
   const lost = { ...member(running(FENCE, VIP, HAPROXY, API)), state: "lost" as const };
-  const text = below(clusterState({ nodes: { lb1: lost }, state: { self: "lb2", dc: "lb2" } }));
+  const text = withoutSummary(clusterState({ nodes: { lb1: lost }, state: { self: "lb2", dc: "lb2" } }));
   assert.equal(
     text,
     `Node List:
@@ -107,18 +110,18 @@ test("a node whose daemon exited shows its restart grace period and the conseque
   const awaited = { since: NOW - 800, until: NOW + 2200 };
   const lost = { ...member(running(VIP)), state: "lost" as const, awaited };
   const text = (properties: Configuration["properties"]) =>
-    below(
+    withoutSummary(
       clusterState({
         nodes: { lb1: lost },
         state: { self: "lb2", dc: "lb2" },
         configuration: { ...CONFIGURATION, properties: { ...CONFIGURATION.properties, ...properties } },
       }),
     );
-  const words =
+  const prefix =
     "  * Node lb1: UNCLEAN (offline)\n    * its daemon ended 0.8 s ago; it has until +3.0 s to come back before";
-  assert.ok(text({}).includes(`${words} it is fenced\n`), text({}));
+  assert.ok(text({}).includes(`${prefix} it is fenced\n`), text({}));
   const unfenced = text({ "stonith-enabled": "false" });
-  assert.ok(unfenced.includes(`${words} what it ran is recovered\n`), unfenced);
+  assert.ok(unfenced.includes(`${prefix} what it ran is recovered\n`), unfenced);
   assert.match(unfenced, /vip.*Started lb1 \(UNCLEAN\)/);
 });
 
@@ -209,8 +212,8 @@ test("without quorum and without a DC", () => {
   const state = clusterState({ state: { quorate: false, dc: undefined, quorumNote: "1 of 3 votes" } });
   assert.match(screen(state), /\* Current DC: NONE\n/);
   assert.match(screen(state), /\* Quorum: no, 1 of 3 votes\n/);
-  const led = clusterState({ state: { quorate: false, quorumNote: "1 of 3 votes" } });
-  assert.match(screen(led), /\* Current DC: lb1 \(version 0\.1\.0\) - partition WITHOUT quorum\n/);
+  const withDc = clusterState({ state: { quorate: false, quorumNote: "1 of 3 votes" } });
+  assert.match(screen(withDc), /\* Current DC: lb1 \(version 0\.1\.0\) - partition WITHOUT quorum\n/);
 });
 
 test("disabled fencing and a missing fence device are reported in the summary", () => {
@@ -247,7 +250,7 @@ test("maintenance mode is announced", () => {
     screen(state),
     /\n\n {14}\*\*\* Resource management is DISABLED \*\*\*\n {2}The cluster will not attempt to start, stop or recover services\n\nNode List:/,
   );
-  assert.match(below(state), /\* Clone Set: cl-api \[api\] \(maintenance\):/);
+  assert.match(withoutSummary(state), /\* Clone Set: cl-api \[api\] \(maintenance\):/);
 });
 
 test("disabled resources are counted and marked", () => {
@@ -340,9 +343,9 @@ test("a resource at its migration threshold is shown as banned, with the ban's e
     screen(withFailure("3"), only("failures")),
     /Bans by failures:\n {2}\* haproxy is banned on lb1 until cleanup \(fail-count=3 migration-threshold=3\)$/,
   );
-  const forgiving = { ...HAPROXY, meta: { "migration-threshold": "3", "failure-timeout": "20min" } };
+  const expiring = { ...HAPROXY, meta: { "migration-threshold": "3", "failure-timeout": "20min" } };
   const state = withFailure("3");
-  const configuration = configured({ resources: [{ ...WEB, members: [VIP, forgiving] }] });
+  const configuration = configured({ resources: [{ ...WEB, members: [VIP, expiring] }] });
   const timed = { ...state, revision: { ...state.revision, configuration } };
   assert.match(screen(timed, only("failures")), /banned on lb1 until Sat Nov 21 09:40:30 2026 or cleanup/);
 });
@@ -551,7 +554,7 @@ test("the detailed display shows node ids and every clone instance", () => {
 test("an agent's exit reason cannot forge a line or move the cursor", () => {
   const evil = record(VIP, "start", { rc: 1, callId: 95, exitReason: "a\n  * Online: [ x ]\u001b[2J" });
   const options = { ...DEFAULT_DISPLAY, ...only("failures") };
-  const lines = statusScreen(takePicture(clusterState({ nodes: { lb2: member([evil]) } }), NOW), options);
+  const lines = statusText(buildStatusModel(clusterState({ nodes: { lb2: member([evil]) } }), NOW), options);
   assert.equal(lines.length, 2);
   for (const line of lines) {
     assert.doesNotMatch(plainText(line), /\p{Cc}/u);
@@ -587,8 +590,8 @@ test("every section can be left out", () => {
   };
   const all = withSections(DEFAULT_DISPLAY, SECTIONS);
   // These sections are subsumed by the full fencing history and by the operations section.
-  const partsOfOthers = ["fencing-failed", "fencing-pending", "failcounts"];
-  for (const section of SECTIONS.filter((name) => !partsOfOthers.includes(name))) {
+  const subsumed = ["fencing-failed", "fencing-pending", "failcounts"];
+  for (const section of SECTIONS.filter((name) => !subsumed.includes(name))) {
     assert.ok(screen(state, withoutSections(all, [section])).length < screen(state, all).length, section);
   }
 });
@@ -601,7 +604,7 @@ const LINKS = [
 ];
 
 test("a failed link is listed only if its peer is reachable on another link", () => {
-  const text = below(clusterState({ state: { links: LINKS } }), only("dc", "links"));
+  const text = withoutSummary(clusterState({ state: { links: LINKS } }), only("dc", "links"));
   assert.equal(
     text,
     `Failed Links:

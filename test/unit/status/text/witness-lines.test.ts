@@ -3,17 +3,17 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ClusterState, WitnessStatus } from "../../../../src/core/protocol/client-api.js";
 import { DEFAULT_DISPLAY } from "../../../../src/status/display-options.js";
-import { simpleStatus } from "../../../../src/status/health.js";
+import { checkHealth } from "../../../../src/status/health.js";
 import { statusJson } from "../../../../src/status/json.js";
-import { takePicture } from "../../../../src/status/model.js";
+import { buildStatusModel } from "../../../../src/status/model.js";
 import { plainText } from "../../../../src/status/text/lines.js";
-import { statusScreen } from "../../../../src/status/text/status-text.js";
+import { statusText } from "../../../../src/status/text/status-text.js";
 import { qdeviceLines } from "../../../../src/status/text/witness-lines.js";
 import { membershipConfig } from "../../core/quorum/membership-configs.js";
 import { clusterState, NOW } from "../../tui/cluster-states.js";
 
 const OPTIONS = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
-const HELD: WitnessStatus = {
+const GRANTED: WitnessStatus = {
   address: "198.18.0.9",
   port: 5403,
   algorithm: "ffsplit",
@@ -23,45 +23,51 @@ const HELD: WitnessStatus = {
   why: "",
   leaseLeftMs: 2840,
 };
-const SILENT: WitnessStatus = { ...HELD, contact: "silent", lent: 0, leaseLeftMs: 0, why: "connect ECONNREFUSED" };
-const REFUSED: WitnessStatus = { ...HELD, lent: 0, leaseLeftMs: 0, why: "view 2@lb3 (lb3 lb4) is preferred" };
+const UNREACHABLE: WitnessStatus = {
+  ...GRANTED,
+  contact: "silent",
+  lent: 0,
+  leaseLeftMs: 0,
+  why: "connect ECONNREFUSED",
+};
+const REFUSED: WitnessStatus = { ...GRANTED, lent: 0, leaseLeftMs: 0, why: "view 2@lb3 (lb3 lb4) is preferred" };
 
 function stateWith(witness: WitnessStatus): ClusterState {
   return clusterState({ state: { layout: membershipConfig("lb1 lb2", { witness: OPTIONS }), witness } });
 }
 
 function summaryOf(witness: WitnessStatus, detail: boolean): string[] {
-  const screen = statusScreen(takePicture(stateWith(witness), NOW), { ...DEFAULT_DISPLAY, detail });
+  const screen = statusText(buildStatusModel(stateWith(witness), NOW), { ...DEFAULT_DISPLAY, detail });
   return screen.map(plainText).filter((text) => text.includes("Witness:"));
 }
 
 test("the summary shows an unreachable witness always, and a reachable one only in detail", () => {
-  assert.deepEqual(summaryOf(HELD, false), []);
-  assert.deepEqual(summaryOf(HELD, true), [
+  assert.deepEqual(summaryOf(GRANTED, false), []);
+  assert.deepEqual(summaryOf(GRANTED, true), [
     "  * Witness: 198.18.0.9:5403 (ffsplit) lends 1 of 1 votes, for another 2.8 s",
   ]);
   assert.deepEqual(summaryOf(REFUSED, true), [
     "  * Witness: 198.18.0.9:5403 (ffsplit) lends 0 of 1 votes: view 2@lb3 (lb3 lb4) is preferred",
   ]);
   const silent = ["  * Witness: 198.18.0.9:5403 cannot be asked by lb1 (connect ECONNREFUSED)"];
-  assert.deepEqual([summaryOf(SILENT, false), summaryOf(SILENT, true)], [silent, silent]);
+  assert.deepEqual([summaryOf(UNREACHABLE, false), summaryOf(UNREACHABLE, true)], [silent, silent]);
 });
 
 test("an unreachable witness is a warning in crm_mon -s", () => {
-  const verdict = (witness: WitnessStatus) => simpleStatus(takePicture(stateWith(witness), NOW)).text;
-  assert.match(verdict(SILENT), /witness: 198.18.0.9:5403 cannot be asked by lb1/);
-  assert.doesNotMatch(verdict(HELD), /witness/);
+  const health = (witness: WitnessStatus) => checkHealth(buildStatusModel(stateWith(witness), NOW)).text;
+  assert.match(health(UNREACHABLE), /witness: 198.18.0.9:5403 cannot be asked by lb1/);
+  assert.doesNotMatch(health(GRANTED), /witness/);
 });
 
 test("the JSON status includes the witness, or null if there is none", () => {
-  assert.deepEqual(statusJson(takePicture(stateWith(HELD), NOW)).witness, HELD);
-  assert.equal(statusJson(takePicture(clusterState(), NOW)).witness, null);
+  assert.deepEqual(statusJson(buildStatusModel(stateWith(GRANTED), NOW)).witness, GRANTED);
+  assert.equal(statusJson(buildStatusModel(clusterState(), NOW)).witness, null);
 });
 
 test("the witness status has the format of corosync-qdevice-tool", () => {
   const id = { epoch: 7, node: "lb1", incarnation: 1 };
   const view = { id, members: [{ node: "lb1", incarnation: 1 }] };
-  assert.deepEqual(qdeviceLines({ ...stateWith(HELD), view }), [
+  assert.deepEqual(qdeviceLines({ ...stateWith(GRANTED), view }), [
     "Qdevice information",
     "-------------------",
     "Model:                  Net",
@@ -81,7 +87,7 @@ test("the witness status has the format of corosync-qdevice-tool", () => {
     "Votes:                  1 of 1",
     "Lease:                  2.8 s left",
   ]);
-  assert.deepEqual(qdeviceLines(stateWith(SILENT)).slice(-3), [
+  assert.deepEqual(qdeviceLines(stateWith(UNREACHABLE)).slice(-3), [
     "State:                  Connect failed",
     "Votes:                  0 of 1",
     "Reason:                 connect ECONNREFUSED",

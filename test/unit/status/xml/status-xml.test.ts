@@ -4,12 +4,12 @@ import { test } from "node:test";
 import { childOf, childrenOf, type XmlElement } from "../../../../src/formats/xml/element.js";
 import { readXml } from "../../../../src/formats/xml/reader.js";
 import { FULL_DISPLAY } from "../../../../src/status/display-options.js";
-import { takePicture } from "../../../../src/status/model.js";
+import { buildStatusModel } from "../../../../src/status/model.js";
 import { statusXml } from "../../../../src/status/xml/status-xml.js";
 import { clusterState, member, NOW } from "../../tui/cluster-states.js";
 
 function read(...changes: Parameters<typeof clusterState>): XmlElement {
-  const result = readXml(statusXml(takePicture(clusterState(...changes), NOW), FULL_DISPLAY));
+  const result = readXml(statusXml(buildStatusModel(clusterState(...changes), NOW), FULL_DISPLAY));
   assert.ok("root" in result, JSON.stringify(result));
   return result.root;
 }

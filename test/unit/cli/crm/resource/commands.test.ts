@@ -12,7 +12,7 @@ import {
 import { lifetimeExpiry } from "../../../../../src/cli/crm/resource/lifetime.js";
 import { RestartProgress } from "../../../../../src/cli/crm/resource/restart.js";
 import { locationLines } from "../../../../../src/cli/operations/resource-location.js";
-import { takePicture } from "../../../../../src/status/model.js";
+import { buildStatusModel } from "../../../../../src/status/model.js";
 import { findResource } from "../../../../../src/status/resources.js";
 import {
   CONFIGURATION,
@@ -89,7 +89,7 @@ test("a lifetime is converted to an expiry time", () => {
 
 test("locate lists the nodes on which a resource is running", () => {
   const lines = (id: string, state = STATE) => {
-    const resource = findResource(takePicture(state, NOW).view.resources, id);
+    const resource = findResource(buildStatusModel(state, NOW).view.resources, id);
     assert.ok(resource);
     return locationLines(id, resource);
   };

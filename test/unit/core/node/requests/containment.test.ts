@@ -12,8 +12,8 @@ import type { NodeInput } from "../../../../../src/core/protocol/host-io.js";
 import { productionCore } from "../../../../../src/sim/node-core.js";
 import { readConfiguration } from "../../../../../src/sim/scenario/configuration-text.js";
 import { Scenario } from "../../../../../src/sim/scenario/scenario.js";
-import { simpleStatus } from "../../../../../src/status/health.js";
-import { takePicture } from "../../../../../src/status/model.js";
+import { checkHealth } from "../../../../../src/status/health.js";
+import { buildStatusModel } from "../../../../../src/status/model.js";
 
 const BASE = readConfiguration(
   ["primitive power stonith:fence_sim", "primitive web ocf:test:Dummy op monitor interval=10s"],
@@ -128,7 +128,7 @@ test("a scheduler failure is reported on every node, changes nothing, and ends w
   assert.match(load({ properties: { "stop-all-resources": "true" } }), /the scheduler failed \(boom\)/);
   assert.match(ask({ kind: "move", resource: "web", from: "b" }), /the scheduler failed/);
   run(120_000);
-  assert.match(simpleStatus(takePicture(state(), 0)).text, /CRIT: scheduler failed: boom/);
+  assert.match(checkHealth(buildStatusModel(state(), 0)).text, /CRIT: scheduler failed: boom/);
   load({});
   scheduler.broken = false;
   assert.match(run(30_000), /scheduler has recovered/);
@@ -140,7 +140,7 @@ test("a failed verification is critical until a run passes, and the verified act
   const { scheduler, load, state } = cluster();
   scheduler.violation = "unsafe start";
   assert.match(load({ properties: { "stop-all-resources": "true" } }), /dispatching stop web/);
-  assert.match(simpleStatus(takePicture(state(), 0)).text, /CRIT: scheduler failed: unsafe start/);
+  assert.match(checkHealth(buildStatusModel(state(), 0)).text, /CRIT: scheduler failed: unsafe start/);
   scheduler.violation = undefined;
   assert.match(load({}), /scheduler has recovered/);
 });
@@ -148,7 +148,7 @@ test("a failed verification is critical until a run passes, and the verified act
 test("status does not expand a stored configuration that exceeds a limit", () => {
   const state = cluster().state();
   const revision = { ...state.revision, configuration: { ...BASE, resources: [clone("c", 1_000_000)] } };
-  assert.match(simpleStatus(takePicture({ ...state, revision }, 0)).text, /CRIT: scheduler failed: .*clone-max/);
+  assert.match(checkHealth(buildStatusModel({ ...state, revision }, 0)).text, /CRIT: scheduler failed: .*clone-max/);
 });
 
 test("an error in the stored configuration does not block other changes", () => {
