@@ -6,10 +6,10 @@ import type { TestEvent } from "node:test/reporters";
 const EXPECTED_SKIPS = [
   /^optional: /,
   /^this kernel /,
-  /^this machine lets nobody have a real-time policy/,
+  /^real-time scheduling is not permitted/,
   /^loop devices need/,
   /^other users cannot run this checkout/,
-  /^Node\.js is not here as a Debian package/,
+  /^Node\.js is not installed as a Debian package/,
   ...(process.arch === "x64" ? [] : [/user-mode-linux/]),
   ...(process.getuid?.() === 0 ? [] : [/\broot\b/]),
 ];

@@ -105,7 +105,7 @@ function findProblems(
   return [
     ...(exitCode === null ? ["does not exit"] : []),
     ...(exitCode === ExitCode.internal ? ["fails with an internal error"] : []),
-    ...(output.trim() === "prints no error" ? ["does not say why"] : []),
+    ...(output.trim() === "" ? ["prints no error"] : []),
     ...(output.length > MAX_OUTPUT_LENGTH ? [`prints ${output.length} characters`] : []),
     ...(stripVTControlCharacters(output) === output && !output.includes("\u0007") ? [] : ["echoes control characters"]),
     ...(!repeatsName || new RegExp(`${nearest}(?!x)`).test(output) ? [] : [`does not suggest ${nearest}`]),
