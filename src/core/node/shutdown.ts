@@ -82,7 +82,7 @@ export function completeShutdown(context: StepContext): void {
   );
 }
 
-/** Grants shutdown to one node on which nothing is active; the DC itself goes last. Call only when the cluster is idle. */
+/** Grants shutdown to one node on which nothing is active, the DC last. Call only when the cluster is idle. */
 export function grantNextShutdown(context: StepContext): void {
   const status = context.state.status;
   const leaving = memberNames(context.dc.view).filter((node) => status.nodes[node]?.attributes.shutdown !== undefined);

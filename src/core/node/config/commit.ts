@@ -209,11 +209,12 @@ function isRevertFinal(context: StepContext, { version, parent = version }: Revi
 }
 
 /**
- * Answers `done` once a quorum has confirmed the current revision. For requests that find nothing left to change.
+ * Replies `done` once a quorum has confirmed the current revision. For requests that find nothing left to change.
  *
- * The DC's own copy proves nothing. The DC may be partitioned without knowing it, so every member must answer once more.
- * And an absent node may hold an unacknowledged revision with a higher version, which would win when that node returns,
- * so a view that has not written a revision yet writes an unchanged one (like the no-op entry of a new Raft leader).
+ * The DC's own copy proves nothing. The DC may be partitioned without knowing it, so every member must answer once
+ * more. Also, an absent node may hold an unacknowledged revision with a higher version, which would win when that node
+ * returns. A view that has not written a revision yet therefore writes an unchanged one, like the no-op entry of a new
+ * Raft leader.
  */
 export function confirmCurrentRevision(context: StepContext, to: Client, message: string): Refusal | undefined {
   const obstacle = findWriteObstacle(context);

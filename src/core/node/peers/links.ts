@@ -17,8 +17,8 @@ export function receiveOnLink(context: StepContext, input: Extract<NodeInput, { 
 export function advanceHeartbeat(context: StepContext): Pick<Heartbeat, "number" | "downLinks"> {
   const { links, membership, settings } = context.state;
   applyLinksStep(context, handleHeartbeatSent(links, membership.reachable, settings.tokenMs, context.now));
-  const { sent, downLinks: deafOn } = context.state.links;
-  return { number: sent, downLinks: deafOn };
+  const { sent, downLinks } = context.state.links;
+  return { number: sent, downLinks };
 }
 
 export function reconfigureLinks(context: StepContext): void {

@@ -219,7 +219,7 @@ function advanceWaits(context: StepContext): Record<"warned" | "expired", readon
   return { warned, expired };
 }
 
-/** Only the oldest write is timed, so a backlog is no fault. Nothing waits for the journal, which only gives a warning. */
+/** Only the oldest write is timed, so a backlog is not a fault. A slow journal write only causes a warning. */
 function diskWaits(state: NodeState): readonly Wait[] {
   const limit = scaledTimeout(DISK_TIMEOUT_MS, state);
   return [false, true].flatMap((journal): Wait[] => {
@@ -268,9 +268,9 @@ function excludeUnresponsive(context: StepContext, expired: readonly NodeFault[]
 }
 
 /**
- * A stuck node stays if the healthy nodes would have no quorum: when shared storage hangs for all of them, leaving would
- * only stop the services. It forms a view of its own, to apply `no-quorum-policy`, unless that view could fence the
- * healthy nodes. In that case it forms none and relies on being fenced.
+ * A stuck node stays if the healthy nodes would have no quorum: when shared storage hangs for all of them, leaving
+ * would only stop the services. Otherwise it forms a view of its own, to apply `no-quorum-policy`, unless that view
+ * could fence the healthy nodes. In that case it forms none and relies on being fenced.
  */
 function chooseWithdrawal({ state, now }: StepContext): Exclusions["withdrawal"] {
   const { membershipConfig, membership, progress } = state;

@@ -74,7 +74,7 @@ test("a token admits a limited number of nodes, each until it has been a member"
   assert.match(join("d"), /already been used by d/);
 });
 
-test("a token is invalidated by expiry, revocation or rotation, and restoring a configuration does not revive it", () => {
+test("expiry, revocation or rotation invalidates a token, even if an old configuration is restored", () => {
   const { ask: send, change, createToken, join } = cluster();
   createToken(1, 1000);
   assert.match(join("d"), /expired or was revoked/);
