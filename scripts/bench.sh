@@ -1,6 +1,5 @@
 #!/bin/bash
-# npm run bench -- NAME [OPTION...]: measures one thing, in a lab (lab/bench) or, for `scheduler`, without; sets up what is
-# missing first.
+# npm run bench -- NAME [OPTION...]: installs missing packages, builds, and runs one benchmark of lab/bench.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 if [ "${1:-}" = scheduler ]; then
@@ -21,5 +20,5 @@ else
   bench=main.js
 fi
 npm run --silent build
-# npm may be killed without a word: this ends with it
+# Exit if npm is killed.
 exec setpriv --pdeathsig TERM node --enable-source-maps "dist/lab/bench/$bench" "$@"

@@ -1,5 +1,5 @@
 /**
- * Makes the bundles that the commands start from (bin/command.js) out of what tsc has compiled: node scripts/bundle.js.
+ * Bundles tsc's output into the files that bin/command.js loads. Usage: node scripts/bundle.js
  *
  * For each command, dist/bundles gets COMMAND.cjs and a manifest, COMMAND.json, with its inputs and build time. Bundles
  * are not minified, so stack traces are readable without a source map.
@@ -31,11 +31,11 @@ const BUNDLED = [
   "corosync-quorumtool",
 ];
 
-/** The first two find their own parts by names that no bundler can follow; the last is large, and only asked about units of systemd. */
+/** blessed and pino load files by computed names. dbus-native is large, and only systemd resources need it. */
 const NOT_BUNDLED = ["blessed", "pino", "dbus-native"];
 
-/** Commander can run subcommands that are programs of their own. Ours has none, and what it would take to run them takes Node.js 4 ms to load. */
-const withoutPrograms = {
+/** Commander needs child_process only for external subcommands, which Quorate does not use. Omitting it saves 4 ms. */
+const omitChildProcess = {
   name: "commander without child_process",
   setup({ onLoad, onResolve }) {
     onResolve({ filter: /^node:child_process$/ }, ({ importer }) =>
@@ -87,17 +87,17 @@ const separateLibraries = {
 const made = Date.now();
 mkdirSync(BUNDLES, { recursive: true });
 const { metafile, outputFiles } = await bundle();
-const inputsOf = (name) => Object.keys(metafile.outputs[relative(ROOT, join(BUNDLES, `${name}.js`))].inputs);
-const kept = outputFiles.flatMap(({ path, contents }) => {
+const bundleInputs = (name) => Object.keys(metafile.outputs[relative(ROOT, join(BUNDLES, `${name}.js`))].inputs);
+const written = outputFiles.flatMap(({ path, contents }) => {
   const command = basename(path, ".js");
-  const inputs = [command, ...Object.values(LIBRARIES)].flatMap(inputsOf);
-  writeWhole(`${command}.cjs`, contents);
-  writeWhole(`${command}.json`, JSON.stringify({ made, inputs: whatCanChange(inputs) }));
+  const inputs = [command, ...Object.values(LIBRARIES)].flatMap(bundleInputs);
+  writeAtomically(`${command}.cjs`, contents);
+  writeAtomically(`${command}.json`, JSON.stringify({ made, inputs: trackedInputs(inputs) }));
   if (!currentBundle(command))
-    console.error(`${command} starts from its modules: some of them are dated later than now`);
+    console.error(`${command} will not use its bundle: some of its modules have a modification time in the future`);
   return [`${command}.cjs`, `${command}.json`];
 });
-for (const file of readdirSync(BUNDLES)) if (!kept.includes(file)) rmSync(join(BUNDLES, file));
+for (const file of readdirSync(BUNDLES)) if (!written.includes(file)) rmSync(join(BUNDLES, file));
 
 function bundle() {
   return build({
@@ -116,21 +116,21 @@ function bundle() {
     // A dynamic import would start the ES module loader.
     supported: { "dynamic-import": false },
     metafile: true,
-    plugins: [separateLibraries, lazyRe2, withoutPrograms, moduleUrls],
+    plugins: [separateLibraries, lazyRe2, omitChildProcess, moduleUrls],
     logLevel: "warning",
   });
 }
 
-/** Packages change all at once, when npm installs; and their files keep the date of their packing. */
-function whatCanChange(inputs) {
+/** The files whose mtimes reveal a stale bundle. npm's lock file stands in for packages, whose mtimes are fixed. */
+function trackedInputs(inputs) {
   const own = inputs.filter((input) => !input.split("/").includes("node_modules") && !/^(none|lazy):/.test(input));
   const packages = "node_modules/.package-lock.json";
   return ["bin/command.js", ...own, ...(existsSync(join(ROOT, packages)) ? [packages] : [])];
 }
 
-/** Whoever reads it meanwhile has the old one or the new one. */
-function writeWhole(name, text) {
-  const draft = join(BUNDLES, `${name}.${process.pid}`);
-  writeFileSync(draft, text);
-  renameSync(draft, join(BUNDLES, name));
+/** Commands may be starting during a build, and must never read a partial file. */
+function writeAtomically(name, text) {
+  const temporary = join(BUNDLES, `${name}.${process.pid}`);
+  writeFileSync(temporary, text);
+  renameSync(temporary, join(BUNDLES, name));
 }

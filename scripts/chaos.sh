@@ -1,8 +1,8 @@
 #!/bin/bash
-# npm run chaos -- [--minutes N] [--seed N]: installs what is missing, builds, and runs lab/chaos.
+# npm run chaos -- [--minutes N] [--seed N]: installs missing packages, builds, and runs lab/chaos.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 scripts/setup.sh
 npm run --silent build
-# End the run if npm is killed.
+# Exit if npm is killed.
 exec setpriv --pdeathsig TERM node --enable-source-maps dist/lab/chaos/main.js "$@"

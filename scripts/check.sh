@@ -1,6 +1,5 @@
 #!/bin/sh
-# What must hold before a change lands: types, lint and format, arrows between folders and purity of the core, generated
-# code current, shell scripts clean (where shellcheck is installed).
+# npm run check: the static checks that every change must pass.
 set -eu
 cd "$(dirname "$0")/.."
 scripts/setup.sh --check

@@ -1,8 +1,8 @@
 #!/bin/bash
-# npm run example -- NAME: one of the setups of examples/, played in a lab (lab/examples); sets up what is missing first.
+# npm run example -- NAME: installs missing packages, builds, and runs examples/NAME in a lab (lab/examples).
 set -euo pipefail
 cd "$(dirname "$0")/.."
 scripts/setup.sh --test
 npm run --silent build
-# npm may be killed without a word: this ends with it
+# Exit if npm is killed.
 exec setpriv --pdeathsig TERM node --enable-source-maps dist/lab/examples/main.js "$@"

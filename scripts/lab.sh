@@ -1,8 +1,8 @@
 #!/bin/bash
-# npm run lab [-- -c COMMAND]: a shell among machines of a lab (lab/shell); sets up what is missing first.
+# npm run lab [-- -c COMMAND]: installs missing packages, builds, and opens a shell with lab machines (lab/shell).
 set -euo pipefail
 cd "$(dirname "$0")/.."
 scripts/setup.sh
 npm run --silent build
-# npm may be killed without a word: this ends with it
+# Exit if npm is killed.
 exec setpriv --pdeathsig TERM node --enable-source-maps dist/lab/shell/main.js "$@"

@@ -1,7 +1,8 @@
 #!/bin/bash
-# npm run package: makes dist/quorate_VERSION_all.deb of what was built last, or in another folder: package.sh FOLDER. Needs no root.
+# package.sh [DIRECTORY]: packages the last build as quorate_VERSION_all.deb in DIRECTORY (default: dist). Does not need
+# root. `npm run package` builds first.
 #
-# The package has the programs in /usr/lib/quorate, as they lie in this checkout, and links to them in /usr/sbin, where the field's tools are.
+# The programs go to /usr/lib/quorate, in the layout of this checkout, and are linked from /usr/sbin like Pacemaker's.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -13,7 +14,7 @@ mkdir -p "$home" "$doc" "$root"/{DEBIAN,etc/quorate,usr/sbin,usr/lib/systemd/sys
 
 copy_programs() {
   cp -a --parents package.json bin dist/{src,bundles} proto/generated resource-agents alert-agents node_modules/.package-lock.json "$home"
-  # Nothing changes there by itself, so no command needs to look whether its bundle is current.
+  # Installed files do not change, so commands can skip the check for a stale bundle.
   sed -i 's/"inputs":\[[^]]*\]/"inputs":[]/' "$home"/dist/bundles/*.json
   production_packages | xargs cp -a --parents -t "$home"
   # The simulator and the lab fence agent are for developers.

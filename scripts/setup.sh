@@ -1,18 +1,17 @@
 #!/bin/bash
-# Installs what this checkout still needs to run: npm packages and, as root on a machine with apt, Debian packages.
-# Quick when everything is there. A Debian package that cannot be had is named and never an error here: who needs it
-# says so.
+# Installs missing npm packages and, if run as root on a system with apt, missing Debian packages. A Debian package that
+# cannot be installed only causes a warning; whatever needs it reports the error.
 #
-#   setup.sh           what the lab, the demo and `npm test` use
-#   setup.sh --test    that, and what `npm run test:full` needs
+#   setup.sh           packages for the lab, the demo and `npm test`
+#   setup.sh --test    those, plus the packages for `npm run test:full`
 #   setup.sh --check   only shellcheck
-#   setup.sh --build   nothing but the npm packages
-#   setup.sh --peer    only what we are measured against: Pacemaker with corosync, and keepalived
-#   setup.sh --import  only keepalived, whose samples are imported
+#   setup.sh --build   only the npm packages
+#   setup.sh --peer    only Pacemaker, corosync and keepalived, for comparisons
+#   setup.sh --import  only keepalived, whose sample configurations test the importer
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-# package, and a file that shows that it is there
+# Each entry is a package name, followed by a command or file that exists if the package is installed.
 demo_packages=(
   "iproute2 ip"
   "haproxy haproxy"
@@ -63,12 +62,12 @@ peer_packages=(
 )
 import_packages=("keepalived /usr/share/doc/keepalived/samples")
 
-say() { echo "setup: $*" >&2; }
+log() { echo "setup: $*" >&2; }
 
 missing_packages() {
-  local package shown_by
-  while read -r package shown_by; do
-    [ -e "$shown_by" ] || PATH="$PATH:/usr/sbin:/sbin" command -v "$shown_by" >/dev/null || echo "$package"
+  local package marker
+  while read -r package marker; do
+    [ -e "$marker" ] || PATH="$PATH:/usr/sbin:/sbin" command -v "$marker" >/dev/null || echo "$package"
   done < <(printf '%s\n' "$@")
 }
 
@@ -77,17 +76,17 @@ install_packages() {
   mapfile -t missing < <(missing_packages "$@")
   [ ${#missing[@]} -gt 0 ] || return 0
   if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
-    say "installing ${missing[*]} with apt"
-    scripts/apt-install.sh "${missing[@]}" || say "apt-get install ${missing[*]} failed"
+    log "installing ${missing[*]} with apt"
+    scripts/apt-install.sh "${missing[@]}" || log "apt-get install ${missing[*]} failed"
     mapfile -t missing < <(missing_packages "$@")
   fi
-  [ ${#missing[@]} -eq 0 ] || say "missing: ${missing[*]} (as root: apt-get install ${missing[*]})"
+  [ ${#missing[@]} -eq 0 ] || log "missing: ${missing[*]} (as root: apt-get install ${missing[*]})"
 }
 
 install_npm_packages() {
   [ node_modules/.package-lock.json -nt package-lock.json ] && return 0
-  say "installing the npm packages"
-  # not `npm ci`: it demands the optional packages of other platforms too, which not every mirror holds
+  log "installing the npm packages"
+  # Not `npm ci`: it also requires the optional packages of other platforms, which some mirrors lack.
   npm install --no-save --no-audit --no-fund --loglevel=error
   touch node_modules/.package-lock.json
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# test.sh fast|full [FILE...]: installs what the suite needs, builds, and runs the suite or only the given test files.
+# test.sh fast|full [FILE...]: installs missing packages, builds, and runs the suite or only the given test files.
 set -eu
 cd "$(dirname "$0")/.."
 if [ "$1" = full ]; then scripts/setup.sh --test; else scripts/setup.sh; fi

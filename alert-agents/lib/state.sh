@@ -1,8 +1,7 @@
 # shellcheck shell=sh
-# What an event makes of a node that has a service or not, in the words of VRRP: MASTER, BACKUP, FAULT.
-#
-# service_state SERVICE [PROMOTABLE]: prints the state; nothing when the event says nothing of it. `yes`: a node is MASTER only where the
-# service is promoted.
+# service_state SERVICE [PROMOTABLE]: maps the alert's event to a VRRP state and prints it: MASTER (started or
+# promoted), BACKUP (stopped or demoted) or FAULT (an operation failed). Prints nothing for other events. If PROMOTABLE
+# is `yes`, a start counts as BACKUP.
 service_state() {
   [ "${CRM_alert_kind:-}" = resource ] && [ "${CRM_alert_rsc:-}" = "$1" ] || return 0
   [ "${CRM_alert_rc:-0}" = "${CRM_alert_target_rc:-0}" ] || { echo FAULT; return; }

@@ -1,6 +1,6 @@
-# What the cluster runs: a start. Fence devices and services: docs/reference/cluster-yaml.md and examples/.
+# A minimal cluster configuration. For fence devices and services, see docs/reference/cluster-yaml.md and examples/.
 properties:
-  stonith-enabled: false # until your fence devices are here; without them no lost node is recovered safely
+  stonith-enabled: false # unsafe: remove this line once you have added fence devices
 rsc_defaults:
   migration-threshold: 3
   failure-timeout: 10min

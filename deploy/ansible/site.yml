@@ -1,10 +1,10 @@
 ---
-- name: One node after the other is installed, or changed
+- name: Install or update the nodes, one at a time
   hosts: cluster
   serial: 1
   roles: [quorate]
 
-- name: The cluster is told what to run
+- name: Configure the cluster's resources
   hosts: cluster[0]
   tasks:
     - name: Load the resources

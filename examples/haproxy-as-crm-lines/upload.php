@@ -1,5 +1,5 @@
 <?php
-// /var/www/html/upload.php on the dynamic server: takes a picture, and says where it is to be seen.
+// /var/www/html/upload.php on the dynamic server: stores an uploaded image and prints its URL.
 $picture = $_FILES['picture'] ?? null;
 if (!$picture) {
   echo '<form method="post" enctype="multipart/form-data"><input type="file" name="picture"><button>Upload</button></form>', "\n";

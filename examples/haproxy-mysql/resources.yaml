@@ -8,8 +8,8 @@ alerts:
 rsc_defaults:
   resource-stickiness: 100
 resources:
-  # Whatever cuts your nodes' power: any agent of Debian's fence-agents, such as stonith:fence_ipmilan.
-  # Here the lab's power switch.
+  # Replace this with your fence device: any agent from the fence-agents package, such as stonith:fence_ipmilan.
+  # fence_lab only works in the lab.
   power:
     agent: stonith:fence_lab
     params: { switch: /run/power, pcmk_host_list: lb1 lb2 }
@@ -19,12 +19,12 @@ resources:
         agent: ocf:quorate:haproxy
         params: { conf: /etc/haproxy/haproxy.cfg }
         op: { monitor: { interval: 1s, timeout: 10s } }
-  # Sessions that are open when the address moves go on over the node where they began, for as long as five minutes.
+  # After a planned move, open sessions continue through the old node for up to five minutes.
   vip:
     agent: ocf:quorate:vip
     params: { ip: 198.18.0.100, cidr_netmask: 24, nic: eth0, drain_timeout: 300 }
     op: { monitor: { interval: 1s, timeout: 10s } }
 constraints:
   vip-with-haproxy: { colocation: vip, with: proxies, score: INFINITY }
-  # An address goes only where its proxy serves, and the proxy stops last.
+  # An address runs only on a node with a running proxy, and is removed before the proxy stops.
   haproxy-before-vip: { order: [proxies, vip], kind: Mandatory }

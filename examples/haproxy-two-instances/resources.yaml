@@ -2,8 +2,8 @@
 rsc_defaults:
   resource-stickiness: 100
 resources:
-  # Whatever cuts your nodes' power: any agent of Debian's fence-agents, such as stonith:fence_ipmilan.
-  # Here the lab's power switch.
+  # Replace this with your fence device: any agent from the fence-agents package, such as stonith:fence_ipmilan.
+  # fence_lab only works in the lab.
   power:
     agent: stonith:fence_lab
     params: { switch: /run/power, pcmk_host_list: lb1 lb2 }
@@ -13,8 +13,8 @@ resources:
         agent: ocf:quorate:haproxy
         params: { conf: /etc/haproxy/haproxy.cfg }
         op: { monitor: { interval: 1s, timeout: 10s } }
-  # keepalived's `preempt_delay`: a node is steady when it has been up for `rise` intervals, and gets its address back then. Here after 5 s, so that
-  # it can be watched; `rise: 30` and `interval: 10s` make the usual 300.
+  # Like keepalived's `preempt_delay`: a node gets its address back after it has been up for `rise` intervals. The delay
+  # here is 5 s, for demonstration; `rise: 30` and `interval: 10s` give the usual 300 s.
   uptime:
     clone:
       steady:
@@ -32,7 +32,7 @@ resources:
 constraints:
   vip1-with-haproxy: { colocation: vip1, with: proxies, score: INFINITY }
   vip2-with-haproxy: { colocation: vip2, with: proxies, score: INFINITY }
-  # An address goes only where its proxy serves, and the proxy stops last.
+  # An address runs only on a node with a running proxy, and is removed before the proxy stops.
   haproxy-before-vip1: { order: [proxies, vip1], kind: Mandatory }
   haproxy-before-vip2: { order: [proxies, vip2], kind: Mandatory }
   vip1-at-home:

@@ -1,21 +1,21 @@
 # crm configure load replace resources.yaml
 rsc_defaults:
-  resource-stickiness: 100 # keepalived's `nopreempt`: a node that comes back gets nothing back
+  resource-stickiness: 100 # keepalived's `nopreempt`: no failback when a node returns
 resources:
-  # Whatever cuts your nodes' power: any agent of Debian's fence-agents, such as stonith:fence_ipmilan.
-  # Here the lab's power switch.
+  # Replace this with your fence device: any agent from the fence-agents package, such as stonith:fence_ipmilan.
+  # fence_lab only works in the lab.
   power:
     agent: stonith:fence_lab
     params: { switch: /run/power, pcmk_host_list: lb1 lb2 }
-  # HAProxy runs on both nodes, so an address finds one that serves wherever it goes.
+  # HAProxy runs on both nodes, so a failover only has to move the address.
   proxies:
     clone:
       haproxy:
         agent: ocf:quorate:haproxy
         params: { conf: /etc/haproxy/haproxy.cfg }
         op: { monitor: { interval: 1s, timeout: 10s } }
-        # What a check script did with `systemctl restart haproxy || systemctl stop keepalived`: the first failure is a restart, with the second one
-        # within ten minutes the address goes elsewhere.
+        # Replaces a check script that runs `systemctl restart haproxy || systemctl stop keepalived`. The first failure
+        # restarts HAProxy; a second within ten minutes moves the address.
         meta: { migration-threshold: 2, failure-timeout: 10min }
   vip:
     agent: ocf:quorate:vip
@@ -23,5 +23,5 @@ resources:
     op: { monitor: { interval: 1s, timeout: 10s } }
 constraints:
   vip-with-haproxy: { colocation: vip, with: proxies, score: INFINITY }
-  # An address goes only where its proxy serves, and the proxy stops last.
+  # An address runs only on a node with a running proxy, and is removed before the proxy stops.
   haproxy-before-vip: { order: [proxies, vip], kind: Mandatory }

@@ -4,8 +4,8 @@ properties:
 rsc_defaults:
   resource-stickiness: 100
 resources:
-  # Whatever cuts your nodes' power: any agent of Debian's fence-agents, such as stonith:fence_ipmilan.
-  # Here the lab's power switch.
+  # Replace this with your fence device: any agent from the fence-agents package, such as stonith:fence_ipmilan.
+  # fence_lab only works in the lab.
   power:
     agent: stonith:fence_lab
     params: { switch: /run/power, pcmk_host_list: lb1 lb2 lb3 }

@@ -1,13 +1,16 @@
 # shellcheck shell=sh
-# One IP address: what it is, where it is and where it belongs, to add it, to take it away, and whether another host has it.
+# Validates, locates, adds and removes IP addresses, and detects address conflicts.
 #
-# All of it is about $address. $family (4, 6) and $host_bits belong to it: address_is_valid and read_family set them. $nic and $prefix are
-# where it belongs, $holders where it is.
+# The functions work on global variables:
+#   $address             the address
+#   $family, $host_bits  4 and 32, or 6 and 128; set by read_family
+#   $nic, $prefix        the interface and prefix length that the address should have
+#   $holders             the interfaces that currently have the address
 #
-# lib/ocf.sh and the agent set the variables, and the agent uses what is only set here:
+# Variables are shared with lib/ocf.sh and the agent:
 # shellcheck disable=SC2034,SC2154
 
-# --- what it is
+# --- validation
 
 address_is_valid() {
   case $address in
@@ -15,7 +18,7 @@ address_is_valid() {
   esac
   read_family
   case $family in
-    # An ip that refuses every address says nothing of this one.
+    # If ip also rejects ::1, then ip itself is broken and the address may be valid.
     6) { ip -6 addr show to "$address/128" || ! ip -6 addr show to ::1/128; } >/dev/null 2>&1 ;;
     4) ipv4_is_valid ;;
   esac
@@ -31,20 +34,20 @@ read_family() {
 ipv4_is_valid() {
   rest=$address.
   for _ in 1 2 3 4; do
-    cardinal "${rest%%.*}" || return 1
+    is_integer "${rest%%.*}" || return 1
     [ "${rest%%.*}" -le 255 ] || return 1
     rest=${rest#*.}
   done
   [ -z "$rest" ]
 }
 
-# --- where it is, and where it should be
+# --- current and intended interface
 
-# read_holders OUTPUT-OF-IP: sets $holders to the interfaces that have the address, a word `NIC/PREFIX/FLAGS` each, and $shown to the
-# address as ip writes it. One that is on lo for a time is only kept for its connections (lib/handover.sh). FLAGS are the interface's own, with a comma after each, and SECONDARY for an IPv4 address behind
-# another one of its network.
+# read_holders OUTPUT: parses the output of `ip addr show`. Sets $canonical_address, and $holders to one word
+# `NIC/PREFIX/FLAGS` per interface. FLAGS are the interface flags, plus SECONDARY for a secondary IPv4 address, each
+# followed by a comma. Ignores an expiring address on lo, which only serves draining connections (lib/handover.sh).
 read_holders() {
-  holders='' shown=$address
+  holders='' canonical_address=$address
   while read -r first second third; do
     case $first in
       *:)
@@ -57,7 +60,7 @@ read_holders() {
         case " $third " in
           *" secondary "*) flags=${flags}SECONDARY, ;;
         esac
-        shown=${second%/*}
+        canonical_address=${second%/*}
         case "$holder $third " in
           "lo "*" dynamic "*) ;;
           *) holders="$holders $holder/${second#*/}/$flags" ;;
@@ -69,19 +72,21 @@ $1
 END
 }
 
-# Ends the action when it may be here and ip does not say where: after "not running", or a stop that worked, another node takes it.
+# Sets $holders. Fails the action if ip fails while the address may be present: after "not running" or a successful
+# stop, another node would add the address too.
 find_holders() {
-  if listed=$(ip "-$family" addr show to "$address/$host_bits" 2>&1); then
-    read_holders "$listed"
-  elif kernel_lacks_it; then
+  if ip_output=$(ip "-$family" addr show to "$address/$host_bits" 2>&1); then
+    read_holders "$ip_output"
+  elif kernel_lacks_address; then
     read_holders ""
   else
-    fail "$OCF_ERR_GENERIC" "cannot tell where $address is, because ip fails on this node: ${listed%%"$newline"*}"
+    fail "$OCF_ERR_GENERIC" "cannot tell where $address is, because ip fails on this node: ${ip_output%%"$newline"*}"
   fi
 }
 
-# For certain, and without ip: a node that never had the address is not fenced for a stop that fails.
-kernel_lacks_it() {
+# True if /proc proves that the address is absent. This keeps a broken ip from failing the stop, and so causing fencing,
+# on a node that never had the address.
+kernel_lacks_address() {
   case $family in
     4) grep -qwF -e "|-- $address" /proc/net/fib_trie ;;
     6) grep -q "^$(perl -MSocket=:all -e 'print unpack "H*", inet_pton AF_INET6, shift' "$address")" /proc/net/if_inet6 ;;
@@ -89,26 +94,25 @@ kernel_lacks_it() {
   [ "$?" = 1 ]
 }
 
-# Sets $nic and $prefix: what the parameters say, and the rest from the narrowest network of an interface with the address in it.
-find_place() {
+# Sets $nic and $prefix from the parameters. Defaults come from the narrowest local network that contains the address.
+find_nic_and_prefix() {
   nic=$OCF_RESKEY_nic prefix=$OCF_RESKEY_cidr_netmask
   if [ -z "$nic" ] || [ -z "$prefix" ]; then
-    narrowest_network
-    [ "$narrowest" -lt 0 ] || nic=${nic:-$device} prefix=${prefix:-$narrowest}
+    find_narrowest_network
+    [ "$longest_prefix" -lt 0 ] || nic=${nic:-$device} prefix=${prefix:-$longest_prefix}
   fi
   prefix=${prefix:-$host_bits}
   [ -n "$nic" ] ||
     fail "$OCF_ERR_GENERIC" "no interface that is up has a network with $address in it: bring it up, or set nic and cidr_netmask"
 }
 
-# Sets $narrowest to its prefix length and $device to its interface; to -1 if there is none. The kernel makes a route for the
-# network of every address, so its routes are the networks.
-narrowest_network() {
-  narrowest=-1
+# Sets $longest_prefix (-1 if no network matches) and $device. The kernel creates a route for each local network.
+find_narrowest_network() {
+  longest_prefix=-1
   while read -r network _ name _; do
     case $network in
       */*)
-        [ "${network#*/}" -le "$narrowest" ] || narrowest=${network#*/} device=$name
+        [ "${network#*/}" -le "$longest_prefix" ] || longest_prefix=${network#*/} device=$name
         ;;
     esac
   done <<END
@@ -116,27 +120,27 @@ $(ip "-$family" route show table main match "$address" proto kernel ${nic:+dev "
 END
 }
 
-# Of $holders: is it on $nic (if empty: anywhere, and $nic is set to it), nowhere else, and does anybody reach it there? $trouble says what
-# is wrong.
-in_place() {
-  trouble=
+# True if all $holders are on $nic, and that interface is up and has a carrier. Otherwise sets $address_problem. An
+# empty $nic is set to the first holder.
+address_is_usable() {
+  address_problem=
   for holder in $holders; do
-    on=${holder%%/*}
-    nic=${nic:-$on}
-    [ "$on" = "$nic" ] || trouble="on $on, where it does not belong: stop takes it off every interface"
+    interface=${holder%%/*}
+    nic=${nic:-$interface}
+    [ "$interface" = "$nic" ] || address_problem="on $interface, where it does not belong: stop takes it off every interface"
     case ,${holder##*/} in
-      *,NO-CARRIER,*) trouble="on $on, which has no carrier: look at its cable and switch port" ;;
+      *,NO-CARRIER,*) address_problem="on $interface, which has no carrier: look at its cable and switch port" ;;
       *,UP,*) ;;
-      *) trouble="on $on, which is down: ip link set dev $on up" ;;
+      *) address_problem="on $interface, which is down: ip link set dev $interface up" ;;
     esac
-    [ -z "$trouble" ] || return 1
+    [ -z "$address_problem" ] || return 1
   done
 }
 
-# --- whether another host has it
+# --- conflict detection
 
-# read_place NIC/PREFIX/ADDRESS
-read_place() {
+# parse_placement NIC/PREFIX/ADDRESS
+parse_placement() {
   nic=${1%%/*}
   address=${1##*/}
   prefix=${1#*/}
@@ -144,14 +148,14 @@ read_place() {
   read_family
 }
 
-# Of each place in $missing. The kernel itself asks who has the address (ARP, neighbour solicitation), not believing what it knew, and
-# forgets the answer.
-need_no_conflict() {
-  centiseconds "$OCF_RESKEY_conflict_wait"
+# Fails the action if another host answers for an address in $missing. Invalidates the neighbour entry, makes the kernel
+# resolve it again (ARP or neighbour solicitation), and deletes the result.
+require_no_conflict() {
+  parse_centiseconds "$OCF_RESKEY_conflict_wait"
   [ -n "$missing" ] && [ "$cs" -gt 0 ] || return 0
-  neighbours 'replace * nud failed' 'replace * use'
+  run_ip_neigh 'replace * nud failed' 'replace * use'
   sleep "$((cs / 100)).$((cs % 100 / 10))$((cs % 10))"
-  neighbours 'show to *' 'del *'
+  run_ip_neigh 'show to *' 'del *'
   while read -r address _ mac state; do
     case $state in
       REACHABLE | DELAY)
@@ -159,45 +163,45 @@ need_no_conflict() {
         ;;
     esac
   done <<END
-$answers
+$neighbour_entries
 END
 }
 
-# neighbours 'COMMAND WORDS'...: `ip neigh` with each of them for each place in $missing, the address and its interface in place of the *,
-# in one run, which ends at the first error. Sets $answers to what it prints.
-neighbours() {
+# run_ip_neigh COMMAND...: runs each `ip neigh` COMMAND for each address in $missing, with `ADDRESS dev NIC` in place of
+# `*`. The batch stops at the first error. Sets $neighbour_entries to the output.
+run_ip_neigh() {
   script=
-  for place in $missing; do
+  for placement in $missing; do
     for step in "$@"; do
-      script="${script}neigh ${step%%\**}${place##*/} dev ${place%%/*}${step#*\*}$newline"
+      script="${script}neigh ${step%%\**}${placement##*/} dev ${placement%%/*}${step#*\*}$newline"
     done
   done
-  answers=$(become_ip "$script" 2>/dev/null)
+  neighbour_entries=$(exec_ip_batch "$script" 2>/dev/null)
 }
 
-# become_ip LINES [OPTION]: within $( ) only. One process, where a pipe would be three.
-become_ip() {
+# exec_ip_batch LINES [OPTION]: call only inside $( ). Uses one process, where a pipeline would use three.
+exec_ip_batch() {
   exec ip ${2:+"$2"} -batch - <<END
 $1
 END
 }
 
-# --- to add it, and to take it away
+# --- adding and removing
 
-# One run of ip adds it and shows it with the flags of its interface.
-# IPv6: without the kernel's duplicate detection, which would keep it silent for a second; and deprecated, so that it serves but
-# is never chosen as the source of this node's own connections.
-# A leased address (requires=lease) is gone in a second, unless the cluster goes on renewing it.
+# Adds the address and reads it back in a single run of ip.
+# IPv6 addresses skip duplicate address detection, which would delay them by a second, and are marked deprecated, so
+# that they are never the source of this node's outgoing connections.
+# With requires=lease, the address expires after one second unless quorated renews it.
 add_address() {
-  more="" lifetime=""
+  address_options="" lifetime=""
   [ "${OCF_RESKEY_CRM_meta_requires-}" != lease ] || lifetime=1
   case $family in
-    4) more=${lifetime:+" valid_lft $lifetime preferred_lft $lifetime"} ;;
-    6) more=" nodad${lifetime:+" valid_lft $lifetime"} preferred_lft 0" ;;
+    4) address_options=${lifetime:+" valid_lft $lifetime preferred_lft $lifetime"} ;;
+    6) address_options=" nodad${lifetime:+" valid_lft $lifetime"} preferred_lft 0" ;;
   esac
-  words=$(become_ip "addr add $address/$prefix dev $nic$more${newline}addr show to $address/$host_bits" "-$family" 2>&1)
-  read_holders "$words"
-  [ -n "$holders" ] || add_failed "${words%%"$newline"*}"
+  ip_output=$(exec_ip_batch "addr add $address/$prefix dev $nic$address_options${newline}addr show to $address/$host_bits" "-$family" 2>&1)
+  read_holders "$ip_output"
+  [ -n "$holders" ] || add_failed "${ip_output%%"$newline"*}"
 }
 
 add_failed() {
@@ -209,22 +213,22 @@ add_failed() {
 
 # remove_from NIC/PREFIX/FLAGS
 remove_from() {
-  on=${1%%/*}
+  interface=${1%%/*}
   rest=${1#*/}
   case $family$rest in
     4*SECONDARY* | 6*) ;;
     *) keep_secondaries ;;
   esac
-  words=$(ip "-$family" addr del "$address/${rest%%/*}" dev "$on" 2>&1) && return 0
+  ip_output=$(ip "-$family" addr del "$address/${rest%%/*}" dev "$interface" 2>&1) && return 0
   find_holders
   case $holders in
-    *" $on/"*) fail "$OCF_ERR_GENERIC" "cannot take $address off $on: $words" ;;
+    *" $interface/"*) fail "$OCF_ERR_GENERIC" "cannot take $address off $interface: $ip_output" ;;
   esac
 }
 
-# Without this setting the kernel removes, with the first address of a network, all others of that network.
+# Without promote_secondaries, removing a primary address also removes all other addresses in its network.
 keep_secondaries() {
-  setting=/proc/sys/net/ipv4/conf/$on/promote_secondaries
-  { read -r promotes <"$setting" && [ "$promotes" = 1 ]; } 2>/dev/null && return 0
-  { echo 1 >"$setting"; } 2>/dev/null || note "cannot set $setting: other addresses of $on may go with $address"
+  setting=/proc/sys/net/ipv4/conf/$interface/promote_secondaries
+  { read -r promote_enabled <"$setting" && [ "$promote_enabled" = 1 ]; } 2>/dev/null && return 0
+  { echo 1 >"$setting"; } 2>/dev/null || log_message "cannot set $setting: other addresses of $interface may go with $address"
 }

@@ -1,115 +1,115 @@
 # shellcheck shell=sh
-# The configuration in force: what a server was started, or last reloaded, with; kept beside the file that people edit.
+# Keeps a persistent copy of a server's last good configuration.
 #
-# A file that is being edited, or that is wrong, must not decide what happens at the next failure. So a copy of the last good
-# configuration is kept, longer than the machine runs, and the file is compared with it:
-#   the same    it was checked when it was kept: nothing to do
-#   changed     a monitor that sees the same change a second time takes it for finished, checks it and reloads
-#   invalid     the server goes on with the copy, at a start too; monitor says so, as degraded
-#   refused     valid, but the reload itself failed: as invalid, and not tried again until the file changes
+# A half-edited or invalid file must not break the next failover. The configuration file is compared with the copy:
+#   unchanged   already validated; nothing to do
+#   changed     validated and reloaded once two consecutive monitors see the same content
+#   invalid     the server keeps using the copy, even across restarts; monitor reports degraded
+#   rejected    valid, but the reload failed; treated as invalid, and not retried until the file changes
 #
-# The agent has the parameters conf and watch_conf, and three functions:
-#   render_configuration   prints the configuration as one text; not 0 when it cannot be read
-#   check_configuration    0 when it is valid, else sets $complaint
-#   reload_server          brings the configuration into force; else sets $complaint, and the old one is still in force
+# The agent has the parameters conf and watch_conf, and defines three functions:
+#   render_configuration   prints the whole configuration; fails if it cannot be read
+#   check_configuration    validates it; on failure sets $error_message
+#   reload_server          activates it; on failure sets $error_message and leaves the old one active
 #
-# The agent and the other files of lib/ set and use the variables:
+# Variables are shared with the agent and the other libraries:
 # shellcheck disable=SC2034,SC2154
 
-# Sets the names of the copy and of what is compared with it.
-name_copies() {
-  kept=${QUORATE_KEEP:-$ocf_state_dir}/${0##*/}-$ocf_instance.conf
-  edited=$kept.edited pending=$kept.pending refused=$kept.refused
+# Sets the paths of the last good copy, the candidate being examined, the change seen by the previous monitor, and the
+# configuration whose reload failed.
+set_conf_paths() {
+  active_conf=${QUORATE_KEEP:-$ocf_state_dir}/${0##*/}-$ocf_instance.conf
+  candidate_conf=$active_conf.edited pending_conf=$active_conf.pending rejected_conf=$active_conf.refused
 }
 
-# It may have passwords in it.
+# render_into FILE: creates FILE with mode 600, because a configuration may contain passwords.
 render_into() {
   (umask 077 && render_configuration >"$1") 2>/dev/null
 }
 
-same() {
+files_equal() {
   cmp -s "$1" "$2"
 }
 
-is_kept_as_it_is() {
-  [ -f "$OCF_RESKEY_conf" ] && same "$OCF_RESKEY_conf" "$kept"
+conf_is_unchanged() {
+  [ -f "$OCF_RESKEY_conf" ] && files_equal "$OCF_RESKEY_conf" "$active_conf"
 }
 
-# choose_configuration: before a start, sets $fallback to whether it must be with the copy although the file is another
+# Called before a start. Sets $fallback to true if the file is invalid and the last good copy must be used.
 choose_configuration() {
-  name_copies
+  set_conf_paths
   fallback=false
-  # Mostly it is so at once, and a start is part of every outage.
-  ! is_kept_as_it_is || return 0
-  [ -d "${kept%/*}" ] || mkdir -p "${kept%/*}" 2>/dev/null
-  rm -f "$pending" "$refused"
-  render_into "$edited" || fail "$OCF_ERR_GENERIC" "cannot read $OCF_RESKEY_conf, or cannot write $edited"
-  if same "$edited" "$kept"; then
-    rm -f "$edited"
-  elif is_valid; then
-    mv -f "$edited" "$kept"
-  elif [ -s "$kept" ]; then
+  # Fast path: start time adds to every outage.
+  ! conf_is_unchanged || return 0
+  [ -d "${active_conf%/*}" ] || mkdir -p "${active_conf%/*}" 2>/dev/null
+  rm -f "$pending_conf" "$rejected_conf"
+  render_into "$candidate_conf" || fail "$OCF_ERR_GENERIC" "cannot read $OCF_RESKEY_conf, or cannot write $candidate_conf"
+  if files_equal "$candidate_conf" "$active_conf"; then
+    rm -f "$candidate_conf"
+  elif candidate_is_valid; then
+    mv -f "$candidate_conf" "$active_conf"
+  elif [ -s "$active_conf" ]; then
     fallback=true
-    note "$complaint; starting with the last good configuration, $kept"
-    mv -f "$edited" "$pending"
+    log_message "$error_message; starting with the last good configuration, $active_conf"
+    mv -f "$candidate_conf" "$pending_conf"
   else
-    rm -f "$edited"
-    fail "$OCF_ERR_GENERIC" "$complaint"
+    rm -f "$candidate_conf"
+    fail "$OCF_ERR_GENERIC" "$error_message"
   fi
 }
 
-# What was read first must be what was checked.
-is_valid() {
+# Also detects a file that changed between being copied and being validated.
+candidate_is_valid() {
   check_configuration || return 1
-  render_configuration 2>/dev/null | cmp -s - "$edited" && return 0
-  complaint="$OCF_RESKEY_conf changed while it was being checked: try again"
+  render_configuration 2>/dev/null | cmp -s - "$candidate_conf" && return 0
+  error_message="$OCF_RESKEY_conf changed while it was being checked: try again"
   return 1
 }
 
-# watch_configuration: for monitor; sets $degraded to why the file is not in force, empty when it is or soon will be
+# Called by monitor. Reloads a changed configuration, or sets $degraded to the reason why it cannot be activated.
 watch_configuration() {
-  name_copies
+  set_conf_paths
   degraded=
-  [ "$OCF_RESKEY_watch_conf" = true ] && [ -s "$kept" ] && ! is_probe || return 0
-  # Nearly always: then nothing is written.
-  [ -e "$pending" ] || [ -e "$refused" ] || ! is_kept_as_it_is || return 0
-  if ! render_into "$edited"; then
-    degraded="cannot read $OCF_RESKEY_conf: the configuration in force is $kept"
-  elif same "$edited" "$kept"; then
-    rm -f "$edited" "$pending" "$refused"
-  elif same "$edited" "$refused" && recall refusal; then
-    degraded=$recalled
-  elif ! same "$edited" "$pending"; then
-    mv -f "$edited" "$pending"
-    note "$OCF_RESKEY_conf has changed: the next monitor brings it into force"
-  elif is_valid && apply_configuration; then
-    note "$OCF_RESKEY_conf had changed: reloaded"
+  [ "$OCF_RESKEY_watch_conf" = true ] && [ -s "$active_conf" ] && ! is_probe || return 0
+  # The common case, which writes no files.
+  [ -e "$pending_conf" ] || [ -e "$rejected_conf" ] || ! conf_is_unchanged || return 0
+  if ! render_into "$candidate_conf"; then
+    degraded="cannot read $OCF_RESKEY_conf: the configuration in force is $active_conf"
+  elif files_equal "$candidate_conf" "$active_conf"; then
+    rm -f "$candidate_conf" "$pending_conf" "$rejected_conf"
+  elif files_equal "$candidate_conf" "$rejected_conf" && load_state refusal; then
+    degraded=$state_value
+  elif ! files_equal "$candidate_conf" "$pending_conf"; then
+    mv -f "$candidate_conf" "$pending_conf"
+    log_message "$OCF_RESKEY_conf has changed: the next monitor brings it into force"
+  elif candidate_is_valid && apply_configuration; then
+    log_message "$OCF_RESKEY_conf had changed: reloaded"
   else
-    degraded="$complaint; the configuration in force is the last good one, $kept"
+    degraded="$error_message; the configuration in force is the last good one, $active_conf"
   fi
 }
 
-# apply_configuration: brings $edited into force; 1 when that failed, and $kept is still in force
+# Activates $candidate_conf. On failure, restores the previous $active_conf and returns 1.
 apply_configuration() {
-  mv -f "$kept" "$kept.previous" 2>/dev/null
-  mv -f "$edited" "$kept"
+  mv -f "$active_conf" "$active_conf.previous" 2>/dev/null
+  mv -f "$candidate_conf" "$active_conf"
   if reload_server; then
-    rm -f "$kept.previous" "$pending" "$refused"
+    rm -f "$active_conf.previous" "$pending_conf" "$rejected_conf"
     return 0
   fi
-  mv -f "$kept" "$refused"
-  mv -f "$kept.previous" "$kept" 2>/dev/null
-  remember refusal "$complaint; the configuration in force is the last good one, $kept"
+  mv -f "$active_conf" "$rejected_conf"
+  mv -f "$active_conf.previous" "$active_conf" 2>/dev/null
+  save_state refusal "$error_message; the configuration in force is the last good one, $active_conf"
   return 1
 }
 
-# reload_configuration: what an administrator or the cluster asks for, changed or not: certificates may be new. A failed reload
-# would be recovered by a restart, which closes connections; so what still runs well is degraded instead.
+# The reload action. Reloads even an unchanged file, because certificates may have changed. Errors are reported as
+# degraded: the cluster would recover from a failed reload with a restart, which closes connections.
 reload_configuration() {
-  name_copies
-  render_into "$edited" || fail "$OCF_ERR_GENERIC" "cannot read $OCF_RESKEY_conf, or cannot write $edited"
-  is_valid && apply_configuration && return 0
-  [ ! -f "$edited" ] || mv -f "$edited" "$pending"
-  server_runs || fail "$OCF_NOT_RUNNING" "$complaint"
-  fail "$OCF_DEGRADED" "$complaint; the old configuration is still in force"
+  set_conf_paths
+  render_into "$candidate_conf" || fail "$OCF_ERR_GENERIC" "cannot read $OCF_RESKEY_conf, or cannot write $candidate_conf"
+  candidate_is_valid && apply_configuration && return 0
+  [ ! -f "$candidate_conf" ] || mv -f "$candidate_conf" "$pending_conf"
+  server_runs || fail "$OCF_NOT_RUNNING" "$error_message"
+  fail "$OCF_DEGRADED" "$error_message; the old configuration is still in force"
 }

@@ -1,31 +1,38 @@
 # shellcheck shell=sh
-# Handover: a planned move of addresses that breaks no connection.
+# Handover: moves addresses to another node without breaking established TCP connections.
 #
-# A connection ends where it began. The old holder keeps the addresses for those that it has: on its loopback interface, and in
-# silence, so that no neighbour looks for them there. The new holder takes what begins from now on, and hands every other packet on to
-# the old one, which answers the client directly; so it does with new connections, too, as long as nothing listens for them here.
+# The old holder keeps the addresses on its loopback interface, without answering ARP for them, and continues to serve
+# its connections. The new holder accepts new connections and forwards all other packets to the old holder, which
+# replies to the client directly. New connections are forwarded too while nothing listens on the new holder.
 #
-#   on the old holder   migrate_to: let_go                    stop: drain
-#   on the new holder   migrate_from: hand_on, then a start   drain
+#   old holder   migrate_to: release_addresses                   then drain
+#   new holder   migrate_from: start_forwarding, then a start    then drain
 #
-# All of it ends after drain_timeout by the kernels' own clocks, whoever dies before; agent_drain, in the background on both nodes, ends it
-# as soon as nobody needs it. Until then what the old holder itself asks of the addresses it asks of itself.
+# Kernel timeouts end the handover after drain_timeout even if every process dies. agent_drain, which runs in the
+# background on both nodes, ends it earlier when no connection is left. Until then, the old holder's own requests to the
+# addresses stay local.
 #
-# lib/ocf.sh, lib/address.sh and the agent set the variables, and the agent uses what is only set here:
+# Saved state (save_state):
+#   keeping      on the old holder: the deadline
+#   handing-on   on the new holder: the deadline, followed by NIC/ADDRESS of each old holder
+#   drainer      the pid of the current agent_drain
+#   bequeathed   when record_connections last ran
+#
+# Variables are shared with lib/ocf.sh, lib/address.sh and the agent:
 # shellcheck disable=SC2034,SC2154
 
-rules=handover-$ocf_instance
+nft_table=handover-$ocf_instance
 
-# load_rules: of standard input; 1 and $why when this node cannot
+# Loads nftables rules from standard input. On failure, sets $handover_error and returns 1.
 load_rules() {
-  why="there is no program nft: install the package nftables"
-  has nft || return 1
-  words=$(nft -f - 2>&1) && return 0
-  why="nft: ${words%%"$newline"*}"
+  handover_error="there is no program nft: install the package nftables"
+  have_command nft || return 1
+  nft_output=$(nft -f - 2>&1) && return 0
+  handover_error="nft: ${nft_output%%"$newline"*}"
   return 1
 }
 
-# What an action begins, and what a drainer is about to end, do not meet.
+# Keeps the drainer from tearing down a handover while an action sets up the next one.
 lock() {
   create_private "$ocf_state_dir/vip-$ocf_instance.lock"
   exec 8>"$ocf_state_dir/vip-$ocf_instance.lock"
@@ -36,73 +43,74 @@ unlock() {
   exec 8>&-
 }
 
-# is_still NAME VALUE: that is what was remembered, and not of another move by now
-is_still() {
-  recall "$1" && [ "$recalled" = "$2" ]
+# state_equals KEY VALUE: false if a later move has replaced the saved value.
+state_equals() {
+  load_state "$1" && [ "$state_value" = "$2" ]
 }
 
-# Sets $seconds, and $end by the clock of `now`; 1 and $why when there is to be no handover.
+# Sets $seconds and $drain_deadline (comparable with $now). Returns 1, with $handover_error, if handover is disabled.
 read_drain_timeout() {
-  centiseconds "$OCF_RESKEY_drain_timeout"
+  parse_centiseconds "$OCF_RESKEY_drain_timeout"
   now
-  seconds=$(((cs + 99) / 100)) end=$((now + cs)) why="drain_timeout is 0"
+  seconds=$(((cs + 99) / 100)) drain_deadline=$((now + cs)) handover_error="drain_timeout is 0"
   [ "$cs" -gt 0 ]
 }
 
-# about_connections SS-OPTION...: ss about those that clients have with $addresses
-about_connections() {
+# query_connections SS-OPTION...: runs ss on the client connections to $addresses.
+query_connections() {
   set -- "$@" state connected exclude bucket
-  joint=
+  operator=
   for address in $addresses; do
     case $address in
       *:*) address=[$address] ;;
     esac
-    set -- "$@" $joint src "$address"
-    joint=or
+    set -- "$@" $operator src "$address"
+    operator=or
   done
   ss -Htn "$@"
 }
 
-# A line `ADDRESS PORT CLIENT PORT` for each.
-connections() {
-  about_connections | awk '
-    function words(end) { gsub(/^\[(::ffff:)?|\]/, "", end); sub(/:[0-9]+$/, " &", end); sub(/ :/, " ", end); return end }
-    { print words($(NF - 1)), words($NF) }'
+# Prints one line `ADDRESS PORT CLIENT PORT` per connection.
+list_connections() {
+  query_connections | awk '
+    function split_endpoint(end) { gsub(/^\[(::ffff:)?|\]/, "", end); sub(/:[0-9]+$/, " &", end); sub(/ :/, " ", end); return end }
+    { print split_endpoint($(NF - 1)), split_endpoint($NF) }'
 }
 
 # --- on the old holder
 
-# let_go: takes the addresses off the network; 1 and $why, with nothing changed, when their connections cannot be kept here
-let_go() {
+# Adds the addresses to lo and stops answering ARP for them. If the connections cannot be kept, changes nothing, sets
+# $handover_error and returns 1.
+release_addresses() {
   read_drain_timeout || return 1
-  asked='' asks='' kept='' ways=''
+  input_rules='' output_rules='' loopback_commands='' routes=''
   for address in $addresses; do
     read_family
     find_own_address || return 1
-    ways="${ways}way $address $own$newline"
+    routes="${routes}way $address $own_address$newline"
     case $family in
       4)
-        asked="${asked}arp operation request arp daddr ip $address drop$newline"
-        asks="${asks}arp saddr ip $address arp saddr ip set $own$newline"
-        kept="${kept}addr add $address/32 dev lo valid_lft $((seconds + 5)) preferred_lft $((seconds + 5))$newline"
+        input_rules="${input_rules}arp operation request arp daddr ip $address drop$newline"
+        output_rules="${output_rules}arp saddr ip $address arp saddr ip set $own_address$newline"
+        loopback_commands="${loopback_commands}addr add $address/32 dev lo valid_lft $((seconds + 5)) preferred_lft $((seconds + 5))$newline"
         ;;
-      6) kept="${kept}addr add $address/128 dev lo nodad valid_lft $((seconds + 5)) preferred_lft 0$newline" ;;
+      6) loopback_commands="${loopback_commands}addr add $address/128 dev lo nodad valid_lft $((seconds + 5)) preferred_lft 0$newline" ;;
     esac
   done
-  forget drainer
+  clear_state drainer
   lock
-  remember keeping "$end"
-  load_rules <<END && keep_addresses
-add table arp $rules
-delete table arp $rules
-table arp $rules {
+  save_state keeping "$drain_deadline"
+  load_rules <<END && add_to_loopback
+add table arp $nft_table
+delete table arp $nft_table
+table arp $nft_table {
   chain asked {
     type filter hook input priority 0
-    $asked
+    $input_rules
   }
   chain asks {
     type filter hook output priority 0
-    $asks
+    $output_rules
   }
 }
 END
@@ -113,67 +121,68 @@ END
   return 1
 }
 
-# Sets $own to the address of this node over which the new holder reaches it, on the interface that $address is on.
+# Sets $own_address to the address at which the new holder can reach this node, on the interface that has $address.
 find_own_address() {
   find_holders
   nic=${holders%%/*}
   nic=${nic# }
-  why="$address is on no interface"
+  handover_error="$address is on no interface"
   [ -n "$nic" ] || return 1
   case $family in
-    4) own=$(ip -4 route show table main match "$address" proto kernel dev "$nic" | sed -n 's/.* src \([^ ]*\).*/\1/p' | tail -n 1) ;;
-    6) own=$(ip -6 addr show dev "$nic" scope link | sed -n 's/.*inet6 \([^/]*\).*/\1/p' | head -n 1) ;;
+    4) own_address=$(ip -4 route show table main match "$address" proto kernel dev "$nic" | sed -n 's/.* src \([^ ]*\).*/\1/p' | tail -n 1) ;;
+    6) own_address=$(ip -6 addr show dev "$nic" scope link | sed -n 's/.*inet6 \([^/]*\).*/\1/p' | head -n 1) ;;
   esac
-  why="this node has no address of its own on $nic in the network of $address"
-  [ -n "$own" ] && [ "$own" != "$address" ]
+  handover_error="this node has no address of its own on $nic in the network of $address"
+  [ -n "$own_address" ] && [ "$own_address" != "$address" ]
 }
 
-keep_addresses() {
-  why=$(become_ip "$kept" 2>&1) || return 1
-  bequeath_all "$ways"
+add_to_loopback() {
+  handover_error=$(exec_ip_batch "$loopback_commands" 2>&1) || return 1
+  write_handover_data "$routes"
 }
 
-# bequeath_all WAYS: tells the new holder how this node is reached, and of all connections: its own, and those that it has handed on.
-bequeath_all() {
-  [ -z "${QUORATE_HANDOVER_DATA:-}" ] || { printf %s "$1" && connections && cat "$(inherited_file)" 2>/dev/null; } >"$QUORATE_HANDOVER_DATA"
+# write_handover_data ROUTES: tells the new holder how to reach this node (lines of `way ADDRESS NEXT-HOP`) and lists
+# all connections, including those that this node forwards to an earlier holder.
+write_handover_data() {
+  [ -z "${QUORATE_HANDOVER_DATA:-}" ] || { printf %s "$1" && list_connections && cat "$(inherited_file)" 2>/dev/null; } >"$QUORATE_HANDOVER_DATA"
   rm -f "$(inherited_file)"
 }
 
-# In this order, so that the node is never asked for what it only keeps.
+# Removes the addresses before the ARP filter, so that this node never answers ARP for them.
 end_keeping() {
   for address in $addresses; do
     read_family
     ip addr del "$address/$host_bits" dev lo 2>/dev/null
   done
-  nft delete table arp "$rules" 2>/dev/null
-  forget keeping
-  publish_nothing
+  nft delete table arp "$nft_table" 2>/dev/null
+  clear_state keeping
+  clear_attributes
 }
 
-publish_held() {
-  echo "held-connections.$ocf_instance $1" | publish
+publish_held_count() {
+  echo "held-connections.$ocf_instance $1" | publish_attributes
 }
 
-# 1 when that is over. What is left when the time is up is closed, so that the clients know. Without connections it goes on until the new
-# holder has seen that in the node's attributes: what that one still hands on would come to nobody.
-still_keeping() {
-  recall keeping || return 1
-  until=$recalled
+# Returns 1 once the old holder is done. Connections still open at the deadline are reset. After the last connection
+# closes, the addresses stay until the new holder has had time to see the attribute disappear and stop forwarding.
+poll_keeping() {
+  load_state keeping || return 1
+  keep_until=$state_value
   now
-  held=$(about_connections | wc -l)
-  if [ "$now" -lt "$until" ]; then
-    if [ "$held" -gt 0 ]; then
-      unused=0
-      [ "$((looks % 5))" != 1 ] || publish_held "$held"
+  held_count=$(query_connections | wc -l)
+  if [ "$now" -lt "$keep_until" ]; then
+    if [ "$held_count" -gt 0 ]; then
+      idle_ticks=0
+      [ "$((ticks % 5))" != 1 ] || publish_held_count "$held_count"
       return 0
     fi
-    [ "$unused" != 0 ] || publish_nothing
-    unused=$((unused + 1))
-    [ "$unused" -gt 17 ] || return 0
+    [ "$idle_ticks" != 0 ] || clear_attributes
+    idle_ticks=$((idle_ticks + 1))
+    [ "$idle_ticks" -gt 17 ] || return 0
   fi
   lock
-  if is_still keeping "$until"; then
-    [ "$held" = 0 ] || about_connections -K >/dev/null 2>&1
+  if state_equals keeping "$keep_until"; then
+    [ "$held_count" = 0 ] || query_connections -K >/dev/null 2>&1
     end_keeping 8>&-
   fi
   unlock
@@ -182,19 +191,19 @@ still_keeping() {
 
 # --- on the new holder
 
-# hand_on: before the addresses are here; 1 and $why when the connections of the old holder cannot be kept
-hand_on() {
+# Must run before the addresses are added. On failure, sets $handover_error and returns 1.
+start_forwarding() {
   read_drain_timeout || return 1
-  ways='' hops='' why="the old holder has not said how it is reached"
-  [ ! -r "${QUORATE_HANDOVER_DATA:-}" ] || ways=$(sed -n 's/^way //p' "$QUORATE_HANDOVER_DATA")
-  [ -n "$ways" ] || return 1
-  here=$(connections)
+  routes='' hops='' handover_error="the old holder has not said how it is reached"
+  [ ! -r "${QUORATE_HANDOVER_DATA:-}" ] || routes=$(sed -n 's/^way //p' "$QUORATE_HANDOVER_DATA")
+  [ -n "$routes" ] || return 1
+  local_connections=$(list_connections)
   lock
-  # Before there is any rule: what an agent leaves that is ended halfway is found by this, and is over at once.
-  remember handing-on 0
-  hand_on_family 4 ip ipv4_addr ttl && hand_on_family 6 ip6 ipv6_addr hoplimit && remember handing-on "$end$hops"
+  # Save an expired deadline first: if the agent is killed halfway, the next drainer finds and removes the rules.
+  save_state handing-on 0
+  load_forwarding_rules 4 ip ipv4_addr ttl && load_forwarding_rules 6 ip6 ipv6_addr hoplimit && save_state handing-on "$drain_deadline$hops"
   set -- "$?"
-  [ "$1" = 0 ] || end_handing_on
+  [ "$1" = 0 ] || stop_forwarding
   unlock
   [ "$1" = 0 ] || return 1
   (umask 077 && sed '/^way /d' "$QUORATE_HANDOVER_DATA" >"$(inherited_file)")
@@ -204,48 +213,49 @@ inherited_file() {
   printf '%s' "$ocf_state_dir/vip-$ocf_instance.inherited"
 }
 
-# hand_on_family FAMILY ip|ip6 TYPE-OF-ADDRESS ttl|hoplimit
-# The set `here` has the connections of this node: what began since, and what it still has from an earlier time. One begins here where a
-# socket listens. The kernel shows none to a client whose last connection from the same port ended here within a minute (TIME_WAIT), but that
-# socket; then the set `listening` knows. A packet that belongs to nobody goes round between old holders a few times at most; then a kernel answers it with a reset, as is right.
-hand_on_family() {
-  moved='' olds='' to_old='' known=''
-  while read -r address old; do
+# load_forwarding_rules FAMILY ip|ip6 ADDRESS-TYPE ttl|hoplimit
+# The set `here` holds this node's connections: new ones, and those left from an earlier time as holder. A SYN is
+# accepted locally if a socket listens for it. A TIME_WAIT socket with the same client port hides the listener from that
+# lookup, so the set `listening` remembers recently seen listeners. The TTL is capped, so a packet of an unknown
+# connection circulates between former holders only a few times before one of them answers with a reset.
+load_forwarding_rules() {
+  moved_addresses='' holder_elements='' forward_rules='' known_elements=''
+  while read -r address old_holder; do
     read_family
     [ "$family" = "$1" ] || continue
-    find_place
-    moved="$moved${moved:+, }$address"
-    olds="$olds${olds:+, }$address timeout ${seconds}s : $old"
-    to_old="$to_old$2 daddr $address dup to $2 daddr map @old_holder device \"$nic\" drop$newline"
-    hops="$hops $nic/$old"
+    find_nic_and_prefix
+    moved_addresses="$moved_addresses${moved_addresses:+, }$address"
+    holder_elements="$holder_elements${holder_elements:+, }$address timeout ${seconds}s : $old_holder"
+    forward_rules="$forward_rules$2 daddr $address dup to $2 daddr map @old_holder device \"$nic\" drop$newline"
+    hops="$hops $nic/$old_holder"
   done <<END
-$ways
+$routes
 END
-  [ -n "$moved" ] || return 0
+  [ -n "$moved_addresses" ] || return 0
   while read -r address port client client_port; do
     read_family
-    [ -z "$address" ] || [ "$family" != "$1" ] || known="$known${known:+, }$client . $client_port . $address . $port"
+    [ -z "$address" ] || [ "$family" != "$1" ] || known_elements="$known_elements${known_elements:+, }$client . $client_port . $address . $port"
   done <<END
-$here
+$local_connections
 END
-  [ -z "$known" ] || known="elements = { $known }"
+  [ -z "$known_elements" ] || known_elements="elements = { $known_elements }"
   connection="$2 saddr . tcp sport . $2 daddr . tcp dport"
-  begins="tcp flags & (syn | ack) == syn"
+  is_syn="tcp flags & (syn | ack) == syn"
   load_rules <<END
-add table $2 $rules
-delete table $2 $rules
-table $2 $rules {
+add table $2 $nft_table
+delete table $2 $nft_table
+table $2 $nft_table {
   map old_holder {
     type $3 : $3
     flags timeout
-    elements = { $olds }
+    elements = { $holder_elements }
   }
   set here {
     type $3 . inet_service . $3 . inet_service
     flags dynamic, timeout
     timeout ${seconds}s
     size 1000000
-    $known
+    $known_elements
   }
   set listening {
     type $3 . inet_service
@@ -255,126 +265,127 @@ table $2 $rules {
   }
   chain arriving {
     type filter hook prerouting priority raw
-    $2 daddr != { $moved } accept
+    $2 daddr != { $moved_addresses } accept
     meta l4proto != tcp accept
-    $begins socket wildcard <= 1 update @listening { $2 daddr . tcp dport } update @here { $connection } accept
-    $begins $2 daddr . tcp dport @listening socket transparent <= 1 update @here { $connection } accept
+    $is_syn socket wildcard <= 1 update @listening { $2 daddr . tcp dport } update @here { $connection } accept
+    $is_syn $2 daddr . tcp dport @listening socket transparent <= 1 update @here { $connection } accept
     tcp flags & (fin | rst) != 0 $connection @here update @here { $connection timeout 1m } accept
     $connection @here accept
     $2 $4 1 accept
     $2 $4 > 8 $2 $4 set 8
-    $to_old
+    $forward_rules
   }
 }
 END
 }
 
-# 1 when no other node says any longer that it has connections of before: what it says ends with its daemon, and with its power.
-# It may take a while to say so first, on a busy machine: one that is silent has none only after half a minute. And it is asked a second
-# time, for its daemon may just be starting anew.
-held_elsewhere() {
-  holds=$(attrd_updater --name "held-connections.$ocf_instance" --query --all 2>/dev/null)
+# Returns 1 once no other node reports held connections. The attribute disappears when that node or its daemon dies. A
+# busy node gets 30 s for its first report. After that the attribute must be missing in two consecutive queries, because
+# the node's daemon may be restarting.
+other_node_has_connections() {
+  reports=$(attrd_updater --name "held-connections.$ocf_instance" --query --all 2>/dev/null)
   case $? in
-    0) holds=$(printf '%s\n' "$holds" | grep -vF "host=\"${OCF_RESKEY_CRM_meta_on_node:-}\"") ;;
-    105) holds= ;;
+    0) reports=$(printf '%s\n' "$reports" | grep -vF "host=\"${OCF_RESKEY_CRM_meta_on_node:-}\"") ;;
+    105) reports= ;;
     *) return 0 ;;
   esac
-  [ -z "$holds" ] || patience=$((looks + 10))
-  [ "$looks" -lt "$patience" ]
+  [ -z "$reports" ] || silence_limit=$((ticks + 10))
+  [ "$ticks" -lt "$silence_limit" ]
 }
 
-end_handing_on() {
-  forget handing-on
+stop_forwarding() {
+  clear_state handing-on
   for kind in ip ip6; do
-    nft delete table "$kind" "$rules" 2>/dev/null
+    nft delete table "$kind" "$nft_table" 2>/dev/null
   done
   rm -f "$(inherited_file)"
 }
 
-# 1 when that is over: the time is up, or nobody has a connection of before any more. Clients that wait for one are told that it is lost:
-# those of a holder that died, and none whose connection has come back to where it began.
-still_handing_on() {
-  recall handing-on || return 1
-  ways=$recalled
+# Returns 1 once forwarding has ended, at the deadline or when no old connection is left. In the second case the clients
+# of inherited connections are tickled, in case their holder died; connections that are local again are skipped.
+poll_forwarding() {
+  load_state handing-on || return 1
+  routes=$state_value
   now
-  if [ "$now" -lt "${ways%% *}" ]; then
-    look_at_old_holders "${ways#* }"
-    [ -n "$over" ] && is_still handing-on "$ways" || return 0
+  if [ "$now" -lt "${routes%% *}" ]; then
+    check_old_holders "${routes#* }"
+    [ -n "$finished" ] && state_equals handing-on "$routes" || return 0
     if [ -s "$(inherited_file)" ]; then
-      connections | (umask 077 && grep -vxFf - "$(inherited_file)" >"$(inherited_file).lost")
-      free_clients "$(inherited_file).lost"
+      list_connections | (umask 077 && grep -vxFf - "$(inherited_file)" >"$(inherited_file).lost")
+      tickle_clients "$(inherited_file).lost"
       rm -f "$(inherited_file).lost"
     fi
   fi
   lock
-  ! is_still handing-on "$ways" || end_handing_on
+  ! state_equals handing-on "$routes" || stop_forwarding
   unlock
   return 1
 }
 
-# look_at_old_holders 'NIC/ADDRESS...': sets $over when one answers no longer, or no node says that it has connections.
-look_at_old_holders() {
-  over=
+# check_old_holders 'NIC/ADDRESS...': sets $finished if an old holder is unreachable or none reports connections.
+check_old_holders() {
+  finished=
   for hop in $1; do
     case $(ip neigh show "${hop#*/}" dev "${hop%%/*}") in
-      *FAILED*) over=yes ;;
+      *FAILED*) finished=yes ;;
     esac
   done
-  [ "$((looks % 5))" != 4 ] || held_elsewhere || over=yes
+  [ "$((ticks % 5))" != 4 ] || other_node_has_connections || finished=yes
 }
 
 # --- on both
 
-begin_draining() {
+start_drainer() {
   setsid "$self" drain </dev/null >/dev/null 2>&1 &
 }
 
-# Of several the one goes on that has written its number last.
+# If several drainers run, only the one that saved its pid last continues.
 agent_drain() {
-  remember drainer "$$"
-  looks=0 unused=0 patience=30
-  while sleep 1 && recall drainer && [ "$recalled" = "$$" ]; do
-    looks=$((looks + 1)) over=1
-    ! still_keeping || over=
-    ! still_handing_on || over=
-    [ -z "$over" ] || forget drainer
+  save_state drainer "$$"
+  ticks=0 idle_ticks=0 silence_limit=30
+  while sleep 1 && load_state drainer && [ "$state_value" = "$$" ]; do
+    ticks=$((ticks + 1)) finished=1
+    ! poll_keeping || finished=
+    ! poll_forwarding || finished=
+    [ -z "$finished" ] || clear_state drainer
   done
 }
 
-resume_draining() {
-  if recall keeping || recall handing-on; then begin_draining; fi
+resume_drainer() {
+  if load_state keeping || load_state handing-on; then start_drainer; fi
 }
 
-# For a probe, after `look`. Who was ended while it let go is still the holder, and must answer its neighbours again; who has let go
-# tells its new daemon what it keeps.
-tidy_after_crash() {
-  if recall keeping; then
-    if [ "$found" = all ]; then end_keeping; else publish_held "$(about_connections | wc -l)"; fi
+# Called by a probe, after inspect_addresses. If migrate_to was interrupted, this node is still the holder and must
+# answer ARP again. If it completed, the restarted daemon needs the count of held connections.
+recover_after_crash() {
+  if load_state keeping; then
+    if [ "$found" = all ]; then end_keeping; else publish_held_count "$(query_connections | wc -l)"; fi
   fi
-  resume_draining
+  resume_drainer
 }
 
 # --- when a holder is lost
 
-# bequeath: at most every 10 s, tells all nodes which connections there are. Those that were there 10 s before: what is shorter has an end
-# soon anyway.
-bequeath() {
-  [ -n "${QUORATE_HANDOVER_DATA:-}" ] && has ss || return 0
+# Writes up to 2000 connections to the handover data, which is replicated to all nodes. Runs at most every 10 s, and
+# lists only connections that were also seen the previous time, since short ones end soon anyway.
+record_connections() {
+  [ -n "${QUORATE_HANDOVER_DATA:-}" ] && have_command ss || return 0
   now
-  recall bequeathed
-  [ "$now" -ge "$((${recalled:-0} + 1000))" ] || return 0
-  remember bequeathed "$now"
-  connections | awk -v file="$ocf_state_dir/vip-$ocf_instance.connections" '
+  load_state bequeathed
+  [ "$now" -ge "$((${state_value:-0} + 1000))" ] || return 0
+  save_state bequeathed "$now"
+  list_connections | awk -v file="$ocf_state_dir/vip-$ocf_instance.connections" '
     BEGIN { while ((getline < file) > 0) before[$0]; close(file); printf "" > file }
     { print > file }
     $0 in before && lasting++ < 2000' >"$QUORATE_HANDOVER_DATA"
 }
 
-# free_clients FILE: whoever still waits for an answer of a holder that is gone learns that none will come. FILE is removed: the next monitor would empty it
-# before it is read.
-free_clients() {
+# tickle_clients FILE: resets, in the background, the listed connections of a failed holder. FILE is opened and unlinked
+# first, because the next monitor could truncate it before it is read.
+# shellcheck disable=SC2094 # the file is only unlinked, not written
+tickle_clients() {
   [ ! -s "$1" ] || {
     rm -f "$1"
-    setsid "${self%/*}/lib/free-clients" <&7 >/dev/null 2>&1 &
+    setsid "${self%/*}/lib/tickle-clients" <&7 >/dev/null 2>&1 &
   } 7<"$1"
 }

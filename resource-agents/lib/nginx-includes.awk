@@ -1,8 +1,7 @@
-# The configuration of nginx as one text: each include is replaced by what it includes. Run: awk -v conf=FILE -f THIS
+# Prints an nginx configuration with all includes expanded. Usage: awk -v conf=FILE -f nginx-includes.awk
 #
-# An include is looked for at the beginning of a directive, outside of comments. Its pattern is expanded by the shell, and
-# so must consist of letters that mean nothing else there; of any other, exit 1. Relative ones begin at the directory of FILE.
-# Included files that are missing are left as they are: nginx has the word for that.
+# Include patterns are expanded by the shell, so a pattern with other shell metacharacters causes exit code 1. Relative
+# paths start at FILE's directory. An include of a missing file is left in place for nginx to report.
 
 BEGIN {
   directory = conf
@@ -16,7 +15,7 @@ function copy(file, depth,   line) {
   close(file)
 }
 
-function print_line(line, depth,   place, before, pattern) {
+function print_line(line, depth,   before, pattern) {
   while (line !~ /^[ \t]*#/ && match(line, /(^|[;{}])[ \t]*include[ \t]+[^;{}]+;/)) {
     before = substr(line, 1, RSTART)
     pattern = substr(line, RSTART, RLENGTH)

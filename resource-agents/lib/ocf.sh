@@ -1,21 +1,25 @@
 # shellcheck shell=sh
-# The OCF 1.1 contract, once for all our agents: exit codes, messages, parameters, meta-data, dispatch.
+# The OCF 1.1 interface shared by all agents: exit codes, messages, parameters, metadata and action dispatch.
 #
-# An agent sources this file, declares itself in three functions, and writes one function per action:
-#   about          agent NAME SHORTDESC LONGDESC
-#   parameters     param NAME TYPE DEFAULT FLAGS SHORTDESC [LONGDESC]   for each
-#   actions        action NAME TIMEOUT [INTERVAL]                        for each
-#   agent_validate agent_start agent_stop agent_monitor
-#   and if it can: agent_reload, agent_promote, agent_demote, agent_notify, agent_migrate_to, agent_migrate_from; and two
-#   that are no actions of OCF's: agent_announce, which our daemon asks for when the network was cut and is whole again, and agent_drain,
-#   which an agent begins itself, in the background.
-# and ends with `ocf_main "$@"`. The table of parameters is read twice: `meta-data` prints it, every other action
-# checks it and fills in the defaults, so OCF_RESKEY_name always has a value of the declared type afterwards.
+# An agent sources this file, describes itself in three functions and ends with `ocf_main "$@"`:
+#   about          calls: agent NAME SHORTDESC LONGDESC
+#   parameters     calls, for each parameter: param NAME TYPE DEFAULT FLAGS SHORTDESC [LONGDESC]
+#   actions        calls, for each action: action NAME TIMEOUT [INTERVAL]
 #
-# Texts in the tables go into XML as they are: write &lt; and &amp; there.
-# Never: a fork that is not needed. A start is part of every outage, so time and state are read from /proc by the shell.
+# Each action is a function:
+#   required       agent_validate agent_start agent_stop agent_monitor
+#   optional       agent_reload agent_promote agent_demote agent_notify agent_migrate_to agent_migrate_from
+#   not in OCF     agent_announce (run by quorated when the network recovers)
+#                  agent_drain (started in the background by the agent itself)
 #
-# The agents use what is only set here, and set where they are themselves ($self):
+# The meta-data action prints the parameter table. Every other action validates against it and fills in defaults, so
+# each OCF_RESKEY_name is then either empty or of the declared type. Descriptions go into the XML unescaped: write &lt;
+# and &amp;.
+#
+# Never: fork unnecessarily. Start time adds to every outage, so the shell reads time and state from /proc itself, and
+# functions return results in global variables rather than through $( ).
+#
+# The agents set $self and use the variables defined here:
 # shellcheck disable=SC2034,SC2154
 
 export LC_ALL=C
@@ -39,27 +43,27 @@ newline='
 ocf_instance=${OCF_RESOURCE_INSTANCE:-default}
 ocf_state_dir=${HA_RSCTMP:-/run/quorate/agents}
 
-# For a person who reads the log: what was done or noticed, nothing that fails the action.
-note() {
+# log_message TEXT: writes a line to the log without failing the action.
+log_message() {
   printf '%s: %s\n' "$ocf_instance" "$1" >&2
 }
 
-# The one line that status shows beside a failed action, and the journal beside any.
-reason() {
+# set_exit_reason TEXT: shown in the cluster status for failed actions, and in the journal for all actions.
+set_exit_reason() {
   printf 'ocf_exit_reason:%s\n' "$1" >&2
 }
 
-# fail EXIT-CODE MESSAGE: the action has failed. Not from inside $( ), where it would only end the subshell.
+# fail EXIT-CODE MESSAGE: exits with an exit reason. Do not call it inside $( ), where only the subshell would exit.
 fail() {
-  reason "$2"
+  set_exit_reason "$2"
   exit "$1"
 }
 
-# The parameters make no sense on any node. A resource with such parameters was never started, so it is stopped: an error
-# at `stop` would get the node fenced for a typing mistake.
+# fail_configured MESSAGE: the parameters are invalid on every node. Such a resource cannot have started, so stop
+# succeeds: a failed stop would get the node fenced for a typo.
 fail_configured() {
   if [ "$ocf_action" = stop ]; then
-    note "nothing to stop: $1"
+    log_message "nothing to stop: $1"
     exit "$OCF_SUCCESS"
   fi
   fail "$OCF_ERR_CONFIGURED" "$1"
@@ -68,7 +72,8 @@ fail_configured() {
 # --- parameters
 
 # param NAME TYPE DEFAULT FLAGS SHORTDESC [LONGDESC]
-# TYPE: string, integer, boolean, or time (seconds, `1.5`, `2s`, `300ms`). FLAGS: required, unique, reloadable; `-` for none.
+# TYPE: string, integer, boolean, or time (seconds: `1.5`, `2s`, `300ms`).
+# FLAGS: a comma-separated list of required, unique and reloadable; `-` for none.
 param() {
   if [ "$ocf_action" = meta-data ]; then
     param_xml "$1" "$2" "$3" "$4" "$5" "${6:-$5}"
@@ -82,19 +87,19 @@ param_value() {
   case $4,$value in
     *required*,) fail_configured "parameter $1 is required and not set" ;;
   esac
-  [ -z "$value" ] || of_type "$2" || bad_value "$1" "$3"
+  [ -z "$value" ] || check_type "$2" || reject_value "$1" "$3"
   eval "OCF_RESKEY_$1=\$value"
 }
 
-# Is $value of the type? If not, $complaint says what it should be. A boolean becomes `true` or `false`.
-of_type() {
+# check_type TYPE: validates $value and normalises booleans to `true` or `false`. Sets $expected for the error message.
+check_type() {
   case $1 in
     integer)
-      complaint="a whole number"
-      cardinal "$value"
+      expected="a whole number"
+      is_integer "$value"
       ;;
     boolean)
-      complaint="true or false"
+      expected="true or false"
       case $value in
         true | TRUE | True | yes | YES | Yes | on | ON | On | y | Y | 1) value=true ;;
         false | FALSE | False | no | NO | No | off | OFF | Off | n | N | 0) value=false ;;
@@ -102,24 +107,24 @@ of_type() {
       esac
       ;;
     time)
-      complaint="a time in seconds, as in 5, 0.5, 5s or 500ms"
-      centiseconds "$value"
+      expected="a time in seconds, as in 5, 0.5, 5s or 500ms"
+      parse_centiseconds "$value"
       ;;
   esac
 }
 
-# A stop must do its work whatever the parameters became in the meantime.
-bad_value() {
-  [ "$ocf_action" = stop ] || fail_configured "parameter $1: '$value' is not $complaint"
-  note "parameter $1: '$value' is not $complaint; stopping as if it were not set"
+# reject_value NAME DEFAULT: fails the action, except for stop, which must work even with an invalid parameter.
+reject_value() {
+  [ "$ocf_action" = stop ] || fail_configured "parameter $1: '$value' is not $expected"
+  log_message "parameter $1: '$value' is not $expected; stopping as if it were not set"
   value=$2
 }
 
-# centiseconds TIME: sets $cs to it in hundredths of a second; 1 when it is not a time.
-centiseconds() {
+# parse_centiseconds TIME: sets $cs to TIME in hundredths of a second. Returns 1 if TIME is invalid.
+parse_centiseconds() {
   case $1 in
     *ms)
-      cardinal "${1%ms}" || return 1
+      is_integer "${1%ms}" || return 1
       cs=$((${1%ms} / 10))
       return 0
       ;;
@@ -130,16 +135,16 @@ centiseconds() {
     *.*)
       hundredths=${whole#*.}00
       whole=${whole%%.*}
-      cardinal "1$hundredths" || return 1
+      is_integer "1$hundredths" || return 1
       hundredths=${hundredths%"${hundredths#??}"}
       ;;
   esac
-  cardinal "$whole" || return 1
+  is_integer "$whole" || return 1
   cs=$((whole * 100 + 1$hundredths - 100))
 }
 
-# A number that the shell can count with: no leading zero (that would be octal), not too long.
-cardinal() {
+# Accepts non-negative integers that are safe in shell arithmetic: no leading zero (octal), at most nine digits.
+is_integer() {
   case $1 in
     '' | *[!0-9]* | 0?*) return 1 ;;
   esac
@@ -181,13 +186,13 @@ param_xml() {
 EOF
 }
 
-# action NAME TIMEOUT [INTERVAL]: seconds
+# action NAME TIMEOUT [INTERVAL]: both times are in seconds.
 action() {
   printf '<action name="%s" timeout="%ss"%s/>\n' "$1" "$2" "${3:+ interval=\"${3}s\" depth=\"0\"}"
 }
 
 meta_data() {
-  # shellcheck disable=SC2016 # defaults name these two, for a person to read
+  # shellcheck disable=SC2016 # documented defaults show the variable names, not their values
   ocf_state_dir='$HA_RSCTMP' ocf_instance='$OCF_RESOURCE_INSTANCE'
   about
   echo '<parameters>'
@@ -203,13 +208,13 @@ meta_data() {
 
 # --- time
 
-# now: sets $now, hundredths of a second since boot (no clock change moves it)
+# Sets $now to the centiseconds since boot, which clock changes do not affect.
 now() {
   IFS=' ' read -r now _ </proc/uptime
   now=$((${now%.*} * 100 + 1${now#*.} - 100))
 }
 
-# wait_until CENTISECONDS COMMAND...: 0 as soon as COMMAND succeeds, 1 when the time is up; looks every 20 ms
+# wait_until CENTISECONDS COMMAND...: retries COMMAND every 20 ms until it succeeds. Returns 1 on timeout.
 wait_until() {
   now
   wait_end=$((now + $1))
@@ -221,13 +226,13 @@ wait_until() {
   done
 }
 
-# within_operation TIME: sets $cs to it, but to so little that 3 s are left before the operation itself times out
-within_operation() {
-  centiseconds "$1"
-  cardinal "${OCF_RESKEY_CRM_meta_timeout:-}" || return 0
-  longest=$((OCF_RESKEY_CRM_meta_timeout / 10 - 300))
-  [ "$longest" -gt 0 ] || longest=0
-  [ "$cs" -le "$longest" ] || cs=$longest
+# limit_to_operation_timeout TIME: sets $cs to TIME, capped at the operation's timeout minus 3 s.
+limit_to_operation_timeout() {
+  parse_centiseconds "$1"
+  is_integer "${OCF_RESKEY_CRM_meta_timeout:-}" || return 0
+  limit_cs=$((OCF_RESKEY_CRM_meta_timeout / 10 - 300))
+  [ "$limit_cs" -gt 0 ] || limit_cs=0
+  [ "$cs" -le "$limit_cs" ] || cs=$limit_cs
 }
 
 # --- files
@@ -237,15 +242,15 @@ make_state_dir() {
     fail "$OCF_ERR_PERM" "cannot create $ocf_state_dir (HA_RSCTMP): run as a user who may, or set it elsewhere"
 }
 
-# Paths from parameters can lie in a directory of another user. They are written through this program only.
+# Paths from parameters may be in another user's directory, so they are only written through this program.
 safe_file=${self%/*}/lib/safe-file
 
-# is_own_file FILE: it is in a directory of the cluster, where no other user can plant a link
+# is_own_file FILE: true if FILE is in one of the cluster's directories, where no other user can plant a link.
 is_own_file() {
   [ "${1%/*}" = "$ocf_state_dir" ] || [ "$1" = "${QUORATE_WATCH:-}" ]
 }
 
-# create_private FILE: with mode 600, unless it exists. Lock files need that: whoever can read a file can lock it.
+# create_private FILE: creates FILE with mode 600 if it is missing. Lock files need this: any reader can lock a file.
 create_private() {
   [ -e "$1" ] || (umask 077 && : >>"$1")
 }
@@ -254,7 +259,7 @@ remove_file() {
   if is_own_file "$1"; then rm -f "$1"; else "$safe_file" remove "$1"; fi
 }
 
-# replace_file FILE TEXT: the file has the old content or the new one, never half of it; 1 when it cannot be written
+# replace_file FILE TEXT: replaces the content atomically. Returns 1 if FILE cannot be written.
 replace_file() {
   if is_own_file "$1"; then
     printf '%s\n' "$2" 2>/dev/null >"$1.new" && mv -f "$1.new" "$1"
@@ -263,24 +268,26 @@ replace_file() {
   fi
 }
 
-# remember WHAT VALUE, recall WHAT: what a start found out, for the monitor and the stop after it. They must not read it
-# from the server's configuration again: that may have been edited since. recall sets $recalled; 1 when there is nothing.
-remember() {
+# save_state KEY VALUE, load_state KEY, clear_state KEY: one-line values kept between actions. Monitor and stop use them
+# instead of rereading a configuration that may have been edited since the start. load_state sets $state_value, and
+# returns 1 if nothing is stored.
+save_state() {
   replace_file "$ocf_state_dir/${0##*/}-$ocf_instance.$1" "$2" ||
     fail "$OCF_ERR_PERM" "cannot write into $ocf_state_dir (HA_RSCTMP): make it writable, or set it elsewhere"
 }
 
-recall() {
-  recalled=
-  { read -r recalled <"$ocf_state_dir/${0##*/}-$ocf_instance.$1"; } 2>/dev/null
+load_state() {
+  state_value=
+  { read -r state_value <"$ocf_state_dir/${0##*/}-$ocf_instance.$1"; } 2>/dev/null
 }
 
-forget() {
+clear_state() {
   rm -f "$ocf_state_dir/${0##*/}-$ocf_instance.$1"
 }
 
-# watch LINES: the watch file. Whoever set QUORATE_WATCH looks itself at what is named there: pids, or `address NIC ADDRESS`.
-watch() {
+# write_watch_file LINES: tells quorated what to watch between monitors. Each line is a pid or `address NIC ADDRESS
+# PREFIX`.
+write_watch_file() {
   [ -n "${QUORATE_WATCH:-}" ] || return 0
   watched=
   if [ -f "$QUORATE_WATCH" ]; then
@@ -288,15 +295,15 @@ watch() {
       watched="$watched${watched:+$newline}$line"
     done <"$QUORATE_WATCH"
   fi
-  [ "$watched" = "$1" ] || replace_file "$QUORATE_WATCH" "$1" || note "cannot write the watch file $QUORATE_WATCH"
+  [ "$watched" = "$1" ] || replace_file "$QUORATE_WATCH" "$1" || log_message "cannot write the watch file $QUORATE_WATCH"
 }
 
-# Is there a cluster that asks, which can be told something?
+# True if a cluster runs the agent, false if it is run manually.
 in_cluster() {
   [ -n "${QUORATE_SOCKET:-}${OCF_RESKEY_CRM_meta_timeout:-}" ]
 }
 
-# A monitor that only asks whether the resource runs here. A cluster names no interval for it.
+# A probe is a monitor with interval 0. A cluster may also omit the interval.
 is_probe() {
   case $ocf_action,${OCF_RESKEY_CRM_meta_interval:-} in
     monitor,0) ;;
@@ -305,61 +312,62 @@ is_probe() {
   esac
 }
 
-# worth SCORE: what this copy is worth when it is promoted; `worth` alone: nothing. Where no cluster asks, nobody is told.
-worth() {
-  has crm_attribute && in_cluster || return 0
+# set_promotion_score [SCORE]: sets this instance's promotion score, or deletes it. Does nothing outside a cluster.
+set_promotion_score() {
+  have_command crm_attribute && in_cluster || return 0
   if [ -n "${1:-}" ]; then
     crm_attribute --promotion --update "$1"
   else
     crm_attribute --promotion --delete
-  fi || note "the cluster did not take the promotion score"
+  fi || log_message "the cluster did not take the promotion score"
 }
 
-# publish: standard input, a line `NAME VALUE` for each, becomes what this agent says in attributes of its node. Nobody waits for it. After a probe everything is said anew: the cluster may have been restarted.
-publish() {
-  in_cluster && has attrd_updater || return 0
-  published=$ocf_state_dir/${0##*/}-$ocf_instance.attributes
-  cat >"$published.new" && mv -f "$published.new" "$published.want"
-  ! is_probe || rm -f "$published.have"
-  cmp -s "$published.want" "$published.have" || begin_publishing
+# Replaces this resource's node attributes with the `NAME VALUE` lines on standard input, asynchronously. A probe
+# resends all of them, because the cluster may have restarted.
+publish_attributes() {
+  in_cluster && have_command attrd_updater || return 0
+  attribute_file=$ocf_state_dir/${0##*/}-$ocf_instance.attributes
+  cat >"$attribute_file.new" && mv -f "$attribute_file.new" "$attribute_file.want"
+  ! is_probe || rm -f "$attribute_file.have"
+  cmp -s "$attribute_file.want" "$attribute_file.have" || start_publisher
 }
 
-# From a stop on, which is part of many an outage.
-publish_nothing() {
-  published=$ocf_state_dir/${0##*/}-$ocf_instance.attributes
-  [ -s "$published.want" ] || return 0
-  : >"$published.want"
-  begin_publishing
+# Asynchronous too, because stop time adds to an outage.
+clear_attributes() {
+  attribute_file=$ocf_state_dir/${0##*/}-$ocf_instance.attributes
+  [ -s "$attribute_file.want" ] || return 0
+  : >"$attribute_file.want"
+  start_publisher
 }
 
-begin_publishing() {
-  setsid "${self%/*}/lib/publish" "$published" </dev/null >/dev/null 2>&1 &
+start_publisher() {
+  setsid "${self%/*}/lib/publish-attributes" "$attribute_file" </dev/null >/dev/null 2>&1 &
 }
 
 # --- dispatch
 
-has() {
+have_command() {
   command -v "$1" >/dev/null 2>&1
 }
 
-# need_program NAME-OR-PATH PARAMETER PACKAGE
-need_program() {
-  has "$1" ||
+# require_program NAME-OR-PATH PARAMETER PACKAGE
+require_program() {
+  have_command "$1" ||
     fail "$OCF_ERR_INSTALLED" "no program $1 on this node: install the package $3 or set the parameter $2 to its path"
 }
 
-need_file() {
+require_file() {
   [ -r "$2" ] || fail "$OCF_ERR_INSTALLED" "parameter $1: cannot read $2 on this node"
 }
 
-unimplemented() {
-  [ -z "$1" ] || note "no action '$1' in this agent"
-  more=
+exit_unimplemented() {
+  [ -z "$1" ] || log_message "no action '$1' in this agent"
+  optional_actions=
   for action in promote demote notify migrate_to migrate_from announce; do
-    ! has "agent_$action" || more="$more|$action"
+    ! have_command "agent_$action" || optional_actions="$optional_actions|$action"
   done
-  ! has agent_reload || more="$more|reload|reload-agent"
-  echo "usage: ${0##*/} start|stop|monitor|meta-data|validate-all$more" >&2
+  ! have_command agent_reload || optional_actions="$optional_actions|reload|reload-agent"
+  echo "usage: ${0##*/} start|stop|monitor|meta-data|validate-all$optional_actions" >&2
   exit "$OCF_ERR_UNIMPLEMENTED"
 }
 
@@ -371,9 +379,9 @@ ocf_main() {
       exit "$OCF_SUCCESS"
       ;;
     start | stop | monitor | validate-all) ;;
-    reload | reload-agent) has agent_reload || unimplemented "$ocf_action" ;;
-    promote | demote | notify | migrate_to | migrate_from | announce | drain) has "agent_$ocf_action" || unimplemented "$ocf_action" ;;
-    *) unimplemented "$ocf_action" ;;
+    reload | reload-agent) have_command agent_reload || exit_unimplemented "$ocf_action" ;;
+    promote | demote | notify | migrate_to | migrate_from | announce | drain) have_command "agent_$ocf_action" || exit_unimplemented "$ocf_action" ;;
+    *) exit_unimplemented "$ocf_action" ;;
   esac
   case $ocf_instance in
     */*) fail_configured "OCF_RESOURCE_INSTANCE: '$ocf_instance' must not contain '/': it becomes part of a file name" ;;

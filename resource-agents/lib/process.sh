@@ -1,15 +1,14 @@
 # shellcheck shell=sh
-# Processes, seen through /proc by the shell itself: is this the one we mean, is its group gone, how to end it.
+# Process inspection through /proc, and signalling of process groups.
 #
-# A pid alone proves nothing: the kernel gives numbers out again. So a process counts as ours only if its name or its
-# start time is the one we expect. A zombie is gone: it holds no socket and runs no code, and whether it is ever
-# reaped depends on who inherited it.
+# The kernel reuses pids, so a process is only accepted as ours if its name or start time matches. Zombies count as
+# gone: they hold no sockets and run no code, and may never be reaped.
 #
-# The agents use what is only set here:
+# The agents use the variables set here:
 # shellcheck disable=SC2034
 
-# read_process PID: sets $process_name (15 characters at most), $process_state, $process_parent, $process_group and
-# $process_start; 1 when it is gone
+# read_process PID: sets $process_name (at most 15 characters), $process_state, $process_parent, $process_group and
+# $process_start. Returns 1 if the process is gone.
 read_process() {
   case $1 in
     '' | *[!0-9]*) return 1 ;;
@@ -26,13 +25,13 @@ read_process() {
   esac
 }
 
-# frozen PID: stopped by a signal (SIGSTOP) or a debugger
-frozen() {
+# is_suspended PID: true if the process is stopped by SIGSTOP or a debugger.
+is_suspended() {
   read_process "$1" && { [ "$process_state" = T ] || [ "$process_state" = t ]; }
 }
 
-# hears PID NUMBER: a signal of that number would not end it before it is ready: it is caught, or blocked for now (proc(5))
-hears() {
+# handles_signal PID NUMBER: true if the process catches or blocks the signal, and so would survive it (proc(5)).
+handles_signal() {
   # A mask has 64 bits or more, which overflows the shell's signed arithmetic. Extract only the signal's hex digit.
   signal_digits=$(awk -v offset=$((($2 - 1) / 4)) \
     '/^Sig(Blk|Cgt):/ { print substr($2, length($2) - offset, 1) }' "/proc/$1/status" 2>/dev/null)
@@ -42,7 +41,7 @@ hears() {
   return 1
 }
 
-# read_pid_file FILE: sets $pid; 1 when there is none
+# read_pid_file FILE: sets $pid. Returns 1 if the file is missing or invalid.
 read_pid_file() {
   pid=
   [ -f "$1" ] && { read -r pid <"$1" || [ -n "$pid" ]; } 2>/dev/null || return 1
@@ -51,8 +50,8 @@ read_pid_file() {
   esac
 }
 
-# group_lives GROUP [NAME]: a process that is not a zombie is in that process group (and has that name)
-group_lives() {
+# group_alive GROUP [NAME]: true if the process group has a live process, optionally with that name.
+group_alive() {
   kill -s 0 -- "-$1" 2>/dev/null || return 1
   for entry in /proc/[0-9]*/stat; do
     entry=${entry#/proc/}
@@ -63,11 +62,11 @@ group_lives() {
 }
 
 group_gone() {
-  ! group_lives "$@"
+  ! group_alive "$@"
 }
 
-# children_of PID: sets $children to their pids, with a space before and after each
-children_of() {
+# find_children PID: sets $children to the child pids, each surrounded by spaces.
+find_children() {
   children=' '
   find_candidates "$1"
   for entry in $candidates; do
@@ -77,15 +76,15 @@ children_of() {
   done
 }
 
-# Most kernels list the children of each thread (CONFIG_PROC_CHILDREN). Without that every monitor reads about all processes of the machine.
+# Most kernels list each thread's children (CONFIG_PROC_CHILDREN). Otherwise all processes have to be scanned.
 find_candidates() {
   candidates='/proc/[0-9]*'
   [ -e "/proc/$1/task/$1/children" ] || return 0
   candidates=
   for entry in "/proc/$1"/task/*/children; do
-    of_thread=
-    { read -r of_thread <"$entry"; } 2>/dev/null
-    candidates="$candidates $of_thread"
+    thread_children=
+    { read -r thread_children <"$entry"; } 2>/dev/null
+    candidates="$candidates $thread_children"
   done
 }
 
@@ -94,7 +93,7 @@ signal_group() {
   kill -s "$1" -- "-$2" 2>/dev/null || :
 }
 
-# kill_group GROUP: with SIGKILL; 1 when something is left after 5 s (a process that waits for a dead disk)
+# kill_group GROUP: sends SIGKILL. Returns 1 if a process remains after 5 s, for example one blocked on a dead disk.
 kill_group() {
   signal_group KILL "$1"
   wait_until 500 group_gone "$1"

@@ -23,9 +23,10 @@ test("the shell of the agents is POSIX and has no known trap in it", { skip: mis
     "lib/announce",
     "lib/attribute.sh",
     "lib/configuration.sh",
+    "lib/handover.sh",
     "lib/ocf.sh",
     "lib/process.sh",
-    "lib/publish",
+    "lib/publish-attributes",
     "lib/server.sh",
   ];
   const files = [...RESOURCE_AGENTS, ...lib];

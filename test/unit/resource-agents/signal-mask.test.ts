@@ -1,4 +1,4 @@
-/** `hears` of lib/process.sh reads 64-bit signal masks, which do not fit the shell's signed arithmetic. */
+/** `handles_signal` of lib/process.sh reads 64-bit signal masks, which do not fit the shell's signed arithmetic. */
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -24,7 +24,7 @@ for (const [kind, program] of Object.entries(PROGRAMS)) {
     ]);
     context.after(() => child.kill("SIGKILL"));
     await once(child.stdout, "data");
-    const script = '. "$0"; for n in 1 3 10 12 28 63 64; do if hears "$1" $n; then printf "%s " $n; fi; done';
+    const script = '. "$0"; for n in 1 3 10 12 28 63 64; do if handles_signal "$1" $n; then printf "%s " $n; fi; done';
     const { stdout, stderr } = spawnSync("sh", ["-c", script, join(AGENTS, "lib/process.sh"), String(child.pid)], {
       encoding: "utf8",
     });

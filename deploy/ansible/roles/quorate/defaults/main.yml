@@ -1,16 +1,18 @@
 ---
-# Required: quorate_package, the Debian package on the controller (npm run package), and of each host quorate_id, a number that stays its own.
+# Required variables:
+#   quorate_package   the path of the Debian package on the controller (npm run package)
+#   quorate_id        per host: a node id that never changes
 
 quorate_cluster: web
 
-# The inventory's group of nodes.
+# The inventory group that contains the nodes.
 quorate_group: cluster
 
-# Whatever else quorate.yaml takes, such as { token: 2s, quorum: { two_node: true } }.
+# Further quorate.yaml settings, such as { token: 2s, quorum: { two_node: true } }.
 quorate_options: {}
 
-# Made once, beside the inventory; with Ansible Vault, write it here instead.
+# Generated once and stored next to the inventory. With Ansible Vault, set the key here instead.
 quorate_key: "{{ lookup('ansible.builtin.password', inventory_dir ~ '/quorate.key', length=64, chars=['0123456789abcdef']) }}"
 
-# How long a node may take to be back, with all services running, before the next one has its turn: times 2 s.
+# How many times, at 2 s intervals, to check that a restarted node has rejoined and all services are running.
 quorate_patience: 150

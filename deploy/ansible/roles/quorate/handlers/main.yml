@@ -1,6 +1,6 @@
 ---
-# In this order, at the end of each node's turn. A node that was not running has just been started with all that is new.
-- name: See that the others can do without this node
+# These handlers run in order, on one node at a time. A node that was just started needs no restart.
+- name: Check that the cluster can tolerate stopping this node
   ansible.builtin.command: crm_mon -s
   register: quorate_verdict
   changed_when: false
@@ -8,13 +8,13 @@
   when: quorate_before.rc == 0
   listen: Restart the node
 
-- name: Move everything away, and start the daemon anew
+- name: Move resources away and restart the daemon
   ansible.builtin.command: crm cluster restart
   changed_when: true
   when: quorate_before.rc == 0
   listen: Restart the node
 
-- name: Wait until the node is back, and everything runs
+- name: Wait until the node has rejoined and all resources are running
   ansible.builtin.command: crm_mon -s
   register: quorate_verdict
   changed_when: false

@@ -1,11 +1,11 @@
 ---
-- name: Find out whether this is a running node
+- name: Check whether the daemon is running
   ansible.builtin.command: sh -c 'crm cluster status'
   register: quorate_before
   changed_when: false
   failed_when: false
 
-# A node has one cluster manager, and these have the same commands.
+# These packages conflict with Quorate, which provides the same commands.
 - name: Remove Pacemaker and corosync
   ansible.builtin.apt:
     name: [corosync, crmsh, pacemaker, pacemaker-cli-utils]
@@ -19,7 +19,7 @@
     group: root
     mode: "0644"
 
-# Where the daemon runs, the package has systemd start it anew, and no service moves.
+# The package restarts a running daemon without moving any service.
 - name: Install the package
   ansible.builtin.apt:
     deb: /var/cache/quorate.deb
@@ -73,7 +73,7 @@
     validate: quorated --config %s --check
   notify: Restart the node
 
-- name: Start the daemon with the machine
+- name: Enable the daemon at boot
   ansible.builtin.command:
     cmd: systemctl enable quorated.service
     creates: /etc/systemd/system/multi-user.target.wants/quorated.service

@@ -1,6 +1,6 @@
 ---
-# On one node, when all have been set up. quorate_resources: the document on the controller.
-- name: Copy the document
+# Runs on one node after all are set up. quorate_resources is the path of the cluster configuration on the controller.
+- name: Copy the cluster configuration
   ansible.builtin.template:
     src: "{{ quorate_resources }}"
     dest: /etc/quorate/resources.yaml
@@ -18,7 +18,7 @@
   retries: 30
   delay: 1
 
-- name: Bring the document into force, if the cluster has another configuration
+- name: Load the cluster configuration if it has changed
   ansible.builtin.command: crm configure apply /etc/quorate/resources.yaml
   register: quorate_apply
   changed_when: "'nothing was changed' not in quorate_apply.stderr"

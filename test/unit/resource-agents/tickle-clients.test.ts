@@ -15,8 +15,8 @@ test("the list of a lost holder's connections is read whole, although a monitor 
   writeFileSync(list, connection);
   mkdirSync(join(directory, "lib"));
   // In place of the program that tells the clients: one that is slow to start.
-  writeFileSync(join(directory, "lib", "free-clients"), `#!/bin/sh\nsleep 0.3\ncat >"${heard}"\n`, { mode: 0o755 });
-  const script = `self=$1 ocf_instance=vip; . "$2"; free_clients "$3"; : >"$3"`;
+  writeFileSync(join(directory, "lib", "tickle-clients"), `#!/bin/sh\nsleep 0.3\ncat >"${heard}"\n`, { mode: 0o755 });
+  const script = `self=$1 ocf_instance=vip; . "$2"; tickle_clients "$3"; : >"$3"`;
   const handover = join(PACKAGE_ROOT, "resource-agents", "lib", "handover.sh");
   execFileSync("/bin/sh", ["-c", script, "sh", join(directory, "vip"), handover, list]);
   await eventually("it has read", () => existsSync(heard) && readFileSync(heard, "utf8") !== "");
