@@ -76,7 +76,7 @@ async function checkInvalidConfiguration(site: Site, holder: NodeName): Promise<
     let shown = false;
     for (let poll = 0; poll < STATUS_POLLS && !shown; poll++) {
       await delay(1000);
-      shown = /in force is the last good one/.test(await site.cluster.status());
+      shown = /still using the last good configuration/.test(await site.cluster.status());
     }
     site.expect("crm_mon reports that the last valid configuration is in use", shown, true);
   });

@@ -80,7 +80,7 @@ find_holders() {
   elif kernel_lacks_address; then
     read_holders ""
   else
-    fail "$OCF_ERR_GENERIC" "cannot tell where $address is, because ip fails on this node: ${ip_output%%"$newline"*}"
+    fail "$OCF_ERR_GENERIC" "cannot locate $address because the ip command failed: ${ip_output%%"$newline"*}"
   fi
 }
 
@@ -103,7 +103,8 @@ find_nic_and_prefix() {
   fi
   prefix=${prefix:-$host_bits}
   [ -n "$nic" ] ||
-    fail "$OCF_ERR_GENERIC" "no interface that is up has a network with $address in it: bring it up, or set nic and cidr_netmask"
+    fail "$OCF_ERR_GENERIC" \
+      "no active interface is in the network of $address: bring the interface up, or set nic and cidr_netmask"
 }
 
 # Sets $longest_prefix (-1 if no network matches) and $device. The kernel creates a route for each local network.
@@ -127,11 +128,11 @@ address_is_usable() {
   for holder in $holders; do
     interface=${holder%%/*}
     nic=${nic:-$interface}
-    [ "$interface" = "$nic" ] || address_problem="on $interface, where it does not belong: stop takes it off every interface"
+    [ "$interface" = "$nic" ] || address_problem="on the wrong interface, $interface: stop the resource to remove it"
     case ,${holder##*/} in
-      *,NO-CARRIER,*) address_problem="on $interface, which has no carrier: look at its cable and switch port" ;;
+      *,NO-CARRIER,*) address_problem="on $interface, which has no carrier: check its cable and switch port" ;;
       *,UP,*) ;;
-      *) address_problem="on $interface, which is down: ip link set dev $interface up" ;;
+      *) address_problem="on $interface, which is down: run 'ip link set dev $interface up'" ;;
     esac
     [ -z "$address_problem" ] || return 1
   done
@@ -159,7 +160,7 @@ require_no_conflict() {
   while read -r address _ mac state; do
     case $state in
       REACHABLE | DELAY)
-        fail "$OCF_ERR_GENERIC" "$address is in use by another host, $mac: find it and take the address away from it"
+        fail "$OCF_ERR_GENERIC" "$address is in use by another host, $mac: remove the address from that host"
         ;;
     esac
   done <<END
@@ -206,7 +207,7 @@ add_address() {
 
 add_failed() {
   case $1 in
-    *"Operation not permitted"*) fail "$OCF_ERR_PERM" "may not add $address to $nic: run as root" ;;
+    *"Operation not permitted"*) fail "$OCF_ERR_PERM" "not permitted to add $address to $nic: run as root" ;;
     *) fail "$OCF_ERR_GENERIC" "cannot add $address/$prefix to $nic: $1" ;;
   esac
 }
@@ -222,7 +223,7 @@ remove_from() {
   ip_output=$(ip "-$family" addr del "$address/${rest%%/*}" dev "$interface" 2>&1) && return 0
   find_holders
   case $holders in
-    *" $interface/"*) fail "$OCF_ERR_GENERIC" "cannot take $address off $interface: $ip_output" ;;
+    *" $interface/"*) fail "$OCF_ERR_GENERIC" "cannot remove $address from $interface: $ip_output" ;;
   esac
 }
 
@@ -230,5 +231,6 @@ remove_from() {
 keep_secondaries() {
   setting=/proc/sys/net/ipv4/conf/$interface/promote_secondaries
   { read -r promote_enabled <"$setting" && [ "$promote_enabled" = 1 ]; } 2>/dev/null && return 0
-  { echo 1 >"$setting"; } 2>/dev/null || log_message "cannot set $setting: other addresses of $interface may go with $address"
+  { echo 1 >"$setting"; } 2>/dev/null ||
+    log_message "cannot set $setting: removing $address may also remove other addresses from $interface"
 }

@@ -6,7 +6,7 @@
 
 require_attribute_name() {
   case $1 in
-    *[!A-Za-z0-9_.-]* | -*) fail_configured "parameter name: '$1' cannot be the name of an attribute" ;;
+    *[!A-Za-z0-9_.-]* | -*) fail_configured "parameter name: '$1' is not a valid attribute name" ;;
   esac
 }
 
@@ -14,10 +14,10 @@ require_attribute_name() {
 set_attribute() {
   have_command attrd_updater && in_cluster || return 0
   parse_centiseconds "$3"
-  attrd_updater --name "$1" --update-both "$2" --delay "${cs}0ms" || log_message "the cluster did not take $1=$2"
+  attrd_updater --name "$1" --update-both "$2" --delay "${cs}0ms" || log_message "cannot set the node attribute $1=$2"
 }
 
 delete_attribute() {
   have_command attrd_updater && in_cluster || return 0
-  attrd_updater --name "$1" --delete || log_message "the cluster did not let go of $1"
+  attrd_updater --name "$1" --delete || log_message "cannot delete the node attribute $1"
 }

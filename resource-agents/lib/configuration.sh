@@ -43,7 +43,8 @@ choose_configuration() {
   ! conf_is_unchanged || return 0
   [ -d "${active_conf%/*}" ] || mkdir -p "${active_conf%/*}" 2>/dev/null
   rm -f "$pending_conf" "$rejected_conf"
-  render_into "$candidate_conf" || fail "$OCF_ERR_GENERIC" "cannot read $OCF_RESKEY_conf, or cannot write $candidate_conf"
+  render_into "$candidate_conf" ||
+    fail "$OCF_ERR_GENERIC" "cannot read $OCF_RESKEY_conf, or cannot write $candidate_conf"
   if files_equal "$candidate_conf" "$active_conf"; then
     rm -f "$candidate_conf"
   elif candidate_is_valid; then
@@ -74,18 +75,18 @@ watch_configuration() {
   # The common case, which writes no files.
   [ -e "$pending_conf" ] || [ -e "$rejected_conf" ] || ! conf_is_unchanged || return 0
   if ! render_into "$candidate_conf"; then
-    degraded="cannot read $OCF_RESKEY_conf: the configuration in force is $active_conf"
+    degraded="cannot read $OCF_RESKEY_conf: still using $active_conf"
   elif files_equal "$candidate_conf" "$active_conf"; then
     rm -f "$candidate_conf" "$pending_conf" "$rejected_conf"
   elif files_equal "$candidate_conf" "$rejected_conf" && load_state refusal; then
     degraded=$state_value
   elif ! files_equal "$candidate_conf" "$pending_conf"; then
     mv -f "$candidate_conf" "$pending_conf"
-    log_message "$OCF_RESKEY_conf has changed: the next monitor brings it into force"
+    log_message "$OCF_RESKEY_conf has changed: the next monitor will reload it"
   elif candidate_is_valid && apply_configuration; then
-    log_message "$OCF_RESKEY_conf had changed: reloaded"
+    log_message "$OCF_RESKEY_conf has changed: reloaded it"
   else
-    degraded="$error_message; the configuration in force is the last good one, $active_conf"
+    degraded="$error_message; still using the last good configuration, $active_conf"
   fi
 }
 
@@ -99,7 +100,7 @@ apply_configuration() {
   fi
   mv -f "$active_conf" "$rejected_conf"
   mv -f "$active_conf.previous" "$active_conf" 2>/dev/null
-  save_state refusal "$error_message; the configuration in force is the last good one, $active_conf"
+  save_state refusal "$error_message; still using the last good configuration, $active_conf"
   return 1
 }
 
@@ -107,9 +108,10 @@ apply_configuration() {
 # degraded: the cluster would recover from a failed reload with a restart, which closes connections.
 reload_configuration() {
   set_conf_paths
-  render_into "$candidate_conf" || fail "$OCF_ERR_GENERIC" "cannot read $OCF_RESKEY_conf, or cannot write $candidate_conf"
+  render_into "$candidate_conf" ||
+    fail "$OCF_ERR_GENERIC" "cannot read $OCF_RESKEY_conf, or cannot write $candidate_conf"
   candidate_is_valid && apply_configuration && return 0
   [ ! -f "$candidate_conf" ] || mv -f "$candidate_conf" "$pending_conf"
   server_runs || fail "$OCF_NOT_RUNNING" "$error_message"
-  fail "$OCF_DEGRADED" "$error_message; the old configuration is still in force"
+  fail "$OCF_DEGRADED" "$error_message; the previous configuration is still active"
 }

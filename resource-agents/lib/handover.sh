@@ -25,7 +25,7 @@ nft_table=handover-$ocf_instance
 
 # Loads nftables rules from standard input. On failure, sets $handover_error and returns 1.
 load_rules() {
-  handover_error="there is no program nft: install the package nftables"
+  handover_error="nft is not installed: install the package nftables"
   have_command nft || return 1
   nft_output=$(nft -f - 2>&1) && return 0
   handover_error="nft: ${nft_output%%"$newline"*}"
@@ -126,7 +126,7 @@ find_own_address() {
   find_holders
   nic=${holders%%/*}
   nic=${nic# }
-  handover_error="$address is on no interface"
+  handover_error="$address is not on any interface"
   [ -n "$nic" ] || return 1
   case $family in
     4) own_address=$(ip -4 route show table main match "$address" proto kernel dev "$nic" | sed -n 's/.* src \([^ ]*\).*/\1/p' | tail -n 1) ;;
@@ -194,7 +194,7 @@ poll_keeping() {
 # Must run before the addresses are added. On failure, sets $handover_error and returns 1.
 start_forwarding() {
   read_drain_timeout || return 1
-  routes='' hops='' handover_error="the old holder has not said how it is reached"
+  routes='' hops='' handover_error="the previous holder did not provide a forwarding address"
   [ ! -r "${QUORATE_HANDOVER_DATA:-}" ] || routes=$(sed -n 's/^way //p' "$QUORATE_HANDOVER_DATA")
   [ -n "$routes" ] || return 1
   local_connections=$(list_connections)

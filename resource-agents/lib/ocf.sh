@@ -239,7 +239,8 @@ limit_to_operation_timeout() {
 
 make_state_dir() {
   [ -d "$ocf_state_dir" ] || mkdir -p "$ocf_state_dir" 2>/dev/null ||
-    fail "$OCF_ERR_PERM" "cannot create $ocf_state_dir (HA_RSCTMP): run as a user who may, or set it elsewhere"
+    fail "$OCF_ERR_PERM" \
+      "cannot create $ocf_state_dir (HA_RSCTMP): run as root, or set HA_RSCTMP to a writable directory"
 }
 
 # Paths from parameters may be in another user's directory, so they are only written through this program.
@@ -273,7 +274,7 @@ replace_file() {
 # returns 1 if nothing is stored.
 save_state() {
   replace_file "$ocf_state_dir/${0##*/}-$ocf_instance.$1" "$2" ||
-    fail "$OCF_ERR_PERM" "cannot write into $ocf_state_dir (HA_RSCTMP): make it writable, or set it elsewhere"
+    fail "$OCF_ERR_PERM" "cannot write to $ocf_state_dir: make it writable, or set HA_RSCTMP to another directory"
 }
 
 load_state() {
@@ -295,7 +296,8 @@ write_watch_file() {
       watched="$watched${watched:+$newline}$line"
     done <"$QUORATE_WATCH"
   fi
-  [ "$watched" = "$1" ] || replace_file "$QUORATE_WATCH" "$1" || log_message "cannot write the watch file $QUORATE_WATCH"
+  [ "$watched" = "$1" ] || replace_file "$QUORATE_WATCH" "$1" ||
+    log_message "cannot write the watch file $QUORATE_WATCH"
 }
 
 # True if a cluster runs the agent, false if it is run manually.
@@ -319,7 +321,7 @@ set_promotion_score() {
     crm_attribute --promotion --update "$1"
   else
     crm_attribute --promotion --delete
-  fi || log_message "the cluster did not take the promotion score"
+  fi || log_message "cannot update the promotion score"
 }
 
 # Replaces this resource's node attributes with the `NAME VALUE` lines on standard input, asynchronously. A probe
@@ -353,7 +355,8 @@ have_command() {
 # require_program NAME-OR-PATH PARAMETER PACKAGE
 require_program() {
   have_command "$1" ||
-    fail "$OCF_ERR_INSTALLED" "no program $1 on this node: install the package $3 or set the parameter $2 to its path"
+    fail "$OCF_ERR_INSTALLED" \
+      "$1 was not found on this node: install the package $3 or set the parameter $2 to its path"
 }
 
 require_file() {
@@ -361,7 +364,7 @@ require_file() {
 }
 
 exit_unimplemented() {
-  [ -z "$1" ] || log_message "no action '$1' in this agent"
+  [ -z "$1" ] || log_message "this agent does not support the action '$1'"
   optional_actions=
   for action in promote demote notify migrate_to migrate_from announce; do
     ! have_command "agent_$action" || optional_actions="$optional_actions|$action"

@@ -48,9 +48,11 @@ server_start() {
   [ ! -e "$server_pid_file" ] || remove_file "$server_pid_file"
   # Error messages quote lines of the configuration.
   create_private "$server_output"
-  "$@" </dev/null >"$server_output" 2>&1 || fail "$OCF_ERR_GENERIC" "$server_name does not start: $(server_error <"$server_output")"
+  "$@" </dev/null >"$server_output" 2>&1 ||
+    fail "$OCF_ERR_GENERIC" "$server_name failed to start: $(server_error <"$server_output")"
   wait_until 1000 server_is_up ||
-    fail "$OCF_ERR_GENERIC" "$server_name started, but no process of it is in $server_pid_file after 10 s: $(server_error <"$server_output")"
+    fail "$OCF_ERR_GENERIC" \
+      "$server_name started, but $server_pid_file has no running pid after 10 s: $(server_error <"$server_output")"
   write_watch_file "$pid"
 }
 
@@ -67,15 +69,16 @@ server_start_needed() {
       write_watch_file "$pid"
       return 1
       ;;
-    suspended) fail "$OCF_ERR_GENERIC" "$server_name (pid $pid) is frozen by a signal: kill -CONT $pid, or stop it first" ;;
+    suspended) fail "$OCF_ERR_GENERIC" "$server_name (pid $pid) is suspended by a signal: run 'kill -CONT $pid', or stop the resource first" ;;
     leftover) kill_leftover ;;
   esac
 }
 
 kill_leftover() {
-  log_message "ending what is left of $server_name, whose main process $pid was killed"
+  log_message "terminating the orphaned workers of $server_name (main process $pid has exited)"
   signal_group TERM "$pid"
-  wait_until 100 server_gone || kill_group "$pid" || fail "$OCF_ERR_GENERIC" "cannot end the processes of group $pid, left over from $server_name"
+  wait_until 100 server_gone || kill_group "$pid" ||
+    fail "$OCF_ERR_GENERIC" "cannot kill the orphaned workers of $server_name (process group $pid)"
 }
 
 # Exits with the appropriate OCF code unless the main process is running.
@@ -86,9 +89,10 @@ server_monitor() {
   case $server_state in
     stopped) exit "$OCF_NOT_RUNNING" ;;
     leftover)
-      fail "$OCF_ERR_GENERIC" "the main process $pid of $server_name is gone, but workers of it still run: stop ends them"
+      fail "$OCF_ERR_GENERIC" \
+        "the main process $pid of $server_name has exited, but its workers are still running: stop the resource to kill them"
       ;;
-    suspended) fail "$OCF_ERR_GENERIC" "$server_name (pid $pid) is frozen by a signal: kill -CONT $pid lets it go on" ;;
+    suspended) fail "$OCF_ERR_GENERIC" "$server_name (pid $pid) is suspended by a signal: resume it with 'kill -CONT $pid'" ;;
   esac
   write_watch_file "$pid"
 }
@@ -108,7 +112,9 @@ server_stop() {
   fi
   if [ "$server_state" != stopped ] && ! server_gone; then
     kill -s KILL "$pid" 2>/dev/null
-    kill_group "$pid" || fail "$OCF_ERR_GENERIC" "processes of group $pid of $server_name survive SIGKILL: see ps -o pid,stat,wchan,args"
+    kill_group "$pid" ||
+      fail "$OCF_ERR_GENERIC" \
+        "processes of group $pid of $server_name survived SIGKILL: inspect them with 'ps -eo pid,pgid,stat,wchan,args'"
   fi
   remove_file "$server_pid_file" || :
 }
@@ -150,7 +156,7 @@ no_suspended_worker() {
 server_reload() {
   # A server that is finishing an earlier reload may be rewriting its pid file.
   wait_until 50 server_runs || {
-    error_message="$server_name does not run: start it instead"
+    error_message="$server_name is not running: start it instead"
     return 1
   }
   find_children "$pid"
@@ -160,8 +166,9 @@ server_reload() {
   wait_until 100 main_handles_signal "$1"
   kill -s "$1" "$pid"
   # A main process that has just started may miss the first signal, so send it again.
-  wait_until $((reload_timeout_cs * 3 / 10)) has_new_worker || { kill -s "$1" "$pid" && wait_until $((reload_timeout_cs * 7 / 10)) has_new_worker; } || {
-    error_message="$server_name (pid $pid) has no new worker $((reload_timeout_cs / 100)) s after SIG$1: its log says why"
+  wait_until $((reload_timeout_cs * 3 / 10)) has_new_worker ||
+    { kill -s "$1" "$pid" && wait_until $((reload_timeout_cs * 7 / 10)) has_new_worker; } || {
+    error_message="$server_name (pid $pid) started no new worker within $((reload_timeout_cs / 100)) s of SIG$1: check its log"
     return 1
   }
   write_watch_file "$pid"
@@ -189,7 +196,7 @@ limit_old_workers() {
   # shellcheck disable=SC2086 # pids
   set -- $old_workers
   while [ "$#" -gt "$OCF_RESKEY_max_old_workers" ]; do
-    log_message "ending old worker $1 of $server_name, with its connections: more than $OCF_RESKEY_max_old_workers are left of earlier reloads"
+    log_message "terminating old $server_name worker $1: max_old_workers=$OCF_RESKEY_max_old_workers is exceeded"
     kill -s TERM "$1" 2>/dev/null
     shift
   done
@@ -222,10 +229,11 @@ check_url() {
   check_level 20
   if [ "$level" -ge 20 ]; then
     http_responds "$OCF_RESKEY_url" ||
-      fail "$OCF_ERR_GENERIC" "$server_name (pid $pid) runs, but $OCF_RESKEY_url does not answer within a second with a status below 400"
+      fail "$OCF_ERR_GENERIC" \
+        "$server_name (pid $pid) is running, but $OCF_RESKEY_url did not respond within 1 s with a status below 400"
   elif [ "$level" -ge 10 ]; then
     http_responds "$OCF_RESKEY_url" any ||
-      fail "$OCF_ERR_GENERIC" "$server_name (pid $pid) runs, but $OCF_RESKEY_url does not answer within a second"
+      fail "$OCF_ERR_GENERIC" "$server_name (pid $pid) is running, but $OCF_RESKEY_url did not respond within 1 s"
   fi
 }
 
@@ -234,7 +242,7 @@ check_url() {
 wait_for_backend() {
   limit_to_operation_timeout "$OCF_RESKEY_backend_wait"
   [ "$cs" -gt 0 ] || return 0
-  wait_until "$cs" "$@" || log_message "no backend is known to be up after $OCF_RESKEY_backend_wait s: started without"
+  wait_until "$cs" "$@" || log_message "no backend is up after $OCF_RESKEY_backend_wait s: starting anyway"
 }
 
 # --- live migration

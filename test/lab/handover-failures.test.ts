@@ -99,7 +99,7 @@ await inLab(import.meta.url, () => {
       await source.machine.runOrFail(["mount", "--bind", "/dev/null", NFT]);
       await moveTo(target);
       await source.machine.runOrFail(["umount", NFT]);
-      await journalShows(/migrate_to vip .*a plain move.*install the package nftables/);
+      await journalShows(/migrate_to vip .*moved without connection handover.*install the package nftables/);
       await allEnd(held);
     },
   );
@@ -110,7 +110,7 @@ await inLab(import.meta.url, () => {
       const removeMock = await mock(target.machine, "nft", "echo 'Error: Could not process rule' >&2; exit 1");
       await moveTo(target);
       removeMock();
-      await journalShows(/migrate_from vip .*a plain move.*Could not process rule/);
+      await journalShows(/migrate_from vip .*moved without connection handover.*Could not process rule/);
       await allEnd(held);
     },
   );

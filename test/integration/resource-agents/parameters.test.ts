@@ -12,7 +12,7 @@ testInvalidParameters([
     agent: "ping",
     params: { host_list: "lo", attempts: "0" },
     rc: 6,
-    reason: /parameter attempts: at least/,
+    reason: /parameter attempts: must be at least/,
     needs: "ping",
   },
   { agent: "ping", params: { host_list: "lo", name: "a b" }, rc: 6, reason: /parameter name: 'a b'/, needs: "ping" },

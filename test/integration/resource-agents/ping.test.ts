@@ -52,7 +52,7 @@ test("too few hosts fail the monitor only where that is asked for", { skip }, as
   assert.equal((await ping.run("monitor", { host_list, attempts: "1" })).rc, 0);
   const { rc, reason } = await ping.run("monitor", { host_list, attempts: "1", failure_score: "1" });
   assert.equal(rc, 1);
-  assert.match(reason, /0 of the hosts 240.0.0.1 answer: pingd is 0, and less than 1 is a failure/);
+  assert.match(reason, /pingd=0 is below failure_score=1: 0 reachable among 240.0.0.1/);
 });
 
 test("a host that answers late is waited for, in all attempts together", { skip }, async () => {

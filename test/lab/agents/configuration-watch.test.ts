@@ -42,7 +42,7 @@ await inLab(import.meta.url, () => {
       assert.equal(await monitored(subject), 0);
       const { rc, reason } = await subject.run("monitor");
       assert.equal(rc, DEGRADED);
-      assert.match(reason, /server\.conf: .*(bogus|unexpected end of file).*last good one/);
+      assert.match(reason, /server\.conf: .*(bogus|unexpected end of file).*last good configuration/);
       assert.equal((await subject.run("stop")).rc, 0);
       assert.match((await subject.run("start")).stderr, /starting with the last good configuration/);
       assert.equal(await ask(subject.url), "first");
@@ -64,7 +64,7 @@ await inLab(import.meta.url, () => {
         assert.equal((await subject.run("reload", short)).rc, DEGRADED);
         const { rc, reason } = await subject.run("monitor", short);
         assert.equal(rc, DEGRADED);
-        assert.match(reason, /has no new worker 1 s after/);
+        assert.match(reason, /started no new worker within 1 s of/);
         await answers(subject, "first"); // HAProxy itself pauses up to 2 s while it tries to bind
         assert.equal((await subject.run("monitor", short)).rc, DEGRADED);
         subject.configure("second");

@@ -72,7 +72,7 @@ await inLab(import.meta.url, () => {
     proxyTest(kind, "start waits no longer than told, and succeeds without a backend", async (subject) => {
       const { rc, stderr } = await subject.run("start", { url: subject.url, backend_wait: "0.2" });
       assert.equal(rc, 0);
-      assert.match(stderr, /no backend is known to be up after 0.2 s: started without/);
+      assert.match(stderr, /no backend is up after 0.2 s: starting anyway/);
     });
 
     proxyTest(kind, "the level says how closely monitor looks", async (subject) => {

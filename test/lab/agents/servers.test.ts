@@ -131,7 +131,7 @@ await inLab(import.meta.url, () => {
         const workers = await workersOf(pid);
         await sendSignal([pid], "SIGKILL");
         const { rc, reason } = await subject.run("monitor");
-        if (rc !== 7) assert.match(reason, /workers of it still run/);
+        if (rc !== 7) assert.match(reason, /its workers are still running/);
         await start(subject);
         assert.deepEqual(workers.filter(alive), []);
         assert.equal(await ask(subject.url), "first");
@@ -152,7 +152,7 @@ await inLab(import.meta.url, () => {
       await sendSignal(workers, "SIGSTOP");
       const { rc, reason } = await subject.run("monitor");
       assert.equal(rc, 1);
-      assert.match(reason, /does not answer within a second/);
+      assert.match(reason, /did not respond within 1 s/);
       await sendSignal(workers, "SIGCONT");
       assert.equal((await subject.run("monitor")).rc, 0);
     });

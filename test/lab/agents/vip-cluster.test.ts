@@ -159,7 +159,7 @@ await inLab(import.meta.url, () => {
     await holder.runOrFail(["ip", "link", "delete", "eth1"]);
     lab().network.lost(holder.port(1));
     await cluster.waitFor("it has moved", (picture) => ![undefined, holder.name].includes(activeNode(picture, "web")));
-    await assertTold(/no interface that is up has a network with/);
+    await assertTold(/no active interface is in the network of/);
   });
 
   async function assertTold(words: RegExp): Promise<void> {

@@ -108,7 +108,7 @@ await inLab(import.meta.url, () => {
     test(`${name}: an address of no network here needs an interface, and is a host's alone`, async () => {
       const lost = await vip("start", { ip: elsewhere });
       assert.equal(lost.code, 1);
-      assert.match(lost.reason, new RegExp(`network with ${elsewhere} in it: .*set nic`));
+      assert.match(lost.reason, new RegExp(`network of ${elsewhere}: .*set nic`));
       assert.equal((await vip("start", { ip: elsewhere, nic: "eth0" })).code, 0);
       assert.ok((await addressesOf("eth0")).includes(`${elsewhere}/${bits}`));
       await vip("stop", { ip: elsewhere });
@@ -152,7 +152,7 @@ await inLab(import.meta.url, () => {
       await node.runOrFail(["ip", "addr", "add", `${ip}/${bits}`, "dev", "spare"]);
       const { code, reason } = await vip("monitor", { ip, nic: "eth0" });
       assert.equal(code, 1);
-      assert.match(reason, /on spare, where it does not belong/);
+      assert.match(reason, /on the wrong interface, spare/);
       assert.deepEqual(await codes(["start", "monitor"], { ip, nic: "eth0" }), [0, 0]);
       assert.deepEqual([await usesAddress(ip, "spare"), await usesAddress(ip, "eth0")], [false, true]);
     });
@@ -217,7 +217,7 @@ await inLab(import.meta.url, () => {
     await node.runOrFail(["umount", `${table}max`]);
     await node.runOrFail(["nft", "delete table ip t"]);
     assert.equal(code, 190);
-    assert.match(reason, /tracks \d+ connections of 1 at most.*: raise net.netfilter.nf_conntrack_max/);
+    assert.match(reason, /conntrack table is nearly full \(\d+ of 1\).*: raise net.netfilter.nf_conntrack_max/);
     assert.deepEqual(await codes(["monitor", "stop"], { ip: "198.18.0.101" }), [0, 0]);
   });
 
@@ -229,7 +229,7 @@ await inLab(import.meta.url, () => {
     }
     await node.runOrFail(["ip", "addr", "del", "198.18.0.102/24", "dev", "eth0"]);
     const { code, reason } = await vip("monitor", { ip });
-    assert.deepEqual([code, reason], [1, "198.18.0.102 is on no interface"]);
+    assert.deepEqual([code, reason], [1, "198.18.0.102 is not on any interface"]);
     assert.deepEqual(await codes(["start", "monitor", "stop", "monitor"], { ip }), [0, 0, 0, 7]);
   });
 
@@ -257,7 +257,7 @@ await inLab(import.meta.url, () => {
     await node.runOrFail(["ip", "link", "set", "spare", "down"]);
     const { code, reason } = await vip("monitor", params);
     assert.equal(code, 1);
-    assert.match(reason, /spare, which is down: ip link set dev spare up/);
+    assert.match(reason, /spare, which is down: run 'ip link set dev spare up'/);
     assert.deepEqual(await codes(["stop", "monitor"], params), [0, 7]);
     await node.runOrFail(["ip", "link", "set", "spare", "up"]);
   });

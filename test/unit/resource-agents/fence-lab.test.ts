@@ -76,7 +76,7 @@ test("options on the command line do the same", async () => {
 test("what the switch refuses is said, and fails", async () => {
   const { rc, reason } = await fence({ action: "off", port: "lb9", switch: directory });
   assert.equal(rc, 1);
-  assert.match(reason, /refuses to off lb9: no plug lb9, there are lb1, lb2/);
+  assert.match(reason, /rejected 'off lb9': no plug lb9, there are lb1, lb2/);
 });
 
 test("no fifo is left behind", () => {
@@ -100,7 +100,7 @@ test("a switch that is not there, or that nobody serves, is an error and not a w
   execFileSync("mkfifo", [join(deserted, "requests")]);
   const unread = await fence({ action: "off", port: "lb1", switch: deserted });
   assert.equal(unread.rc, 1);
-  assert.match(unread.reason, /nobody reads/);
+  assert.match(unread.reason, /no process is reading/);
   assert.deepEqual(readdirSync(deserted), ["requests"]);
 });
 
@@ -124,7 +124,7 @@ test("bad options are refused by name", async () => {
     [{ action: "off", port: "lb1" }, /option switch is required/],
     [{ action: "off", switch: directory }, /option plug is required for off/],
     [{ action: "explode", port: "lb1", switch: directory }, /action 'explode' is not supported/],
-    [{ action: "off", port: "lb1 off lb2", switch: directory }, /plug 'lb1 off lb2' is no name/],
+    [{ action: "off", port: "lb1 off lb2", switch: directory }, /plug 'lb1 off lb2' is not a valid node name/],
   ];
   for (const [options, expected] of cases) {
     const { rc, reason } = await fence(options);

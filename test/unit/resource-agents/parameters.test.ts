@@ -26,7 +26,7 @@ const cases: readonly Case[] = [
     needs: "ip",
   },
   { agent: "vip", params: { ip, cidr_netmask: "/24" }, rc: 6, reason: /parameter cidr_netmask: '\/24' is not a whole/ },
-  { agent: "vip", params: { ip: " , " }, rc: 6, reason: /parameter ip: there is no address/, needs: "ip" },
+  { agent: "vip", params: { ip: " , " }, rc: 6, reason: /parameter ip: no address found/, needs: "ip" },
   { agent: "vip", params: { ip: `${ip} x` }, rc: 6, reason: /parameter ip: 'x' is neither/, needs: "ip" },
   {
     agent: "vip",
@@ -40,8 +40,8 @@ const cases: readonly Case[] = [
   { agent: "ping", params: {}, rc: 6, reason: /parameter host_list is required/ },
   { agent: "ping", params: { host_list: "lo", dampen: "soon" }, rc: 6, reason: /parameter dampen: 'soon'/ },
   { agent: "process", params: {}, rc: 6, reason: /parameter command is required/ },
-  { agent: "process", params: { command: "/no/such" }, rc: 5, reason: /parameter command: no program \/no\/such/ },
-  { agent: "process", params: { command: "sleep 1", user: "nobody-at-all" }, rc: 5, reason: /parameter user: no user/ },
+  { agent: "process", params: { command: "/no/such" }, rc: 5, reason: /parameter command: \/no\/such was not found/ },
+  { agent: "process", params: { command: "sleep 1", user: "nobody-at-all" }, rc: 5, reason: /parameter user: user nobody-at-all does not exist/ },
   { agent: "process", params: { command: "sleep 1", directory: "/no/such" }, rc: 5, reason: /parameter directory: / },
   { agent: "process", params: { command: "sleep 1", envfile: "/no/such" }, rc: 5, reason: /parameter envfile: / },
   {

@@ -74,7 +74,7 @@ test("children that outlive the program are not 'stopped', and stop ends them", 
     await eventually("it is gone", () => !alive(pid));
     const { rc, reason } = await subject.run("monitor");
     assert.equal(rc, 1);
-    assert.match(reason, /children of it still run/);
+    assert.match(reason, /its children are still running/);
     assert.equal((await subject.run("stop")).rc, 0);
     assert.deepEqual(children.filter(alive), []);
   }));

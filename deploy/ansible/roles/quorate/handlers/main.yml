@@ -2,9 +2,9 @@
 # These handlers run in order, on one node at a time. A node that was just started needs no restart.
 - name: Check that the cluster can tolerate stopping this node
   ansible.builtin.command: crm_mon -s
-  register: quorate_verdict
+  register: quorate_health
   changed_when: false
-  failed_when: quorate_verdict.rc > 1 or quorate_verdict.stdout is search('(offline|pending) node|No DC')
+  failed_when: quorate_health.rc > 1 or quorate_health.stdout is search('(offline|pending) node|No DC')
   when: quorate_before.rc == 0
   listen: Restart the node
 
@@ -16,13 +16,13 @@
 
 - name: Wait until the node has rejoined and all resources are running
   ansible.builtin.command: crm_mon -s
-  register: quorate_verdict
+  register: quorate_health
   changed_when: false
-  failed_when: quorate_verdict.rc > 1
-  until: quorate_verdict.rc < 2 and quorate_verdict.stdout is not search('(offline|pending) node|No DC')
+  failed_when: quorate_health.rc > 1
+  until: quorate_health.rc < 2 and quorate_health.stdout is not search('(offline|pending) node|No DC')
   retries: "{{ quorate_patience }}"
   delay: 2
   when: quorate_before.rc == 0
   listen:
     - Restart the node
-    - Wait until the cluster is well
+    - Wait until the cluster is healthy

@@ -23,7 +23,7 @@
 - name: Install the package
   ansible.builtin.apt:
     deb: /var/cache/quorate.deb
-  notify: Wait until the cluster is well
+  notify: Wait until the cluster is healthy
 
 # The cluster rotates its own key, so quorate_key may be outdated. It is used only if no node has a key yet.
 - name: Look for the key
