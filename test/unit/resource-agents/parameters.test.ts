@@ -41,7 +41,12 @@ const cases: readonly Case[] = [
   { agent: "ping", params: { host_list: "lo", dampen: "soon" }, rc: 6, reason: /parameter dampen: 'soon'/ },
   { agent: "process", params: {}, rc: 6, reason: /parameter command is required/ },
   { agent: "process", params: { command: "/no/such" }, rc: 5, reason: /parameter command: \/no\/such was not found/ },
-  { agent: "process", params: { command: "sleep 1", user: "nobody-at-all" }, rc: 5, reason: /parameter user: user nobody-at-all does not exist/ },
+  {
+    agent: "process",
+    params: { command: "sleep 1", user: "nobody-at-all" },
+    rc: 5,
+    reason: /parameter user: user nobody-at-all does not exist/,
+  },
   { agent: "process", params: { command: "sleep 1", directory: "/no/such" }, rc: 5, reason: /parameter directory: / },
   { agent: "process", params: { command: "sleep 1", envfile: "/no/such" }, rc: 5, reason: /parameter envfile: / },
   {
