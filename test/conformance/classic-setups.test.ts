@@ -40,7 +40,7 @@ describe("imported keepalived setups fail over as keepalived does", { skip: noAr
     assert.equal(holders(configuration, "haproxy", "crash lb2", "boot lb2"), "lb2 lb1 lb1");
     const alone = ["crash lb2", "kill-resource haproxy on lb1"];
     assert.equal(holders(configuration, "VI_1-ip", ...alone), "lb2 lb1 lb1");
-    assert.equal(holders(configuration, "haproxy", ...alone), "lb2 lb1 nobody");
+    assert.equal(holders(configuration, "haproxy", ...alone), "lb2 lb1 none");
   });
 
   test("nginx: the address fails back; one failed check has too little weight to move it, but two have enough", () => {

@@ -65,7 +65,7 @@ export interface Order {
   readonly mandatory: boolean;
   /** 0 for a stop or demote: `then` is blocked only if a first instance needs that action and cannot perform it. */
   readonly needed: number;
-  /** When the first side is started or promoted anew, `then` instances undo their action before and repeat it after. */
+  /** When the first side is started or promoted again, `then` instances undo their action before and repeat it after. */
   readonly restarts: boolean;
   readonly source: Source;
 }

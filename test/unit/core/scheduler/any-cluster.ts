@@ -203,7 +203,7 @@ export const anyEvent: fc.Arbitrary<Event> = fc.oneof(
   quorum,
 );
 
-/** A lost node rejoins. Its new daemon has no operation history, current the node must be probed. */
+/** A lost node rejoins. Its new daemon has no operation history, so the node must be probed. */
 const rejoin: fc.Arbitrary<Event> = anyNode.map((node) =>
   event(`${node} is back`, (before) =>
     before.status.nodes[node]?.state === "lost" ? withNode(before, node, { state: "member", operations: {} }) : before,
@@ -216,7 +216,7 @@ const standby: fc.Arbitrary<Event> = fc
     event(`standby ${value} for ${node}`, (before) => withNodeAttribute(before, node, { standby: value })),
   );
 
-/** Events that invent no operation records, current that the histories still match description really runs. */
+/** Events that invent no operation records, so that the histories still match what really runs. */
 export const anyConsistentEvent: fc.Arbitrary<Event> = fc.oneof(
   stateChange("lost"),
   awaited,

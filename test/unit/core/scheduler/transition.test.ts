@@ -437,7 +437,7 @@ describe("fencing", () => {
     const result = scheduleFor(requested);
     assert.deepEqual(summary(result), ["fence lb1", "fence lb2", "move fence lb1 -> lb3", "move vip lb2 -> lb3"]);
     assert.ok(waitsFor(result, "fence lb1", "fence lb2"), "lb1 is the DC");
-    assert.deepEqual(why(requested, "lb1"), ["an administrator requested for it to be fenced"]);
+    assert.deepEqual(why(requested, "lb1"), ["an administrator asked for it to be fenced"]);
   });
 
   test("a node that has left or was fenced does not delay recovery", () => {
