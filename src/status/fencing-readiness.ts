@@ -24,13 +24,14 @@ const DAY_MS = 86_400_000;
 const MAX_TEST_AGE_MS = 180 * DAY_MS;
 
 export const NO_DEVICE_MESSAGE =
-  "no device (nothing is started or recovered); add one: crm configure primitive fence-NODE stonith:AGENT params ...";
+  "no device (resources cannot be started or recovered); " +
+  "add one: crm configure primitive fence-NODE stonith:AGENT params ...";
 
 /** Assesses the whole cluster. Returns undefined if there are no resources or if every node has a watchdog. */
 export function assessClusterFencing({ state, view, now }: StatusModel): FencingReadiness | undefined {
   if (!view.settings.options["stonith-enabled"]) {
     return isSafeWithoutFencing(view.settings)
-      ? { style: "good", text: "off; leases do without" }
+      ? { style: "good", text: "off (not needed: addresses are leased)" }
       : { style: "bad", text: "off (unsafe)" };
   }
   if (view.resources.length === 0) return undefined;
@@ -59,7 +60,7 @@ function isSafeWithoutFencing({ primitives }: Settings): boolean {
 /** Assesses one node. Returns undefined if fencing is disabled or the cluster has no fence device. */
 export function assessNodeFencing(node: NodeName, { state, view, now }: StatusModel): FencingReadiness | undefined {
   if (!view.settings.options["stonith-enabled"] || !view.settings.hasFenceDevice) return undefined;
-  if (hasArmedWatchdog(node, state)) return { style: "good", text: "watchdog fed" };
+  if (hasArmedWatchdog(node, state)) return { style: "good", text: "watchdog armed" };
   if (!hasDevice(node, state)) return { style: "bad", text: "no fence device" };
   const lastTest = lastConfirmedFencing(state.status.fencing, node);
   if (!lastTest) return { style: "warning", text: "fencing never tested" };
@@ -68,7 +69,7 @@ export function assessNodeFencing(node: NodeName, { state, view, now }: StatusMo
 }
 
 function testHint([node]: readonly NodeName[]): string {
-  return ` (crm fence test ${node})`;
+  return ` (run: crm fence test ${node})`;
 }
 
 function hasDevice(node: NodeName, { revision }: ClusterState): boolean {

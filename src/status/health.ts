@@ -1,6 +1,5 @@
 /**
- * The cluster's health: a list of problems, and the one-line summary and exit code of `crm_mon -s` (0 OK, 1 WARN, 2
- * CRIT).
+ * The cluster's health: a list of problems, and the one-line summary and exit code of `crm_mon -s`.
  *
  * Unlike Pacemaker's `crm_mon -s`, this also reports failed and stopped resources, proxies without a live backend,
  * unclean nodes, disabled or untested fencing, and constraints that prevent failover. A problem is critical if a
@@ -22,6 +21,7 @@ import type { StatusModel } from "./model.js";
 import { pluralize, printable, type Subject } from "./text/lines.js";
 
 export interface Health {
+  /** 0 is OK, 1 WARN, 2 CRIT. */
   readonly exitCode: 0 | 1 | 2;
   readonly text: string;
 }
@@ -120,13 +120,16 @@ function recoveryWarnings(model: StatusModel): Problem[] {
       resourceProblem(`degraded resource: ${resource} on ${node}`, resource),
     ),
     ...(model.view.settings.options["maintenance-mode"]
-      ? [clusterWarning("maintenance mode: nothing is recovered")]
+      ? [clusterWarning("maintenance mode: resources are not recovered")]
       : []),
     ...failureBans(model).map(({ resource, node }) =>
       resourceProblem(`banned resource: ${resource} on ${node}`, resource),
     ),
     ...cliConstraints.map(({ resource, node, score }) =>
-      resourceProblem(`pinned resource: ${resource} ${score < 0 ? "off" : "on"} ${node}`, resource),
+      resourceProblem(
+        score < 0 ? `ban constraint: ${resource} on ${node}` : `pinned resource: ${resource} on ${node}`,
+        resource,
+      ),
     ),
   ];
 }

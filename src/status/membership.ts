@@ -34,9 +34,7 @@ export function voteCounts({ layout, status, view, quorate }: ClusterState): Vot
   return { votes: 0, expected, need: layout.quorum.twoNode ? 1 : majority(expected) };
 }
 
-/**
- * Returns the failed links to peers that are still reachable on another link. Unreachable peers show in the node list.
- */
+/** Returns the failed links to peers that are still reachable. Unreachable peers appear in the node list instead. */
 export function failedLinks({ links }: ClusterState): readonly LinkStatus[] {
   const reachable = new Set(links.flatMap(({ peer, up }) => (up ? [peer] : [])));
   return links.filter(({ peer, up }) => !up && reachable.has(peer));
@@ -49,7 +47,7 @@ export function hasArmedWatchdog(node: NodeName, { status, revision }: ClusterSt
 /** Returns a warning if the local node cannot reach the witness. */
 export function witnessWarning({ witness, self }: ClusterState): string | undefined {
   if (witness?.contact !== "silent") return undefined;
-  return printable(`${witnessAddress(witness)} cannot be asked by ${self} (${witness.why})`);
+  return printable(`${witnessAddress(witness)} is unreachable from ${self} (${witness.why})`);
 }
 
 export function witnessAddress({ address, port }: WitnessStatus): string {

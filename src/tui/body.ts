@@ -57,7 +57,7 @@ export function subjectKey({ kind, id }: Subject): string {
 
 function problemLines(status: StatusModel): Line[] {
   const problems = findProblems(status);
-  return problems.length > 0 ? [heading("Trouble:"), ...problems.map(problemLine)] : [];
+  return problems.length > 0 ? [heading("Problems:"), ...problems.map(problemLine)] : [];
 }
 
 function problemLine({ text, critical, subject }: Problem): Line {

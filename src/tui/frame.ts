@@ -47,7 +47,7 @@ const HEALTH_STYLES: readonly Style[] = ["good", "warning", "bad"];
 
 function headerLines({ status, connection, columns, body }: LiveModel, now: number): Line[] {
   if (connection.kind === "lost") return [...disconnectedLines(connection, status !== undefined, columns, now), BLANK];
-  return status ? [healthLine(status, body.health), BLANK] : [line("Waiting for the cluster daemon of this node...")];
+  return status ? [healthLine(status, body.health), BLANK] : [line("Connecting to the local cluster daemon...")];
 }
 
 /** Shows only OK, WARN or CRIT, because the body lists the problems. */
@@ -71,9 +71,9 @@ function disconnectedLines(
   now: number,
 ): Line[] {
   const seconds = Math.max(0, Math.round((now - lost.since) / 1000));
-  const staleNote = isStale ? " What follows is old." : "";
+  const staleNote = isStale ? " The status below is stale." : "";
   return [
-    line(styled(`NOT CONNECTED for ${seconds}s, trying again.${staleNote}`, "bad")),
+    line(styled(`NOT CONNECTED for ${seconds}s, retrying.${staleNote}`, "bad")),
     ...wrapText(lost.why, columns).map((part) => line(styled(part, "bad"))),
   ];
 }
@@ -98,7 +98,7 @@ function withSelected(content: Line, selected: number): Line {
 function paneLines({ mode, pane, journal, showsJournal, rows, columns }: LiveModel): Line[] {
   if (mode.kind === "choose") {
     return [
-      paneTitle("Act", columns),
+      paneTitle("Actions", columns),
       ...mode.actions.map((words, index) => line(`${index + 1}  crm ${words.join(" ")}`)),
     ];
   }
@@ -124,7 +124,7 @@ function statusBar(model: LiveModel, now: number, top: number, rows: number): Li
   if (model.notice) return line(time, styled(`  ${model.notice}`, "warning"));
   const total = bodyLines(model).length;
   const position = total > rows ? `  lines ${top + 1}-${Math.min(total, top + rows)} of ${total}` : "";
-  return line(time, styled(`  ?: help  Enter: why  a: act  q: quit${position}`, "quiet"));
+  return line(time, styled(`${position}  ?: help  Enter: details  a: actions  q: quit`, "quiet"));
 }
 
 function promptText(mode: Mode): string | undefined {
@@ -132,7 +132,7 @@ function promptText(mode: Mode): string | undefined {
     case "search":
       return `/${mode.text}_`;
     case "choose":
-      return `1 to ${mode.actions.length}, or any other key for nothing`;
+      return `Press 1 to ${mode.actions.length} to choose; any other key cancels`;
     case "confirm":
       return `crm ${mode.action.join(" ")} (y/n)?`;
     default:

@@ -36,7 +36,7 @@ export function pressKey(before: LiveModel, key: string, now: number): KeyResult
     case "confirm": {
       const { action } = model.mode;
       const browsing: LiveModel = { ...model, mode: { kind: "browse" } };
-      if (key !== "y") return { model: { ...browsing, notice: "nothing was done" } };
+      if (key !== "y") return { model: { ...browsing, notice: "cancelled" } };
       return { model: { ...browsing, notice: `crm ${action.join(" ")} ...` }, crm: ["--yes", ...action] };
     }
     default:
@@ -58,7 +58,7 @@ function browse(model: LiveModel, key: string, now: number): KeyResult {
     case "c":
       return { model: { ...model, notice: "tickets are not supported" } };
     case "j":
-      return { model: { ...model, notice: "actions under way are always shown" } };
+      return { model: { ...model, notice: "pending actions are always shown" } };
     case "escape":
       return { model: closePane(model) };
     case "enter":
@@ -117,7 +117,7 @@ function showDetails(model: LiveModel, { kind, id }: Subject): KeyResult {
 
 function offerActions(model: LiveModel, subject: Subject): LiveModel {
   const actions = model.status ? availableActions(subject, model.status) : [];
-  if (model.connection.kind !== "connected") return { ...model, notice: "not connected: nothing can be done now" };
+  if (model.connection.kind !== "connected") return { ...model, notice: "actions are unavailable while disconnected" };
   return actions.length > 0 ? { ...model, mode: { kind: "choose", actions } } : model;
 }
 
@@ -193,5 +193,5 @@ function findNext(model: LiveModel, now: number): LiveModel {
     );
   };
   const match = query === "" ? undefined : order.find(isMatch);
-  return match === undefined ? { ...model, notice: `'${model.lastSearch}' is not there` } : select(model, match, now);
+  return match === undefined ? { ...model, notice: `'${model.lastSearch}' not found` } : select(model, match, now);
 }

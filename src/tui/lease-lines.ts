@@ -40,12 +40,12 @@ export function leaseLines({ state, view, now }: StatusModel, successors: Succes
     const successor = successors[id]?.node;
     const takeover =
       successor === undefined
-        ? [", and nobody can take it then"]
-        : [", then ", subjectSpan("node", successor), " takes it"];
+        ? [", but no node can take over"]
+        : [", then ", subjectSpan("node", successor), " takes over"];
     return item(
       1,
       subjectSpan("resource", historyId, id),
-      ": lease runs out on ",
+      ": lease expires on ",
       ...holderSpans,
       ` in ${secondsLeft} s`,
       ...takeover,

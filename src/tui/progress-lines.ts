@@ -24,13 +24,13 @@ export function progressLines(status: StatusModel, successors: Successors): Line
     ...fencing.map((record) => fencingLine(record, now)),
   ];
   const lines = items.length > 0 || state.activity === "" ? items : [item(1, styled(state.activity, "warning"))];
-  return lines.length > 0 ? [heading("Under way:"), ...lines] : [];
+  return lines.length > 0 ? [heading("In Progress:"), ...lines] : [];
 }
 
 function operationLine(node: NodeName, record: OperationRecord, { view, now }: StatusModel): Line {
   const { operation, resource, interval, lastRcChange } = record;
   const primitive = view.observation.instances.find(({ historyId }) => historyId === resource)?.resource;
-  const timeout = primitive ? ` of at most ${primitive.operation(operation, interval).timeout / 1000} s` : "";
+  const timeout = primitive ? ` (timeout ${primitive.operation(operation, interval).timeout / 1000} s)` : "";
   const action = [`${operation} `, subjectSpan("resource", resource), " on ", subjectSpan("node", node)];
   return item(1, ...action, elapsedText(lastRcChange, now), timeout);
 }
@@ -42,5 +42,5 @@ function fencingLine({ action, target, progress, time }: FencingRecord, now: num
 
 /** Clamps the duration to zero, because it compares another node's clock with the local one. */
 function elapsedText(time: number, now: number): string {
-  return `: for ${Math.max(0, Math.round((now - time) / 1000))} s`;
+  return `: running for ${Math.max(0, Math.round((now - time) / 1000))} s`;
 }

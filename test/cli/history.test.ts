@@ -174,12 +174,12 @@ const FAILOVER = `
                               triggered by: view 7@lb2: lb2 lb3; DC lb2; lost lb1
                               fence lb1: because lb1 is unclean: it left the cluster unexpectedly
                               move vip from lb1 to lb2: because lb2 has the highest score (0); lb1 is unclean
-2020-11-21 09:20:30.010  lb2  orders fence lb1
-2020-11-21 09:20:30.011  lb2  reboot of lb1 begins, asked for by quorated@lb2: lb1 is unclean: it left the cluster unexpectedly
+2020-11-21 09:20:30.010  lb2  dispatched fence lb1
+2020-11-21 09:20:30.011  lb2  reboot of lb1 requested by quorated@lb2: lb1 is unclean: it left the cluster unexpectedly
 2020-11-21 09:20:31.300  lb2  reboot of lb1 by lb3 with fence-lb1 succeeded after 1.3 s
-2020-11-21 09:20:31.301  lb2  orders start vip on lb2
+2020-11-21 09:20:31.301  lb2  dispatched start vip on lb2
 2020-11-21 09:20:31.450  lb2  start vip on lb2: ok after 120 ms
-2020-11-21 09:20:31.510  lb2  transition 7@lb2#1 complete after 1.5 s; 2 probes and monitors as expected
+2020-11-21 09:20:31.510  lb2  transition 7@lb2#1 complete after 1.5 s; 2 probes and monitors returned the expected result
 `;
 
 test("transition shows the trigger, the planned changes with reasons, the actions and the result", async () => {
@@ -208,7 +208,7 @@ test("latest includes the aborted transitions that precede the last one", async 
   await other.close();
   assert.deepEqual(stdout.match(/transition 7@lb2#\d+(: move vip from \w+ to \w+| \w+)/g), [
     "transition 7@lb2#12: move vip from lb2 to lb3",
-    "transition 7@lb2#12 stopped",
+    "transition 7@lb2#12 aborted",
     "transition 7@lb2#14: move vip from lb2 to lb1",
     "transition 7@lb2#14 complete",
   ]);
@@ -268,8 +268,8 @@ test("events shows only notable entries", async () => {
     `
 2020-11-21 09:20:30.000  lb2  view 7@lb2: lb2 lb3; DC lb2; lost lb1
 2020-11-21 09:20:30.010  lb2  transition 7@lb2#1: fence lb1; move vip from lb1 to lb2
-2020-11-21 09:20:30.011  lb2  reboot of lb1 begins, asked for by quorated@lb2: lb1 is unclean: it left the cluster unexpectedly
-2020-11-21 09:20:30.900  lb3  lb3 was not run for 700 ms: token 1000 ms is short for this machine, suggested 3500 ms
+2020-11-21 09:20:30.011  lb2  reboot of lb1 requested by quorated@lb2: lb1 is unclean: it left the cluster unexpectedly
+2020-11-21 09:20:30.900  lb3  quorated on lb3 stalled for 700 ms: consider raising the token timeout from 1000 ms to 3500 ms
 2020-11-21 09:20:31.300  lb2  reboot of lb1 by lb3 with fence-lb1 succeeded after 1.3 s
 2020-11-21 09:21:30.000  lb2  monitor (every 10 s) vip on lb2: not running (the address is gone) after 40 ms
 2020-11-21 09:21:31.000  lb3  the configuration on disk cannot be written
@@ -285,7 +285,7 @@ test("resource and node filter the entries", async () => {
                               triggered by: view 7@lb2: lb2 lb3; DC lb2; lost lb1
                               fence lb1: because lb1 is unclean: it left the cluster unexpectedly
                               move vip from lb1 to lb2: because lb2 has the highest score (0); lb1 is unclean
-2020-11-21 09:20:31.301  lb2  orders start vip on lb2
+2020-11-21 09:20:31.301  lb2  dispatched start vip on lb2
 2020-11-21 09:20:31.450  lb2  start vip on lb2: ok after 120 ms
 2020-11-21 09:21:30.000  lb2  monitor (every 10 s) vip on lb2: not running (the address is gone) after 40 ms
 `,
@@ -293,7 +293,7 @@ test("resource and node filter the entries", async () => {
   assert.equal(
     await runHistory("node", "lb3", SINCE),
     `
-2020-11-21 09:20:30.900  lb3  lb3 was not run for 700 ms: token 1000 ms is short for this machine, suggested 3500 ms
+2020-11-21 09:20:30.900  lb3  quorated on lb3 stalled for 700 ms: consider raising the token timeout from 1000 ms to 3500 ms
 2020-11-21 09:20:31.300  lb2  reboot of lb1 by lb3 with fence-lb1 succeeded after 1.3 s
 2020-11-21 09:21:31.000  lb3  the configuration on disk cannot be written
 `,

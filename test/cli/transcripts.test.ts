@@ -454,10 +454,10 @@ exit 73
 test("crm_mon rejects an unknown node or resource", async () => {
   await play(`
 $ crm_mon -1 --node=lb9
-! crm_mon: no node and no tag is called 'lb9' (did you mean "lb1"?)
+! crm_mon: no node or tag named 'lb9' (did you mean "lb1"?)
 exit 105
 $ crm_mon -1 --resource=vipp
-! crm_mon: no resource and no tag is called 'vipp' (did you mean "vip"?)
+! crm_mon: no resource or tag named 'vipp' (did you mean "vip"?)
 exit 105
 `);
 });
@@ -467,7 +467,7 @@ test("quorum options and the node list can be shown and changed", async () => {
 $ crm cluster quorum
 quorum: yes, 3 of 3 votes, 2 needed
 options:
-  expected_votes            (the nodes' votes)
+  expected_votes            (sum of node votes)
   two_node                  false
   wait_for_all              false
   auto_tie_breaker          false

@@ -117,7 +117,7 @@ const KNOWN_DIFFERENCES: readonly (readonly [reason: string, pattern: RegExp])[]
   ["timestamps and program names in the XML", /^(<\?xml| {4}<(stack|current_dc|last_update|last_change) ).*\n/gm],
   ["timestamps and program names", /^ {2}\* (Stack|Current DC|Last updated|Last change):.*\n/gm],
   ["Quorate adds the state of fencing and quorum", /^ {2}\* (Fencing|Quorum):.*\n/gm],
-  ["Quorate says why a node is not recovered", /^ {4}\* (waiting for fencing:|nothing is fenced).*\n/gm],
+  ["Quorate says why a node is not recovered", /^ {4}\* (waiting for fencing:|fencing requires quorum).*\n/gm],
   ["Quorate also marks resources as UNCLEAN when they are grouped by node", /(?<=^ {6}\* .*) \(UNCLEAN\)$/gm],
   ["Quorate's nodes have no feature set", /, feature set \S+$| feature_set="[^"]*"/gm],
   ["a CIB file has no fencing history", /^ {2}<fence_history(.*\n)+? {2}<\/fence_history>\n/gm],

@@ -68,7 +68,9 @@ await inLab(import.meta.url, () => {
     const { lateMs, suggestedTokenMs } = stall;
     assert.ok(typeof lateMs === "number" && lateMs >= TOKEN_MS, JSON.stringify(stall));
     assert.ok(typeof suggestedTokenMs === "number" && suggestedTokenMs >= 5 * lateMs);
-    const warning = new RegExp(`${victim.name} was not run for \\d+ ms .*: token ${TOKEN_MS} ms is short`);
+    const warning = new RegExp(
+      `${victim.name} stalled for \\d+ ms .*: consider raising the token timeout from ${TOKEN_MS} ms`,
+    );
     for (const node of cluster.nodes) {
       const { stdout } = await node.command("crm_mon", "-1");
       assert.match(stdout, warning, node.name);

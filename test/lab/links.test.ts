@@ -101,7 +101,7 @@ await inLab(import.meta.url, () => {
     const { stdout } = await dc.command("crm_mon", "-1");
     assert.match(
       stdout,
-      new RegExp(`Failed Links:\n  \\* link 0 from ${dc.name} to ${victim.name} .*; link 1 is left`),
+      new RegExp(`Failed Links:\n  \\* link 0 from ${dc.name} to ${victim.name} .*; link 1 is still up`),
     );
     await assertUnaffected(
       context,

@@ -122,6 +122,6 @@ await inLab(import.meta.url, () => {
     await witness.machine.cutPower();
     await eventually("the witness is unreachable", async () => (await stateOf("lb1")).witness?.contact === "silent");
     assert.ok((await stateOf("lb1")).quorate);
-    assert.match(await cluster.status(), /Witness: .* cannot be asked by/);
+    assert.match(await cluster.status(), /Witness: .* is unreachable from/);
   });
 });

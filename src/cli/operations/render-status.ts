@@ -75,5 +75,5 @@ function checkFilters(model: StatusModel, options: DisplayOptions): void {
 
 function unknownName(kind: string, name: string, known: readonly string[]): CommandError {
   const nearest = nearestName(name, known);
-  return noSuchObject(`no ${kind} and no tag is called '${name}'${nearest ? ` (did you mean "${nearest}"?)` : ""}`);
+  return noSuchObject(`no ${kind} or tag named '${name}'${nearest ? ` (did you mean "${nearest}"?)` : ""}`);
 }

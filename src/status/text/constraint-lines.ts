@@ -25,7 +25,7 @@ export function cliConstraintLines(model: StatusModel, options: DisplayOptions):
   const constraints = activeCliConstraints(model);
   if (constraints.length === 0) return [];
   return [
-    heading("Pins by operators:"),
+    heading("Move and Ban Constraints:"),
     ...constraints.map((constraint) => item(1, styled(cliConstraintText(constraint), "warning"))),
   ];
 }
@@ -34,6 +34,6 @@ function cliConstraintText(constraint: LocationConstraint): string {
   const { resource, node, score } = constraint;
   const until = expiryTime(constraint);
   const end = until === undefined ? "" : ` until ${formatDate(until)}`;
-  const undo = `undo: crm resource clear ${resource}`;
-  return `${resource} is ${score < 0 ? "kept off" : "pinned to"} ${node}${end} (${undo})`;
+  const hint = `to remove: crm resource clear ${resource}`;
+  return `${resource} is ${score < 0 ? "banned from" : "pinned to"} ${node}${end} (${hint})`;
 }

@@ -105,7 +105,7 @@ export function failureBanLines(model: StatusModel, options: DisplayOptions): Li
     ({ node, resource }) => isNodeShown(node, model, options) && isHistoryShown(resource, model, options),
   );
   if (bans.length === 0) return [];
-  return [heading("Bans by failures:"), ...bans.map((ban) => item(1, styled(failureBanText(ban), "bad")))];
+  return [heading("Bans Caused by Failures:"), ...bans.map((ban) => item(1, styled(failureBanText(ban), "bad")))];
 }
 
 function failureBanText({ resource, node, why, until }: FailureBan): string {

@@ -41,7 +41,7 @@ export function describeEntry(entry: JournalEntry, find: FindEntry): EntryDescri
         details: [...triggerDetails(entry, event, find), ...event.summary.flatMap(reasonDetails)],
       };
     case "ordered":
-      return withoutDetails(`orders ${event.actions.map(actionText).join(", ")}`);
+      return withoutDetails(`dispatched ${event.actions.map(actionText).join(", ")}`);
     case "operation":
       return withoutDetails(operationText(event), isFailure(event) ? "bad" : undefined);
     case "transition-ended":
@@ -76,7 +76,7 @@ export function describeEntry(entry: JournalEntry, find: FindEntry): EntryDescri
     case "repair":
       return withoutDetails(repairText(event), event.how === "failed" ? "bad" : "warning");
     case "stopping":
-      return withoutDetails(`${node} wishes to stop`);
+      return withoutDetails(`${node} requested shutdown`);
     default:
       return assertNever(event);
   }
@@ -116,7 +116,7 @@ function viewText({ members, joined, lost, left }: EventOf<"view">, view: string
 }
 
 function transitionText({ summary, more }: EventOf<"decided">, name: string): string {
-  const changes = summary.map(formatChange).join("; ") || "look and watch";
+  const changes = summary.map(formatChange).join("; ") || "probes and monitors only";
   return `transition ${name}: ${changes}${more > 0 ? ` (and ${more} more)` : ""}`;
 }
 
@@ -141,7 +141,7 @@ export function isFailure({ outcome, rc, expectedRc }: EventOf<"operation">): bo
 function operationText(event: EventOf<"operation">): string {
   const { outcome, rc, exitReason, execMs } = event;
   const result =
-    outcome === "complete" ? describeExitCode(rc) : outcome === "timed-out" ? "timed out" : "could not be run";
+    outcome === "complete" ? describeExitCode(rc) : outcome === "timed-out" ? "timed out" : "could not be executed";
   const reason = exitReason ? ` (${exitReason})` : "";
   return `${actionText(event)}: ${result}${reason} after ${formatElapsed(execMs)}`;
 }
@@ -151,22 +151,25 @@ function transitionEndText(
   name: string,
   elapsed: string,
 ): string {
-  const ended = { complete: "complete", failed: "ended with failures", stopped: `stopped: ${reason}` }[how];
-  const monitors = uneventfulMonitors > 0 ? `; ${uneventfulMonitors} probes and monitors as expected` : "";
-  return `transition ${name} ${ended}${elapsed}${monitors}`;
+  const ended = { complete: "complete", failed: "ended with failures", stopped: "aborted" }[how];
+  const monitors =
+    uneventfulMonitors > 0 ? `; ${uneventfulMonitors} probes and monitors returned the expected result` : "";
+  return `transition ${name} ${ended}${elapsed}${how === "stopped" ? `: ${reason}` : ""}${monitors}`;
 }
 
 function revisionText({ version, author, comment, orphaned }: EventOf<"revision">): string {
   const revision = `revision ${formatVersion(version)} by ${author}`;
   const suffix = comment ? `: ${comment}` : "";
-  return orphaned ? `${revision} is orphaned (written on the losing side of a split)${suffix}` : `${revision}${suffix}`;
+  return orphaned
+    ? `${revision} is orphaned (written in a partition whose changes were discarded)${suffix}`
+    : `${revision}${suffix}`;
 }
 
 function fencingText(record: FencingRecord, elapsed: string): string {
   const { target, action, origin, state, reason } = record;
   switch (state) {
     case "pending":
-      return `${fencingActionNoun(action)} of ${target} begins, asked for by ${origin}: ${reason}`;
+      return `${fencingActionNoun(action)} of ${target} requested by ${origin}: ${reason}`;
     case "succeeded":
       return `${describeFencing(record)} succeeded${elapsed}`;
     case "failed":
@@ -192,19 +195,19 @@ function requestText({ request, resource, node, to, from, names }: CommandSummar
 }
 
 function diskText({ what, condition, detail }: EventOf<"disk">): string {
-  const conditions = { damaged: "was damaged", refuses: "cannot be written", works: "can be written again" };
+  const conditions = { damaged: "was corrupt", refuses: "cannot be written", works: "is writable again" };
   return `the ${what} on disk ${conditions[condition]}${detail ? `: ${detail}` : ""}`;
 }
 
 function restartGraceText({ peer, forMs }: EventOf<"awaited">): string {
-  return `the daemon of ${peer} has ended, and its machine lives: it has ${formatElapsed(forMs)} to come back`;
+  return `quorated on ${peer} exited but the machine is up; waiting ${formatElapsed(forMs)} for it to restart`;
 }
 
 function repairText({ resource, what, how, why, tookMs }: EventOf<"repair">): string {
   const outcome = {
-    repaired: `put back after ${formatElapsed(tookMs)}`,
-    failed: "it could not be put back",
-    left: "not put back",
+    repaired: `restored after ${formatElapsed(tookMs)}`,
+    failed: "could not be restored",
+    left: "not restored",
   };
   return `${resource}: ${what}, ${outcome[how]}${why && `: ${why}`}`;
 }

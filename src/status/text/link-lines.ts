@@ -20,7 +20,7 @@ export function failedLinkLines(model: StatusModel, options: DisplayOptions): Li
 
 function failedLinkLine({ peer, link, address, since }: LinkStatus, { self, links }: ClusterState): Line {
   const others = links.filter((other) => other.peer === peer && other.up).map((other) => other.link);
-  const remaining = `link ${others.join(", ")} ${others.length === 1 ? "is" : "are"} left`;
+  const remaining = `link ${others.join(", ")} ${others.length === 1 ? "is" : "are"} still up`;
   return line(
     `link ${link} from ${self} to ${peer} (${address}): `,
     styled("down", "bad"),

@@ -62,7 +62,7 @@ export function nodeStateSpan(node: NodeView): Span {
 function watchdogSpans({ name, online }: NodeView, { state }: BaseStatusModel, options: DisplayOptions): Span[] {
   if (!options.detail || !online || !state || !usesWatchdogFencing(state.revision.configuration)) return [];
   const armed = hasArmedWatchdog(name, state);
-  return [{ text: ", " }, armed ? styled("watchdog: fed", "good") : styled("watchdog: not used", "warning")];
+  return [{ text: ", " }, armed ? styled("watchdog: armed", "good") : styled("watchdog: not used", "warning")];
 }
 
 /** Extra details for the live screen: DC role, votes, links and fencing readiness. */
@@ -103,20 +103,22 @@ export function uncleanNodeLines(node: NodeView, model: BaseStatusModel, depth: 
 /** Clamps durations to zero, because they compare the DC's clock with the local one. */
 function restartGraceText({ since, until }: RestartGrace, { now, view }: StatusModel): string {
   const seconds = (ms: number) => `${(Math.max(0, ms) / 1000).toFixed(1)} s`;
-  const consequence = view.settings.options["stonith-enabled"] ? "it is fenced" : "what it ran is recovered";
-  return `its daemon ended ${seconds(now - since)} ago; it has until +${seconds(until - since)} to come back before ${consequence}`;
+  const consequence = view.settings.options["stonith-enabled"]
+    ? "the node will be fenced"
+    : "its resources will be recovered";
+  return `daemon exited ${seconds(now - since)} ago; unless it restarts within ${seconds(until - since)} of the exit, ${consequence}`;
 }
 
 function fencingProgress(node: NodeName, { state, view, now }: StatusModel): Span {
   if (!state.quorate && view.settings.options["no-quorum-policy"] !== "ignore")
-    return styled("nothing is fenced without quorum: bring other nodes back first", "warning");
-  if (!view.settings.hasFenceDevice) return styled(`there is no fence device; ${confirmHint(node)}`, "warning");
+    return styled("fencing requires quorum: bring more nodes online", "warning");
+  if (!view.settings.hasFenceDevice) return styled(`no fence device is configured; ${confirmHint(node)}`, "warning");
   const newest = [...state.status.fencing]
     .filter(({ target }) => target === node)
     .sort(byTime)
     .at(-1);
   if (newest?.state === "pending") return styled(pendingText(newest, now), "warning");
-  if (newest?.state !== "failed") return styled("not tried yet", "warning");
+  if (newest?.state !== "failed") return styled("fencing has not started yet", "warning");
   const reason = newest.reason ? ` (${newest.reason})` : "";
   return styled(
     `${describeFencing(newest)} failed at ${formatDate(newest.time)}${reason}; ${confirmHint(node)}`,
@@ -125,13 +127,13 @@ function fencingProgress(node: NodeName, { state, view, now }: StatusModel): Spa
 }
 
 function pendingText(record: FencingRecord, now: number): string {
-  if (record.until === undefined) return `${describeFencing(record)} since ${formatDate(record.time)}`;
+  if (record.until === undefined) return `${describeFencing(record)} pending since ${formatDate(record.time)}`;
   const seconds = Math.ceil(Math.max(0, record.until - now) / 1000);
-  return `waiting for the watchdog timeout of ${record.target}, ${seconds} s more: then it has been reset for certain`;
+  return `waiting ${seconds} s more for the watchdog to reset ${record.target}`;
 }
 
 function confirmHint(node: NodeName): string {
-  return `if it is off, say so: crm node clearstate ${node}`;
+  return `if the node is powered off, confirm with: crm node clearstate ${node}`;
 }
 
 function byTime(a: FencingRecord, b: FencingRecord): number {

@@ -95,17 +95,19 @@ export function quorumLines(state: ClusterState): string[] {
   const voters = votersOf(layout);
   return [
     `quorum: ${state.quorate ? "yes" : "NO"}, ${state.quorumNote}, ${need} needed`,
-    ...(revision.layoutBefore ? ["a change of nodes or votes is under way: old and new votes both must suffice"] : []),
+    ...(revision.layoutBefore
+      ? ["membership change in progress: quorum is required in both the old and the new configuration"]
+      : []),
     "options:",
     ...QUORUM_OPTION_NAMES.flatMap((name) => {
-      const value = name === "expected_votes" ? (values[name] ?? "(the nodes' votes)") : values[name];
+      const value = name === "expected_votes" ? (values[name] ?? "(sum of node votes)") : values[name];
       return value === undefined ? [] : [`  ${name.padEnd(26)}${value}`];
     }),
     "votes:",
     ...sortedKeys(layout.nodes).map((node) => {
       const note = voters.includes(node)
         ? ""
-        : ` ${layout.quorum.lastManStanding ? "does not count now" : "counts when it joins"}`;
+        : ` ${layout.quorum.lastManStanding ? "currently excluded by last_man_standing" : "counted once the node joins"}`;
       return `  ${node.padEnd(26)}${layout.nodes[node]?.votes}${note && ` (${note.trim()})`}`;
     }),
   ];

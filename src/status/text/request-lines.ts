@@ -10,7 +10,7 @@ export function requestLines({ state }: StatusModel, options: DisplayOptions): L
   const { oneShotRequests: requests } = state.status;
   if (!options.sections.has("resources") || requests.length === 0) return [];
   return [
-    heading("Requests under way:"),
+    heading("Pending Requests:"),
     ...requests.map((request) => item(1, styled(describeRequest(request), "warning"))),
   ];
 }

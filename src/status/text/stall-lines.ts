@@ -10,6 +10,6 @@ export function stallLines({ state }: StatusModel): Line[] {
 
 export function describeStall(stall: Omit<StallReport, "time">, when = ""): string {
   const { node, lateMs, tokenMs, suggestedTokenMs } = stall;
-  const advice = `token ${tokenMs} ms is short for this machine, suggested ${suggestedTokenMs} ms`;
-  return `${node} was not run for ${lateMs} ms${when}: ${advice}`;
+  const advice = `consider raising the token timeout from ${tokenMs} ms to ${suggestedTokenMs} ms`;
+  return `quorated on ${node} stalled for ${lateMs} ms${when}: ${advice}`;
 }

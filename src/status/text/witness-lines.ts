@@ -20,8 +20,8 @@ export function witnessLines({ state }: StatusModel, detail: boolean): Line[] {
 }
 
 function describeVotes({ lent, most, why, leaseLeftMs, contact }: WitnessStatus): string {
-  const votes = `lends ${lent} of ${most} votes`;
-  const lease = leaseLeftMs > 0 ? `, for another ${(leaseLeftMs / 1000).toFixed(1)} s` : "";
+  const votes = `grants ${lent} of ${most} votes`;
+  const lease = leaseLeftMs > 0 ? `, lease expires in ${(leaseLeftMs / 1000).toFixed(1)} s` : "";
   const reason = lent === 0 && contact === "answers" && why !== "" ? `: ${printable(why)}` : "";
   return `${votes}${lease}${reason}`;
 }
@@ -54,7 +54,7 @@ export function qdeviceLines(state: ClusterState): string[] {
 function connectionState({ contact }: WitnessStatus): string {
   switch (contact) {
     case "none":
-      return "Not asked yet";
+      return "Not connected yet";
     case "answers":
       return "Connected";
     case "silent":

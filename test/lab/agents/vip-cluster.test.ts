@@ -60,7 +60,7 @@ await inLab(import.meta.url, () => {
     assert.deepEqual(failCounts(after), []);
     assert.equal(startOf(after, "web"), startOf(before, "web"), "nothing that depends on an address is restarted");
     const told = await cluster.crm("history", "log");
-    const line = new RegExp(`vip1: ${FIRST} was removed from eth1, put back after`, "g");
+    const line = new RegExp(`vip1: ${FIRST} was removed from eth1, restored after`, "g");
     assert.equal(told.match(line)?.length, 5, told);
   });
 
@@ -70,7 +70,7 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
     assert.match(
       await cluster.crm("history", "log"),
-      /vip1: .* not put back: already restored 5 times within a minute/,
+      /vip1: .* not restored: already restored 5 times within a minute/,
     );
     await cluster.crm("resource", "cleanup", "vip1");
     await cluster.waitUntilSettled();

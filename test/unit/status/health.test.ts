@@ -110,11 +110,11 @@ test("warnings: fencing untested for 180 days, and a move constraint without exp
   assert.match(health(clusterState({ status: { fencing: tested(179) } })), /^0/);
   assert.equal(
     health(clusterState({ status: { fencing: tested(181) } })),
-    "1 CLUSTER WARN: fencing: tested 181 d ago on lb1 (crm fence test lb1)",
+    "1 CLUSTER WARN: fencing: tested 181 d ago on lb1 (run: crm fence test lb1)",
   );
   assert.equal(
     health(clusterState({ status: { fencing: FENCING_TESTS.slice(0, 1) } })),
-    "1 CLUSTER WARN: fencing: never tested on lb2 lb3 (crm fence test lb2)",
+    "1 CLUSTER WARN: fencing: never tested on lb2 lb3 (run: crm fence test lb2)",
   );
   const moved = (until: { readonly until?: string }) => {
     const constraint = {

@@ -94,7 +94,7 @@ test("the selection is preserved when the status changes", () => {
 test("search continues from the selection and reports a missing match", () => {
   const second = press(live(), "/", "l", "b", "2", "enter", "/", "enter");
   assert.match(shown(second), /Started: \[ lb1 >lb2< \]/);
-  assert.match(shown(press(live(), "/", "z", "z", "enter")), /'zz' is not there$/);
+  assert.match(shown(press(live(), "/", "z", "z", "enter")), /'zz' not found$/);
   assert.match(shown(press(live(), "/", "x", "y", "backspace")), /\n\/x_$/);
 });
 
@@ -108,11 +108,11 @@ test("an action is chosen, confirmed and run as a crm command", () => {
   const menu = press(live(), "down", "a");
   assert.match(
     shown(menu),
-    /-- Act -+\n1 {2}crm node standby lb2\n2 {2}crm node maintenance lb2\n3 {2}crm node fence lb2\n1 to 3, or any/,
+    /-- Actions -+\n1 {2}crm node standby lb2\n2 {2}crm node maintenance lb2\n3 {2}crm node fence lb2\nPress 1 to 3 to choose/,
   );
   const pending = press(menu, "1");
   assert.match(shown(pending), /\ncrm node standby lb2 \(y\/n\)\?$/);
-  assert.match(shown(press(pending, "n")), /nothing was done$/);
+  assert.match(shown(press(pending, "n")), /cancelled$/);
   const done = pressKey(pending, "y", NOW);
   assert.ok(done !== "quit");
   assert.deepEqual(done.crm, ["--yes", "node", "standby", "lb2"]);
@@ -124,7 +124,7 @@ test("an action is chosen, confirmed and run as a crm command", () => {
 
 test("actions are refused while disconnected", () => {
   const lost = markDisconnected(live(), "gone", NOW);
-  assert.match(shown(press(lost, "a")), /not connected: nothing can be done now$/);
+  assert.match(shown(press(lost, "a")), /actions are unavailable while disconnected$/);
 });
 
 test("Enter runs crm explain for a resource and shows details for a node", () => {
@@ -180,11 +180,11 @@ test("? toggles the help; q and Ctrl-C quit", () => {
 });
 
 test("a lost connection keeps the last status and marks it as stale", () => {
-  assert.equal(frame(newLiveModel(DEFAULT_DISPLAY, 24, 80))[0], "Waiting for the cluster daemon of this node...");
+  assert.equal(frame(newLiveModel(DEFAULT_DISPLAY, 24, 80))[0], "Connecting to the local cluster daemon...");
   const lost = markDisconnected(live(), "the daemon closed the connection", NOW);
   const later = markDisconnected(lost, "no daemon answers", NOW + 2000);
   const lines = frame(later, NOW + 5000);
-  assert.equal(lines[0], "NOT CONNECTED for 5s, trying again. What follows is old.");
+  assert.equal(lines[0], "NOT CONNECTED for 5s, retrying. The status below is stale.");
   assert.equal(lines[1], "no daemon answers");
   assert.ok(lines.includes("Active Resources:"));
   assert.deepEqual(advanceTime(later, NOW + 5000).status, later.status);

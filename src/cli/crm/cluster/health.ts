@@ -98,9 +98,9 @@ function checkVersions({ peers, version, self }: ClusterState): readonly string[
 
 function checkFencing(state: ClusterState): readonly string[] {
   const model = buildStatusModel(state, Date.now());
-  const trust = assessClusterFencing(model);
-  if (!trust) return model.view.settings.hasFenceDevice ? [] : [NO_DEVICE_MESSAGE];
-  return trust.style === "good" ? [] : [trust.text];
+  const readiness = assessClusterFencing(model);
+  if (!readiness) return model.view.settings.hasFenceDevice ? [] : [NO_DEVICE_MESSAGE];
+  return readiness.style === "good" ? [] : [readiness.text];
 }
 
 function checkDisk({ freeBytes, config }: LocalHealth): readonly string[] {

@@ -73,7 +73,7 @@ test("quorum show lists the options and each node's votes", () => {
   assert.deepEqual(quorumLines(quorumState(layout, ["lb1", "lb2"], [2, 2, 2], true)), [
     "quorum: yes, 2 of 2 votes, 2 needed",
     "options:",
-    "  expected_votes            (the nodes' votes)",
+    "  expected_votes            (sum of node votes)",
     "  two_node                  false",
     "  wait_for_all              false",
     "  auto_tie_breaker          false",
@@ -82,7 +82,7 @@ test("quorum show lists the options and each node's votes", () => {
     "votes:",
     "  lb1                       1",
     "  lb2                       1",
-    "  lb3                       1 (counts when it joins)",
+    "  lb3                       1 (counted once the node joins)",
   ]);
 });
 

@@ -92,7 +92,7 @@ test("a lost node is shown as waiting for fencing, and its resources as unclean"
     `Node List:
   * Node lb1: UNCLEAN (offline)
     * waiting for fencing: it left the cluster unexpectedly
-    * not tried yet
+    * fencing has not started yet
   * Online: [ lb2 lb3 ]
 
 Active Resources:
@@ -118,10 +118,10 @@ test("a node whose daemon exited shows its restart grace period and the conseque
       }),
     );
   const prefix =
-    "  * Node lb1: UNCLEAN (offline)\n    * its daemon ended 0.8 s ago; it has until +3.0 s to come back before";
-  assert.ok(text({}).includes(`${prefix} it is fenced\n`), text({}));
+    "  * Node lb1: UNCLEAN (offline)\n    * daemon exited 0.8 s ago; unless it restarts within 3.0 s of the exit,";
+  assert.ok(text({}).includes(`${prefix} the node will be fenced\n`), text({}));
   const unfenced = text({ "stonith-enabled": "false" });
-  assert.ok(unfenced.includes(`${prefix} what it ran is recovered\n`), unfenced);
+  assert.ok(unfenced.includes(`${prefix} its resources will be recovered\n`), unfenced);
   assert.match(unfenced, /vip.*Started lb1 \(UNCLEAN\)/);
 });
 
@@ -149,8 +149,8 @@ test("the detailed node list shows watchdog states and the remaining watchdog ti
   const record = fencing({ id: "1", delegate: "lb1", device: "watchdog", until });
   const state = clusterState({ nodes, configuration, status: { fencing: [record] }, state: { dc: "lb2" } });
   const text = screen(state, { ...only("nodes"), detail: true });
-  assert.match(text, /\* waiting for the watchdog timeout of lb1, 18 s more: then it has been reset for certain$/m);
-  assert.match(text, /Node lb2 \(2\): online, watchdog: fed$/m);
+  assert.match(text, /\* waiting 18 s more for the watchdog to reset lb1$/m);
+  assert.match(text, /Node lb2 \(2\): online, watchdog: armed$/m);
   assert.match(text, /Node lb3 \(3\): online, watchdog: not used$/m);
   assert.doesNotMatch(screen(clusterState(), { ...only("nodes"), detail: true }), /watchdog/);
 });
@@ -169,7 +169,7 @@ test("pending, failed and successful fencing actions", () => {
     `Node List:
   * Node lb1: UNCLEAN (offline)
     * waiting for fencing: it left the cluster unexpectedly
-    * reboot of lb1 with fence-lb1 since Sat Nov 21 09:20:30 2026
+    * reboot of lb1 with fence-lb1 pending since Sat Nov 21 09:20:30 2026
   * Online: [ lb2 lb3 ]
 
 Failed Fencing Actions:
@@ -195,7 +195,7 @@ test("failed fencing suggests manual confirmation", () => {
   const text = screen(clusterState({ nodes: { lb1: lost }, status: { fencing: [failed] } }), only("nodes"));
   assert.match(
     text,
-    /turning off of lb1 by lb2 with fence-lb1 failed at .* \(exit code 1\); if it is off, say so: crm node clearstate lb1/,
+    /turning off of lb1 by lb2 with fence-lb1 failed at .* \(exit code 1\); if the node is powered off, confirm with: crm node clearstate lb1/,
   );
 });
 
@@ -204,7 +204,7 @@ test("a lost node without a fence device suggests manual confirmation", () => {
   const state = clusterState({ nodes: { lb1: lost }, configuration: configured({ resources: [] }) });
   assert.match(
     screen(state, only("nodes")),
-    /there is no fence device; if it is off, say so: crm node clearstate lb1\n/,
+    /no fence device is configured; if the node is powered off, confirm with: crm node clearstate lb1\n/,
   );
 });
 
@@ -222,7 +222,7 @@ test("disabled fencing and a missing fence device are reported in the summary", 
   const without = clusterState({ configuration: configured({ resources: [WEB] }) });
   assert.match(
     screen(without),
-    /\n {2}\* Fencing: no device \(nothing is started or recovered\); add one: crm configure/,
+    /\n {2}\* Fencing: no device \(resources cannot be started or recovered\); add one: crm configure/,
   );
 });
 
@@ -341,7 +341,7 @@ test("a degraded resource is shown as started, with the reason among the failed 
 test("a resource at its migration threshold is shown as banned, with the ban's expiry", () => {
   assert.match(
     screen(withFailure("3"), only("failures")),
-    /Bans by failures:\n {2}\* haproxy is banned on lb1 until cleanup \(fail-count=3 migration-threshold=3\)$/,
+    /Bans Caused by Failures:\n {2}\* haproxy is banned on lb1 until cleanup \(fail-count=3 migration-threshold=3\)$/,
   );
   const expiring = { ...HAPROXY, meta: { "migration-threshold": "3", "failure-timeout": "20min" } };
   const state = withFailure("3");
@@ -366,7 +366,7 @@ test("operations that timed out or could not be executed", () => {
   * api start on lb2 could not be executed (not installed) at Sat Nov 21 09:20:30 2026 after 20ms
   * vip start on lb2 could not be executed (Timed Out) at Sat Nov 21 09:20:30 2026 after 20s
 
-Bans by failures:
+Bans Caused by Failures:
   * api is banned on lb2 until cleanup (start: not installed)`,
   );
 });
@@ -387,7 +387,7 @@ test("pending operations and requests", () => {
     screen(state),
     /\* Resource Group: g-web \(1 member inactive\):\n {4}\* vip\t\(ocf:heartbeat:IPaddr2\):\t Starting lb1\n/,
   );
-  assert.match(screen(state), /Requests under way:\n {2}\* move g-web to lb2$/);
+  assert.match(screen(state), /Pending Requests:\n {2}\* move g-web to lb2$/);
 });
 
 test("grouping by node lists stopped and partly stopped resources separately", () => {
@@ -503,7 +503,7 @@ test("negative location constraints, and constraints created by move and ban", (
   );
   assert.match(
     screen(clusterState({ configuration }), only("resources")),
-    /Pins by operators:\n {2}\* g-web is pinned to lb3 until Sat Nov 21 10:00:00 2026 \(undo: crm resource clear g-web\)$/,
+    /Move and Ban Constraints:\n {2}\* g-web is pinned to lb3 until Sat Nov 21 10:00:00 2026 \(to remove: crm resource clear g-web\)$/,
   );
 });
 
@@ -608,7 +608,7 @@ test("a failed link is listed only if its peer is reachable on another link", ()
   assert.equal(
     text,
     `Failed Links:
-  * link 0 from lb1 to lb2 (198.18.0.2): down since Sat Nov 21 09:20:30 2026; link 1 is left`,
+  * link 0 from lb1 to lb2 (198.18.0.2): down since Sat Nov 21 09:20:30 2026; link 1 is still up`,
   );
   assert.doesNotMatch(screen(clusterState({ state: { links: LINKS } }), { onlyNode: "lb3" }), /Failed Links/);
   assert.doesNotMatch(screen(clusterState({ state: { links: LINKS.slice(1, 2) } })), /Failed Links/);

@@ -44,18 +44,18 @@ function summaryOf(witness: WitnessStatus, detail: boolean): string[] {
 test("the summary shows an unreachable witness always, and a reachable one only in detail", () => {
   assert.deepEqual(summaryOf(GRANTED, false), []);
   assert.deepEqual(summaryOf(GRANTED, true), [
-    "  * Witness: 198.18.0.9:5403 (ffsplit) lends 1 of 1 votes, for another 2.8 s",
+    "  * Witness: 198.18.0.9:5403 (ffsplit) grants 1 of 1 votes, lease expires in 2.8 s",
   ]);
   assert.deepEqual(summaryOf(REFUSED, true), [
-    "  * Witness: 198.18.0.9:5403 (ffsplit) lends 0 of 1 votes: view 2@lb3 (lb3 lb4) is preferred",
+    "  * Witness: 198.18.0.9:5403 (ffsplit) grants 0 of 1 votes: view 2@lb3 (lb3 lb4) is preferred",
   ]);
-  const silent = ["  * Witness: 198.18.0.9:5403 cannot be asked by lb1 (connect ECONNREFUSED)"];
+  const silent = ["  * Witness: 198.18.0.9:5403 is unreachable from lb1 (connect ECONNREFUSED)"];
   assert.deepEqual([summaryOf(UNREACHABLE, false), summaryOf(UNREACHABLE, true)], [silent, silent]);
 });
 
 test("an unreachable witness is a warning in crm_mon -s", () => {
   const health = (witness: WitnessStatus) => checkHealth(buildStatusModel(stateWith(witness), NOW)).text;
-  assert.match(health(UNREACHABLE), /witness: 198.18.0.9:5403 cannot be asked by lb1/);
+  assert.match(health(UNREACHABLE), /witness: 198.18.0.9:5403 is unreachable from lb1/);
   assert.doesNotMatch(health(GRANTED), /witness/);
 });
 
