@@ -1,4 +1,4 @@
-/** The mail agent against a mail server of a few lines. */
+/** Runs the mail alert agent against a minimal SMTP server. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
@@ -22,7 +22,7 @@ before(async () => {
 });
 after(() => server.close());
 
-/** What it sends, with these attributes: to whom, and the subject. */
+/** Runs the agent and returns "RECIPIENTS: SUBJECT" for each mail that it sent. */
 async function sent(event: Values, attributes: Values = {}): Promise<readonly string[]> {
   const smtp_server = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const environment = {
@@ -36,13 +36,13 @@ async function sent(event: Values, attributes: Values = {}): Promise<readonly st
 
 const START = { kind: "resource", node: "lb1", rsc: "vip", task: "start", rc: "0", target_rc: "0", desc: "ok" };
 
-test("each event is a mail, to each address", { skip: missing("curl") }, async () => {
+test("mails each event to all recipients", { skip: missing("curl") }, async () => {
   assert.deepEqual(await sent(START), ["<ops@example.com>: start of vip on lb1: ok"]);
   const lost = { kind: "node", node: "lb1", desc: "lost", recipient: "a@example.com b@example.com" };
   assert.deepEqual(await sent(lost), ["<a@example.com> <b@example.com>: node lb1 is now lost"]);
 });
 
-test("what a service does makes its node MASTER, BACKUP or FAULT; others are not spoken of", {
+test("reports the service as MASTER, BACKUP or FAULT, and ignores other resources", {
   skip: missing("curl"),
 }, async () => {
   const service = { service: "vip" };
@@ -60,7 +60,7 @@ test("what a service does makes its node MASTER, BACKUP or FAULT; others are not
   assert.equal(await subject({ rsc: "web" }), undefined);
 });
 
-test("nothing is sent without a recipient, or where another node sends it", { skip: missing("curl") }, async () => {
+test("sends nothing without a recipient, or if another node sends the alert", { skip: missing("curl") }, async () => {
   assert.deepEqual(await sent({ ...START, recipient: "" }), []);
   assert.deepEqual(await sent(START, { QUORATE_ALERT_ONCE: "no" }), []);
 });

@@ -1,4 +1,4 @@
-/** The units for systemd, by systemd's own judgement where it is there. That the programs are not installed on this machine is no fault of theirs. */
+/** Checks the unit files with systemd-analyze, ignoring errors about programs that are not installed here. */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
@@ -9,7 +9,7 @@ const directory = join(process.env.QUORATE_ROOT ?? process.cwd(), "systemd");
 const units = readdirSync(directory).map((name) => join(directory, name));
 const { error } = spawnSync("systemd-analyze", ["--version"]);
 
-test("systemd finds nothing wrong with our units", { skip: error && "systemd-analyze is not there" }, () => {
+test("systemd-analyze accepts the unit files", { skip: error && "systemd-analyze is not installed" }, () => {
   assert.ok(units.length > 0);
   const { stderr } = spawnSync("systemd-analyze", ["verify", ...units], { encoding: "utf8" });
   const complaints = stderr

@@ -17,7 +17,7 @@ for (const agent of RESOURCE_AGENTS) {
   });
 }
 
-test("the shell of the agents is POSIX and has no known trap in it", { skip: missing("shellcheck") }, () => {
+test("the agents pass shellcheck as POSIX sh", { skip: missing("shellcheck") }, () => {
   const lib = [
     "lib/address.sh",
     "lib/announce",

@@ -1,18 +1,18 @@
-/** What `ping` measures, and when it is a failure. Loopback addresses are the only hosts asked; the cluster's part is in test/lab. */
+/** The `ping` agent, with loopback hosts only. test/lab/agents/ping-cluster.test.ts covers its use in a cluster. */
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
 import { AgentUnderTest, missing } from "../../unit/resource-agents/agent-under-test.js";
 
-/** In 240.0.0.0/4, which no kernel sends anything to. */
+/** In the reserved network 240.0.0.0/4, so never reachable. */
 const NOBODY = "240.0.0.1";
 const skip = missing("ping");
 
 let ping: AgentUnderTest;
 let told: string;
 
-/** In a cluster, whose `attrd_updater` writes down what it is told. */
+/** Installs a fake `attrd_updater` that logs its arguments. */
 beforeEach(() => {
   ping = new AgentUnderTest("ping", {
     host_list: `127.0.0.1, ${NOBODY} 127.0.0.2`,
@@ -29,7 +29,7 @@ beforeEach(() => {
 });
 afterEach(() => ping.dispose());
 
-test("tells the cluster how many hosts answer, and takes it back", { skip }, async () => {
+test("publishes the number of reachable hosts, and deletes the attribute on stop", { skip }, async () => {
   assert.equal((await ping.run("monitor")).rc, 7);
   for (const action of ["start", "monitor", "stop"]) assert.equal((await ping.run(action)).rc, 0, action);
   assert.equal((await ping.run("monitor")).rc, 7);
@@ -40,13 +40,13 @@ test("tells the cluster how many hosts answer, and takes it back", { skip }, asy
   ]);
 });
 
-test("takes back the attribute that it has set, whatever it is to be called now", { skip }, async () => {
+test("stop deletes the attribute that start set, even if the name parameter has changed", { skip }, async () => {
   await ping.run("start", { name: "reach" });
   await ping.run("stop", { name: "other" });
   assert.match(readFileSync(told, "utf8"), /--name reach --delete\n$/);
 });
 
-test("too few hosts fail the monitor only where that is asked for", { skip }, async () => {
+test("unreachable hosts fail the monitor only if failure_score is set", { skip }, async () => {
   const host_list = NOBODY;
   await ping.run("start", { host_list });
   assert.equal((await ping.run("monitor", { host_list, attempts: "1" })).rc, 0);
@@ -55,7 +55,7 @@ test("too few hosts fail the monitor only where that is asked for", { skip }, as
   assert.match(reason, /pingd=0 is below failure_score=1: 0 reachable among 240.0.0.1/);
 });
 
-test("a host that answers late is waited for, in all attempts together", { skip }, async () => {
+test("a host is reachable if any of the attempts succeeds", { skip }, async () => {
   const answersThirdTime = join(ping.directory, "tools", "ping");
   writeFileSync(answersThirdTime, `#!/bin/sh\necho x >>"${told}.tries"\n[ "$(wc -l <"${told}.tries")" -ge 3 ]\n`);
   chmodSync(answersThirdTime, 0o755);

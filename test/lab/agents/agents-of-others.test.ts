@@ -1,4 +1,4 @@
-/** Agents of Debian's packages, seen by our parser and run by our executor: all can be read, and what they answer is told as it is. */
+/** Runs the metadata parser and the executor on the OCF agents from Debian's packages. */
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
 import { overlaySystemDirectories } from "../../../lab/namespaces/system-overlay.js";
@@ -24,7 +24,7 @@ await inLab(import.meta.url, () => {
   const skip = agents.length === 0 ? "no agents of other packages are installed" : onlyOneUser();
   before(() => (skip ? undefined : overlaySystemDirectories()));
 
-  test("the meta-data of every agent that is installed can be read", { skip }, async () => {
+  test("the metadata of every installed agent can be parsed", { skip }, async () => {
     const unread: string[] = [];
     for (const agent of agents) {
       const knowledge = await readAgentMetadata(agent);
@@ -33,7 +33,7 @@ await inLab(import.meta.url, () => {
     assert.deepEqual(unread, []);
   });
 
-  test("what validate-all answers is told with its reason", { skip }, async () => {
+  test("validate-all results include the exit reason", { skip }, async () => {
     const executor = privateExecutor();
     for (const agent of agents) {
       const expected = ANSWERS[formatAgent(agent)];

@@ -1,4 +1,4 @@
-/** The agents for proxies notice a changed configuration file, and outlive an invalid one. */
+/** The proxy agents reload a changed configuration file and survive an invalid one. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -17,17 +17,17 @@ await inLab(import.meta.url, () => {
   for (const kind of SERVERS.filter((each) => each.watchesConfiguration)) {
     const about = (title: string, story: (subject: ServerUnderTest) => Promise<void>) => serverTest(kind, title, story);
 
-    about("a change that two monitors have seen is in force, and no request failed", async (subject) => {
+    about("a change is reloaded once two monitors have seen it", async (subject) => {
       await start(subject);
       subject.configure("second");
       assert.deepEqual(await monitored(subject), 0);
-      assert.equal(await ask(subject.url), "first", "it might still be written");
+      assert.equal(await ask(subject.url), "first", "the file may still be incomplete");
       assert.equal(await monitored(subject), 0);
       await answers(subject, "second");
       assert.equal((await subject.run("monitor")).stderr, "");
     });
 
-    about("a change is left alone by a probe, and where it is not watched", async (subject) => {
+    about("probes, and monitors with watch_conf=false, ignore a change", async (subject) => {
       await start(subject);
       subject.breakConfiguration();
       const unwatched: Params[] = [{ CRM_meta_interval: "0" }, { watch_conf: "false" }];
@@ -36,24 +36,27 @@ await inLab(import.meta.url, () => {
       }
     });
 
-    about("an invalid file: degraded, started again with the last good one, and repaired", async (subject) => {
-      await start(subject);
-      subject.breakConfiguration();
-      assert.equal(await monitored(subject), 0);
-      const { rc, reason } = await subject.run("monitor");
-      assert.equal(rc, DEGRADED);
-      assert.match(reason, /server\.conf: .*(bogus|unexpected end of file).*last good configuration/);
-      assert.equal((await subject.run("stop")).rc, 0);
-      assert.match((await subject.run("start")).stderr, /starting with the last good configuration/);
-      assert.equal(await ask(subject.url), "first");
-      assert.equal(await monitored(subject), DEGRADED);
-      subject.configure("repaired");
-      assert.deepEqual([await monitored(subject), await monitored(subject)], [0, 0]);
-      await answers(subject, "repaired");
-    });
+    about(
+      "an invalid file degrades the resource until it is fixed, and a restart uses the last good one",
+      async (subject) => {
+        await start(subject);
+        subject.breakConfiguration();
+        assert.equal(await monitored(subject), 0);
+        const { rc, reason } = await subject.run("monitor");
+        assert.equal(rc, DEGRADED);
+        assert.match(reason, /server\.conf: .*(bogus|unexpected end of file).*last good configuration/);
+        assert.equal((await subject.run("stop")).rc, 0);
+        assert.match((await subject.run("start")).stderr, /starting with the last good configuration/);
+        assert.equal(await ask(subject.url), "first");
+        assert.equal(await monitored(subject), DEGRADED);
+        subject.configure("repaired");
+        assert.deepEqual([await monitored(subject), await monitored(subject)], [0, 0]);
+        await answers(subject, "repaired");
+      },
+    );
 
     about(
-      "what is valid and fails when it is loaded is taken back, and not tried again until it changes",
+      "a valid configuration that fails to load is rolled back, and not retried until it changes",
       async (subject) => {
         await start(subject);
         const squatter = createServer().listen(0, "127.0.0.1").unref();
@@ -77,7 +80,7 @@ await inLab(import.meta.url, () => {
   const nginx = SERVERS.find(({ agent }) => agent === "nginx");
   assert.ok(nginx);
 
-  serverTest(nginx, "what it includes is watched too, and in the copy", async (subject) => {
+  serverTest(nginx, "included files are watched and are part of the last good copy", async (subject) => {
     const included = join(subject.directory, "site-1.part");
     const whole = readFileSync(subject.conf, "utf8");
     writeFileSync(included, "return 200 included;");
@@ -112,7 +115,7 @@ async function start(subject: ServerUnderTest): Promise<void> {
 
 function answers(subject: ServerUnderTest, word: string): Promise<void> {
   const asked = () => ask(subject.url).catch(() => undefined);
-  return eventually(`${word} is the answer`, async () => (await asked()) === word);
+  return eventually(`the server responds with ${word}`, async () => (await asked()) === word);
 }
 
 async function monitored(subject: ServerUnderTest): Promise<number> {

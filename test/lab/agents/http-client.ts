@@ -1,6 +1,6 @@
 import { get } from "node:http";
 
-/** With a connection of its own, as most clients of a floating address come. */
+/** Fetches the URL over a new connection and returns the body. */
 export function ask(url: string, signal?: AbortSignal): Promise<string> {
   return new Promise((resolve, reject) => {
     const request = get(url, { agent: false, signal }, (response) => {

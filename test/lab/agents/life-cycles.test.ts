@@ -1,4 +1,4 @@
-/** Debian's agents on a real cluster, many at once: they start, are broken and found, recover, survive the death of a node, and stop. */
+/** Runs Debian's agents on a real cluster: start, recovery from a fault, failover and stop. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { overlaySystemDirectories } from "../../../lab/namespaces/system-overlay.js";
@@ -23,16 +23,16 @@ await inLab(import.meta.url, () => {
 
     await overlaySystemDirectories();
     const play = await Play.begin(lab(), possible);
-    await each("serves, is broken and found, and serves again", async (story) => {
+    await each("starts, and recovers from an injected fault", async (story) => {
       await play.inService(story);
       await play.breakAndRecover(story);
     });
     await play.loseNode();
-    await each("serves after the death of a node", async (story) => {
+    await each("survives a node failure", async (story) => {
       await play.inService(story);
     });
     await play.stopEverything();
-    await each("leaves nothing when it is stopped", async (story) => {
+    await each("stops cleanly", async (story) => {
       assert.deepEqual(await play.leftOver(story), []);
     });
     assert.deepEqual(play.cluster.unexpectedExits, []);

@@ -9,9 +9,9 @@ import { AGENTS, AgentUnderTest, missing, type Params } from "../../unit/resourc
 import { inLab, openLabForFile } from "../support/in-lab.js";
 import { onlyOneUser, SERVERS, ServerUnderTest } from "./server-fixtures.js";
 
-/** As root ocf-tester becomes `nobody` for a moment, so there has to be one. */
+/** When run as root, ocf-tester briefly switches to the user `nobody`. */
 const absent = missing("ocf-tester", "xmllint");
-const obstacle = absent || (onlyOneUser() && "ocf-tester wants to become nobody, which a user namespace does not have");
+const obstacle = absent || (onlyOneUser() && "ocf-tester needs the user nobody, which this user namespace lacks");
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();

@@ -1,4 +1,4 @@
-/** Services that follow what the nodes can reach: our `ping` and Pacemaker's, cloned, on a second network, and a rule that asks for one host. */
+/** Connectivity-based placement with Quorate's and Pacemaker's `ping` agents, using a host on a second network. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { test } from "node:test";
@@ -17,7 +17,7 @@ await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
   let host = "";
 
-  test("a host that all nodes can reach", async () => {
+  test("setup: a host that all nodes can reach", async () => {
     const machine = lab().addMachine("host", "client", 2);
     await machine.powerOn();
     host = machine.addresses[1] ?? "";
@@ -27,33 +27,33 @@ await inLab(import.meta.url, () => {
     ["ocf:quorate:ping", "lb", noPing],
     [PACEMAKERS, "pm", noPing || noAgent],
   ] as const) {
-    test(`${agent}: a service leaves a node that reaches nothing, and runs nowhere when none does`, {
+    test(`${agent}: a service leaves a node without connectivity, and stops when no node has any`, {
       skip: obstacle,
     }, async () => {
       const cluster = await Cluster.start(lab(), { links: 2, prefix });
       const names = cluster.nodes.map((node) => node.name);
       await cluster.load(configuration(agent, host, lab().powerDirectory, names));
-      const up = await cluster.waitFor("it runs, and all nodes reach the host", (picture) => {
+      const up = await cluster.waitFor("the service runs and all nodes reach the host", (picture) => {
         return activeNode(picture, "web") !== undefined && names.every((name) => reach(picture, name) === "100");
       });
       const first = activeNode(up, "web") ?? "";
 
       await lab().network.isolate(cluster.node(first).machine.port(1));
       const moved = await cluster.waitFor(
-        "it has left",
+        "the service has moved",
         (seen) => ![undefined, first].includes(activeNode(seen, "web")),
       );
       assert.equal(reach(moved, first), "0");
 
       for (const name of names) await lab().network.isolate(cluster.node(name).machine.port(1));
-      await cluster.waitFor("it runs nowhere", (seen) => {
+      await cluster.waitFor("the service is stopped", (seen) => {
         return names.every((name) => reach(seen, name) === "0") && placesOf(seen, "web").length === 0;
       });
 
       await lab().network.heal();
-      await cluster.waitFor("it is back", (seen) => activeNode(seen, "web") !== undefined);
+      await cluster.waitFor("the service is running again", (seen) => activeNode(seen, "web") !== undefined);
       await cluster.crm("resource", "stop", "reach");
-      await cluster.waitFor("nothing is said of what nobody measures", (seen) => {
+      await cluster.waitFor("the attribute is deleted on all nodes", (seen) => {
         return names.every((name) => reach(seen, name) === undefined);
       });
       assert.deepEqual(cluster.unexpectedExits, []);

@@ -1,4 +1,4 @@
-/** What the agents for proxies do about backends, levels of monitoring, and workers that are left of reloads. */
+/** The proxy agents' handling of backends, monitor levels and old workers. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -14,7 +14,7 @@ import { SERVERS, type ServerKind, ServerUnderTest } from "./server-fixtures.js"
 
 const BACKEND_PORT = 18070;
 
-/** With one server behind it. `level` among the parameters is the level of a monitor. */
+/** A proxy with one backend server. The pseudo-parameter `level` sets OCF_CHECK_LEVEL. */
 class ProxyUnderTest extends ServerUnderTest {
   private readonly backends: Server[] = [];
 
@@ -69,13 +69,13 @@ await inLab(import.meta.url, () => {
       assert.equal(await ask(subject.url), "backend");
     });
 
-    proxyTest(kind, "start waits no longer than told, and succeeds without a backend", async (subject) => {
+    proxyTest(kind, "start succeeds without a backend once backend_wait has passed", async (subject) => {
       const { rc, stderr } = await subject.run("start", { url: subject.url, backend_wait: "0.2" });
       assert.equal(rc, 0);
       assert.match(stderr, /no backend is up after 0.2 s: starting anyway/);
     });
 
-    proxyTest(kind, "the level says how closely monitor looks", async (subject) => {
+    proxyTest(kind, "OCF_CHECK_LEVEL sets the monitor depth", async (subject) => {
       const url = { url: subject.url };
       await subject.run("start", { ...url, backend_wait: "0" });
       await eventually("the proxy knows that it has no backend", async () => (await statusOf(subject)) !== 200);
@@ -89,7 +89,7 @@ await inLab(import.meta.url, () => {
       assert.deepEqual([rc, reason.includes("OCF_CHECK_LEVEL")], [6, true]);
     });
 
-    proxyTest(kind, "of more old workers than allowed the oldest end", async (subject) => {
+    proxyTest(kind, "the oldest workers beyond max_old_workers are terminated", async (subject) => {
       const server = await subject.backend();
       await subject.run("start", { backend_wait: "0" });
       const pid = subject.watchedPid();
@@ -97,7 +97,7 @@ await inLab(import.meta.url, () => {
       for (let reload = 0; reload < 3; reload++) {
         held.push(await holdRequest(subject.port, server));
         assert.equal((await subject.run("reload", { max_old_workers: "9" })).rc, 0);
-        await eventually("nginx's old workers have heard of it", () => childrenOf(pid).filter(isNewNginx).length <= 1);
+        await eventually("nginx's old workers are shutting down", () => childrenOf(pid).filter(isNewNginx).length <= 1);
       }
       await eventually("each held request keeps a worker", () => childrenOf(pid).length >= 4);
       const { rc, stderr } = await subject.run("monitor", { max_old_workers: "1" });
@@ -110,7 +110,7 @@ await inLab(import.meta.url, () => {
     });
   }
 
-  proxyTest(haproxy, "start waits for nothing where no server is checked", async (subject) => {
+  proxyTest(haproxy, "start does not wait if no server has a health check", async (subject) => {
     subject.useBackend("");
     const { stderr } = await subject.run("start", { backend_wait: "20" });
     assert.equal(stderr, "");
@@ -129,7 +129,7 @@ function proxyTest(kind: ServerKind, title: string, story: (subject: ProxyUnderT
   });
 }
 
-/** The status that the proxy answers with; undefined while it answers nothing. */
+/** The HTTP status of the proxy's response; undefined if the request fails. */
 async function statusOf(subject: ProxyUnderTest): Promise<number | undefined> {
   return fetch(subject.url, { headers: { connection: "close" } }).then(
     ({ status }) => status,
@@ -143,7 +143,7 @@ async function codesByLevel(subject: ProxyUnderTest, params: Params): Promise<Re
   return codes;
 }
 
-/** nginx says of a worker in its title when it takes no more connections. */
+/** True if the worker still accepts connections, according to its process title. */
 function isNewNginx(pid: number): boolean {
   return /^nginx: worker process\0*$/.test(readFileSync(`/proc/${pid}/cmdline`, "utf8"));
 }

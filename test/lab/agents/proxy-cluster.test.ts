@@ -1,4 +1,4 @@
-/** What `haproxy` says of its servers on a real cluster: in attributes of its node, in crm_mon, and no longer when it is stopped. */
+/** The `haproxy` agent's backend attributes on a real cluster. */
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -29,7 +29,7 @@ backend app
 await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
 
-  test("the servers of a proxy are in attributes of its node and in crm_mon while it runs", {
+  test("backend counts appear in node attributes and crm_mon only while the proxy runs", {
     skip: missing("haproxy"),
   }, async () => {
     const cluster = await Cluster.start(lab(), { size: 1 });
@@ -40,14 +40,14 @@ await inLab(import.meta.url, () => {
     writeFileSync(join(directory, "proxy.cfg"), CONFIGURATION);
     const up = (state: ClusterState) => state.status.nodes[node.name]?.attributes["servers-up.proxy.app"];
     await cluster.load(resources());
-    await cluster.waitFor("it runs", (picture) => activeNode(picture, "proxy") === node.name);
-    await cluster.waitFor("its servers are known", ({ state }) => up(state) === "1");
+    await cluster.waitFor("the proxy is running", (picture) => activeNode(picture, "proxy") === node.name);
+    await cluster.waitFor("the backend attribute is set", ({ state }) => up(state) === "1");
     assert.match(
       (await node.command("crm_mon", "-1")).stdout,
       new RegExp(`Proxy Backends:\\n  \\* Node: ${node.name}:\\n    \\* proxy\\.app: 1 of 2 servers up`),
     );
     await cluster.crm("resource", "stop", "proxy");
-    await cluster.waitFor("nothing is said of them", ({ state }) => up(state) === undefined);
+    await cluster.waitFor("the backend attribute is deleted", ({ state }) => up(state) === undefined);
     assert.deepEqual(cluster.unexpectedExits, []);
   });
 });

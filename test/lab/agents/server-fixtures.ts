@@ -1,6 +1,6 @@
 /**
- * Small configurations of the servers that our agents run: each answers GET / with a word, on a loopback port of its own.
- * A broken one has the directive `bogus` in it.
+ * Minimal server configurations for agent tests. Each answers GET / with a given word, on its own loopback port. A
+ * broken configuration contains the directive `bogus`.
  */
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,12 +8,12 @@ import { AgentUnderTest, missing } from "../../unit/resource-agents/agent-under-
 
 export interface ServerKind {
   readonly agent: string;
-  /** Why it cannot run here; false when it can. */
+  /** Why the server cannot run on this machine, or false. */
   readonly obstacle: string | false;
   readonly configuration: (directory: string, port: number, word: string) => string;
-  /** What makes monitor ask it something, beyond looking at its process. */
+  /** The endpoint that the monitor queries in addition to checking the process. */
   readonly asked: "stats socket" | "url";
-  /** Its monitor compares the configuration file with what is in force. */
+  /** True if the monitor detects changes to the configuration file. */
   readonly watchesConfiguration: boolean;
 }
 
@@ -54,7 +54,7 @@ http {
 `,
 };
 
-/** Apache gives root up, and can do so only where there is another user to become. */
+/** A skip reason if the user namespace has only root. Apache needs another user to drop its privileges to. */
 export function onlyOneUser(): string | false {
   const users = Number(readFileSync("/proc/self/uid_map", "utf8").trim().split(/\s+/)[2]);
   return users === 1 && "Apache does not run in a user namespace that has only root";

@@ -1,4 +1,4 @@
-/** The agents for servers, with the real servers, under the faults that they are there for. */
+/** The haproxy, nginx and httpd agents with real servers and injected faults. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -27,7 +27,7 @@ function serverTest(kind: ServerKind, title: string, story: Story): void {
   });
 }
 
-/** A connection that the kernel took just before the stop may get no answer until the end: it is asked anew. */
+/** Uses a short timeout, because a connection accepted just before the stop may hang until the drain ends. */
 const refuses = (url: string) =>
   ask(url, AbortSignal.timeout(200)).then(
     () => false,
@@ -45,19 +45,19 @@ async function workersOf(pid: number): Promise<number[]> {
   return childrenOf(pid);
 }
 
-/** A request of which only the beginning is sent: the server must wait for the rest. */
+/** Sends an incomplete request, which keeps the connection open. */
 async function holdConnection(port: number) {
   const socket = connect(port, "127.0.0.1");
-  socket.on("error", () => undefined); // being reset is one of the ways to end
+  socket.on("error", () => undefined); // a reset is expected
   await once(socket, "connect");
   socket.write("GET / HTTP/1.1\r\nHost: localhost\r\n");
   return socket;
 }
 
 async function sendSignal(pids: readonly number[], signal: NodeJS.Signals): Promise<void> {
-  // Workers end with their main process, perhaps before their turn has come.
+  // A worker may already have exited with its main process.
   for (const pid of pids) signalProcess(pid, signal);
-  if (signal === "SIGKILL") await eventually("they are gone", () => !pids.some(alive));
+  if (signal === "SIGKILL") await eventually("the processes have exited", () => !pids.some(alive));
   if (signal === "SIGSTOP") await eventually("their threads are stopped", () => pids.every(isStopped));
 }
 
@@ -70,7 +70,7 @@ await inLab(import.meta.url, () => {
   for (const kind of SERVERS) {
     const about = (title: string, story: Story) => serverTest(kind, title, story);
 
-    about("starts, serves, reloads and stops, each as often as asked", async (subject) => {
+    about("start, reload and stop are idempotent", async (subject) => {
       const codes: number[] = [];
       for (const action of ["monitor", "start", "monitor", "start", "monitor", "reload", "monitor"]) {
         codes.push((await subject.run(action)).rc);
@@ -84,7 +84,7 @@ await inLab(import.meta.url, () => {
       assert.ok(!alive(pid));
     });
 
-    about("a broken configuration is refused at start, in the server's own words", async (subject) => {
+    about("start fails on an invalid configuration, with the server's error message", async (subject) => {
       subject.breakConfiguration();
       for (const action of ["validate-all", "start"]) {
         const { rc, reason } = await subject.run(action);
@@ -95,7 +95,7 @@ await inLab(import.meta.url, () => {
       assert.equal((await subject.run("monitor")).rc, 7);
     });
 
-    about("a broken configuration is refused at reload, and the old one goes on", async (subject) => {
+    about("reload rejects an invalid configuration and keeps the old one", async (subject) => {
       const pid = await start(subject);
       subject.breakConfiguration();
       const { rc, reason } = await subject.run("reload");
@@ -106,7 +106,7 @@ await inLab(import.meta.url, () => {
       assert.equal((await subject.run("monitor")).rc, kind.watchesConfiguration ? DEGRADED : 0);
     });
 
-    about("an address that is taken is a failed start that says so", async (subject) => {
+    about("start reports a port that is already in use", async (subject) => {
       const squatter = createServer().listen(subject.port, "127.0.0.1");
       await once(squatter, "listening");
       const { rc, reason } = await subject.run("start");
@@ -116,7 +116,7 @@ await inLab(import.meta.url, () => {
       assert.equal((await subject.run("monitor")).rc, 7);
     });
 
-    about("killed with all its workers: monitor says 7, start works again", async (subject) => {
+    about("after all processes are killed, monitor returns 7 and start works", async (subject) => {
       const pid = await start(subject);
       await sendSignal([pid, ...(await workersOf(pid))], "SIGKILL");
       assert.equal((await subject.run("monitor")).rc, 7);
@@ -125,7 +125,7 @@ await inLab(import.meta.url, () => {
     });
 
     about(
-      "only its main process killed: workers that stay are an error, and start gets rid of them",
+      "after the main process is killed, orphaned workers fail the monitor and start removes them",
       async (subject) => {
         const pid = await start(subject);
         const workers = await workersOf(pid);
@@ -138,7 +138,7 @@ await inLab(import.meta.url, () => {
       },
     );
 
-    about("frozen: monitor fails within its limit, and stop ends it all the same", async (subject) => {
+    about("a suspended server fails the monitor and can still be stopped", async (subject) => {
       const pid = await start(subject);
       const all = [pid, ...(await workersOf(pid))];
       await sendSignal(all, "SIGSTOP");
@@ -147,7 +147,7 @@ await inLab(import.meta.url, () => {
       assert.deepEqual(all.filter(alive), []);
     });
 
-    about(`frozen workers: monitor asks the ${kind.asked} and fails`, async (subject) => {
+    about(`suspended workers fail the monitor's ${kind.asked} check`, async (subject) => {
       const workers = await workersOf(await start(subject));
       await sendSignal(workers, "SIGSTOP");
       const { rc, reason } = await subject.run("monitor");
@@ -157,7 +157,7 @@ await inLab(import.meta.url, () => {
       assert.equal((await subject.run("monitor")).rc, 0);
     });
 
-    about("a stop takes no new connections, and ends at the drain deadline when one is held", async (subject) => {
+    about("stop refuses new connections, and closes open ones after drain_timeout", async (subject) => {
       const pid = await start(subject);
       const held = await holdConnection(subject.port);
       let open = true;
@@ -172,7 +172,7 @@ await inLab(import.meta.url, () => {
       await eventually("the held connection is closed", () => !open);
     });
 
-    about("a reload fails no request, and brings the new configuration", async (subject) => {
+    about("reload activates the new configuration without failing a request", async (subject) => {
       await start(subject);
       let reloading = true;
       const reloads = (async () => {
@@ -191,7 +191,7 @@ await inLab(import.meta.url, () => {
       await eventually("the newest configuration answers", async () => (await ask(subject.url)) === "fourth");
     });
 
-    about("a stale pid file with somebody else's number harms nobody", async (subject) => {
+    about("a stale pid file that names an unrelated process is ignored", async (subject) => {
       const state = join(subject.directory, "state");
       mkdirSync(state);
       const pidFile =
@@ -207,7 +207,7 @@ await inLab(import.meta.url, () => {
   const [haproxy] = SERVERS;
   assert.ok(haproxy);
 
-  serverTest(haproxy, "an edited stats socket line counts only from the next reload on", async (subject) => {
+  serverTest(haproxy, "a changed stats socket path is used only after the next reload", async (subject) => {
     await start(subject);
     const moved = haproxy.configuration(subject.directory, subject.port, "second").replace("stats.sock", "moved.sock");
     writeFileSync(subject.conf, moved);
@@ -216,7 +216,7 @@ await inLab(import.meta.url, () => {
     assert.equal((await subject.run("monitor")).rc, 0);
   });
 
-  serverTest(haproxy, "without a stats socket the process alone is monitored, and start says so", async (subject) => {
+  serverTest(haproxy, "without a stats socket, start warns and only the process is monitored", async (subject) => {
     const bare = haproxy.configuration(subject.directory, subject.port, "first").replace(/.*stats socket.*\n/, "");
     writeFileSync(subject.conf, bare);
     assert.match((await subject.run("start")).stderr, /no stats socket in /);

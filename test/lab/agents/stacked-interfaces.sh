@@ -1,6 +1,7 @@
 #!/bin/bash
-# The first process of a user-mode Linux (stacked-interfaces.test.ts), in which the whole file system of this machine is, to be read: makes a VLAN and a
-# bond, and has the agent vip put addresses there. Prints a line for each operation: INTERFACE ADDRESS OPERATION EXIT-CODE ADDRESSES-THERE.
+# The init process of the User-Mode Linux guest in stacked-interfaces.test.ts, with the host's file system mounted
+# read-only. Creates a VLAN and a bond, and runs the vip agent on them. Prints one line per operation: INTERFACE ADDRESS
+# OPERATION EXIT-CODE ADDRESS-COUNT.
 set -u
 agent=${0%/test/*}/resource-agents/vip
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin

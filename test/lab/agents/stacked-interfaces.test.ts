@@ -1,6 +1,6 @@
 /**
- * Addresses on a VLAN and on a bond, whatever the kernel of this machine has: in one of their own, Debian's user-mode Linux, which is a program.
- * What else `vip` does with interfaces on top of others is tried in vip.test.ts.
+ * Runs the `vip` agent on a VLAN and a bond in User-Mode Linux, because the host's kernel may support neither.
+ * vip.test.ts covers other stacked interfaces.
  */
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
@@ -12,7 +12,7 @@ import { PROJECT } from "../../../lab/common/project.js";
 
 const KERNEL = "/usr/bin/linux.uml";
 const INIT = join(PROJECT, "test/lab/agents/stacked-interfaces.sh");
-/** The files of this machine, which it may only read; its console is our standard output. */
+/** Mounts the host's file system read-only, and sends the console to standard output. */
 const ARGUMENTS = [
   "mem=256M",
   "root=/dev/root",
@@ -26,7 +26,7 @@ const LIMIT_MS = 60_000;
 
 const skip = existsSync(KERNEL) ? false : "not installed: user-mode-linux, which Debian has for some processors only";
 
-test("a VLAN and a bond carry addresses as any interface", { skip }, async () => {
+test("vip works on a VLAN and on a bond", { skip }, async () => {
   const { stdout } = await promisify(execFile)(KERNEL, [...ARGUMENTS, `init=${INIT}`], { timeout: LIMIT_MS });
   const seen = stdout.split(/\r?\n/);
   for (const nic of ["card0.5", "bond0"])

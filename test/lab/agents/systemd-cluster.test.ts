@@ -1,4 +1,4 @@
-/** A unit of systemd as a resource: started, lost, recovered where it was and, with its node, on another; systemd itself is a stand-in. */
+/** Recovery and failover of a systemd resource, against a fake systemd. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
@@ -16,7 +16,7 @@ const SYSTEMD = fileURLToPath(new URL("../support/systemd-machine.js", import.me
 await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
 
-  test("a unit that dies is started again at once, and on another node when its node dies", {
+  test("a failed unit is restarted at once, and fails over when its node dies", {
     skip: busSkipReason,
   }, async () => {
     const cluster = await Cluster.start(lab(), { size: 3 });
@@ -33,9 +33,9 @@ await inLab(import.meta.url, () => {
 
     const pid = unitPid(machine);
     process.kill(pid ?? 0, "SIGKILL");
-    // Long before its next monitor; and it was the cluster, not systemd, that started it.
+    // The monitor interval is an hour, so the cluster must have reacted to systemd's notification.
     const seen = await cluster.waitFor(
-      "it runs again",
+      "the unit is running again",
       (picture) => activeNode(picture, "web") === first && ![undefined, pid].includes(unitPid(machine)),
     );
     const failed = Object.values(seen.state.status.nodes[first]?.operations ?? {}).map((each) => each.exitReason);
@@ -45,13 +45,16 @@ await inLab(import.meta.url, () => {
     const second = await running(first);
     await cluster.crm("resource", "stop", "web");
     const last = cluster.node(second).machine;
-    await eventually("it is stopped, and systemd's again", () => {
+    await eventually("the unit is stopped and its drop-in is removed", () => {
       return unitPid(last) === undefined && !existsSync(last.pathInside("/run/systemd/system/web.service.d"));
     });
     assert.deepEqual(cluster.unexpectedExits, []);
 
     async function running(notOn: string | undefined): Promise<string> {
-      const picture = await cluster.waitFor("it runs", (each) => ![undefined, notOn].includes(activeNode(each, "web")));
+      const picture = await cluster.waitFor(
+        "the unit is running",
+        (each) => ![undefined, notOn].includes(activeNode(each, "web")),
+      );
       return activeNode(picture, "web") ?? "";
     }
   });
@@ -62,7 +65,7 @@ async function startSystemd(machine: Machine): Promise<void> {
   if (stdout) await once(stdout, "data");
 }
 
-/** The machine's init sleeps, too. */
+/** The unit runs `sleep`, but so does a direct child of the machine's init. */
 function unitPid(machine: Machine): number | undefined {
   return machine.processes().find(({ name, parentPid }) => name === "sleep" && parentPid !== machine.initPid)?.pid;
 }

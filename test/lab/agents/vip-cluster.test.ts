@@ -1,7 +1,4 @@
-/**
- * Addresses of a running cluster, on a second network: what the cluster does when somebody takes one away, and when the network is back
- * after it was cut.
- */
+/** Virtual IPs on a running cluster: restoring removed addresses, and announcing them after the network recovers. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
@@ -27,7 +24,7 @@ await inLab(import.meta.url, () => {
   let client: Machine;
   let holder: Machine;
 
-  test("three nodes with two networks, and four addresses on the second one", async () => {
+  test("setup: three nodes with two networks, and four addresses on the second", async () => {
     cluster = await Cluster.start(lab(), { links: 2 });
     client = lab().addMachine("client", "client", 2);
     await client.powerOn();
@@ -46,7 +43,7 @@ await inLab(import.meta.url, () => {
     return monotonicMs() - began;
   }
 
-  test("an address that is taken away is restored: an event, and no failure", async (context) => {
+  test("a removed address is restored and logged, without counting as a failure", async (context) => {
     const before = await cluster.waitUntilSettled();
     const times: number[] = [];
     for (let round = 0; round < 5; round++) {
@@ -64,9 +61,11 @@ await inLab(import.meta.url, () => {
     assert.equal(told.match(line)?.length, 5, told);
   });
 
-  test("a sixth time within a minute it is a failure", async () => {
+  test("the sixth removal within a minute is a failure", async () => {
     await takeAway(FIRST);
-    await cluster.waitFor("it has failed", (picture) => failCounts(picture).some((name) => name.includes("vip1")));
+    await cluster.waitFor("vip1 has a fail count", (picture) =>
+      failCounts(picture).some((name) => name.includes("vip1")),
+    );
     await cluster.waitUntilSettled();
     assert.match(
       await cluster.crm("history", "log"),
@@ -76,20 +75,20 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
   });
 
-  test("what is unmanaged is left alone", async () => {
+  test("an unmanaged address is not restored", async () => {
     const [, , , last] = ADDRESSES;
     await cluster.crm("resource", "unmanage", "vip4");
     await cluster.waitUntilSettled();
     await takeAway(last);
-    await cluster.waitFor("its monitor says so", (picture) =>
+    await cluster.waitFor("vip4 has a fail count", (picture) =>
       failCounts(picture).some((name) => name.includes("vip4")),
     );
     assert.equal(holdsAddress(holder, last), false);
     await cluster.crm("resource", "manage", "vip4");
-    await cluster.waitFor("it is put back", () => holdsAddress(holder, last));
+    await cluster.waitFor("the address is restored", () => holdsAddress(holder, last));
   });
 
-  test("an address that the configuration has no longer is taken off: the resource has another one, or is removed", async () => {
+  test("the old address is removed when the ip parameter changes or the resource is deleted", async () => {
     const [, , , last] = ADDRESSES;
     await cluster.crm("resource", "param", "vip4", "set", "ip", "198.18.1.105");
     await cluster.waitUntilSettled();
@@ -108,7 +107,7 @@ await inLab(import.meta.url, () => {
     );
   });
 
-  /** Announcing goes on for half a minute after a start: it ends where the file of whoever announces is gone. */
+  /** Cancels the announcements that repeat for 30 s after a start, by removing their pid files. */
   const endAnnouncing = () => holder.runOrFail(["find", "/run", "-name", "*.announcer", "-delete", "-print"]);
 
   async function heardAfter(what: string, mend: () => Promise<void>): Promise<void> {
@@ -122,7 +121,7 @@ await inLab(import.meta.url, () => {
     announcements.stop();
   }
 
-  test("a link that is up again is told to the neighbours, before the cluster has missed it", {
+  test("addresses are announced when the carrier returns, even after a very short outage", {
     skip: mute,
   }, async () => {
     await cluster.waitUntilSettled();
@@ -133,7 +132,7 @@ await inLab(import.meta.url, () => {
     });
   });
 
-  test("a network that was cut without a carrier lost is told, too", { skip: mute }, async () => {
+  test("addresses are announced after a partition without carrier loss heals", { skip: mute }, async () => {
     await lab().network.isolate(holder.port(1));
     await eventually("the link is down", async () => {
       const links = (await cluster.dcStatus())?.state.links ?? [];
@@ -145,20 +144,23 @@ await inLab(import.meta.url, () => {
     assert.deepEqual(lab().errors, []);
   });
 
-  test("an address that a stranger has is taken by no node, and status and journal name the stranger", async () => {
+  test("no node takes an address that another host uses, and the status and history name that host", async () => {
     const taken = client.addresses[1] ?? "";
     await cluster.crm("configure", "primitive", "double", "ocf:quorate:vip", `ip=${taken}`);
-    await cluster.waitFor("all have tried", (picture) => {
+    await cluster.waitFor("start has failed on all nodes", (picture) => {
       return failCounts(picture).filter((name) => name.includes("double")).length === cluster.nodes.length;
     });
     await assertTold(/is in use by another host, 02:00:/);
     assert.ok(!cluster.nodes.some(({ machine }) => holdsAddress(machine, taken)));
   });
 
-  test("when its interface is removed it goes to another node, and status and journal say why", async () => {
+  test("an address fails over when its interface is deleted, and the status and history show why", async () => {
     await holder.runOrFail(["ip", "link", "delete", "eth1"]);
     lab().network.lost(holder.port(1));
-    await cluster.waitFor("it has moved", (picture) => ![undefined, holder.name].includes(activeNode(picture, "web")));
+    await cluster.waitFor(
+      "the group has moved",
+      (picture) => ![undefined, holder.name].includes(activeNode(picture, "web")),
+    );
     await assertTold(/no active interface is in the network of/);
   });
 
@@ -200,5 +202,5 @@ function medianOf(times: readonly number[]): number {
 
 function tellTimes(context: TestContext, times: readonly number[]): void {
   const sorted = [...times].sort((a, b) => a - b).map(Math.round);
-  context.diagnostic(`taken away -> back: median ${Math.round(medianOf(times))} ms, of ${sorted.join(" ")}`);
+  context.diagnostic(`time to restore: median ${Math.round(medianOf(times))} ms, of ${sorted.join(" ")}`);
 }

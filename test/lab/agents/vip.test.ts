@@ -1,4 +1,4 @@
-/** The `vip` agent between two machines: who has the address, and whom the neighbour believes. */
+/** The `vip` agent on one machine, with a second machine to observe its announcements. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { beforeEach, test } from "node:test";
@@ -31,7 +31,7 @@ const FAMILIES: readonly Family[] = [
 
 const muteOnes = FAMILIES.map(({ mute }) => mute).find(Boolean) ?? false;
 
-/** A kernel may have neither VLANs nor bonds; the others are stacked in the same way. All are named as VLANs are. */
+/** The kernel may lack VLANs and bonds, so other stacked types are tested too. All use a VLAN-style name. */
 const STACKED = {
   VLAN: ["link add link eth0 name eth0.5 type vlan id 5", "link set eth0.5 up"],
   bond: [
@@ -51,7 +51,7 @@ await inLab(import.meta.url, () => {
   let node: Machine;
   let neighbour: Machine;
 
-  test("a node with a second interface, and a neighbour", async () => {
+  test("setup: a node with a second interface, and a neighbour", async () => {
     node = lab().addMachine("node", "node");
     neighbour = lab().addMachine("neighbour", "client");
     await Promise.all([node.powerOn(), neighbour.powerOn()]);
@@ -79,7 +79,7 @@ await inLab(import.meta.url, () => {
 
   const usesAddress = async (ip: string, nic: string) => (await addressesOf(nic)).includes(`${ip}/`);
 
-  /** As after the death of the last holder: the neighbour still sends to its card. */
+  /** Points the neighbour's cache at the MAC address of a failed holder. */
   const rememberDeadNode = (ip: string) =>
     neighbour.runOrFail(["ip", "neigh", "replace", ip, "lladdr", A_DEAD_NODE, "dev", "eth0", "nud", "stale"]);
 
@@ -95,7 +95,7 @@ await inLab(import.meta.url, () => {
   });
 
   for (const { name, ip, elsewhere, bits, network, mute } of FAMILIES) {
-    test(`${name}: starts, runs and stops, each as often as asked`, async () => {
+    test(`${name}: start and stop are idempotent`, async () => {
       const story = ["validate-all", "monitor", "start", "monitor", "start", "monitor", "stop", "monitor", "stop"];
       assert.deepEqual(await codes(story, { ip }), [0, 7, 0, 0, 0, 0, 0, 7, 0]);
     });
@@ -105,7 +105,7 @@ await inLab(import.meta.url, () => {
       assert.ok((await addressesOf("eth0")).includes(`${ip}/${network}`));
     });
 
-    test(`${name}: an address of no network here needs an interface, and is a host's alone`, async () => {
+    test(`${name}: an address outside all local networks requires nic, and gets a host prefix`, async () => {
       const lost = await vip("start", { ip: elsewhere });
       assert.equal(lost.code, 1);
       assert.match(lost.reason, new RegExp(`network of ${elsewhere}: .*set nic`));
@@ -114,14 +114,14 @@ await inLab(import.meta.url, () => {
       await vip("stop", { ip: elsewhere });
     });
 
-    test(`${name}: neighbours believe the new holder before start returns`, { skip: mute }, async () => {
+    test(`${name}: the neighbour's cache is updated before start returns`, { skip: mute }, async () => {
       await rememberDeadNode(ip);
       assert.ok(await believesDeadNode(ip));
       assert.equal((await vip("start", { ip })).code, 0);
       assert.equal(await believesDeadNode(ip), false);
     });
 
-    test(`${name}: it is not announced any more once it is gone`, { skip: mute }, async () => {
+    test(`${name}: announcements end when the address is stopped`, { skip: mute }, async () => {
       await vip("start", { ip });
       await vip("stop", { ip });
       await rememberDeadNode(ip);
@@ -129,26 +129,26 @@ await inLab(import.meta.url, () => {
       assert.ok(await believesDeadNode(ip));
     });
 
-    test(`${name}: an address that another host has is not taken, and the host is named`, async () => {
+    test(`${name}: start fails on an address conflict and names the other host`, async () => {
       const theirs = ["ip", "addr", "add", `${ip}/${network}`, "dev", "eth0", ...(name === "IPv6" ? ["nodad"] : [])];
       await neighbour.runOrFail(theirs);
       const { code, reason } = await vip("start", { ip, conflict_wait: "1s" });
       assert.equal(code, 1);
       assert.match(reason, new RegExp(`${ip} is in use by another host, 02:00:c6:12:00:33: `));
       assert.equal(await usesAddress(ip, "eth0"), false);
-      assert.equal((await vip("start", { ip, conflict_wait: "0" })).code, 0, "nobody is asked");
+      assert.equal((await vip("start", { ip, conflict_wait: "0" })).code, 0, "conflict detection is disabled");
       await vip("stop", { ip });
       await neighbour.runOrFail(["ip", "addr", "del", `${ip}/${network}`, "dev", "eth0"]);
       assert.equal((await vip("start", { ip, conflict_wait: "1s" })).code, 0);
     });
 
-    test(`${name}: stop takes it off whatever interface it is on`, async () => {
+    test(`${name}: stop removes the address from any interface`, async () => {
       await node.runOrFail(["ip", "addr", "add", `${ip}/${bits}`, "dev", "spare"]);
       assert.equal((await vip("stop", { ip, nic: "eth0" })).code, 0);
       assert.equal(await usesAddress(ip, "spare"), false);
     });
 
-    test(`${name}: on a wrong interface it is neither running nor stopped, and start moves it`, async () => {
+    test(`${name}: an address on the wrong interface fails the monitor, and start moves it`, async () => {
       await node.runOrFail(["ip", "addr", "add", `${ip}/${bits}`, "dev", "spare"]);
       const { code, reason } = await vip("monitor", { ip, nic: "eth0" });
       assert.equal(code, 1);
@@ -157,7 +157,7 @@ await inLab(import.meta.url, () => {
       assert.deepEqual([await usesAddress(ip, "spare"), await usesAddress(ip, "eth0")], [false, true]);
     });
 
-    test(`${name}: an interface without carrier fails the monitor, and works again with it`, async () => {
+    test(`${name}: the monitor fails while the interface has no carrier`, async () => {
       await vip("start", { ip });
       await lab().network.unplug("node");
       const { code, reason } = await vip("monitor", { ip });
@@ -167,7 +167,7 @@ await inLab(import.meta.url, () => {
       await eventually("the carrier is back", async () => (await vip("monitor", { ip })).code === 0);
     });
 
-    test(`${name}: where ip fails it is stopped only if the kernel does not have it`, async () => {
+    test(`${name}: if ip is broken, the resource counts as stopped only if the kernel lacks the address`, async () => {
       const withoutIp = async () => {
         const program = (await node.runOrFail(["sh", "-c", "command -v ip"])).trim();
         await node.runOrFail(["mount", "--bind", "/bin/false", program]);
@@ -178,7 +178,7 @@ await inLab(import.meta.url, () => {
       assert.deepEqual(await withoutIp(), [1, 1, 1]);
     });
 
-    test(`${name}: an interface that is not there is named`, async () => {
+    test(`${name}: start reports a missing interface`, async () => {
       const { code, reason } = await vip("start", { ip, nic: "eth9" });
       assert.equal(code, 5);
       assert.match(reason, /parameter nic: no interface eth9/);
@@ -199,12 +199,12 @@ await inLab(import.meta.url, () => {
     announcements.stop();
   });
 
-  test("a full table of tracked connections is told, and no failure", async (context) => {
+  test("a full conntrack table is reported as degraded", async (context) => {
     const table = "/proc/sys/net/netfilter/nf_conntrack_";
     if ((await node.run(["cat", `${table}count`, `${table}max`])).code !== 0)
       return context.skip("this kernel tracks no connections");
     await vip("start", { ip: "198.18.0.101" });
-    // the limit is the machine's, and not a lab's to change
+    // The limit is global to the host, so fake it with a bind mount.
     await node.runOrFail(["sh", "-c", `echo 1 >limit && mount --bind limit ${table}max`]);
     await node.runOrFail([
       "nft",
@@ -221,7 +221,7 @@ await inLab(import.meta.url, () => {
     assert.deepEqual(await codes(["monitor", "stop"], { ip: "198.18.0.101" }), [0, 0]);
   });
 
-  test("several addresses are one resource: all there, or none, or a failure that names the one that is missing", async () => {
+  test("a resource with several addresses fails if one is missing, and names it", async () => {
     const ip = "198.18.0.101, 198.18.0.102 fd00:18::102";
     assert.deepEqual(await codes(["validate-all", "monitor", "start", "monitor"], { ip }), [0, 7, 0, 0]);
     for (const each of ["198.18.0.101/24", "198.18.0.102/24", "fd00:18::102/64"]) {
@@ -234,13 +234,13 @@ await inLab(import.meta.url, () => {
   });
 
   for (const [kind, [create = "", ...more]] of Object.entries(STACKED)) {
-    test(`an interface on top of another one (${kind}) carries addresses as any`, async (context) => {
+    test(`works on a stacked interface (${kind})`, async (context) => {
       const nic = "eth0.5";
       const { code, stderr } = await node.run(["ip", ...create.split(" ")]);
       if (/Unknown device type|not supported/.test(stderr)) return context.skip(`this kernel has no ${kind}`);
       assert.equal(code, 0, stderr);
       for (const line of more) await node.runOrFail(["ip", ...line.split(" ")]);
-      await eventually("it has a carrier", async () => (await addressesOf(nic)).includes("UP"));
+      await eventually("the interface has a carrier", async () => (await addressesOf(nic)).includes("UP"));
       for (const ip of ["198.19.5.100", "fd00:19:5::100"]) {
         assert.deepEqual(await codes(["start", "monitor"], { ip, nic }), [0, 0]);
         assert.ok(await usesAddress(ip, nic));
@@ -251,7 +251,7 @@ await inLab(import.meta.url, () => {
     });
   }
 
-  test("IPv4: an address on an interface that is down is not running, but not stopped either", async () => {
+  test("IPv4: an address on an interface that is down fails the monitor", async () => {
     const params = { ip: "198.19.0.100", nic: "spare" };
     await vip("start", params);
     await node.runOrFail(["ip", "link", "set", "spare", "down"]);
@@ -262,7 +262,7 @@ await inLab(import.meta.url, () => {
     await node.runOrFail(["ip", "link", "set", "spare", "up"]);
   });
 
-  test("IPv4: taking one address away leaves the others of its network", async () => {
+  test("IPv4: removing the primary address keeps the others in its network", async () => {
     const [first, second] = ["198.19.0.101", "198.19.0.102"].map((ip) => ({ ip, nic: "eth0", cidr_netmask: "24" }));
     assert.ok(first && second);
     await vip("start", first);
@@ -272,7 +272,7 @@ await inLab(import.meta.url, () => {
     await vip("stop", second);
   });
 
-  test("IPv6: it is ready at once, and never the source of this node's own connections", async () => {
+  test("IPv6: the address is usable at once, and is never chosen as a source address", async () => {
     const ip = "fd00:18::101";
     await vip("start", { ip });
     const shown = await node.runOrFail(["ip", "-6", "addr", "show", "to", ip]);

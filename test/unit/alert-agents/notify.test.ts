@@ -1,4 +1,4 @@
-/** The notify agent: which command an event runs, and with what. */
+/** The notify alert agent's choice of command and arguments for each event. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -18,13 +18,13 @@ async function run(event: Values): Promise<readonly [number, string]> {
   return [end.rc, end.stdout];
 }
 
-test("each state has its command, and all have one together", async () => {
+test("runs the command for the state, then the `any` command", async () => {
   assert.deepEqual(await run({}), [0, "up a b\nany INSTANCE vip MASTER\n"]);
   assert.deepEqual(await run({ task: "stop" }), [0, "down\nany INSTANCE vip BACKUP\n"]);
   assert.deepEqual(await run({ task: "monitor", rc: "7" }), [3, "any INSTANCE vip FAULT\n"]);
 });
 
-test("of others nothing is said", async () => {
+test("ignores other resources and node events", async () => {
   assert.deepEqual(await run({ rsc: "web" }), [0, ""]);
   assert.deepEqual(await run({ kind: "node", desc: "lost" }), [0, ""]);
 });

@@ -1,4 +1,4 @@
-/** Commands started from bundles (bin/command.js, scripts/bundle.js), in a small project of its own with the real launchers. */
+/** Tests bin/command.js and scripts/bundle.js on a small fake project with the real launchers. */
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
@@ -12,7 +12,7 @@ const root = process.env.QUORATE_ROOT ?? process.cwd();
 const LONG_AGO = new Date("2001-01-01");
 const FAR_AHEAD = new Date("2101-01-01");
 
-/** `crm` prints a word of another module; `crm_mon` fails with its own URL. */
+/** `crm` prints a word imported from another module; `crm_mon` throws an error containing its own URL. */
 const MODULES: Readonly<Record<string, string>> = {
   "core/word.js": wordModule("first"),
   "cli/crm/main.js":
@@ -29,7 +29,7 @@ function wordModule(word: string): string {
   return `export const word = ${JSON.stringify(word)};\n`;
 }
 
-/** All the others do nothing, and do it well. */
+/** No-op modules for all other commands. */
 function idleModules(): [string, string][] {
   const { COMMANDS } = createRequire(import.meta.url)(join(root, "bin/command.js")) as {
     readonly COMMANDS: Readonly<Record<string, { readonly module: string; readonly name: string }>>;
@@ -76,12 +76,12 @@ function project(context: TestContext): Project {
   return new Project(temporaryDirectory(context));
 }
 
-test("a command runs from its modules where there is no bundle", (context) => {
+test("a command without a bundle runs from its modules", (context) => {
   const { status, stdout } = project(context).run("crm");
   assert.deepEqual({ status, stdout }, { status: 3, stdout: "first" });
 });
 
-test("a bundle is used while nothing that it was made of is newer, and then no more", (context) => {
+test("a bundle is used until one of its inputs is newer", (context) => {
   const place = project(context);
   place.bundle();
 
@@ -103,7 +103,7 @@ test("a command loads a library from its bundle until the library changes", (con
   assert.equal(place.run("crm").stdout, "second");
 });
 
-test("the next build replaces a bundle whole", (context) => {
+test("a rebuild replaces the bundle and leaves no extra files", (context) => {
   const place = project(context);
   place.bundle();
   const before = readdirSync(place.at("dist/bundles"));
@@ -115,7 +115,7 @@ test("the next build replaces a bundle whole", (context) => {
   assert.equal(readdirSync(place.at("dist/bundles")).length, before.length);
 });
 
-test("where a clock was set back, a command is built and runs from its modules", (context) => {
+test("a command runs from its modules if their modification times are in the future", (context) => {
   const place = project(context);
   place.write("dist/src/core/word.js", wordModule("second"), FAR_AHEAD);
   place.bundle();

@@ -1,6 +1,6 @@
 /**
- * Runs a resource agent as the daemon would: by its path, with OCF_RESKEY_ variables and little else in its environment,
- * its output in pipes. Every run also proves that the agent leaves nothing behind that holds those pipes open.
+ * Runs a resource agent as the daemon does: with OCF_RESKEY_ variables in a minimal environment, and output in pipes.
+ * Every run also checks that the agent leaves no process holding those pipes open.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
@@ -73,7 +73,7 @@ export function runAgent(argv: readonly string[], env: Record<string, string>, i
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
     stderr += text;
   });
-  child.stdin.on("error", () => undefined).end(input); // an agent need not read what it does not ask for
+  child.stdin.on("error", () => undefined).end(input); // an agent may exit without reading its input
   return new Promise((resolve, reject) => {
     child.once("error", reject);
     child.once("exit", () => {
@@ -88,7 +88,7 @@ export function runAgent(argv: readonly string[], env: Record<string, string>, i
   });
 }
 
-/** For `skip`: why a test that needs these programs cannot run here; false when it can. */
+/** Returns a skip reason if any of the programs is not installed, otherwise false. */
 export function missing(...programs: readonly string[]): string | false {
   const path = `${process.env.PATH}:/usr/sbin:/sbin`;
   const absent = programs.filter(
@@ -97,7 +97,7 @@ export function missing(...programs: readonly string[]): string | false {
   return absent.length > 0 && `not installed: ${absent.join(", ")}`;
 }
 
-/** Runs, stopped by a signal or not, and is no zombie. */
+/** True if the process exists and is not a zombie. Suspended processes count as alive. */
 export function alive(pid: number): boolean {
   return parentOf(pid) !== undefined;
 }

@@ -1,4 +1,4 @@
-/** What `check` makes of the answers of its command, and what it tells the cluster. */
+/** The `check` agent's mapping from command results to attribute values. */
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ let check: AgentUnderTest;
 let told: string;
 let fine: string;
 
-/** In a cluster, whose `attrd_updater` writes down what it is told. The command asks for a file. */
+/** Installs a fake `attrd_updater` that logs its arguments. The checked command succeeds while a flag file exists. */
 beforeEach(() => {
   check = new AgentUnderTest("check");
   const tools = join(check.directory, "tools");
@@ -28,7 +28,7 @@ beforeEach(() => {
 });
 afterEach(() => check.dispose());
 
-/** The values that the cluster is told when the command answers like that, the first time at the start. */
+/** Runs start and then monitors, one per digit (1: the command succeeds). Returns the published values as digits. */
 async function values(answers: string, params: Params = {}): Promise<string> {
   for (const [index, answer] of [...answers].entries()) {
     if (answer === "1") writeFileSync(fine, "");
@@ -38,7 +38,7 @@ async function values(answers: string, params: Params = {}): Promise<string> {
   return [...readFileSync(told, "utf8").matchAll(/--name web --update-both (\d)/g)].map(([, value]) => value).join("");
 }
 
-test("the attribute follows the command, and goes with the agent", async () => {
+test("the attribute follows the command's result, and is deleted on stop", async () => {
   assert.equal((await check.run("monitor")).rc, 7);
   assert.equal(await values("1001"), "1001");
   assert.equal((await check.run("stop")).rc, 0);
@@ -46,14 +46,14 @@ test("the attribute follows the command, and goes with the agent", async () => {
   assert.equal((await check.run("monitor")).rc, 7);
 });
 
-test("only so many answers in a row change it", async () => {
+test("the attribute changes only after `rise` or `fall` consecutive results", async () => {
   assert.equal(await values("10100110111", { fall: "2", rise: "3" }), "11110000001");
 });
 
-test("it may have to prove itself first", async () => {
+test("with init_fail, the attribute is 0 until `rise` successes", async () => {
   assert.equal(await values("1110", { init_fail: "true", rise: "3" }), "0010");
 });
 
-test("a command that takes too long has failed", async () => {
+test("a command that times out counts as failed", async () => {
   assert.equal(await values("1", { command: "sleep 60", patience: "100ms" }), "0");
 });

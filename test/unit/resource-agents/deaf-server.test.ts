@@ -1,6 +1,6 @@
 /**
- * HAProxy's main process can lose a signal that comes just after its start (seen with 2.6, once in 300 stops on a busy
- * machine). That cannot be had at will, so a program that always loses the first one stands in for it here.
+ * HAProxy's main process can lose a signal that arrives just after it starts (seen with 2.6, once in 300 stops on a
+ * busy machine). This cannot be reproduced on demand, so the test uses a fake server that ignores the first signal.
  */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
@@ -21,7 +21,7 @@ for pidfile; do :; done
 setsid "$0" main "$pidfile" </dev/null >/dev/null 2>&1 &
 `;
 
-test("a server that did not hear the first request to stop is asked again", async () => {
+test("stop repeats the signal if the server misses the first one", async () => {
   const subject = new AgentUnderTest("haproxy");
   const [binary, conf] = [join(subject.directory, "deaf"), join(subject.directory, "haproxy.cfg")];
   writeFileSync(binary, DEAF_SERVER, { mode: 0o755 });

@@ -10,43 +10,43 @@ beforeEach(() => {
 });
 afterEach(() => dummy.dispose());
 
-test("starts, runs and stops, each as often as asked", async () => {
+test("start and stop are idempotent", async () => {
   const story = ["monitor", "start", "monitor", "start", "monitor", "reload", "stop", "monitor", "stop", "monitor"];
   const codes: number[] = [];
   for (const action of story) codes.push((await dummy.run(action)).rc);
   assert.deepEqual(codes, [7, 0, 0, 0, 0, 0, 0, 7, 0, 7]);
 });
 
-test("its state is a file below HA_RSCTMP, which it creates", async () => {
+test("start creates HA_RSCTMP and the state file in it", async () => {
   await dummy.run("start");
   assert.ok(existsSync(join(dummy.directory, "state", "Dummy-web:0.state")));
 });
 
-test("fails to start when told to, and is not running then", async () => {
+test("fail_start fails the start and leaves the resource stopped", async () => {
   const { rc, reason } = await dummy.run("start", { fail_start: "yes" });
   assert.deepEqual([rc, reason], [1, "start fails because fail_start is set"]);
   assert.equal((await dummy.run("monitor")).rc, 7);
 });
 
-test("fails to stop when told to, and still runs then", async () => {
+test("fail_stop fails the stop and leaves the resource running", async () => {
   await dummy.run("start");
   assert.equal((await dummy.run("stop", { fail_stop: "1" })).rc, 1);
   assert.equal((await dummy.run("monitor")).rc, 0);
 });
 
-test("takes as long as it is told to", async () => {
+test("op_sleep delays the action", async () => {
   const before = process.hrtime.bigint();
   await dummy.run("start", { op_sleep: "0.15" });
   assert.ok(process.hrtime.bigint() - before >= 150_000_000n);
 });
 
-test("says where it cannot write", async () => {
+test("reports the path of an unwritable state file", async () => {
   const { rc, reason } = await dummy.run("start", { state: "/proc/nowhere/state" });
   assert.equal(rc, 4);
   assert.match(reason, /\/proc\/nowhere\/state/);
 });
 
-test("a parameter that went bad while it runs does not keep it from stopping", async () => {
+test("stop succeeds even if a parameter has become invalid", async () => {
   await dummy.run("start");
   assert.equal((await dummy.run("stop", { op_sleep: "soon" })).rc, 0);
   assert.equal((await dummy.run("monitor")).rc, 7);

@@ -1,4 +1,4 @@
-/** `fence_lab` against the lab's own power switch, and against switches that are not there or do not behave. */
+/** Runs `fence_lab` against the lab's power switch, and against missing and misbehaving switches. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
@@ -47,7 +47,7 @@ after(() => {
   for (const each of directories) rmSync(each, { recursive: true });
 });
 
-test("off, on and reboot turn the plug, and status tells by its exit code", async () => {
+test("off, on and reboot switch the plug, and status reports it in the exit code", async () => {
   const status = async () => (await fence({ action: "status", port: "lb1", switch: directory })).rc;
   assert.equal(await status(), 0);
   assert.equal((await fence({ action: "off", port: "lb1", switch: directory })).rc, 0);
@@ -58,22 +58,22 @@ test("off, on and reboot turn the plug, and status tells by its exit code", asyn
   assert.equal(lamp.powered, false);
 });
 
-test("list names the plugs, monitor asks for nothing", async () => {
+test("list prints the plugs, and monitor needs no plug", async () => {
   assert.equal((await fence({ action: "list", switch: directory })).stdout, "lb1,\nlb2,\n");
   assert.equal((await fence({ action: "monitor", switch: directory })).rc, 0);
 });
 
-test("options that it does not know are ignored, as that interface demands", async () => {
+test("unknown options are ignored, as the fence-agents API requires", async () => {
   const { rc } = await fence({ action: "monitor", switch: directory, nodename: "lb1", pcmk_host_list: "lb1 lb2" });
   assert.equal(rc, 0);
 });
 
-test("options on the command line do the same", async () => {
+test("accepts options on the command line", async () => {
   const run = await runAgent([agent, "--action=status", "-n", "lb2", "--switch", directory], env);
   assert.deepEqual([run.rc, run.stdout], [0, "Status: ON\n"]);
 });
 
-test("what the switch refuses is said, and fails", async () => {
+test("an error from the switch becomes the exit reason", async () => {
   const { rc, reason } = await fence({ action: "off", port: "lb9", switch: directory });
   assert.equal(rc, 1);
   assert.match(reason, /rejected 'off lb9': no plug lb9, there are lb1, lb2/);
@@ -83,7 +83,7 @@ test("no fifo is left behind", () => {
   assert.deepEqual(readdirSync(directory), ["requests"]);
 });
 
-test("many at once each get their own answer", async () => {
+test("concurrent requests each get their own reply", async () => {
   const asked = ["lb1", "lb2", "lb1", "lb9", "lb2"];
   const runs = await Promise.all(asked.map((port) => fence({ action: "off", port, switch: directory })));
   assert.deepEqual(
@@ -92,7 +92,7 @@ test("many at once each get their own answer", async () => {
   );
 });
 
-test("a switch that is not there, or that nobody serves, is an error and not a wait", async () => {
+test("a missing or unresponsive switch fails instead of hanging", async () => {
   const missing = await fence({ action: "off", port: "lb1", switch: "/no/such/switch" });
   assert.equal(missing.rc, 1);
   assert.match(missing.reason, /\/no\/such\/switch/);
@@ -119,7 +119,7 @@ test("an answer that is neither ok nor error is not a success", async () => {
   assert.match(reason, /'perhaps'/);
 });
 
-test("bad options are refused by name", async () => {
+test("errors name the invalid option", async () => {
   const cases: [Record<string, string>, RegExp][] = [
     [{ action: "off", port: "lb1" }, /option switch is required/],
     [{ action: "off", switch: directory }, /option plug is required for off/],
@@ -133,7 +133,7 @@ test("bad options are refused by name", async () => {
   }
 });
 
-test("describes itself", async () => {
+test("prints valid metadata", async () => {
   const { rc, stdout } = await runAgent([agent, "-o", "metadata"], env);
   assert.equal(rc, 0);
   assert.equal(XMLValidator.validate(stdout), true);

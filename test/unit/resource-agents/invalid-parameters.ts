@@ -22,7 +22,7 @@ export function testInvalidParameters(cases: readonly Case[]): void {
         assert.match(run.reason, reason);
         assert.equal(run.rc, rc);
       }
-      assert.equal((await subject.run("stop")).rc, 0, "what cannot have been started is stopped");
+      assert.equal((await subject.run("stop")).rc, 0, "stop succeeds despite invalid parameters");
       await subject.dispose();
     });
   }

@@ -1,4 +1,4 @@
-/** What the agents say about themselves: tools and people rely on it before anything runs. */
+/** Checks that each agent's metadata is complete and matches its actions. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -40,7 +40,7 @@ async function metaData(agent: string): Promise<ResourceAgent> {
 }
 
 for (const agent of RESOURCE_AGENTS) {
-  test(`${agent} describes itself completely`, async () => {
+  test(`${agent} has complete metadata`, async () => {
     const parsed = await metaData(agent);
     assert.equal(parsed["@name"], agent);
     assert.equal(parsed.version, "1.1");
@@ -53,7 +53,7 @@ for (const agent of RESOURCE_AGENTS) {
     }
   });
 
-  test(`${agent} does every action that it names, and refuses others with 3`, async () => {
+  test(`${agent} implements every advertised action, and returns 3 for others`, async () => {
     const parsed = await metaData(agent);
     const actions = parsed.actions.action.map((each) => each["@name"]);
     for (const action of parsed.actions.action) assert.match(action["@timeout"], /^\d+s$/);
@@ -67,7 +67,7 @@ for (const agent of RESOURCE_AGENTS) {
   });
 }
 
-test("meta-data touches nothing", async () => {
+test("meta-data does not create the state directory", async () => {
   for (const agent of RESOURCE_AGENTS) {
     const subject = new AgentUnderTest(agent);
     await subject.run("meta-data");

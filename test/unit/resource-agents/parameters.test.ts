@@ -1,4 +1,4 @@
-/** Bad parameters: refused before anything is done, by name, and with what to do about it. */
+/** Agents reject invalid parameters before acting, and name the parameter in the exit reason. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { AgentUnderTest } from "./agent-under-test.js";

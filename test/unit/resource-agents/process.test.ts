@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { eventually } from "../../lab/support/eventually.js";
 import { AgentUnderTest, alive, childrenOf, type Params } from "./agent-under-test.js";
 
-/** A subject for one test, stopped and removed after it. */
+/** Runs `body` with a fresh resource, and stops and removes the resource afterwards. */
 async function withProcess(params: Params, story: (subject: AgentUnderTest) => Promise<void>): Promise<void> {
   const subject = new AgentUnderTest("process", params);
   try {
@@ -26,7 +26,7 @@ function trapsInstalled(pid: number): Promise<void> {
   return eventually("the script has a child", () => childrenOf(pid).length > 0);
 }
 
-test("starts, runs and stops, each as often as asked", () =>
+test("start and stop are idempotent", () =>
   withProcess({ command: "sleep 1000" }, async (subject) => {
     assert.equal((await subject.run("monitor")).rc, 7);
     const pid = await started(subject);
@@ -38,7 +38,7 @@ test("starts, runs and stops, each as often as asked", () =>
     assert.equal((await subject.run("monitor")).rc, 7);
   }));
 
-test("names the process in the pid file and, at monitor too, in the watch file", () =>
+test("start writes the pid file, and monitor refreshes the watch file", () =>
   withProcess({ command: "sleep 1000" }, async (subject) => {
     const pid = await started(subject);
     assert.equal(readFileSync(join(subject.directory, "state", "process-web:0.pid"), "utf8"), `${pid}\n`);
@@ -47,7 +47,7 @@ test("names the process in the pid file and, at monitor too, in the watch file",
     assert.equal(subject.watchedPid(), pid);
   }));
 
-test("a program that ends at once is a failed start, with its exit code and last words", () =>
+test("start fails if the program exits at once, and reports its exit code and last log line", () =>
   withProcess({ command: "sh -c 'echo out of cheese; exit 3'" }, async (subject) => {
     const logfile = join(subject.directory, "log");
     const { rc, reason } = await subject.run("start", { logfile, grace: "60" });
@@ -56,22 +56,22 @@ test("a program that ends at once is a failed start, with its exit code and last
     assert.equal((await subject.run("monitor")).rc, 7);
   }));
 
-test("killed: monitor says 7, and start works again", () =>
+test("after the program is killed, monitor returns 7 and start works", () =>
   withProcess({ command: "sleep 1000" }, async (subject) => {
     const pid = await started(subject);
     process.kill(pid, "SIGKILL");
-    await eventually("it is gone", () => !alive(pid));
+    await eventually("the program has exited", () => !alive(pid));
     assert.equal((await subject.run("monitor")).rc, 7);
     assert.notEqual(await started(subject), pid);
   }));
 
-test("children that outlive the program are not 'stopped', and stop ends them", () =>
+test("children that outlive the program fail the monitor, and stop kills them", () =>
   withProcess({ command: "sh -c 'sleep 1000 & sleep 1000; true'" }, async (subject) => {
     const pid = await started(subject);
     await eventually("both children run", () => childrenOf(pid).length === 2);
     const children = childrenOf(pid);
     process.kill(pid, "SIGKILL");
-    await eventually("it is gone", () => !alive(pid));
+    await eventually("the program has exited", () => !alive(pid));
     const { rc, reason } = await subject.run("monitor");
     assert.equal(rc, 1);
     assert.match(reason, /its children are still running/);
@@ -88,7 +88,7 @@ test("a program that ignores the stop signal is killed, children included", () =
     assert.deepEqual(all.filter(alive), []);
   }));
 
-test("the operation's own timeout cuts a long stop short", () =>
+test("the operation's timeout caps stop_timeout", () =>
   withProcess({ command: `sh -c 'trap "" TERM; while :; do sleep 1; done'`, stop_timeout: "1000" }, async (subject) => {
     const pid = await started(subject);
     await trapsInstalled(pid);
@@ -96,7 +96,7 @@ test("the operation's own timeout cuts a long stop short", () =>
     assert.ok(!alive(pid));
   }));
 
-test("stop sends the signal that the program wants", () =>
+test("stop sends the configured stop_signal", () =>
   withProcess(
     { command: `sh -c 'trap "echo bye; exit" INT; trap "" TERM; while :; do sleep 0.05; done'` },
     async (subject) => {
@@ -108,17 +108,17 @@ test("stop sends the signal that the program wants", () =>
     },
   ));
 
-test("frozen: monitor fails and says how to go on; stop ends it all the same", () =>
+test("a suspended program fails the monitor with a hint, and can still be stopped", () =>
   withProcess({ command: "sleep 1000" }, async (subject) => {
     const pid = await started(subject);
     process.kill(pid, "SIGSTOP");
-    await eventually("it is frozen", async () => (await subject.run("monitor")).rc === 1);
+    await eventually("the monitor fails", async () => (await subject.run("monitor")).rc === 1);
     assert.match((await subject.run("monitor")).reason, new RegExp(`kill -CONT ${pid}`));
     assert.equal((await subject.run("stop")).rc, 0);
     assert.ok(!alive(pid));
   }));
 
-test("somebody else's process with the same number is neither monitored nor stopped", () =>
+test("an unrelated process that reuses the pid is neither monitored nor stopped", () =>
   withProcess({ command: "sleep 1000" }, async (subject) => {
     const state = join(subject.directory, "state");
     mkdirSync(state);
@@ -129,7 +129,7 @@ test("somebody else's process with the same number is neither monitored nor stop
     assert.ok(alive(process.pid), "this test still runs");
   }));
 
-test("a pid file of garbage is a stopped resource", () =>
+test("a corrupt pid file counts as stopped", () =>
   withProcess({ command: "sleep 1000" }, async (subject) => {
     const state = join(subject.directory, "state");
     mkdirSync(state);
@@ -151,7 +151,7 @@ test("the program runs in its directory, with its environment file, in a session
     assert.deepEqual([group, session], [String(pid), String(pid)]);
   }));
 
-test("a failed check fails the monitor, with the check's last words", () =>
+test("a failed check fails the monitor, with the check's last line of output", () =>
   withProcess({ command: "sleep 1000" }, async (subject) => {
     await started(subject);
     assert.equal((await subject.run("monitor", { check: "test -d ." })).rc, 0);
@@ -160,11 +160,11 @@ test("a failed check fails the monitor, with the check's last words", () =>
     assert.equal(reason, "the check failed with exit code 4: no cheese");
   }));
 
-test("runs as another user", { skip: process.getuid?.() !== 0 && "only root can" }, () =>
+test("runs as another user", { skip: process.getuid?.() !== 0 && "needs root" }, () =>
   withProcess({ command: "sleep 1000", user: "nobody", check: 'test "$(id -un)" = nobody' }, async (subject) => {
     const pid = await started(subject);
     const isNobody = () => /^Uid:\t65534\t65534\t65534\t65534$/m.test(readFileSync(`/proc/${pid}/status`, "utf8"));
-    await eventually("what was started becomes that user", async () => isNobody());
+    await eventually("the program runs as that user", async () => isNobody());
     assert.equal((await subject.run("monitor")).rc, 0);
   }),
 );

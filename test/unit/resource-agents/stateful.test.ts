@@ -22,11 +22,11 @@ test("starts unpromoted, is promoted and demoted, and stops from either role", a
   assert.deepEqual(await codesOf(["start", "promote", "start", "monitor", "stop", "monitor"]), [0, 0, 0, 8, 0, 7]);
 });
 
-test("what is not started is neither promoted nor demoted", async () => {
+test("promote and demote return 7 while the resource is stopped", async () => {
   assert.deepEqual(await codesOf(["promote", "demote", "monitor"]), [7, 7, 7]);
 });
 
-test("writes down what it was told, if asked to", async () => {
+test("appends actions and notifications to the log file", async () => {
   const log = join(stateful.directory, "log");
   await stateful.run("start", { log });
   await stateful.run("notify", { log, CRM_meta_notify_type: "post", CRM_meta_notify_operation: "promote" });

@@ -1,4 +1,4 @@
-/** resource-agents/lib/handover.sh: who a lost holder has served, and who reads that. */
+/** Tests `tickle_clients` of resource-agents/lib/handover.sh. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -8,17 +8,17 @@ import { PACKAGE_ROOT } from "../../../src/agents/agent-files.js";
 import { eventually } from "../../lab/support/eventually.js";
 import { temporaryDirectory } from "../daemon/temporary-directory.js";
 
-test("the list of a lost holder's connections is read whole, although a monitor writes its own at once", async (context) => {
+test("the failed holder's connection list is read in full, even if a monitor overwrites the file at once", async (context) => {
   const directory = temporaryDirectory(context);
   const [list, heard] = [join(directory, "list"), join(directory, "heard")];
   const connection = "198.18.0.100 80 198.18.0.51 41552\n";
   writeFileSync(list, connection);
   mkdirSync(join(directory, "lib"));
-  // In place of the program that tells the clients: one that is slow to start.
+  // A fake tickle-clients that is slow to start.
   writeFileSync(join(directory, "lib", "tickle-clients"), `#!/bin/sh\nsleep 0.3\ncat >"${heard}"\n`, { mode: 0o755 });
   const script = `self=$1 ocf_instance=vip; . "$2"; tickle_clients "$3"; : >"$3"`;
   const handover = join(PACKAGE_ROOT, "resource-agents", "lib", "handover.sh");
   execFileSync("/bin/sh", ["-c", script, "sh", join(directory, "vip"), handover, list]);
-  await eventually("it has read", () => existsSync(heard) && readFileSync(heard, "utf8") !== "");
+  await eventually("the list has been read", () => existsSync(heard) && readFileSync(heard, "utf8") !== "");
   assert.equal(readFileSync(heard, "utf8"), connection);
 });

@@ -1,4 +1,4 @@
-/** Agents for what is on the node itself: file systems, files, health, and those that only pretend. */
+/** Scenarios for agents of local resources: file systems, files, node health and dummies. */
 import { missing } from "../../../unit/resource-agents/agent-under-test.js";
 import { onlyOneUser } from "../server-fixtures.js";
 import { everywhere, monitored, promotable, type Seen, type Story, succeeds } from "./story.js";
@@ -89,7 +89,7 @@ export const LOCAL_STORIES: readonly Story[] = [
   },
 ];
 
-/** How busy the processors are is not for this story to say. */
+/** Accepts any colour, because the test does not control the CPU load. */
 function healthy({ attribute }: Seen): boolean {
   return ["green", "yellow", "red"].includes(attribute("#health-cpu") ?? "");
 }

@@ -1,4 +1,4 @@
-/** Agents for addresses, routes, interfaces and packet filters. */
+/** Scenarios for agents of addresses, routes, interfaces and packet filters. */
 import { missing } from "../../../unit/resource-agents/agent-under-test.js";
 import { everywhere, monitored, type Story, succeeds } from "./story.js";
 
@@ -6,7 +6,7 @@ const ADDRESS = "198.18.0.110";
 const SOURCE = "198.18.0.111";
 const OUTSIDE = "198.19.0.1";
 const BLOCKED = "198.18.0.112";
-/** TCP, as iptables lists it: Debian's agent does not find its own rule again when told `tcp`. */
+/** TCP as iptables lists it. With `tcp`, Debian's portblock agent does not recognise its own rule. */
 const PROTOCOL = "6";
 const RULE = ["INPUT", "-d", BLOCKED, "-p", "tcp", "-m", "multiport", "--dports", "8099", "-j", "DROP"];
 

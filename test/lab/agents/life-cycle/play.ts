@@ -1,8 +1,8 @@
 /**
- * Plays the lives of many resources on one cluster of two nodes, all at once: each starts, is broken and found, recovers, survives the
- * death of a node, and stops without leaving anything.
+ * Runs many scenarios concurrently on one two-node cluster. Each resource starts, recovers from an injected fault,
+ * survives a node failure and stops cleanly.
  *
- * What the cluster says is never enough: each story looks for itself whether its resource serves.
+ * The cluster's status is not trusted alone: each scenario also checks its service directly.
  */
 import { appendFileSync, chmodSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -17,12 +17,12 @@ import type { StatusModel } from "../../../../src/status/model.js";
 import type { Seen, Stage, Story } from "./story.js";
 
 const PATIENCE_MS = 90_000;
-/** Much runs at once on what may be two processors: looking must not be the most of it. */
+/** Long enough that polling does not dominate the load on a two-core machine. */
 const POLL_MS = 250;
 const TOKEN_MS = 3000;
 
 export class Play {
-  /** One look at the cluster for all who ask at the same time. */
+  /** The next status query, shared by all concurrent waiters. */
   private look: Promise<StatusModel | undefined> | undefined;
 
   private constructor(
@@ -32,7 +32,7 @@ export class Play {
     private readonly stories: readonly Story[],
   ) {}
 
-  /** The cluster runs, and has begun to start everything. */
+  /** Starts the cluster and loads the resources, without waiting for them to start. */
   static async begin(lab: Lab, stories: readonly Story[]): Promise<Play> {
     const neighbour = await lab.startClient("neighbour");
     const cluster = await Cluster.start(lab, { size: 2, twoNode: true, tokenMs: TOKEN_MS });
@@ -43,27 +43,27 @@ export class Play {
     return play;
   }
 
-  /** Resolves with how long it took. */
+  /** Waits until the resource is working. Returns the milliseconds waited. */
   inService(story: Story): Promise<number> {
     return this.until(`${story.agent} serves`, (picture) => this.serves(story, picture));
   }
 
-  /** Resolves with how long it took until the cluster knew, and until it served again. */
+  /** Injects the fault. Returns the time until the cluster detected it, and from then until recovery. */
   async breakAndRecover(story: Story): Promise<{ readonly foundMs: number; readonly recoveredMs: number }> {
-    const before = await this.cluster.waitFor("a picture", () => true);
+    const before = await this.cluster.waitFor("the status is available", () => true);
     const victim = this.cluster.nodes.find(({ name }) => name === mainPlace(places(story, before)));
-    if (!victim) throw new Error(`${story.id} runs nowhere`);
+    if (!victim) throw new Error(`${story.id} is not running`);
     const { machine, name } = victim;
     const failures = failuresOf(story, before, name);
     await story.breaks(machine);
-    const foundMs = await this.until(`the cluster knows that ${story.agent} is broken`, async (picture) =>
+    const foundMs = await this.until(`the fault of ${story.agent} is detected`, async (picture) =>
       story.noted ? story.noted.shows(seen(story, picture, name)) : failuresOf(story, picture, name) > failures,
     );
     await story.noted?.mend(machine);
     return { foundMs, recoveredMs: await this.inService(story) };
   }
 
-  /** The power of one that runs much is cut; resolves when it is back. */
+  /** Cuts the power of the node that runs the most resources. */
   async loseNode(): Promise<void> {
     const picture = await this.cluster.waitUntilSettled(PATIENCE_MS);
     const weight = (node: string) => this.stories.filter((each) => activeNode(picture, each.id) === node).length;
@@ -75,15 +75,15 @@ export class Play {
     await this.cluster.waitUntilSettled(PATIENCE_MS);
     await this.cluster.crm("configure", "property", "stop-all-resources=true");
     await this.cluster.waitFor(
-      "nothing runs any more",
+      "all resources are stopped",
       (picture) => this.stories.every((story) => places(story, picture).length === 0),
       PATIENCE_MS,
     );
   }
 
-  /** Where it still serves though it was stopped. */
+  /** The nodes on which the service still works; should be empty after a stop. */
   async leftOver(story: Story): Promise<readonly string[]> {
-    const picture = await this.cluster.waitFor("a picture", () => true);
+    const picture = await this.cluster.waitFor("the status is available", () => true);
     const serving = await Promise.all(
       this.cluster.nodes.map(({ machine, name }) =>
         story.serves(machine, seen(story, picture, name)).catch(() => false),
@@ -146,11 +146,11 @@ export class Play {
       const picture = await this.nextPicture();
       if (picture && (await condition(picture))) return monotonicMs() - from;
     }
-    throw new Error(`not within ${PATIENCE_MS} ms: ${what}\n${await this.cluster.status()}`);
+    throw new Error(`timed out after ${PATIENCE_MS} ms waiting until ${what}\n${await this.cluster.status()}`);
   }
 }
 
-/** The nodes know each other by name, as servers that replicate want it. */
+/** Creates the shared directory, and adds the nodes to /etc/hosts, because replicating servers connect by name. */
 function makeStage(lab: Lab, cluster: Cluster, neighbour: Machine): Stage {
   const directory = join(lab.settings.directory, "shared");
   mkdirSync(directory);
@@ -170,7 +170,7 @@ function expectedCopies({ copies }: Story, picture: StatusModel): number {
   return copies ? members.length : 1;
 }
 
-/** Of several the promoted one. */
+/** The node of the promoted instance, or else of the first one. */
 function mainPlace(on: readonly ActiveView[]): string | undefined {
   return (on.find(isPromoted) ?? on[0])?.node;
 }

@@ -1,4 +1,4 @@
-/** Agents for servers, with the real ones; their configuration is on each machine's own /run. */
+/** Scenarios for agents of real servers. Each machine has the configuration files in its own /run. */
 import type { Machine } from "../../../../lab/namespaces/machine.js";
 import { signalProcess } from "../../../../lab/namespaces/processes.js";
 import { missing } from "../../../unit/resource-agents/agent-under-test.js";
@@ -42,7 +42,7 @@ daemonize yes
 save ""
 `;
 
-/** The agent looks for the socket's path in a line of its own. */
+/** The agent expects the socket's path on a line of its own. */
 const CONNTRACKD = `Sync {
   Mode NOTRACK { }
   UDP {
@@ -153,7 +153,7 @@ export const SERVER_STORIES: readonly Story[] = [
     resources: () => promotable("tracker", "ocf:heartbeat:conntrackd", { config: "/run/conntrackd/conntrackd.conf" }),
     prepare: (machine) => write(machine, "/run/conntrackd", "conntrackd.conf", CONNTRACKD),
     serves: (machine) => succeeds(machine, "conntrackd", "-C", "/run/conntrackd/conntrackd.conf", "-s"),
-    // Killed without a word it leaves its socket, which its agent takes for its life: that agent then never stops it.
+    // Not SIGKILL: that leaves the socket behind, so the agent would consider conntrackd running and never stop it.
     breaks: (machine) => machine.runOrFail(["conntrackd", "-C", "/run/conntrackd/conntrackd.conf", "-k"]),
   },
   {

@@ -1,4 +1,3 @@
-/** All stories. */
 import { LOCAL_STORIES } from "./local-stories.js";
 import { NETWORK_STORIES } from "./network-stories.js";
 import { SERVER_STORIES } from "./server-stories.js";

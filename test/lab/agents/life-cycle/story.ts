@@ -1,44 +1,44 @@
 /**
- * The life of a resource with one of Debian's agents: what it needs, how it is configured, how one can tell that it really serves, and how
- * it is broken. `play.ts` plays many of them at once.
+ * Describes how to test one of Debian's agents: its prerequisites, its configuration, a check that the service works,
+ * and a fault to inject. runner.ts runs these scenarios.
  */
 
 import type { Machine } from "../../../../lab/namespaces/machine.js";
 import type { StatusModel } from "../../../../src/status/model.js";
 
 export interface Stage {
-  /** Of all machines: their shared storage. */
+  /** Storage shared by all machines. */
   readonly directory: string;
-  /** Of a machine that is no node of the cluster. */
+  /** The address of a machine outside the cluster. */
   readonly neighbour: string;
 }
 
 export interface Story {
-  /** The primitive that uses the agent. */
+  /** The id of the primitive that uses the agent. */
   readonly id: string;
-  /** As in `ocf:heartbeat:IPaddr2`. */
+  /** For example `ocf:heartbeat:IPaddr2`. */
   readonly agent: string;
-  /** Why it cannot run here; false when it can. */
+  /** Why the scenario cannot run on this machine, or false. */
   readonly obstacle: string | false;
-  /** Its operations take so long that all others wait for them: for `npm run conformance -- ocf --life` only. */
+  /** Slow enough to delay the other scenarios, so only `npm run conformance -- ocf --life` runs it. */
   readonly slow?: true;
-  /** On all nodes; `promotable`: promoted on one of them. By default a resource runs on one. */
+  /** `all` for a clone, `promotable` for a promotable clone; unset for a single instance. */
   readonly copies?: "all" | "promotable";
-  /** What the configuration says of it: resources in the YAML form, `id` among them. */
+  /** The `resources` section of the cluster YAML. Must define `id`. */
   readonly resources: (stage: Stage) => Readonly<Record<string, object>>;
-  /** Once, before the cluster has any resource. */
+  /** Runs once, before any resource is configured. */
   readonly once?: (machine: Machine, stage: Stage) => Promise<void>;
-  /** At each start of a node. */
+  /** Runs at every boot of a node. */
   readonly prepare?: (machine: Machine, stage: Stage) => Promise<void>;
-  /** Looks for itself whether it does on this node what it is there for. */
+  /** Checks directly whether the service works on this node. */
   readonly serves: (machine: Machine, seen: Seen) => Promise<boolean>;
-  /** What a fault does to it, behind the cluster's back. */
+  /** Breaks the service without informing the cluster. */
   readonly breaks: (machine: Machine) => Promise<unknown>;
-  /** Where the agent notes a fault rather than fail: how it shows, and what mends it. By default its monitor fails. */
+  /** For agents that report a fault in an attribute instead of failing the monitor: how to detect and repair it. */
   readonly noted?: { readonly shows: (seen: Seen) => boolean; readonly mend: (machine: Machine) => Promise<unknown> };
 }
 
-/** What the cluster says at a moment, of one node. */
+/** The cluster's status for one node at one moment. */
 export interface Seen {
   readonly picture: StatusModel;
   readonly promoted: boolean;
@@ -49,12 +49,12 @@ export function monitored(agent: string, params: Params): object {
   return { agent, params, op: { ...OPERATIONS, monitor: MONITOR } };
 }
 
-/** A copy on each node. */
+/** A clone with an instance on every node. */
 export function everywhere(id: string, agent: string, params: Params): Readonly<Record<string, object>> {
   return { [`${id}-clone`]: { clone: { [id]: monitored(agent, params) } } };
 }
 
-/** A copy on each node, one of them promoted. */
+/** A promotable clone with an instance on every node. */
 export function promotable(id: string, agent: string, params: Params): Readonly<Record<string, object>> {
   const monitors = [
     { ...MONITOR, role: "Promoted" },
@@ -67,7 +67,7 @@ export function promotable(id: string, agent: string, params: Params): Readonly<
 type Params = Readonly<Record<string, string | number>>;
 const MONITOR = { interval: "3s", timeout: "20s" };
 const OPERATIONS = { start: { timeout: "60s" }, stop: { timeout: "60s" } };
-/** As the meta-data of redis advise; it does sleep for as long as twelve seconds in them. */
+/** The timeouts that the redis agent's metadata advises; it sleeps for up to 12 s in these actions. */
 const CHANGES_OF_ROLE = { promote: { timeout: "120s" }, demote: { timeout: "120s" } };
 
 export async function succeeds(machine: Machine, ...argv: readonly string[]): Promise<boolean> {

@@ -43,24 +43,24 @@ describe("a misbehaving fence agent", () => {
     runFenceProgram(path, spec({ agent: "fence_bad", action: "off", timeoutMs, params }));
 
   it("reports an unusual exit code and its error output", async () => {
-    const { kind, rc, exitReason } = await run({ manner: "exits-255" });
+    const { kind, rc, exitReason } = await run({ fault: "exits-255" });
     assert.deepEqual([kind, rc, exitReason], ["exited", 255, "Connection timed out"]);
   });
 
   it("fails if it is killed by a signal", async () => {
-    const { kind, rc, exitReason } = await run({ manner: "dies" });
+    const { kind, rc, exitReason } = await run({ fault: "dies" });
     assert.deepEqual([kind, rc, exitReason], ["exited", 1, "killed by SIGSEGV"]);
   });
 
   it("has 100 MB of output truncated", async () => {
-    const { kind, rc, output } = await run({ manner: "floods" });
+    const { kind, rc, output } = await run({ fault: "floods" });
     assert.deepEqual([kind, rc], ["exited", 0]);
     assert.ok(output.length <= 600 * 1024, `${output.length} characters are kept`);
   });
 
   it("can leave a daemon holding its pipes without delaying the result", async (context) => {
     const pidfile = join(temporaryDirectory(context), "pid");
-    const { kind, rc } = await run({ manner: "leaves-a-daemon", pidfile });
+    const { kind, rc } = await run({ fault: "leaves-a-daemon", pidfile });
     assert.deepEqual([kind, rc], ["exited", 0]);
     const pid = Number(readFileSync(pidfile, "utf8"));
     assert.ok(process.kill(pid, 0));
@@ -70,7 +70,7 @@ describe("a misbehaving fence agent", () => {
   it("is killed if it ignores SIGTERM", async (context) => {
     const pidfile = join(temporaryDirectory(context), "pid");
     const expire = holdTimeout(context, 300);
-    const end = run({ manner: "ignores-term", pidfile }, 300);
+    const end = run({ fault: "ignores-term", pidfile }, 300);
     await lineWritten(pidfile);
     await expire();
     const { kind, exitReason } = await end;

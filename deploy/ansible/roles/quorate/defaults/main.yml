@@ -15,4 +15,4 @@ quorate_options: {}
 quorate_key: "{{ lookup('ansible.builtin.password', inventory_dir ~ '/quorate.key', length=64, chars=['0123456789abcdef']) }}"
 
 # How many times, at 2 s intervals, to check that a restarted node has rejoined and all services are running.
-quorate_patience: 150
+quorate_restart_retries: 150

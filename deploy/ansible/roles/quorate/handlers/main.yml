@@ -20,7 +20,7 @@
   changed_when: false
   failed_when: quorate_health.rc > 1
   until: quorate_health.rc < 2 and quorate_health.stdout is not search('(offline|pending) node|No DC')
-  retries: "{{ quorate_patience }}"
+  retries: "{{ quorate_restart_retries }}"
   delay: 2
   when: quorate_before.rc == 0
   listen:
