@@ -53,7 +53,7 @@ await inLab(import.meta.url, () => {
     const victim = await settled();
     const began = monotonicMs();
     cluster.node(victim).signalDaemon("SIGSTOP");
-    const waiting = new RegExp(`waiting for the watchdog timeout of ${victim}, \\d+ s more`);
+    const waiting = new RegExp(`waiting \\d+ s more for the watchdog to reset ${victim}`);
     await cluster.waitFor(`${victim} is lost`, (model) => !isMember(model, victim));
     assert.match(await cluster.status(), waiting);
     await recovered(victim);
