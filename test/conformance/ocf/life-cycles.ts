@@ -1,30 +1,30 @@
 /** `--life`: runs the life cycle test of every agent whose programs are installed, and prints a table of results. */
 import type { Lab } from "../../../lab/lab.js";
-import { Play } from "../../lab/agents/life-cycle/play.js";
-import { STORIES } from "../../lab/agents/life-cycle/stories.js";
-import type { Story } from "../../lab/agents/life-cycle/story.js";
+import { SCENARIOS } from "../../lab/agents/life-cycle/all-scenarios.js";
+import { ScenarioRunner } from "../../lab/agents/life-cycle/runner.js";
+import type { AgentScenario } from "../../lab/agents/life-cycle/scenario.js";
 import { alignedLines } from "./table.js";
 
 /** Returns whether all of those agents started, recovered and stopped. */
 export async function runLifeCycles(lab: Lab, print: (line: string) => void): Promise<boolean> {
-  const runnable = STORIES.filter(({ obstacle }) => obstacle === false);
-  const cycles = new Map(runnable.map((story) => [story, new LifeCycle(story)]));
+  const runnable = SCENARIOS.filter(({ skipReason }) => skipReason === false);
+  const cycles = new Map(runnable.map((scenario) => [scenario, new LifeCycle(scenario)]));
   const all = (act: (cycle: LifeCycle) => Promise<void>) =>
     Promise.all([...cycles.values()].map((cycle) => act(cycle).catch((error: Error) => cycle.fail(error))));
 
-  const play = await Play.begin(lab, runnable);
-  await all((cycle) => cycle.begin(play));
-  await play.loseNode();
-  await all((cycle) => cycle.failOver(play));
-  await play.stopEverything();
-  await all((cycle) => cycle.end(play));
+  const runner = await ScenarioRunner.start(lab, runnable);
+  await all((cycle) => cycle.begin(runner));
+  await runner.failBusiestNode();
+  await all((cycle) => cycle.failOver(runner));
+  await runner.stopEverything();
+  await all((cycle) => cycle.end(runner));
 
   const head = ["agent", "failure detected", "recovered", "failed over", "stopped", ""];
-  const rows = STORIES.map(
-    (story) => cycles.get(story)?.row() ?? [story.agent, "-", "-", "-", "-", String(story.obstacle)],
+  const rows = SCENARIOS.map(
+    (scenario) => cycles.get(scenario)?.row() ?? [scenario.agent, "-", "-", "-", "-", String(scenario.skipReason)],
   );
   const passed = [...cycles.values()].filter((cycle) => cycle.passed).length;
-  for (const line of [...alignedLines([head, ...rows]), "", `passed: ${passed} of ${STORIES.length}`]) print(line);
+  for (const line of [...alignedLines([head, ...rows]), "", `passed: ${passed} of ${SCENARIOS.length}`]) print(line);
   return passed === runnable.length;
 }
 
@@ -32,24 +32,24 @@ class LifeCycle {
   private readonly steps: string[] = [];
   private error: string | undefined;
 
-  constructor(private readonly story: Story) {}
+  constructor(private readonly scenario: AgentScenario) {}
 
   get passed(): boolean {
     return this.error === undefined;
   }
 
-  async begin(play: Play): Promise<void> {
-    await play.inService(this.story);
-    const { foundMs, recoveredMs } = await play.breakAndRecover(this.story);
+  async begin(runner: ScenarioRunner): Promise<void> {
+    await runner.waitUntilWorking(this.scenario);
+    const { foundMs, recoveredMs } = await runner.breakAndRecover(this.scenario);
     this.steps.push(seconds(foundMs), seconds(recoveredMs));
   }
 
-  async failOver(play: Play): Promise<void> {
-    this.steps.push(seconds(await play.inService(this.story)));
+  async failOver(runner: ScenarioRunner): Promise<void> {
+    this.steps.push(seconds(await runner.waitUntilWorking(this.scenario)));
   }
 
-  async end(play: Play): Promise<void> {
-    const left = await play.leftOver(this.story);
+  async end(runner: ScenarioRunner): Promise<void> {
+    const left = await runner.nodesStillServing(this.scenario);
     if (left.length > 0) throw new Error(`still running on ${left.join(", ")}`);
     this.steps.push("yes");
   }
@@ -60,7 +60,7 @@ class LifeCycle {
 
   row(): readonly string[] {
     const steps = Array.from({ length: 4 }, (_, index) => this.steps[index] ?? "-");
-    return [this.story.agent, ...steps, this.error ? `FAILED: ${this.error}` : ""];
+    return [this.scenario.agent, ...steps, this.error ? `FAILED: ${this.error}` : ""];
   }
 }
 

@@ -23,23 +23,23 @@ before(async () => {
 after(() => server.close());
 
 /** Runs the agent and returns "RECIPIENTS: SUBJECT" for each mail that it sent. */
-async function sent(event: Values, attributes: Values = {}): Promise<readonly string[]> {
+async function sendAlert(event: Values, attributes: Values = {}): Promise<readonly string[]> {
   const smtp_server = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const environment = {
     ...{ PATH: "/usr/bin:/bin", smtp_server, ...attributes },
     ...alertVariables({ recipient: "ops@example.com", ...event }),
   };
-  const end = await runAgent({ path: AGENT, args: [], environment, input: "", timeoutMs: 20_000 });
-  assert.deepEqual(end, { kind: "exited", rc: 0, stdout: "", stderr: "" });
+  const result = await runAgent({ path: AGENT, args: [], environment, input: "", timeoutMs: 20_000 });
+  assert.deepEqual(result, { kind: "exited", rc: 0, stdout: "", stderr: "" });
   return mails.splice(0).map(({ to, text }) => `${to.join(" ")}: ${/^Subject: (.*)$/m.exec(text)?.[1]}`);
 }
 
 const START = { kind: "resource", node: "lb1", rsc: "vip", task: "start", rc: "0", target_rc: "0", desc: "ok" };
 
 test("mails each event to all recipients", { skip: missing("curl") }, async () => {
-  assert.deepEqual(await sent(START), ["<ops@example.com>: start of vip on lb1: ok"]);
+  assert.deepEqual(await sendAlert(START), ["<ops@example.com>: start of vip on lb1: ok"]);
   const lost = { kind: "node", node: "lb1", desc: "lost", recipient: "a@example.com b@example.com" };
-  assert.deepEqual(await sent(lost), ["<a@example.com> <b@example.com>: node lb1 is now lost"]);
+  assert.deepEqual(await sendAlert(lost), ["<a@example.com> <b@example.com>: node lb1 is now lost"]);
 });
 
 test("reports the service as MASTER, BACKUP or FAULT, and ignores other resources", {
@@ -47,7 +47,7 @@ test("reports the service as MASTER, BACKUP or FAULT, and ignores other resource
 }, async () => {
   const service = { service: "vip" };
   const subject = async (event: Values, more: Values = {}) => {
-    const [mail] = await sent({ ...START, ...event }, { ...service, ...more });
+    const [mail] = await sendAlert({ ...START, ...event }, { ...service, ...more });
     return mail?.replace("<ops@example.com>: ", "");
   };
   assert.equal(await subject({}), "lb1 changed to be MASTER");
@@ -61,6 +61,6 @@ test("reports the service as MASTER, BACKUP or FAULT, and ignores other resource
 });
 
 test("sends nothing without a recipient, or if another node sends the alert", { skip: missing("curl") }, async () => {
-  assert.deepEqual(await sent({ ...START, recipient: "" }), []);
-  assert.deepEqual(await sent(START, { QUORATE_ALERT_ONCE: "no" }), []);
+  assert.deepEqual(await sendAlert({ ...START, recipient: "" }), []);
+  assert.deepEqual(await sendAlert(START, { QUORATE_ALERT_ONCE: "no" }), []);
 });

@@ -12,8 +12,8 @@ const { error } = spawnSync("systemd-analyze", ["--version"]);
 test("systemd-analyze accepts the unit files", { skip: error && "systemd-analyze is not installed" }, () => {
   assert.ok(units.length > 0);
   const { stderr } = spawnSync("systemd-analyze", ["verify", ...units], { encoding: "utf8" });
-  const complaints = stderr
+  const errors = stderr
     .split("\n")
     .filter((line) => line !== "" && !/Command quorate(d|-witness|-metrics) is not exec/.test(line));
-  assert.deepEqual(complaints, []);
+  assert.deepEqual(errors, []);
 });

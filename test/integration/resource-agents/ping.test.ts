@@ -6,23 +6,23 @@ import { afterEach, beforeEach, test } from "node:test";
 import { AgentUnderTest, missing } from "../../unit/resource-agents/agent-under-test.js";
 
 /** In the reserved network 240.0.0.0/4, so never reachable. */
-const NOBODY = "240.0.0.1";
+const UNREACHABLE = "240.0.0.1";
 const skip = missing("ping");
 
 let ping: AgentUnderTest;
-let told: string;
+let updaterLog: string;
 
 /** Installs a fake `attrd_updater` that logs its arguments. */
 beforeEach(() => {
   ping = new AgentUnderTest("ping", {
-    host_list: `127.0.0.1, ${NOBODY} 127.0.0.2`,
+    host_list: `127.0.0.1, ${UNREACHABLE} 127.0.0.2`,
     multiplier: "100",
     timeout: "200ms",
   });
   const tools = join(ping.directory, "tools");
-  told = join(ping.directory, "told");
+  updaterLog = join(ping.directory, "told");
   mkdirSync(tools);
-  writeFileSync(join(tools, "attrd_updater"), `#!/bin/sh\necho "$*" >>"${told}"\n`);
+  writeFileSync(join(tools, "attrd_updater"), `#!/bin/sh\necho "$*" >>"${updaterLog}"\n`);
   chmodSync(join(tools, "attrd_updater"), 0o755);
   const plain = ping.environment.bind(ping);
   ping.environment = (params) => ({ ...plain(params), PATH: `${tools}:${process.env.PATH}`, QUORATE_SOCKET: "yes" });
@@ -33,7 +33,7 @@ test("publishes the number of reachable hosts, and deletes the attribute on stop
   assert.equal((await ping.run("monitor")).rc, 7);
   for (const action of ["start", "monitor", "stop"]) assert.equal((await ping.run(action)).rc, 0, action);
   assert.equal((await ping.run("monitor")).rc, 7);
-  assert.deepEqual(readFileSync(told, "utf8").trim().split("\n"), [
+  assert.deepEqual(readFileSync(updaterLog, "utf8").trim().split("\n"), [
     "--name pingd --update-both 200 --delay 00ms",
     "--name pingd --update-both 200 --delay 5000ms",
     "--name pingd --delete",
@@ -43,11 +43,11 @@ test("publishes the number of reachable hosts, and deletes the attribute on stop
 test("stop deletes the attribute that start set, even if the name parameter has changed", { skip }, async () => {
   await ping.run("start", { name: "reach" });
   await ping.run("stop", { name: "other" });
-  assert.match(readFileSync(told, "utf8"), /--name reach --delete\n$/);
+  assert.match(readFileSync(updaterLog, "utf8"), /--name reach --delete\n$/);
 });
 
 test("unreachable hosts fail the monitor only if failure_score is set", { skip }, async () => {
-  const host_list = NOBODY;
+  const host_list = UNREACHABLE;
   await ping.run("start", { host_list });
   assert.equal((await ping.run("monitor", { host_list, attempts: "1" })).rc, 0);
   const { rc, reason } = await ping.run("monitor", { host_list, attempts: "1", failure_score: "1" });
@@ -57,13 +57,16 @@ test("unreachable hosts fail the monitor only if failure_score is set", { skip }
 
 test("a host is reachable if any of the attempts succeeds", { skip }, async () => {
   const answersThirdTime = join(ping.directory, "tools", "ping");
-  writeFileSync(answersThirdTime, `#!/bin/sh\necho x >>"${told}.tries"\n[ "$(wc -l <"${told}.tries")" -ge 3 ]\n`);
+  writeFileSync(
+    answersThirdTime,
+    `#!/bin/sh\necho x >>"${updaterLog}.tries"\n[ "$(wc -l <"${updaterLog}.tries")" -ge 3 ]\n`,
+  );
   chmodSync(answersThirdTime, 0o755);
   const values: string[] = [];
   for (const attempts of ["2", "3"]) {
-    writeFileSync(`${told}.tries`, "");
+    writeFileSync(`${updaterLog}.tries`, "");
     await ping.run("start", { host_list: "far", attempts });
-    values.push(/update-both (\d+)/.exec(readFileSync(told, "utf8").trim().split("\n").at(-1) ?? "")?.[1] ?? "");
+    values.push(/update-both (\d+)/.exec(readFileSync(updaterLog, "utf8").trim().split("\n").at(-1) ?? "")?.[1] ?? "");
   }
   assert.deepEqual(values, ["0", "100"]);
 });

@@ -8,26 +8,27 @@ import { test } from "node:test";
 import type { Params } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";
 import { inLab } from "../support/in-lab.js";
-import { ask } from "./http-client.js";
+import { httpGet } from "./http-client.js";
 import { SERVERS, type ServerKind, ServerUnderTest } from "./server-fixtures.js";
 
 const DEGRADED = 190;
 
 await inLab(import.meta.url, () => {
   for (const kind of SERVERS.filter((each) => each.watchesConfiguration)) {
-    const about = (title: string, story: (subject: ServerUnderTest) => Promise<void>) => serverTest(kind, title, story);
+    const kindTest = (title: string, body: (subject: ServerUnderTest) => Promise<void>) =>
+      serverTest(kind, title, body);
 
-    about("a change is reloaded once two monitors have seen it", async (subject) => {
+    kindTest("a change is reloaded once two monitors have seen it", async (subject) => {
       await start(subject);
       subject.configure("second");
-      assert.deepEqual(await monitored(subject), 0);
-      assert.equal(await ask(subject.url), "first", "the file may still be incomplete");
-      assert.equal(await monitored(subject), 0);
-      await answers(subject, "second");
+      assert.deepEqual(await runMonitor(subject), 0);
+      assert.equal(await httpGet(subject.url), "first", "the file may still be incomplete");
+      assert.equal(await runMonitor(subject), 0);
+      await waitForResponse(subject, "second");
       assert.equal((await subject.run("monitor")).stderr, "");
     });
 
-    about("probes, and monitors with watch_conf=false, ignore a change", async (subject) => {
+    kindTest("probes, and monitors with watch_conf=false, ignore a change", async (subject) => {
       await start(subject);
       subject.breakConfiguration();
       const unwatched: Params[] = [{ CRM_meta_interval: "0" }, { watch_conf: "false" }];
@@ -36,43 +37,43 @@ await inLab(import.meta.url, () => {
       }
     });
 
-    about(
+    kindTest(
       "an invalid file degrades the resource until it is fixed, and a restart uses the last good one",
       async (subject) => {
         await start(subject);
         subject.breakConfiguration();
-        assert.equal(await monitored(subject), 0);
+        assert.equal(await runMonitor(subject), 0);
         const { rc, reason } = await subject.run("monitor");
         assert.equal(rc, DEGRADED);
         assert.match(reason, /server\.conf: .*(bogus|unexpected end of file).*last good configuration/);
         assert.equal((await subject.run("stop")).rc, 0);
         assert.match((await subject.run("start")).stderr, /starting with the last good configuration/);
-        assert.equal(await ask(subject.url), "first");
-        assert.equal(await monitored(subject), DEGRADED);
+        assert.equal(await httpGet(subject.url), "first");
+        assert.equal(await runMonitor(subject), DEGRADED);
         subject.configure("repaired");
-        assert.deepEqual([await monitored(subject), await monitored(subject)], [0, 0]);
-        await answers(subject, "repaired");
+        assert.deepEqual([await runMonitor(subject), await runMonitor(subject)], [0, 0]);
+        await waitForResponse(subject, "repaired");
       },
     );
 
-    about(
+    kindTest(
       "a valid configuration that fails to load is rolled back, and not retried until it changes",
       async (subject) => {
         await start(subject);
-        const squatter = createServer().listen(0, "127.0.0.1").unref();
-        await once(squatter, "listening");
-        const { port } = squatter.address() as { port: number };
+        const portBlocker = createServer().listen(0, "127.0.0.1").unref();
+        await once(portBlocker, "listening");
+        const { port } = portBlocker.address() as { port: number };
         writeFileSync(subject.conf, kind.configuration(subject.directory, port, "moved"));
         const short = { CRM_meta_timeout: "4000", CRM_meta_interval: "5000" };
         assert.equal((await subject.run("reload", short)).rc, DEGRADED);
         const { rc, reason } = await subject.run("monitor", short);
         assert.equal(rc, DEGRADED);
         assert.match(reason, /started no new worker within 1 s of/);
-        await answers(subject, "first"); // HAProxy itself pauses up to 2 s while it tries to bind
+        await waitForResponse(subject, "first"); // HAProxy itself pauses up to 2 s while it tries to bind
         assert.equal((await subject.run("monitor", short)).rc, DEGRADED);
         subject.configure("second");
-        assert.deepEqual([await monitored(subject), await monitored(subject)], [0, 0]);
-        await answers(subject, "second");
+        assert.deepEqual([await runMonitor(subject), await runMonitor(subject)], [0, 0]);
+        await waitForResponse(subject, "second");
       },
     );
   }
@@ -82,26 +83,26 @@ await inLab(import.meta.url, () => {
 
   serverTest(nginx, "included files are watched and are part of the last good copy", async (subject) => {
     const included = join(subject.directory, "site-1.part");
-    const whole = readFileSync(subject.conf, "utf8");
+    const original = readFileSync(subject.conf, "utf8");
     writeFileSync(included, "return 200 included;");
-    writeFileSync(subject.conf, whole.replace("return 200 first;", 'include "site-*.part";# include x;\n'));
+    writeFileSync(subject.conf, original.replace("return 200 first;", 'include "site-*.part";# include x;\n'));
     await start(subject);
-    assert.equal(await ask(subject.url), "included");
+    assert.equal(await httpGet(subject.url), "included");
     writeFileSync(included, "return 200 changed;");
-    assert.deepEqual([await monitored(subject), await monitored(subject)], [0, 0]);
-    await answers(subject, "changed");
+    assert.deepEqual([await runMonitor(subject), await runMonitor(subject)], [0, 0]);
+    await waitForResponse(subject, "changed");
     writeFileSync(included, "bogus");
     await subject.run("stop");
     await start(subject);
-    assert.equal(await ask(subject.url), "changed");
+    assert.equal(await httpGet(subject.url), "changed");
   });
 });
 
-function serverTest(kind: ServerKind, title: string, story: (subject: ServerUnderTest) => Promise<void>): void {
-  test(`${kind.agent}: ${title}`, { skip: kind.obstacle }, async () => {
+function serverTest(kind: ServerKind, title: string, body: (subject: ServerUnderTest) => Promise<void>): void {
+  test(`${kind.agent}: ${title}`, { skip: kind.skipReason }, async () => {
     const subject = new ServerUnderTest(kind);
     try {
-      await story(subject);
+      await body(subject);
     } finally {
       await subject.dispose();
     }
@@ -113,11 +114,11 @@ async function start(subject: ServerUnderTest): Promise<void> {
   assert.equal(run.rc, 0, run.stderr);
 }
 
-function answers(subject: ServerUnderTest, word: string): Promise<void> {
-  const asked = () => ask(subject.url).catch(() => undefined);
-  return eventually(`the server responds with ${word}`, async () => (await asked()) === word);
+function waitForResponse(subject: ServerUnderTest, word: string): Promise<void> {
+  const request = () => httpGet(subject.url).catch(() => undefined);
+  return eventually(`the server responds with ${word}`, async () => (await request()) === word);
 }
 
-async function monitored(subject: ServerUnderTest): Promise<number> {
+async function runMonitor(subject: ServerUnderTest): Promise<number> {
   return (await subject.run("monitor")).rc;
 }

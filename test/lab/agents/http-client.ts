@@ -1,7 +1,7 @@
 import { get } from "node:http";
 
 /** Fetches the URL over a new connection and returns the body. */
-export function ask(url: string, signal?: AbortSignal): Promise<string> {
+export function httpGet(url: string, signal?: AbortSignal): Promise<string> {
   return new Promise((resolve, reject) => {
     const request = get(url, { agent: false, signal }, (response) => {
       response.setEncoding("utf8").on("error", reject);

@@ -4,37 +4,37 @@ import { type TestContext, test } from "node:test";
 import { overlaySystemDirectories } from "../../../lab/namespaces/system-overlay.js";
 import { thirdPartyAgents } from "../../conformance/ocf/survey.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
-import { Play } from "./life-cycle/play.js";
-import { STORIES } from "./life-cycle/stories.js";
-import type { Story } from "./life-cycle/story.js";
-import { onlyOneUser } from "./server-fixtures.js";
+import { SCENARIOS } from "./life-cycle/all-scenarios.js";
+import { ScenarioRunner } from "./life-cycle/runner.js";
+import type { AgentScenario } from "./life-cycle/scenario.js";
+import { singleUserSkipReason } from "./server-fixtures.js";
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
-  const skip = thirdPartyAgents().length === 0 ? "no agents of other packages are installed" : onlyOneUser();
+  const skip = thirdPartyAgents().length === 0 ? "no agents of other packages are installed" : singleUserSkipReason();
 
   test("agents of Debian's packages", { skip, concurrency: true }, async (context: TestContext) => {
-    const quick = STORIES.filter(({ slow }) => !slow);
-    const possible = quick.filter(({ obstacle }) => obstacle === false);
-    const each = (what: string, act: (story: Story) => Promise<void>) =>
-      Promise.all(possible.map((story) => context.test(`${story.agent} ${what}`, () => act(story))));
-    for (const { agent, obstacle } of quick)
-      if (obstacle) void context.test(agent, { skip: obstacle }, () => undefined);
+    const quick = SCENARIOS.filter(({ slow }) => !slow);
+    const runnable = quick.filter(({ skipReason }) => skipReason === false);
+    const each = (title: string, act: (scenario: AgentScenario) => Promise<void>) =>
+      Promise.all(runnable.map((scenario) => context.test(`${scenario.agent} ${title}`, () => act(scenario))));
+    for (const { agent, skipReason } of quick)
+      if (skipReason) void context.test(agent, { skip: skipReason }, () => undefined);
 
     await overlaySystemDirectories();
-    const play = await Play.begin(lab(), possible);
-    await each("starts, and recovers from an injected fault", async (story) => {
-      await play.inService(story);
-      await play.breakAndRecover(story);
+    const runner = await ScenarioRunner.start(lab(), runnable);
+    await each("starts, and recovers from an injected fault", async (scenario) => {
+      await runner.waitUntilWorking(scenario);
+      await runner.breakAndRecover(scenario);
     });
-    await play.loseNode();
-    await each("survives a node failure", async (story) => {
-      await play.inService(story);
+    await runner.failBusiestNode();
+    await each("survives a node failure", async (scenario) => {
+      await runner.waitUntilWorking(scenario);
     });
-    await play.stopEverything();
-    await each("stops cleanly", async (story) => {
-      assert.deepEqual(await play.leftOver(story), []);
+    await runner.stopEverything();
+    await each("stops cleanly", async (scenario) => {
+      assert.deepEqual(await runner.nodesStillServing(scenario), []);
     });
-    assert.deepEqual(play.cluster.unexpectedExits, []);
+    assert.deepEqual(runner.cluster.unexpectedExits, []);
   });
 });

@@ -7,11 +7,11 @@ import { after, before, test } from "node:test";
 import { run } from "../../../lab/common/command.js";
 import { AGENTS, AgentUnderTest, missing, type Params } from "../../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
-import { onlyOneUser, SERVERS, ServerUnderTest } from "./server-fixtures.js";
+import { SERVERS, ServerUnderTest, singleUserSkipReason } from "./server-fixtures.js";
 
 /** When run as root, ocf-tester briefly switches to the user `nobody`. */
 const absent = missing("ocf-tester", "xmllint");
-const obstacle = absent || (onlyOneUser() && "ocf-tester needs the user nobody, which this user namespace lacks");
+const skip = absent || (singleUserSkipReason() && "ocf-tester needs the user nobody, which this user namespace lacks");
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
@@ -28,7 +28,7 @@ await inLab(import.meta.url, () => {
     return ["ocf-tester", "-n", "tested", ...options, join(copy, agent)];
   }
 
-  function passes({ code, stdout, stderr }: { code: number; stdout: string; stderr: string }): void {
+  function assertPassed({ code, stdout, stderr }: { code: number; stdout: string; stderr: string }): void {
     assert.equal(code, 0, stdout + stderr);
     assert.match(stdout, /passed all tests/);
   }
@@ -39,26 +39,26 @@ await inLab(import.meta.url, () => {
     ["ping", { host_list: "127.0.0.1 ::1" }],
     ["process", { command: "sleep 1000" }],
   ] as const) {
-    test(`${agent} passes ocf-tester`, { skip: obstacle }, async () => {
+    test(`${agent} passes ocf-tester`, { skip: skip }, async () => {
       const subject = new AgentUnderTest(agent, params);
-      passes(await run(command(agent, params), { env: { HA_RSCTMP: subject.directory } }));
+      assertPassed(await run(command(agent, params), { env: { HA_RSCTMP: subject.directory } }));
       await subject.dispose();
     });
   }
 
   for (const kind of SERVERS) {
-    test(`${kind.agent} passes ocf-tester`, { skip: obstacle || kind.obstacle }, async () => {
+    test(`${kind.agent} passes ocf-tester`, { skip: skip || kind.skipReason }, async () => {
       const subject = new ServerUnderTest(kind);
-      passes(await run(command(kind.agent, { conf: subject.conf }), { env: { HA_RSCTMP: subject.directory } }));
+      assertPassed(await run(command(kind.agent, { conf: subject.conf }), { env: { HA_RSCTMP: subject.directory } }));
       await subject.dispose();
     });
   }
 
-  test("vip passes ocf-tester", { skip: obstacle }, async () => {
+  test("vip passes ocf-tester", { skip: skip }, async () => {
     const machine = lab().addMachine("node", "node");
     await machine.powerOn();
     await machine.runOrFail(["ip", "addr", "add", "fd00:18::11/64", "dev", "eth0", "nodad"]);
     for (const ip of ["198.18.0.100", "fd00:18::100", "198.18.0.101 fd00:18::101"])
-      passes(await machine.run(command("vip", { ip })));
+      assertPassed(await machine.run(command("vip", { ip })));
   });
 });

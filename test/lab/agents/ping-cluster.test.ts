@@ -8,7 +8,7 @@ import type { StatusModel } from "../../../src/status/model.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 
-const PACEMAKERS = "ocf:pacemaker:ping";
+const PACEMAKER_PING = "ocf:pacemaker:ping";
 const noPing = missing("ping");
 const noAgent =
   !existsSync("/usr/lib/ocf/resource.d/pacemaker/ping") && "the package pacemaker-resource-agents is not installed";
@@ -23,38 +23,38 @@ await inLab(import.meta.url, () => {
     host = machine.addresses[1] ?? "";
   });
 
-  for (const [agent, prefix, obstacle] of [
+  for (const [agent, prefix, skipReason] of [
     ["ocf:quorate:ping", "lb", noPing],
-    [PACEMAKERS, "pm", noPing || noAgent],
+    [PACEMAKER_PING, "pm", noPing || noAgent],
   ] as const) {
     test(`${agent}: a service leaves a node without connectivity, and stops when no node has any`, {
-      skip: obstacle,
+      skip: skipReason,
     }, async () => {
       const cluster = await Cluster.start(lab(), { links: 2, prefix });
       const names = cluster.nodes.map((node) => node.name);
       await cluster.load(configuration(agent, host, lab().powerDirectory, names));
-      const up = await cluster.waitFor("the service runs and all nodes reach the host", (picture) => {
-        return activeNode(picture, "web") !== undefined && names.every((name) => reach(picture, name) === "100");
+      const up = await cluster.waitFor("the service runs and all nodes reach the host", (status) => {
+        return activeNode(status, "web") !== undefined && names.every((name) => pingScore(status, name) === "100");
       });
       const first = activeNode(up, "web") ?? "";
 
       await lab().network.isolate(cluster.node(first).machine.port(1));
       const moved = await cluster.waitFor(
         "the service has moved",
-        (seen) => ![undefined, first].includes(activeNode(seen, "web")),
+        (status) => ![undefined, first].includes(activeNode(status, "web")),
       );
-      assert.equal(reach(moved, first), "0");
+      assert.equal(pingScore(moved, first), "0");
 
       for (const name of names) await lab().network.isolate(cluster.node(name).machine.port(1));
-      await cluster.waitFor("the service is stopped", (seen) => {
-        return names.every((name) => reach(seen, name) === "0") && placesOf(seen, "web").length === 0;
+      await cluster.waitFor("the service is stopped", (status) => {
+        return names.every((name) => pingScore(status, name) === "0") && activeNodes(status, "web").length === 0;
       });
 
       await lab().network.heal();
-      await cluster.waitFor("the service is running again", (seen) => activeNode(seen, "web") !== undefined);
+      await cluster.waitFor("the service is running again", (status) => activeNode(status, "web") !== undefined);
       await cluster.crm("resource", "stop", "reach");
-      await cluster.waitFor("the attribute is deleted on all nodes", (seen) => {
-        return names.every((name) => reach(seen, name) === undefined);
+      await cluster.waitFor("the attribute is deleted on all nodes", (status) => {
+        return names.every((name) => pingScore(status, name) === undefined);
       });
       assert.deepEqual(cluster.unexpectedExits, []);
       await Promise.all(cluster.nodes.map((node) => node.machine.cutPower()));
@@ -79,12 +79,12 @@ function configuration(agent: string, host: string, powerDirectory: string, node
   });
 }
 
-function reach(picture: StatusModel, node: string): string | undefined {
-  return picture.state.status.nodes[node]?.attributes.pingd;
+function pingScore(status: StatusModel, node: string): string | undefined {
+  return status.state.status.nodes[node]?.attributes.pingd;
 }
 
-function placesOf(picture: StatusModel, resource: string): readonly string[] {
-  return picture.view.resources
+function activeNodes(status: StatusModel, resource: string): readonly string[] {
+  return status.view.resources
     .flatMap((each) => (each.id === resource && each.kind === "primitive" ? each.on : []))
     .map(({ node }) => node);
 }

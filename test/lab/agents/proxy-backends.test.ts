@@ -9,7 +9,7 @@ import type { Params } from "../../unit/resource-agents/agent-under-test.js";
 import { childrenOf } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";
 import { inLab } from "../support/in-lab.js";
-import { ask } from "./http-client.js";
+import { httpGet } from "./http-client.js";
 import { SERVERS, type ServerKind, ServerUnderTest } from "./server-fixtures.js";
 
 const BACKEND_PORT = 18070;
@@ -19,9 +19,9 @@ class ProxyUnderTest extends ServerUnderTest {
   private readonly backends: Server[] = [];
 
   override environment({ level, ...params }: Params = {}): Record<string, string> {
-    const given = super.environment(params);
-    if (params.url === undefined) delete given.OCF_RESKEY_url;
-    return { ...given, ...(level === undefined ? {} : { OCF_CHECK_LEVEL: level }) };
+    const environment = super.environment(params);
+    if (params.url === undefined) delete environment.OCF_RESKEY_url;
+    return { ...environment, ...(level === undefined ? {} : { OCF_CHECK_LEVEL: level }) };
   }
 
   async backend(): Promise<Server> {
@@ -62,11 +62,11 @@ await inLab(import.meta.url, () => {
   for (const kind of [haproxy, nginx]) {
     proxyTest(kind, "start waits for the backend, and then the proxy serves", async (subject) => {
       const started = subject.run("start", { url: subject.url, backend_wait: "20" });
-      await eventually("the proxy itself answers", async () => (await statusOf(subject)) !== undefined);
+      await eventually("the proxy itself answers", async () => (await httpStatus(subject)) !== undefined);
       await subject.backend();
       const { rc, stderr } = await started;
       assert.deepEqual([rc, stderr.includes("no backend")], [0, false]);
-      assert.equal(await ask(subject.url), "backend");
+      assert.equal(await httpGet(subject.url), "backend");
     });
 
     proxyTest(kind, "start succeeds without a backend once backend_wait has passed", async (subject) => {
@@ -78,10 +78,10 @@ await inLab(import.meta.url, () => {
     proxyTest(kind, "OCF_CHECK_LEVEL sets the monitor depth", async (subject) => {
       const url = { url: subject.url };
       await subject.run("start", { ...url, backend_wait: "0" });
-      await eventually("the proxy knows that it has no backend", async () => (await statusOf(subject)) !== 200);
+      await eventually("the proxy knows that it has no backend", async () => (await httpStatus(subject)) !== 200);
       assert.deepEqual(await codesByLevel(subject, url), { none: 1, 0: 0, 10: 0, 20: 1 });
       await subject.backend();
-      await eventually("the backend is used", async () => (await statusOf(subject)) === 200);
+      await eventually("the backend is used", async () => (await httpStatus(subject)) === 200);
       assert.deepEqual(await codesByLevel(subject, url), { none: 0, 0: 0, 10: 0, 20: 0 });
       for (const worker of childrenOf(subject.watchedPid())) process.kill(worker, "SIGSTOP");
       assert.deepEqual(await codesByLevel(subject, url), { none: 1, 0: 0, 10: 1, 20: 1 });
@@ -117,12 +117,12 @@ await inLab(import.meta.url, () => {
   });
 });
 
-function proxyTest(kind: ServerKind, title: string, story: (subject: ProxyUnderTest) => Promise<void>): void {
-  test(`${kind.agent}: ${title}`, { skip: kind.obstacle }, async () => {
+function proxyTest(kind: ServerKind, title: string, body: (subject: ProxyUnderTest) => Promise<void>): void {
+  test(`${kind.agent}: ${title}`, { skip: kind.skipReason }, async () => {
     const subject = new ProxyUnderTest(kind);
     try {
       subject.useBackend();
-      await story(subject);
+      await body(subject);
     } finally {
       await subject.dispose();
     }
@@ -130,7 +130,7 @@ function proxyTest(kind: ServerKind, title: string, story: (subject: ProxyUnderT
 }
 
 /** The HTTP status of the proxy's response; undefined if the request fails. */
-async function statusOf(subject: ProxyUnderTest): Promise<number | undefined> {
+async function httpStatus(subject: ProxyUnderTest): Promise<number | undefined> {
   return fetch(subject.url, { headers: { connection: "close" } }).then(
     ({ status }) => status,
     () => undefined,

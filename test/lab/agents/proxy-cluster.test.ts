@@ -40,7 +40,7 @@ await inLab(import.meta.url, () => {
     writeFileSync(join(directory, "proxy.cfg"), CONFIGURATION);
     const up = (state: ClusterState) => state.status.nodes[node.name]?.attributes["servers-up.proxy.app"];
     await cluster.load(resources());
-    await cluster.waitFor("the proxy is running", (picture) => activeNode(picture, "proxy") === node.name);
+    await cluster.waitFor("the proxy is running", (status) => activeNode(status, "proxy") === node.name);
     await cluster.waitFor("the backend attribute is set", ({ state }) => up(state) === "1");
     assert.match(
       (await node.command("crm_mon", "-1")).stdout,

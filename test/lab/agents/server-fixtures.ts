@@ -9,18 +9,18 @@ import { AgentUnderTest, missing } from "../../unit/resource-agents/agent-under-
 export interface ServerKind {
   readonly agent: string;
   /** Why the server cannot run on this machine, or false. */
-  readonly obstacle: string | false;
+  readonly skipReason: string | false;
   readonly configuration: (directory: string, port: number, word: string) => string;
   /** The endpoint that the monitor queries in addition to checking the process. */
-  readonly asked: "stats socket" | "url";
+  readonly healthCheck: "stats socket" | "url";
   /** True if the monitor detects changes to the configuration file. */
   readonly watchesConfiguration: boolean;
 }
 
 const haproxy: ServerKind = {
   agent: "haproxy",
-  obstacle: missing("haproxy"),
-  asked: "stats socket",
+  skipReason: missing("haproxy"),
+  healthCheck: "stats socket",
   watchesConfiguration: true,
   configuration: (directory, port, word) => `global
   stats socket ${directory}/stats.sock mode 600
@@ -39,8 +39,8 @@ const TEMPORARY = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
 
 const nginx: ServerKind = {
   agent: "nginx",
-  obstacle: missing("nginx"),
-  asked: "url",
+  skipReason: missing("nginx"),
+  healthCheck: "url",
   watchesConfiguration: true,
   configuration: (directory, port, word) => `user root;
 pid ${directory}/nginx.pid;
@@ -55,15 +55,15 @@ http {
 };
 
 /** A skip reason if the user namespace has only root. Apache needs another user to drop its privileges to. */
-export function onlyOneUser(): string | false {
+export function singleUserSkipReason(): string | false {
   const users = Number(readFileSync("/proc/self/uid_map", "utf8").trim().split(/\s+/)[2]);
   return users === 1 && "Apache does not run in a user namespace that has only root";
 }
 
 const httpd: ServerKind = {
   agent: "httpd",
-  obstacle: missing("apache2") || onlyOneUser(),
-  asked: "url",
+  skipReason: missing("apache2") || singleUserSkipReason(),
+  healthCheck: "url",
   watchesConfiguration: false,
   configuration: (directory, port, word) => {
     mkdirSync(join(directory, word), { recursive: true });
@@ -102,7 +102,7 @@ export class ServerUnderTest extends AgentUnderTest {
   }
 
   override environment(params: Readonly<Record<string, string>> = {}): Record<string, string> {
-    const url = this.kind.asked === "url" ? { url: this.url } : undefined;
+    const url = this.kind.healthCheck === "url" ? { url: this.url } : undefined;
     return super.environment({ conf: this.conf, ...url, ...params });
   }
 

@@ -9,18 +9,18 @@ import { signalProcess } from "../../../lab/namespaces/processes.js";
 import { alive, childrenOf } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";
 import { inLab } from "../support/in-lab.js";
-import { ask } from "./http-client.js";
+import { httpGet } from "./http-client.js";
 import { SERVERS, type ServerKind, ServerUnderTest } from "./server-fixtures.js";
 
 const DEGRADED = 190;
 
-type Story = (subject: ServerUnderTest) => Promise<void>;
+type TestBody = (subject: ServerUnderTest) => Promise<void>;
 
-function serverTest(kind: ServerKind, title: string, story: Story): void {
-  test(`${kind.agent}: ${title}`, { skip: kind.obstacle }, async () => {
+function serverTest(kind: ServerKind, title: string, body: TestBody): void {
+  test(`${kind.agent}: ${title}`, { skip: kind.skipReason }, async () => {
     const subject = new ServerUnderTest(kind);
     try {
-      await story(subject);
+      await body(subject);
     } finally {
       await subject.dispose();
     }
@@ -28,8 +28,8 @@ function serverTest(kind: ServerKind, title: string, story: Story): void {
 }
 
 /** Uses a short timeout, because a connection accepted just before the stop may hang until the drain ends. */
-const refuses = (url: string) =>
-  ask(url, AbortSignal.timeout(200)).then(
+const refusesConnections = (url: string) =>
+  httpGet(url, AbortSignal.timeout(200)).then(
     () => false,
     (error: NodeJS.ErrnoException) => error.code === "ECONNREFUSED",
   );
@@ -40,7 +40,7 @@ async function start(subject: ServerUnderTest): Promise<number> {
   return subject.watchedPid();
 }
 
-async function workersOf(pid: number): Promise<number[]> {
+async function waitForWorkers(pid: number): Promise<number[]> {
   await eventually("there are workers", () => childrenOf(pid).length > 0);
   return childrenOf(pid);
 }
@@ -68,23 +68,23 @@ function isStopped(pid: number): boolean {
 
 await inLab(import.meta.url, () => {
   for (const kind of SERVERS) {
-    const about = (title: string, story: Story) => serverTest(kind, title, story);
+    const kindTest = (title: string, body: TestBody) => serverTest(kind, title, body);
 
-    about("start, reload and stop are idempotent", async (subject) => {
+    kindTest("start, reload and stop are idempotent", async (subject) => {
       const codes: number[] = [];
       for (const action of ["monitor", "start", "monitor", "start", "monitor", "reload", "monitor"]) {
         codes.push((await subject.run(action)).rc);
       }
       assert.deepEqual(codes, [7, 0, 0, 0, 0, 0, 0]);
-      assert.equal(await ask(subject.url), "first");
+      assert.equal(await httpGet(subject.url), "first");
       const pid = subject.watchedPid();
       for (const action of ["stop", "monitor", "stop"]) codes.push((await subject.run(action)).rc);
       assert.deepEqual(codes.slice(-3), [0, 7, 0]);
-      assert.ok(await refuses(subject.url));
+      assert.ok(await refusesConnections(subject.url));
       assert.ok(!alive(pid));
     });
 
-    about("start fails on an invalid configuration, with the server's error message", async (subject) => {
+    kindTest("start fails on an invalid configuration, with the server's error message", async (subject) => {
       subject.breakConfiguration();
       for (const action of ["validate-all", "start"]) {
         const { rc, reason } = await subject.run(action);
@@ -95,60 +95,60 @@ await inLab(import.meta.url, () => {
       assert.equal((await subject.run("monitor")).rc, 7);
     });
 
-    about("reload rejects an invalid configuration and keeps the old one", async (subject) => {
+    kindTest("reload rejects an invalid configuration and keeps the old one", async (subject) => {
       const pid = await start(subject);
       subject.breakConfiguration();
       const { rc, reason } = await subject.run("reload");
       assert.equal(rc, kind.watchesConfiguration ? DEGRADED : 1);
       assert.match(reason, /bogus|unexpected end of file/);
-      assert.equal(await ask(subject.url), "first");
+      assert.equal(await httpGet(subject.url), "first");
       assert.equal(subject.watchedPid(), pid);
       assert.equal((await subject.run("monitor")).rc, kind.watchesConfiguration ? DEGRADED : 0);
     });
 
-    about("start reports a port that is already in use", async (subject) => {
-      const squatter = createServer().listen(subject.port, "127.0.0.1");
-      await once(squatter, "listening");
+    kindTest("start reports a port that is already in use", async (subject) => {
+      const portBlocker = createServer().listen(subject.port, "127.0.0.1");
+      await once(portBlocker, "listening");
       const { rc, reason } = await subject.run("start");
-      squatter.close();
+      portBlocker.close();
       assert.equal(rc, 1);
       assert.match(reason, /already in use|cannot bind/);
       assert.equal((await subject.run("monitor")).rc, 7);
     });
 
-    about("after all processes are killed, monitor returns 7 and start works", async (subject) => {
+    kindTest("after all processes are killed, monitor returns 7 and start works", async (subject) => {
       const pid = await start(subject);
-      await sendSignal([pid, ...(await workersOf(pid))], "SIGKILL");
+      await sendSignal([pid, ...(await waitForWorkers(pid))], "SIGKILL");
       assert.equal((await subject.run("monitor")).rc, 7);
       await start(subject);
-      assert.equal(await ask(subject.url), "first");
+      assert.equal(await httpGet(subject.url), "first");
     });
 
-    about(
+    kindTest(
       "after the main process is killed, orphaned workers fail the monitor and start removes them",
       async (subject) => {
         const pid = await start(subject);
-        const workers = await workersOf(pid);
+        const workers = await waitForWorkers(pid);
         await sendSignal([pid], "SIGKILL");
         const { rc, reason } = await subject.run("monitor");
         if (rc !== 7) assert.match(reason, /its workers are still running/);
         await start(subject);
         assert.deepEqual(workers.filter(alive), []);
-        assert.equal(await ask(subject.url), "first");
+        assert.equal(await httpGet(subject.url), "first");
       },
     );
 
-    about("a suspended server fails the monitor and can still be stopped", async (subject) => {
+    kindTest("a suspended server fails the monitor and can still be stopped", async (subject) => {
       const pid = await start(subject);
-      const all = [pid, ...(await workersOf(pid))];
+      const all = [pid, ...(await waitForWorkers(pid))];
       await sendSignal(all, "SIGSTOP");
       assert.equal((await subject.run("monitor")).rc, 1);
       assert.equal((await subject.run("stop")).rc, 0);
       assert.deepEqual(all.filter(alive), []);
     });
 
-    about(`suspended workers fail the monitor's ${kind.asked} check`, async (subject) => {
-      const workers = await workersOf(await start(subject));
+    kindTest(`suspended workers fail the monitor's ${kind.healthCheck} check`, async (subject) => {
+      const workers = await waitForWorkers(await start(subject));
       await sendSignal(workers, "SIGSTOP");
       const { rc, reason } = await subject.run("monitor");
       assert.equal(rc, 1);
@@ -157,7 +157,7 @@ await inLab(import.meta.url, () => {
       assert.equal((await subject.run("monitor")).rc, 0);
     });
 
-    about("stop refuses new connections, and closes open ones after drain_timeout", async (subject) => {
+    kindTest("stop refuses new connections, and closes open ones after drain_timeout", async (subject) => {
       const pid = await start(subject);
       const held = await holdConnection(subject.port);
       let open = true;
@@ -165,14 +165,14 @@ await inLab(import.meta.url, () => {
         open = false;
       });
       const stopped = subject.run("stop", { drain_timeout: "4" });
-      await eventually("new connections are refused", () => refuses(subject.url));
+      await eventually("new connections are refused", () => refusesConnections(subject.url));
       assert.ok(open, "the held connection is left alone until the deadline");
       assert.equal((await stopped).rc, 0);
       assert.ok(!alive(pid));
       await eventually("the held connection is closed", () => !open);
     });
 
-    about("reload activates the new configuration without failing a request", async (subject) => {
+    kindTest("reload activates the new configuration without failing a request", async (subject) => {
       await start(subject);
       let reloading = true;
       const reloads = (async () => {
@@ -185,13 +185,13 @@ await inLab(import.meta.url, () => {
         reloading = false;
       });
       const failures: unknown[] = [];
-      while (reloading) await ask(subject.url).catch((error) => failures.push(error));
+      while (reloading) await httpGet(subject.url).catch((error) => failures.push(error));
       await reloads;
       assert.deepEqual(failures, []);
-      await eventually("the newest configuration answers", async () => (await ask(subject.url)) === "fourth");
+      await eventually("the newest configuration answers", async () => (await httpGet(subject.url)) === "fourth");
     });
 
-    about("a stale pid file that names an unrelated process is ignored", async (subject) => {
+    kindTest("a stale pid file that names an unrelated process is ignored", async (subject) => {
       const state = join(subject.directory, "state");
       mkdirSync(state);
       const pidFile =

@@ -28,12 +28,12 @@ const skip = existsSync(KERNEL) ? false : "not installed: user-mode-linux, which
 
 test("vip works on a VLAN and on a bond", { skip }, async () => {
   const { stdout } = await promisify(execFile)(KERNEL, [...ARGUMENTS, `init=${INIT}`], { timeout: LIMIT_MS });
-  const seen = stdout.split(/\r?\n/);
+  const lines = stdout.split(/\r?\n/);
   for (const nic of ["card0.5", "bond0"])
     for (const ip of ["198.19.5.100", "fd00:19:5::100"]) {
-      const told = seen
+      const results = lines
         .filter((line) => line.startsWith(`${nic} ${ip} `))
         .map((line) => line.split(" ").slice(2).join(" "));
-      assert.deepEqual(told, ["start 0 1", "monitor 0 1", "stop 0 0", "monitor 7 0"], stdout);
+      assert.deepEqual(results, ["start 0 1", "monitor 0 1", "stop 0 0", "monitor 7 0"], stdout);
     }
 });

@@ -34,11 +34,11 @@ await inLab(import.meta.url, () => {
     const pid = unitPid(machine);
     process.kill(pid ?? 0, "SIGKILL");
     // The monitor interval is an hour, so the cluster must have reacted to systemd's notification.
-    const seen = await cluster.waitFor(
+    const restarted = await cluster.waitFor(
       "the unit is running again",
-      (picture) => activeNode(picture, "web") === first && ![undefined, pid].includes(unitPid(machine)),
+      (status) => activeNode(status, "web") === first && ![undefined, pid].includes(unitPid(machine)),
     );
-    const failed = Object.values(seen.state.status.nodes[first]?.operations ?? {}).map((each) => each.exitReason);
+    const failed = Object.values(restarted.state.status.nodes[first]?.operations ?? {}).map((each) => each.exitReason);
     assert.ok(failed.includes("web.service is failed (signal)"), JSON.stringify(failed));
 
     await machine.cutPower();
@@ -51,11 +51,11 @@ await inLab(import.meta.url, () => {
     assert.deepEqual(cluster.unexpectedExits, []);
 
     async function running(notOn: string | undefined): Promise<string> {
-      const picture = await cluster.waitFor(
+      const status = await cluster.waitFor(
         "the unit is running",
         (each) => ![undefined, notOn].includes(activeNode(each, "web")),
       );
-      return activeNode(picture, "web") ?? "";
+      return activeNode(status, "web") ?? "";
     }
   });
 });

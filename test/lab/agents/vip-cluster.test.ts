@@ -16,7 +16,7 @@ import { inLab, openLabForFile } from "../support/in-lab.js";
 const ADDRESSES = ["198.18.1.101", "198.18.1.102", "198.18.1.103", "198.18.1.104"] as const;
 const [FIRST] = ADDRESSES;
 const names = ADDRESSES.map((_, index) => `vip${index + 1}`);
-const mute = missing("arping");
+const noArping = missing("arping");
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
@@ -29,15 +29,15 @@ await inLab(import.meta.url, () => {
     client = lab().addMachine("client", "client", 2);
     await client.powerOn();
     await cluster.load(configuration(lab().powerDirectory, cluster.nodes.map((node) => node.name).join(" ")));
-    const picture = await cluster.waitFor("the site is up", (seen) => activeNode(seen, "web") !== undefined);
-    holder = cluster.node(activeNode(picture, "web") ?? "").machine;
+    const status = await cluster.waitFor("the site is up", (status) => activeNode(status, "web") !== undefined);
+    holder = cluster.node(activeNode(status, "web") ?? "").machine;
     await cluster.waitUntilSettled();
   });
 
-  const takeAway = (address: string) => holder.runOrFail(["ip", "addr", "del", `${address}/24`, "dev", "eth1"]);
+  const removeAddress = (address: string) => holder.runOrFail(["ip", "addr", "del", `${address}/24`, "dev", "eth1"]);
 
-  async function msUntilBack(address: string): Promise<number> {
-    await takeAway(address);
+  async function measureRestoreMs(address: string): Promise<number> {
+    await removeAddress(address);
     const began = monotonicMs();
     await eventually(`${address} is back`, () => holdsAddress(holder, address));
     return monotonicMs() - began;
@@ -48,23 +48,27 @@ await inLab(import.meta.url, () => {
     const times: number[] = [];
     for (let round = 0; round < 5; round++) {
       for (const address of ADDRESSES) {
-        times.push(await msUntilBack(address));
+        times.push(await measureRestoreMs(address));
         await delay(50 * round);
       }
     }
-    tellTimes(context, times);
+    reportTimes(context, times);
     const after = await cluster.waitUntilSettled();
     assert.deepEqual(failCounts(after), []);
-    assert.equal(startOf(after, "web"), startOf(before, "web"), "nothing that depends on an address is restarted");
-    const told = await cluster.crm("history", "log");
+    assert.equal(
+      lastStartCallId(after, "web"),
+      lastStartCallId(before, "web"),
+      "nothing that depends on an address is restarted",
+    );
+    const history = await cluster.crm("history", "log");
     const line = new RegExp(`vip1: ${FIRST} was removed from eth1, restored after`, "g");
-    assert.equal(told.match(line)?.length, 5, told);
+    assert.equal(history.match(line)?.length, 5, history);
   });
 
   test("the sixth removal within a minute is a failure", async () => {
-    await takeAway(FIRST);
-    await cluster.waitFor("vip1 has a fail count", (picture) =>
-      failCounts(picture).some((name) => name.includes("vip1")),
+    await removeAddress(FIRST);
+    await cluster.waitFor("vip1 has a fail count", (status) =>
+      failCounts(status).some((name) => name.includes("vip1")),
     );
     await cluster.waitUntilSettled();
     assert.match(
@@ -79,9 +83,9 @@ await inLab(import.meta.url, () => {
     const [, , , last] = ADDRESSES;
     await cluster.crm("resource", "unmanage", "vip4");
     await cluster.waitUntilSettled();
-    await takeAway(last);
-    await cluster.waitFor("vip4 has a fail count", (picture) =>
-      failCounts(picture).some((name) => name.includes("vip4")),
+    await removeAddress(last);
+    await cluster.waitFor("vip4 has a fail count", (status) =>
+      failCounts(status).some((name) => name.includes("vip4")),
     );
     assert.equal(holdsAddress(holder, last), false);
     await cluster.crm("resource", "manage", "vip4");
@@ -110,35 +114,35 @@ await inLab(import.meta.url, () => {
   /** Cancels the announcements that repeat for 30 s after a start, by removing their pid files. */
   const endAnnouncing = () => holder.runOrFail(["find", "/run", "-name", "*.announcer", "-delete", "-print"]);
 
-  async function heardAfter(what: string, mend: () => Promise<void>): Promise<void> {
+  async function expectAnnouncements(description: string, repair: () => Promise<void>): Promise<void> {
     assert.equal((await endAnnouncing()).trim().split("\n").length, ADDRESSES.length);
     const announcements = await Announcements.listen(client, ADDRESSES);
     const since = monotonicMs();
-    await mend();
-    await eventually(`all are announced after ${what}`, () => {
+    await repair();
+    await eventually(`all are announced after ${description}`, () => {
       return ADDRESSES.every((address) => announcements.forAddress(address, since).length >= 2);
     });
     announcements.stop();
   }
 
   test("addresses are announced when the carrier returns, even after a very short outage", {
-    skip: mute,
+    skip: noArping,
   }, async () => {
     await cluster.waitUntilSettled();
-    await heardAfter("the carrier is back", async () => {
+    await expectAnnouncements("the carrier is back", async () => {
       await lab().network.unplug(holder.port(1));
       await delay(200);
       await lab().network.plug(holder.port(1));
     });
   });
 
-  test("addresses are announced after a partition without carrier loss heals", { skip: mute }, async () => {
+  test("addresses are announced after a partition without carrier loss heals", { skip: noArping }, async () => {
     await lab().network.isolate(holder.port(1));
     await eventually("the link is down", async () => {
       const links = (await cluster.dcStatus())?.state.links ?? [];
       return links.some(({ link, up }) => link === 1 && !up);
     });
-    await heardAfter("the network has healed", () => lab().network.heal());
+    await expectAnnouncements("the network has healed", () => lab().network.heal());
     await cluster.waitUntilSettled();
     assert.deepEqual(cluster.unexpectedExits, []);
     assert.deepEqual(lab().errors, []);
@@ -147,10 +151,10 @@ await inLab(import.meta.url, () => {
   test("no node takes an address that another host uses, and the status and history name that host", async () => {
     const taken = client.addresses[1] ?? "";
     await cluster.crm("configure", "primitive", "double", "ocf:quorate:vip", `ip=${taken}`);
-    await cluster.waitFor("start has failed on all nodes", (picture) => {
-      return failCounts(picture).filter((name) => name.includes("double")).length === cluster.nodes.length;
+    await cluster.waitFor("start has failed on all nodes", (status) => {
+      return failCounts(status).filter((name) => name.includes("double")).length === cluster.nodes.length;
     });
-    await assertTold(/is in use by another host, 02:00:/);
+    await assertReported(/is in use by another host, 02:00:/);
     assert.ok(!cluster.nodes.some(({ machine }) => holdsAddress(machine, taken)));
   });
 
@@ -159,14 +163,14 @@ await inLab(import.meta.url, () => {
     lab().network.lost(holder.port(1));
     await cluster.waitFor(
       "the group has moved",
-      (picture) => ![undefined, holder.name].includes(activeNode(picture, "web")),
+      (status) => ![undefined, holder.name].includes(activeNode(status, "web")),
     );
-    await assertTold(/no active interface is in the network of/);
+    await assertReported(/no active interface is in the network of/);
   });
 
-  async function assertTold(words: RegExp): Promise<void> {
-    assert.match(await cluster.status(), words);
-    await eventually(`the journal has ${words}`, async () => words.test(await cluster.crm("history", "log")));
+  async function assertReported(pattern: RegExp): Promise<void> {
+    assert.match(await cluster.status(), pattern);
+    await eventually(`the journal has ${pattern}`, async () => pattern.test(await cluster.crm("history", "log")));
   }
 });
 
@@ -184,23 +188,23 @@ function configuration(powerDirectory: string, nodes: string): string {
   });
 }
 
-function failCounts(picture: StatusModel): readonly string[] {
-  const rows = Object.values(picture.state.status.nodes);
+function failCounts(status: StatusModel): readonly string[] {
+  const rows = Object.values(status.state.status.nodes);
   return rows.flatMap(({ attributes }) => Object.keys(attributes).filter((name) => name.startsWith("fail-count-")));
 }
 
-function startOf(picture: StatusModel, resource: string): number {
-  const records = Object.values(picture.state.status.nodes).flatMap(({ operations }) => Object.values(operations));
+function lastStartCallId(status: StatusModel, resource: string): number {
+  const records = Object.values(status.state.status.nodes).flatMap(({ operations }) => Object.values(operations));
   return Math.max(
     ...records.filter((each) => each.resource === resource && each.operation === "start").map((each) => each.callId),
   );
 }
 
-function medianOf(times: readonly number[]): number {
+function median(times: readonly number[]): number {
   return [...times].sort((a, b) => a - b)[Math.floor(times.length / 2)] ?? Number.NaN;
 }
 
-function tellTimes(context: TestContext, times: readonly number[]): void {
+function reportTimes(context: TestContext, times: readonly number[]): void {
   const sorted = [...times].sort((a, b) => a - b).map(Math.round);
-  context.diagnostic(`time to restore: median ${Math.round(medianOf(times))} ms, of ${sorted.join(" ")}`);
+  context.diagnostic(`time to restore: median ${Math.round(median(times))} ms, of ${sorted.join(" ")}`);
 }

@@ -13,11 +13,11 @@ import { inLab, openLabForFile } from "../support/in-lab.js";
 interface Family {
   readonly name: string;
   readonly ip: string;
-  readonly elsewhere: string;
+  readonly foreignIp: string;
   readonly bits: string;
   readonly network: string;
   /** Why announcements cannot be tested here; false when they can. */
-  readonly mute: string | false;
+  readonly announceSkipReason: string | false;
 }
 
 const HEARTBEAT_TOOLS = ["/usr/libexec/heartbeat/send_ua", "/usr/lib/heartbeat/send_ua"];
@@ -25,11 +25,25 @@ const noSendUa =
   HEARTBEAT_TOOLS.every((tool) => missing(tool)) && "send_ua (Debian's resource-agents) is not installed";
 
 const FAMILIES: readonly Family[] = [
-  { name: "IPv4", ip: "198.18.0.100", elsewhere: "198.19.0.100", bits: "32", network: "24", mute: missing("arping") },
-  { name: "IPv6", ip: "fd00:18::100", elsewhere: "fd00:19::100", bits: "128", network: "64", mute: noSendUa },
+  {
+    name: "IPv4",
+    ip: "198.18.0.100",
+    foreignIp: "198.19.0.100",
+    bits: "32",
+    network: "24",
+    announceSkipReason: missing("arping"),
+  },
+  {
+    name: "IPv6",
+    ip: "fd00:18::100",
+    foreignIp: "fd00:19::100",
+    bits: "128",
+    network: "64",
+    announceSkipReason: noSendUa,
+  },
 ];
 
-const muteOnes = FAMILIES.map(({ mute }) => mute).find(Boolean) ?? false;
+const anySkipReason = FAMILIES.map(({ announceSkipReason }) => announceSkipReason).find(Boolean) ?? false;
 
 /** The kernel may lack VLANs and bonds, so other stacked types are tested too. All use a VLAN-style name. */
 const STACKED = {
@@ -44,7 +58,7 @@ const STACKED = {
   bridge: ["link add name eth0.5 type bridge forward_delay 0", "link set spare master eth0.5", "link set eth0.5 up"],
 };
 
-const A_DEAD_NODE = "02:de:ad:00:00:01";
+const DEAD_NODE_MAC = "02:de:ad:00:00:01";
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
@@ -73,18 +87,18 @@ await inLab(import.meta.url, () => {
     return result;
   }
 
-  async function addressesOf(nic: string): Promise<string> {
+  async function listAddresses(nic: string): Promise<string> {
     return node.runOrFail(["ip", "-br", "addr", "show", "dev", nic]);
   }
 
-  const usesAddress = async (ip: string, nic: string) => (await addressesOf(nic)).includes(`${ip}/`);
+  const usesAddress = async (ip: string, nic: string) => (await listAddresses(nic)).includes(`${ip}/`);
 
   /** Points the neighbour's cache at the MAC address of a failed holder. */
-  const rememberDeadNode = (ip: string) =>
-    neighbour.runOrFail(["ip", "neigh", "replace", ip, "lladdr", A_DEAD_NODE, "dev", "eth0", "nud", "stale"]);
+  const cacheDeadNodeMac = (ip: string) =>
+    neighbour.runOrFail(["ip", "neigh", "replace", ip, "lladdr", DEAD_NODE_MAC, "dev", "eth0", "nud", "stale"]);
 
-  async function believesDeadNode(ip: string): Promise<boolean> {
-    return (await neighbour.runOrFail(["ip", "neigh", "show", ip])).includes(A_DEAD_NODE);
+  async function hasDeadNodeMac(ip: string): Promise<boolean> {
+    return (await neighbour.runOrFail(["ip", "neigh", "show", ip])).includes(DEAD_NODE_MAC);
   }
 
   const announcerEnded = () => eventually("announcing ended", () => !node.processes().some(isAnnouncer));
@@ -94,39 +108,39 @@ await inLab(import.meta.url, () => {
     if (node) for (const { ip } of FAMILIES) await vip("stop", { ip });
   });
 
-  for (const { name, ip, elsewhere, bits, network, mute } of FAMILIES) {
+  for (const { name, ip, foreignIp, bits, network, announceSkipReason } of FAMILIES) {
     test(`${name}: start and stop are idempotent`, async () => {
-      const story = ["validate-all", "monitor", "start", "monitor", "start", "monitor", "stop", "monitor", "stop"];
-      assert.deepEqual(await codes(story, { ip }), [0, 7, 0, 0, 0, 0, 0, 7, 0]);
+      const actions = ["validate-all", "monitor", "start", "monitor", "start", "monitor", "stop", "monitor", "stop"];
+      assert.deepEqual(await codes(actions, { ip }), [0, 7, 0, 0, 0, 0, 0, 7, 0]);
     });
 
     test(`${name}: finds the interface and the prefix length by itself`, async () => {
       await vip("start", { ip });
-      assert.ok((await addressesOf("eth0")).includes(`${ip}/${network}`));
+      assert.ok((await listAddresses("eth0")).includes(`${ip}/${network}`));
     });
 
     test(`${name}: an address outside all local networks requires nic, and gets a host prefix`, async () => {
-      const lost = await vip("start", { ip: elsewhere });
+      const lost = await vip("start", { ip: foreignIp });
       assert.equal(lost.code, 1);
-      assert.match(lost.reason, new RegExp(`network of ${elsewhere}: .*set nic`));
-      assert.equal((await vip("start", { ip: elsewhere, nic: "eth0" })).code, 0);
-      assert.ok((await addressesOf("eth0")).includes(`${elsewhere}/${bits}`));
-      await vip("stop", { ip: elsewhere });
+      assert.match(lost.reason, new RegExp(`network of ${foreignIp}: .*set nic`));
+      assert.equal((await vip("start", { ip: foreignIp, nic: "eth0" })).code, 0);
+      assert.ok((await listAddresses("eth0")).includes(`${foreignIp}/${bits}`));
+      await vip("stop", { ip: foreignIp });
     });
 
-    test(`${name}: the neighbour's cache is updated before start returns`, { skip: mute }, async () => {
-      await rememberDeadNode(ip);
-      assert.ok(await believesDeadNode(ip));
+    test(`${name}: the neighbour's cache is updated before start returns`, { skip: announceSkipReason }, async () => {
+      await cacheDeadNodeMac(ip);
+      assert.ok(await hasDeadNodeMac(ip));
       assert.equal((await vip("start", { ip })).code, 0);
-      assert.equal(await believesDeadNode(ip), false);
+      assert.equal(await hasDeadNodeMac(ip), false);
     });
 
-    test(`${name}: announcements end when the address is stopped`, { skip: mute }, async () => {
+    test(`${name}: announcements end when the address is stopped`, { skip: announceSkipReason }, async () => {
       await vip("start", { ip });
       await vip("stop", { ip });
-      await rememberDeadNode(ip);
+      await cacheDeadNodeMac(ip);
       await delay(1500); // the second announcement was due after a second
-      assert.ok(await believesDeadNode(ip));
+      assert.ok(await hasDeadNodeMac(ip));
     });
 
     test(`${name}: start fails on an address conflict and names the other host`, async () => {
@@ -185,7 +199,7 @@ await inLab(import.meta.url, () => {
     });
   }
 
-  test("announcements are repeated for 30 s, and then end", { skip: muteOnes }, async () => {
+  test("announcements are repeated for 30 s, and then end", { skip: anySkipReason }, async () => {
     const ips = FAMILIES.map((family) => family.ip);
     const announcements = await Announcements.listen(neighbour, ips);
     const beforeStartMs = monotonicMs();
@@ -225,7 +239,7 @@ await inLab(import.meta.url, () => {
     const ip = "198.18.0.101, 198.18.0.102 fd00:18::102";
     assert.deepEqual(await codes(["validate-all", "monitor", "start", "monitor"], { ip }), [0, 7, 0, 0]);
     for (const each of ["198.18.0.101/24", "198.18.0.102/24", "fd00:18::102/64"]) {
-      assert.ok((await addressesOf("eth0")).includes(each), each);
+      assert.ok((await listAddresses("eth0")).includes(each), each);
     }
     await node.runOrFail(["ip", "addr", "del", "198.18.0.102/24", "dev", "eth0"]);
     const { code, reason } = await vip("monitor", { ip });
@@ -240,7 +254,7 @@ await inLab(import.meta.url, () => {
       if (/Unknown device type|not supported/.test(stderr)) return context.skip(`this kernel has no ${kind}`);
       assert.equal(code, 0, stderr);
       for (const line of more) await node.runOrFail(["ip", ...line.split(" ")]);
-      await eventually("the interface has a carrier", async () => (await addressesOf(nic)).includes("UP"));
+      await eventually("the interface has a carrier", async () => (await listAddresses(nic)).includes("UP"));
       for (const ip of ["198.19.5.100", "fd00:19:5::100"]) {
         assert.deepEqual(await codes(["start", "monitor"], { ip, nic }), [0, 0]);
         assert.ok(await usesAddress(ip, nic));

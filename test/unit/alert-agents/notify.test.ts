@@ -11,11 +11,11 @@ const AGENT = join(fileURLToPath(new URL("../../../../", import.meta.url)), "ale
 const COMMANDS = { service: "vip", master: "echo up 'a b'", backup: "echo down", fault: "exit 3", any: "echo any" };
 
 async function run(event: Values): Promise<readonly [number, string]> {
-  const happened = { kind: "resource", node: "lb1", rsc: "vip", task: "start", rc: "0", target_rc: "0", ...event };
-  const environment = { PATH: "/usr/bin:/bin", ...COMMANDS, ...alertVariables(happened) };
-  const end = await runAgent({ path: AGENT, args: [], environment, input: "", timeoutMs: 20_000 });
-  assert.ok(end.kind === "exited");
-  return [end.rc, end.stdout];
+  const alert = { kind: "resource", node: "lb1", rsc: "vip", task: "start", rc: "0", target_rc: "0", ...event };
+  const environment = { PATH: "/usr/bin:/bin", ...COMMANDS, ...alertVariables(alert) };
+  const result = await runAgent({ path: AGENT, args: [], environment, input: "", timeoutMs: 20_000 });
+  assert.ok(result.kind === "exited");
+  return [result.rc, result.stdout];
 }
 
 test("runs the command for the state, then the `any` command", async () => {

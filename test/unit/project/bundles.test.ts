@@ -72,60 +72,60 @@ class Project {
   }
 }
 
-function project(context: TestContext): Project {
+function createProject(context: TestContext): Project {
   return new Project(temporaryDirectory(context));
 }
 
 test("a command without a bundle runs from its modules", (context) => {
-  const { status, stdout } = project(context).run("crm");
+  const { status, stdout } = createProject(context).run("crm");
   assert.deepEqual({ status, stdout }, { status: 3, stdout: "first" });
 });
 
 test("a bundle is used until one of its inputs is newer", (context) => {
-  const place = project(context);
-  place.bundle();
+  const fixture = createProject(context);
+  fixture.bundle();
 
-  place.write("dist/src/core/word.js", wordModule("second"), LONG_AGO);
-  const bundled = place.run("crm");
+  fixture.write("dist/src/core/word.js", wordModule("second"), LONG_AGO);
+  const bundled = fixture.run("crm");
   assert.deepEqual([bundled.status, bundled.stdout], [3, "first"]);
 
-  place.write("dist/src/core/word.js", wordModule("second"), FAR_AHEAD);
-  assert.equal(place.run("crm").stdout, "second");
+  fixture.write("dist/src/core/word.js", wordModule("second"), FAR_AHEAD);
+  assert.equal(fixture.run("crm").stdout, "second");
 });
 
 test("a command loads a library from its bundle until the library changes", (context) => {
-  const place = project(context);
-  place.write("dist/src/core/word.js", 'export { word } from "#messages";');
-  place.bundle();
-  place.write("proto/generated/messages.js", wordModule("second"), LONG_AGO);
-  assert.equal(place.run("crm").stdout, "message");
-  place.write("proto/generated/messages.js", wordModule("second"), FAR_AHEAD);
-  assert.equal(place.run("crm").stdout, "second");
+  const fixture = createProject(context);
+  fixture.write("dist/src/core/word.js", 'export { word } from "#messages";');
+  fixture.bundle();
+  fixture.write("proto/generated/messages.js", wordModule("second"), LONG_AGO);
+  assert.equal(fixture.run("crm").stdout, "message");
+  fixture.write("proto/generated/messages.js", wordModule("second"), FAR_AHEAD);
+  assert.equal(fixture.run("crm").stdout, "second");
 });
 
 test("a rebuild replaces the bundle and leaves no extra files", (context) => {
-  const place = project(context);
-  place.bundle();
-  const before = readdirSync(place.at("dist/bundles"));
-  place.write("dist/src/core/word.js", wordModule("second"));
-  place.bundle();
+  const fixture = createProject(context);
+  fixture.bundle();
+  const before = readdirSync(fixture.at("dist/bundles"));
+  fixture.write("dist/src/core/word.js", wordModule("second"));
+  fixture.bundle();
 
-  place.write("dist/src/core/word.js", wordModule("third"), LONG_AGO);
-  assert.equal(place.run("crm").stdout, "second");
-  assert.equal(readdirSync(place.at("dist/bundles")).length, before.length);
+  fixture.write("dist/src/core/word.js", wordModule("third"), LONG_AGO);
+  assert.equal(fixture.run("crm").stdout, "second");
+  assert.equal(readdirSync(fixture.at("dist/bundles")).length, before.length);
 });
 
 test("a command runs from its modules if their modification times are in the future", (context) => {
-  const place = project(context);
-  place.write("dist/src/core/word.js", wordModule("second"), FAR_AHEAD);
-  place.bundle();
-  assert.equal(place.run("crm").stdout, "second");
+  const fixture = createProject(context);
+  fixture.write("dist/src/core/word.js", wordModule("second"), FAR_AHEAD);
+  fixture.bundle();
+  assert.equal(fixture.run("crm").stdout, "second");
 });
 
 test("a bundled module keeps its URL, and stack traces keep function names", (context) => {
-  const place = project(context);
-  place.bundle();
-  const { status, stderr } = place.run("crm_mon", "fail");
+  const fixture = createProject(context);
+  fixture.bundle();
+  const { status, stderr } = fixture.run("crm_mon", "fail");
   assert.equal(status, 1);
   assert.match(stderr, /Error: file:\S*\/dist\/src\/cli\/crm-mon\/main\.js\n {4}at \S*crmMon \(\S*\/crm_mon\.cjs:/);
 });

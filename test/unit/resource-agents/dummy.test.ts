@@ -11,9 +11,9 @@ beforeEach(() => {
 afterEach(() => dummy.dispose());
 
 test("start and stop are idempotent", async () => {
-  const story = ["monitor", "start", "monitor", "start", "monitor", "reload", "stop", "monitor", "stop", "monitor"];
+  const actions = ["monitor", "start", "monitor", "start", "monitor", "reload", "stop", "monitor", "stop", "monitor"];
   const codes: number[] = [];
-  for (const action of story) codes.push((await dummy.run(action)).rc);
+  for (const action of actions) codes.push((await dummy.run(action)).rc);
   assert.deepEqual(codes, [7, 0, 0, 0, 0, 0, 0, 7, 0, 7]);
 });
 

@@ -18,7 +18,7 @@ function fence(options: Record<string, string>) {
   return runAgent([agent], env, input.join(""));
 }
 
-class Lamp implements Outlet {
+class FakeOutlet implements Outlet {
   powered = true;
   async powerOn(): Promise<void> {
     this.powered = true;
@@ -36,10 +36,10 @@ function newDirectory(): string {
 }
 
 const directory = newDirectory();
-const lamp = new Lamp();
+const outlet = new FakeOutlet();
 const plugs = new Map([
-  ["lb1", lamp],
-  ["lb2", new Lamp()],
+  ["lb1", outlet],
+  ["lb2", new FakeOutlet()],
 ]);
 const powerSwitch = new PowerSwitch({ directory, plugs, bootDelayMs: 60_000, onError: () => undefined });
 after(() => {
@@ -51,11 +51,11 @@ test("off, on and reboot switch the plug, and status reports it in the exit code
   const status = async () => (await fence({ action: "status", port: "lb1", switch: directory })).rc;
   assert.equal(await status(), 0);
   assert.equal((await fence({ action: "off", port: "lb1", switch: directory })).rc, 0);
-  assert.deepEqual([lamp.powered, await status()], [false, 2]);
+  assert.deepEqual([outlet.powered, await status()], [false, 2]);
   assert.equal((await fence({ action: "on", plug: "lb1", switch: directory })).rc, 0);
-  assert.deepEqual([lamp.powered, await status()], [true, 0]);
+  assert.deepEqual([outlet.powered, await status()], [true, 0]);
   assert.equal((await fence({ plug: "lb1", switch: directory })).rc, 0, "reboot is the default");
-  assert.equal(lamp.powered, false);
+  assert.equal(outlet.powered, false);
 });
 
 test("list prints the plugs, and monitor needs no plug", async () => {
@@ -84,8 +84,8 @@ test("no fifo is left behind", () => {
 });
 
 test("concurrent requests each get their own reply", async () => {
-  const asked = ["lb1", "lb2", "lb1", "lb9", "lb2"];
-  const runs = await Promise.all(asked.map((port) => fence({ action: "off", port, switch: directory })));
+  const pending = ["lb1", "lb2", "lb1", "lb9", "lb2"];
+  const runs = await Promise.all(pending.map((port) => fence({ action: "off", port, switch: directory })));
   assert.deepEqual(
     runs.map(({ rc }) => rc),
     [0, 0, 0, 1, 0],
@@ -96,25 +96,25 @@ test("a missing or unresponsive switch fails instead of hanging", async () => {
   const missing = await fence({ action: "off", port: "lb1", switch: "/no/such/switch" });
   assert.equal(missing.rc, 1);
   assert.match(missing.reason, /\/no\/such\/switch/);
-  const deserted = newDirectory();
-  execFileSync("mkfifo", [join(deserted, "requests")]);
-  const unread = await fence({ action: "off", port: "lb1", switch: deserted });
+  const unserved = newDirectory();
+  execFileSync("mkfifo", [join(unserved, "requests")]);
+  const unread = await fence({ action: "off", port: "lb1", switch: unserved });
   assert.equal(unread.rc, 1);
   assert.match(unread.reason, /no process is reading/);
-  assert.deepEqual(readdirSync(deserted), ["requests"]);
+  assert.deepEqual(readdirSync(unserved), ["requests"]);
 });
 
 test("an answer that is neither ok nor error is not a success", async () => {
   const strange = newDirectory();
   execFileSync("mkfifo", [join(strange, "requests")]);
-  const asked = fence({ action: "off", port: "lb1", switch: strange });
+  const pending = fence({ action: "off", port: "lb1", switch: strange });
   const requests = await open(join(strange, "requests"), "r");
-  const unique = (await requests.read()).buffer.toString("latin1").split(" ")[0];
+  const requestId = (await requests.read()).buffer.toString("latin1").split(" ")[0];
   await requests.close();
-  const reply = await open(join(strange, `reply.${unique}`), "w");
+  const reply = await open(join(strange, `reply.${requestId}`), "w");
   await reply.write("perhaps");
   await reply.close();
-  const { rc, reason } = await asked;
+  const { rc, reason } = await pending;
   assert.equal(rc, 1);
   assert.match(reason, /'perhaps'/);
 });

@@ -77,7 +77,7 @@ testInvalidParameters(cases);
 
 test("times are seconds, with or without a unit", async () => {
   const subject = new AgentUnderTest("Dummy");
-  const verdicts: Record<string, number> = {
+  const expectedCodes: Record<string, number> = {
     0: 0,
     12: 0,
     "0.25": 0,
@@ -88,7 +88,7 @@ test("times are seconds, with or without a unit", async () => {
     "5m": 6,
     "1..2": 6,
   };
-  for (const [op_sleep, rc] of Object.entries(verdicts)) {
+  for (const [op_sleep, rc] of Object.entries(expectedCodes)) {
     assert.equal((await subject.run("validate-all", { op_sleep })).rc, rc, op_sleep);
   }
   await subject.dispose();

@@ -6,16 +6,16 @@ import { eventually } from "../../lab/support/eventually.js";
 import { AgentUnderTest, alive, childrenOf, type Params } from "./agent-under-test.js";
 
 /** Runs `body` with a fresh resource, and stops and removes the resource afterwards. */
-async function withProcess(params: Params, story: (subject: AgentUnderTest) => Promise<void>): Promise<void> {
+async function withProcess(params: Params, body: (subject: AgentUnderTest) => Promise<void>): Promise<void> {
   const subject = new AgentUnderTest("process", params);
   try {
-    await story(subject);
+    await body(subject);
   } finally {
     await subject.dispose();
   }
 }
 
-async function started(subject: AgentUnderTest): Promise<number> {
+async function start(subject: AgentUnderTest): Promise<number> {
   const run = await subject.run("start");
   assert.equal(run.rc, 0, run.stderr);
   return subject.watchedPid();
@@ -29,9 +29,9 @@ function trapsInstalled(pid: number): Promise<void> {
 test("start and stop are idempotent", () =>
   withProcess({ command: "sleep 1000" }, async (subject) => {
     assert.equal((await subject.run("monitor")).rc, 7);
-    const pid = await started(subject);
+    const pid = await start(subject);
     assert.ok(alive(pid));
-    assert.equal(await started(subject), pid, "a second start starts nothing");
+    assert.equal(await start(subject), pid, "a second start starts nothing");
     assert.equal((await subject.run("monitor")).rc, 0);
     for (const _ of ["first", "second"]) assert.equal((await subject.run("stop")).rc, 0);
     assert.ok(!alive(pid));
@@ -40,7 +40,7 @@ test("start and stop are idempotent", () =>
 
 test("start writes the pid file, and monitor refreshes the watch file", () =>
   withProcess({ command: "sleep 1000" }, async (subject) => {
-    const pid = await started(subject);
+    const pid = await start(subject);
     assert.equal(readFileSync(join(subject.directory, "state", "process-web:0.pid"), "utf8"), `${pid}\n`);
     writeFileSync(subject.watchFile, "1\n");
     await subject.run("monitor");
@@ -58,16 +58,16 @@ test("start fails if the program exits at once, and reports its exit code and la
 
 test("after the program is killed, monitor returns 7 and start works", () =>
   withProcess({ command: "sleep 1000" }, async (subject) => {
-    const pid = await started(subject);
+    const pid = await start(subject);
     process.kill(pid, "SIGKILL");
     await eventually("the program has exited", () => !alive(pid));
     assert.equal((await subject.run("monitor")).rc, 7);
-    assert.notEqual(await started(subject), pid);
+    assert.notEqual(await start(subject), pid);
   }));
 
 test("children that outlive the program fail the monitor, and stop kills them", () =>
   withProcess({ command: "sh -c 'sleep 1000 & sleep 1000; true'" }, async (subject) => {
-    const pid = await started(subject);
+    const pid = await start(subject);
     await eventually("both children run", () => childrenOf(pid).length === 2);
     const children = childrenOf(pid);
     process.kill(pid, "SIGKILL");
@@ -81,7 +81,7 @@ test("children that outlive the program fail the monitor, and stop kills them", 
 
 test("a program that ignores the stop signal is killed, children included", () =>
   withProcess({ command: `sh -c 'trap "" TERM; sleep 1000 & sleep 1000'`, stop_timeout: "200ms" }, async (subject) => {
-    const pid = await started(subject);
+    const pid = await start(subject);
     await trapsInstalled(pid);
     const all = [pid, ...childrenOf(pid)];
     assert.equal((await subject.run("stop")).rc, 0);
@@ -90,7 +90,7 @@ test("a program that ignores the stop signal is killed, children included", () =
 
 test("the operation's timeout caps stop_timeout", () =>
   withProcess({ command: `sh -c 'trap "" TERM; while :; do sleep 1; done'`, stop_timeout: "1000" }, async (subject) => {
-    const pid = await started(subject);
+    const pid = await start(subject);
     await trapsInstalled(pid);
     assert.equal((await subject.run("stop", { CRM_meta_timeout: "3200" })).rc, 0);
     assert.ok(!alive(pid));
@@ -110,7 +110,7 @@ test("stop sends the configured stop_signal", () =>
 
 test("a suspended program fails the monitor with a hint, and can still be stopped", () =>
   withProcess({ command: "sleep 1000" }, async (subject) => {
-    const pid = await started(subject);
+    const pid = await start(subject);
     process.kill(pid, "SIGSTOP");
     await eventually("the monitor fails", async () => (await subject.run("monitor")).rc === 1);
     assert.match((await subject.run("monitor")).reason, new RegExp(`kill -CONT ${pid}`));
@@ -153,7 +153,7 @@ test("the program runs in its directory, with its environment file, in a session
 
 test("a failed check fails the monitor, with the check's last line of output", () =>
   withProcess({ command: "sleep 1000" }, async (subject) => {
-    await started(subject);
+    await start(subject);
     assert.equal((await subject.run("monitor", { check: "test -d ." })).rc, 0);
     const { rc, reason } = await subject.run("monitor", { check: "echo looking; echo no cheese; exit 4" });
     assert.equal(rc, 1);
@@ -162,7 +162,7 @@ test("a failed check fails the monitor, with the check's last line of output", (
 
 test("runs as another user", { skip: process.getuid?.() !== 0 && "needs root" }, () =>
   withProcess({ command: "sleep 1000", user: "nobody", check: 'test "$(id -un)" = nobody' }, async (subject) => {
-    const pid = await started(subject);
+    const pid = await start(subject);
     const isNobody = () => /^Uid:\t65534\t65534\t65534\t65534$/m.test(readFileSync(`/proc/${pid}/status`, "utf8"));
     await eventually("the program runs as that user", async () => isNobody());
     assert.equal((await subject.run("monitor")).rc, 0);

@@ -10,20 +10,31 @@ beforeEach(() => {
 });
 afterEach(() => stateful.dispose());
 
-async function codesOf(story: readonly string[]): Promise<readonly number[]> {
+async function runActions(actions: readonly string[]): Promise<readonly number[]> {
   const codes: number[] = [];
-  for (const action of story) codes.push((await stateful.run(action)).rc);
+  for (const action of actions) codes.push((await stateful.run(action)).rc);
   return codes;
 }
 
 test("starts unpromoted, is promoted and demoted, and stops from either role", async () => {
-  const story = ["monitor", "start", "monitor", "promote", "promote", "monitor", "demote", "demote", "monitor", "stop"];
-  assert.deepEqual(await codesOf(story), [7, 0, 0, 0, 0, 8, 0, 0, 0, 0]);
-  assert.deepEqual(await codesOf(["start", "promote", "start", "monitor", "stop", "monitor"]), [0, 0, 0, 8, 0, 7]);
+  const actions = [
+    "monitor",
+    "start",
+    "monitor",
+    "promote",
+    "promote",
+    "monitor",
+    "demote",
+    "demote",
+    "monitor",
+    "stop",
+  ];
+  assert.deepEqual(await runActions(actions), [7, 0, 0, 0, 0, 8, 0, 0, 0, 0]);
+  assert.deepEqual(await runActions(["start", "promote", "start", "monitor", "stop", "monitor"]), [0, 0, 0, 8, 0, 7]);
 });
 
 test("promote and demote return 7 while the resource is stopped", async () => {
-  assert.deepEqual(await codesOf(["promote", "demote", "monitor"]), [7, 7, 7]);
+  assert.deepEqual(await runActions(["promote", "demote", "monitor"]), [7, 7, 7]);
 });
 
 test("appends actions and notifications to the log file", async () => {

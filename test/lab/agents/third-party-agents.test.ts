@@ -6,9 +6,9 @@ import { readAgentMetadata } from "../../../src/agents/metadata-run.js";
 import { formatAgent } from "../../../src/core/cib/configuration.js";
 import { checkAgent, formatResult, privateExecutor, thirdPartyAgents } from "../../conformance/ocf/survey.js";
 import { inLab } from "../support/in-lab.js";
-import { onlyOneUser } from "./server-fixtures.js";
+import { singleUserSkipReason } from "./server-fixtures.js";
 
-const ANSWERS: Readonly<Record<string, RegExp>> = {
+const EXPECTED_RESULTS: Readonly<Record<string, RegExp>> = {
   "ocf:heartbeat:Dummy": /^0 ok$/,
   "ocf:heartbeat:IPaddr2": /^0 ok$/,
   "ocf:heartbeat:Raid1": /^6 not configured: Please set OCF_RESKEY_raidconf/,
@@ -21,22 +21,22 @@ const ANSWERS: Readonly<Record<string, RegExp>> = {
 
 await inLab(import.meta.url, () => {
   const agents = thirdPartyAgents();
-  const skip = agents.length === 0 ? "no agents of other packages are installed" : onlyOneUser();
+  const skip = agents.length === 0 ? "no agents of other packages are installed" : singleUserSkipReason();
   before(() => (skip ? undefined : overlaySystemDirectories()));
 
   test("the metadata of every installed agent can be parsed", { skip }, async () => {
-    const unread: string[] = [];
+    const unreadable: string[] = [];
     for (const agent of agents) {
-      const knowledge = await readAgentMetadata(agent);
-      if (knowledge.kind !== "metadata") unread.push(`${formatAgent(agent)}: ${JSON.stringify(knowledge)}`);
+      const result = await readAgentMetadata(agent);
+      if (result.kind !== "metadata") unreadable.push(`${formatAgent(agent)}: ${JSON.stringify(result)}`);
     }
-    assert.deepEqual(unread, []);
+    assert.deepEqual(unreadable, []);
   });
 
   test("validate-all results include the exit reason", { skip }, async () => {
     const executor = privateExecutor();
     for (const agent of agents) {
-      const expected = ANSWERS[formatAgent(agent)];
+      const expected = EXPECTED_RESULTS[formatAgent(agent)];
       if (expected) assert.match(formatResult((await checkAgent(agent, executor)).result), expected);
     }
     executor.close();

@@ -2,8 +2,15 @@
 import type { Machine } from "../../../../lab/namespaces/machine.js";
 import { signalProcess } from "../../../../lab/namespaces/processes.js";
 import { missing } from "../../../unit/resource-agents/agent-under-test.js";
-import { onlyOneUser } from "../server-fixtures.js";
-import { killByName, monitored, promotable, type Stage, type Story, succeeds } from "./story.js";
+import { singleUserSkipReason } from "../server-fixtures.js";
+import {
+  type AgentScenario,
+  killByName,
+  monitored,
+  promotable,
+  type ScenarioEnvironment,
+  succeeds,
+} from "./scenario.js";
 
 const APACHE = `ServerName localhost
 Listen 127.0.0.1:8081
@@ -63,11 +70,11 @@ General {
 }
 `;
 
-export const SERVER_STORIES: readonly Story[] = [
+export const SERVER_SCENARIOS: readonly AgentScenario[] = [
   {
     id: "web",
     agent: "ocf:heartbeat:apache",
-    obstacle: missing("apache2", "curl") || onlyOneUser(),
+    skipReason: missing("apache2", "curl") || singleUserSkipReason(),
     resources: () => ({
       web: monitored("ocf:heartbeat:apache", {
         httpd: "/usr/sbin/apache2",
@@ -77,13 +84,13 @@ export const SERVER_STORIES: readonly Story[] = [
       }),
     }),
     prepare: (machine) => write(machine, "/run/apache", "httpd.conf", APACHE),
-    serves: (machine) => succeeds(machine, "curl", "-sf", "http://127.0.0.1:8081/server-status"),
-    breaks: async (machine) => killByName(machine, "apache2"),
+    isWorking: (machine) => succeeds(machine, "curl", "-sf", "http://127.0.0.1:8081/server-status"),
+    injectFault: async (machine) => killByName(machine, "apache2"),
   },
   {
     id: "proxy",
     agent: "ocf:heartbeat:nginx",
-    obstacle: missing("nginx", "curl"),
+    skipReason: missing("nginx", "curl"),
     resources: () => ({
       proxy: monitored("ocf:heartbeat:nginx", {
         httpd: "/usr/sbin/nginx",
@@ -93,35 +100,35 @@ export const SERVER_STORIES: readonly Story[] = [
       }),
     }),
     prepare: (machine) => write(machine, "/run/nginx", "nginx.conf", NGINX),
-    serves: (machine) => succeeds(machine, "curl", "-sf", "http://127.0.0.1:8082/status"),
-    breaks: async (machine) => killByName(machine, "nginx"),
+    isWorking: (machine) => succeeds(machine, "curl", "-sf", "http://127.0.0.1:8082/status"),
+    injectFault: async (machine) => killByName(machine, "nginx"),
   },
   {
     id: "database",
     agent: "ocf:heartbeat:mysql",
-    obstacle: missing("mysqld_safe", "mariadbd", "mariadb-install-db"),
-    resources: (stage) => ({
+    skipReason: missing("mysqld_safe", "mariadbd", "mariadb-install-db"),
+    resources: (environment) => ({
       database: monitored("ocf:heartbeat:mysql", {
         binary: "/usr/bin/mysqld_safe",
-        config: `${dataDirectory(stage)}.cnf`,
-        datadir: dataDirectory(stage),
+        config: `${dataDirectory(environment)}.cnf`,
+        datadir: dataDirectory(environment),
         log: "/run/mysql/error.log",
         pid: "/run/mysql/mysqld.pid",
         socket: "/run/mysql/mysqld.sock",
         test_user: "root",
       }),
     }),
-    once: async (machine, stage) => {
-      const data = dataDirectory(stage);
+    setUpOnce: async (machine, environment) => {
+      const data = dataDirectory(environment);
       const configuration = `[mysqld]\nskip-networking\ninnodb_log_file_size=8M\ninnodb_buffer_pool_size=16M\n`;
       await machine.runOrFail(["sh", "-c", `cat >"${data}.cnf"`], { input: configuration });
       const options = [`--defaults-file=${data}.cnf`, `--datadir=${data}`, "--user=mysql", "--skip-test-db"];
       await machine.runOrFail(["mariadb-install-db", ...options, "--auth-root-authentication-method=normal"]);
     },
-    prepare: (machine) => ownedBy(machine, "mysql", "/run/mysql"),
-    serves: (machine) =>
+    prepare: (machine) => createOwnedDirectory(machine, "mysql", "/run/mysql"),
+    isWorking: (machine) =>
       succeeds(machine, "mariadb", "--no-defaults", "-S", "/run/mysql/mysqld.sock", "-e", "select 1"),
-    breaks: async (machine) => {
+    injectFault: async (machine) => {
       // killByName ignores shell scripts, and this one would restart the server before a monitor notices.
       for (const { name, pid } of machine.processes()) if (name === "mysqld_safe") signalProcess(pid, "SIGKILL");
       killByName(machine, "mariadbd");
@@ -131,35 +138,35 @@ export const SERVER_STORIES: readonly Story[] = [
     id: "cache",
     agent: "ocf:heartbeat:redis",
     slow: true,
-    obstacle: missing("redis-server", "redis-cli"),
-    copies: "promotable",
+    skipReason: missing("redis-server", "redis-cli"),
+    clone: "promotable",
     resources: () =>
       promotable("cache", "ocf:heartbeat:redis", { config: "/run/redis/redis.conf", rundir: "/run/redis" }),
     prepare: async (machine) => {
-      await ownedBy(machine, "redis", "/run/redis");
+      await createOwnedDirectory(machine, "redis", "/run/redis");
       await write(machine, "/run/redis", "redis.conf", REDIS);
     },
-    serves: async (machine, { promoted }) =>
+    isWorking: async (machine, { promoted }) =>
       (await machine.run(["redis-cli", "info", "replication"])).stdout.includes(
         promoted ? "role:master" : "link_status:up",
       ),
-    breaks: async (machine) => killByName(machine, "redis-server"),
+    injectFault: async (machine) => killByName(machine, "redis-server"),
   },
   {
     id: "tracker",
     agent: "ocf:heartbeat:conntrackd",
-    obstacle: missing("conntrackd"),
-    copies: "promotable",
+    skipReason: missing("conntrackd"),
+    clone: "promotable",
     resources: () => promotable("tracker", "ocf:heartbeat:conntrackd", { config: "/run/conntrackd/conntrackd.conf" }),
     prepare: (machine) => write(machine, "/run/conntrackd", "conntrackd.conf", CONNTRACKD),
-    serves: (machine) => succeeds(machine, "conntrackd", "-C", "/run/conntrackd/conntrackd.conf", "-s"),
+    isWorking: (machine) => succeeds(machine, "conntrackd", "-C", "/run/conntrackd/conntrackd.conf", "-s"),
     // Not SIGKILL: that leaves the socket behind, so the agent would consider conntrackd running and never stop it.
-    breaks: (machine) => machine.runOrFail(["conntrackd", "-C", "/run/conntrackd/conntrackd.conf", "-k"]),
+    injectFault: (machine) => machine.runOrFail(["conntrackd", "-C", "/run/conntrackd/conntrackd.conf", "-k"]),
   },
   {
     id: "program",
     agent: "ocf:heartbeat:anything",
-    obstacle: false,
+    skipReason: false,
     resources: () => ({
       program: monitored("ocf:heartbeat:anything", {
         binfile: "/usr/bin/tail",
@@ -167,8 +174,8 @@ export const SERVER_STORIES: readonly Story[] = [
         pidfile: "/run/program.pid",
       }),
     }),
-    serves: async (machine) => machine.processes().some(({ command }) => command.endsWith("tail -f /dev/null")),
-    breaks: async (machine) => killByName(machine, "tail"),
+    isWorking: async (machine) => machine.processes().some(({ command }) => command.endsWith("tail -f /dev/null")),
+    injectFault: async (machine) => killByName(machine, "tail"),
   },
 ];
 
@@ -176,10 +183,10 @@ async function write(machine: Machine, directory: string, name: string, text: st
   await machine.runOrFail(["sh", "-c", `mkdir -p ${directory} && cat >${directory}/${name}`], { input: text });
 }
 
-async function ownedBy(machine: Machine, user: string, directory: string): Promise<void> {
+async function createOwnedDirectory(machine: Machine, user: string, directory: string): Promise<void> {
   await machine.runOrFail(["install", "-d", "-o", user, directory]);
 }
 
-function dataDirectory({ directory }: Stage): string {
+function dataDirectory({ directory }: ScenarioEnvironment): string {
   return `${directory}/mysql`;
 }

@@ -8,11 +8,11 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { AgentUnderTest, alive } from "./agent-under-test.js";
 
-const DEAF_SERVER = `#!/bin/sh
+const FAKE_SERVER = `#!/bin/sh
 case $1 in
   -c) exit 0 ;;
   main)
-    trap 'heard=$heard.; [ "$heard" != .. ] || exit 0' USR1
+    trap 'signals=$signals.; [ "$signals" != .. ] || exit 0' USR1
     echo $$ >"$2"
     while :; do sleep 0.05; done
     ;;
@@ -23,8 +23,8 @@ setsid "$0" main "$pidfile" </dev/null >/dev/null 2>&1 &
 
 test("stop repeats the signal if the server misses the first one", async () => {
   const subject = new AgentUnderTest("haproxy");
-  const [binary, conf] = [join(subject.directory, "deaf"), join(subject.directory, "haproxy.cfg")];
-  writeFileSync(binary, DEAF_SERVER, { mode: 0o755 });
+  const [binary, conf] = [join(subject.directory, "fake-haproxy"), join(subject.directory, "haproxy.cfg")];
+  writeFileSync(binary, FAKE_SERVER, { mode: 0o755 });
   writeFileSync(conf, "");
   const run = (action: string) => subject.run(action, { binary, conf, drain_timeout: "60" });
   try {
