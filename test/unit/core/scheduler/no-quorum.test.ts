@@ -225,7 +225,7 @@ describe("suicide", () => {
     assert.ok(!waitsFor(result, "stop db on lb2", "fence lb2"));
   });
 
-  test("the last node cannot be fenced, current it stops its resources", () => {
+  test("the last node cannot be fenced, so it stops its resources", () => {
     expect(withState(partition("suicide"), "lb2", "fenced"), ["stop fence lb1", "stop vip lb1"]);
   });
 

@@ -145,7 +145,7 @@ test("a resource that could be active on an unclean node is not started elsewher
   );
 });
 
-/** The clone was unique when the monitor was started, current the node knows the stopped instance as `x:0`. */
+/** The clone was unique when the monitor was started, so the node knows the stopped instance as `x:0`. */
 function monitorOfNumberedInstance(): Cluster {
   const resources = [fenceDevice(), clone("cx", primitive("x"), { maintenance: "true" })];
   return withOperation(cluster(["n1"], { resources }), "n1", "x:0", "monitor", { interval: 10_000, rc: 7 });
