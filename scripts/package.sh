@@ -19,6 +19,16 @@ copy_programs() {
   production_packages | xargs cp -a --parents -t "$home"
   # The simulator and the lab fence agent are for developers.
   rm -rf "$home"/dist/src/sim "$home"/resource-agents/fence_lab "$home"/node_modules/*/.[a-z]*
+  remove_stale_output
+}
+
+# tsc never deletes the output of a source file that was moved or removed.
+remove_stale_output() {
+  find dist/src -name '*.js' | while read -r file; do
+    module=${file#dist/}
+    [ -e "${module%.js}.ts" ] || rm -f "$home/$file" "$home/$file.map"
+  done
+  find "$home/dist" -type d -empty -delete
 }
 
 production_packages() {
