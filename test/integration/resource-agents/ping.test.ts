@@ -20,7 +20,7 @@ beforeEach(() => {
     timeout: "200ms",
   });
   const tools = join(ping.directory, "tools");
-  updaterLog = join(ping.directory, "told");
+  updaterLog = join(ping.directory, "attrd_updater.log");
   mkdirSync(tools);
   writeFileSync(join(tools, "attrd_updater"), `#!/bin/sh\necho "$*" >>"${updaterLog}"\n`);
   chmodSync(join(tools, "attrd_updater"), 0o755);

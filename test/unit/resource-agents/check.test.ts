@@ -13,7 +13,7 @@ let flagFile: string;
 beforeEach(() => {
   check = new AgentUnderTest("check");
   const tools = join(check.directory, "tools");
-  updaterLog = join(check.directory, "told");
+  updaterLog = join(check.directory, "attrd_updater.log");
   flagFile = join(check.directory, "fine");
   mkdirSync(tools);
   writeFileSync(join(tools, "attrd_updater"), `#!/bin/sh\necho "$*" >>"${updaterLog}"\n`);
