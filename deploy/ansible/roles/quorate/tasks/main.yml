@@ -81,4 +81,4 @@
 - name: Start the daemon
   ansible.builtin.command: crm cluster start
   register: quorate_start
-  changed_when: "'runs already' not in quorate_start.stderr"
+  changed_when: "'already running' not in quorate_start.stderr"
