@@ -48,7 +48,7 @@ await inLab(import.meta.url, () => {
     await Promise.all(cluster.nodes.map((node) => node.machine.powerOn()));
     await cluster.waitUntilSettled(TIMEOUT_MS);
     await waitForSameHistory();
-    assert.match(await history(first), /dc-deadtime=62s \(in force\)/);
+    assert.match(await history(first), /dc-deadtime=62s \(current\)/);
     assert.deepEqual(cluster.unexpectedExits, []);
   });
 });
