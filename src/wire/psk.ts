@@ -34,7 +34,7 @@ export const JOINING_NODE_NAME = "+join";
 
 export interface PskIdentity {
   readonly cluster: string;
-  /** A node name, or `GUEST`. */
+  /** A node name, or `JOINING_NODE_NAME`. */
   readonly name: string;
   readonly keyId: string;
 }

@@ -128,7 +128,7 @@ export class Testbed {
     if (!(await this.waitUntilStable(RECOVERED_MS))) throw new LabError(timeoutMessage());
   }
 
-  /** Waits for `calmMs` without a failed request. Resolves with false on timeout. */
+  /** Waits for `stableMs` without a failed request. Resolves with false on timeout. */
   private async waitUntilStable(stableMs: Millis): Promise<boolean> {
     const fromMs = monotonicMs();
     for (let now = fromMs; now < fromMs + TIMEOUT_MS + stableMs; now = monotonicMs()) {

@@ -15,7 +15,7 @@ import type { CommandContext } from "./session.js";
 
 /**
  * Validates and stages `after`. Throws CommandError with all new errors. `before` is the state that `after` was derived
- * from. With `whole`, `after` replaces the configuration instead of being merged with concurrent changes.
+ * from. With `replaceAll`, `after` replaces the configuration instead of being merged with concurrent changes.
  */
 export async function validateAndStage(
   call: CommandContext,

@@ -76,7 +76,7 @@ export const DAEMON_COMMANDS: Commands = {
 
 type ServiceAction = (call: Invocation, service: Service) => Promise<void>;
 
-/** Defines a command that runs `act` on this node, and `crm cluster VERB` over SSH on the other nodes named. */
+/** Defines a command that runs `action` on this node, and `crm cluster VERB` over SSH on the other nodes named. */
 function serviceCommand(verb: string, summary: string, action: ServiceAction): Command {
   return {
     arguments: "[nodes...]",

@@ -7,7 +7,7 @@ export class DowntimeTracker {
   private readonly downSince = new Map<string, number>();
   private readonly longest: Record<string, Millis> = {};
 
-  /** `serving` holds the services that are available at `now`. */
+  /** `available` holds the services that are up at `now`. */
   constructor(
     private readonly services: readonly string[],
     available: ReadonlySet<string>,

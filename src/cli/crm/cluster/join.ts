@@ -150,7 +150,7 @@ async function hasJoined(session: Session): Promise<boolean> {
   return (await isDaemonReachable()) && ((await session.liveState()).view?.members.length ?? 0) > 1;
 }
 
-/** Retries for up to `BUSY_MS`, because the cluster admits one machine at a time. */
+/** Retries for up to `RETRY_TIMEOUT_MS`, because the cluster admits one machine at a time. */
 async function requestWithRetry(token: JoinToken, joiner: JoiningNode): Promise<JoinWelcome> {
   let outcomeUnknown = false;
   for (const deadline = performance.now() + RETRY_TIMEOUT_MS; ; ) {

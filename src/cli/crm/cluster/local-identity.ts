@@ -24,7 +24,7 @@ export function machineName(): NodeName {
 }
 
 /**
- * Returns one address per link. `wanted` holds the interfaces or addresses given with `-i`. If it is empty, uses the
+ * Returns one address per link. `interfaces` holds the names or addresses given with `-i`. If it is empty, uses the
  * machine's only address, or else the source address of the default route.
  */
 export async function chooseAddresses(interfaces: readonly string[]): Promise<readonly string[]> {

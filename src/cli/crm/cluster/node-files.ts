@@ -27,7 +27,7 @@ export function readNodeConfig(): QuorateConfig | undefined {
 }
 
 /**
- * Throws if this machine belongs to a cluster other than `wanted` (undefined: any), or has state from an earlier setup.
+ * Throws if this machine belongs to a cluster other than `cluster` (undefined: any), or has leftover state.
  */
 export function refuseOtherCluster(existing: QuorateConfig | undefined, cluster: string | undefined): void {
   if (existing && cluster !== undefined && existing.cluster !== cluster) {

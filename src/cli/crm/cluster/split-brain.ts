@@ -9,7 +9,7 @@ import { runProcess } from "./ssh.js";
 
 const TABLE = "quorate_crash_test";
 
-/** Drops all traffic to and from `addresses` for `limitMs`. Returns a function that removes the rules early. */
+/** Drops all traffic to and from `addresses` for `durationMs`. Returns a function that removes the rules early. */
 export async function isolateFrom(addresses: readonly string[], durationMs: Millis): Promise<() => Promise<void>> {
   await nft(rules(addresses, durationMs));
   return () => nft(`delete table inet ${TABLE}`);

@@ -72,7 +72,7 @@ export function runOnNode({ node, address }: RemoteNode, line: string, input?: B
   return runOverSsh(["-o", `HostName=${address}`, "-o", `HostKeyAlias=${node}`, node], line, input);
 }
 
-/** Runs a shell command over ssh. `place` holds the ssh arguments that select the host. */
+/** Runs a shell command over ssh. `destination` holds the ssh arguments that select the host. */
 export async function runOverSsh(destination: readonly string[], line: string, input?: Buffer): Promise<ProcessResult> {
   const result = await runProcess("ssh", [...OPTIONS, ...destination, line], input);
   const [, advice] = (result.code === SSH_ERROR && ADVICE.find(([pattern]) => result.stderr.includes(pattern))) || [];
@@ -104,7 +104,7 @@ export function runProcess(program: string, args: readonly string[], input?: Buf
   });
 }
 
-/** Runs `act` for each node in turn, reporting failures without stopping. Returns the exit code. */
+/** Runs `action` for each node in turn, reporting failures without stopping. Returns the exit code. */
 export async function forEachNode(
   session: Session,
   others: readonly RemoteNode[],

@@ -18,7 +18,7 @@ import { joinAsCrmSyntax } from "../command-line/join-arguments.js";
 import { mergeConfiguration } from "./merge.js";
 import { readConfiguration } from "./reader.js";
 
-/** Defines the command for the statement that starts with `keyword`. `expected` is its syntax, for the help text. */
+/** Defines the command for the statement that starts with `keyword`. `syntax` is shown in the help text. */
 export function definitionCommand(keyword: string, syntax: string, summary: string): Command {
   return {
     arguments: "<id> [definition...]",

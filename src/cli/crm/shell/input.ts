@@ -7,7 +7,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { refuseControlCharacters } from "../command-line/parser.js";
 
 export interface LineSource {
-  /** Returns undefined at the end of input. `begun` is the text of the lines that this one continues. */
+  /** Returns undefined at the end of input. `previousLines` holds the lines that this one continues. */
   next(prompt: string, previousLines: string): Promise<string | undefined>;
   close(): void;
 }
