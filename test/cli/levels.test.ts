@@ -32,7 +32,7 @@ test("crm ra lists, describes and validates agents", async () => {
   assert.match(await runCrm("ra providers Dummy"), /\bquorate\b/);
   assert.match(
     await runCrm("ra info ocf:quorate:vip"),
-    /\(ocf:quorate:vip\)\n.*\nParameters \(\*: required, \[\]: default\):\n\nip\* \(string\): Addresses\n.*\n {4}monitor +timeout=/s,
+    /\(ocf:quorate:vip\)\n.*\nParameters \(\*: required, \[\]: default\):\n\nip\* \(string\): IP addresses\n.*\n {4}monitor +timeout=/s,
   );
   assert.equal(
     await runCrm("ra info ocf:quorate:vpi"),
