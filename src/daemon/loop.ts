@@ -36,7 +36,7 @@ import type {
   WitnessQueryOutcome,
 } from "../core/protocol/host-io.js";
 import type { PeerMessage } from "../core/protocol/peer-messages.js";
-import type { WitnessQuestion } from "../core/witness/messages.js";
+import type { WitnessRequest } from "../core/witness/messages.js";
 import { SteadyClock } from "./system/steady-clock.js";
 import { isSliceUsedUp, startSlice } from "./time-slice.js";
 
@@ -55,7 +55,7 @@ export interface EffectHost {
   readonly runFenceAgent: (run: FenceAgentSpec) => Promise<FenceAgentResult>;
   readonly runScheduler: (job: SchedulerJob) => Promise<SchedulerResult>;
   readonly reply: (id: number, response: Response) => void;
-  readonly askWitness: (witness: WitnessOptions, question: WitnessQuestion) => Promise<WitnessQueryOutcome>;
+  readonly askWitness: (witness: WitnessOptions, question: WitnessRequest) => Promise<WitnessQueryOutcome>;
   /** Resolves with whether the witness has stored the update. */
   readonly updateWitnessKey: (update: WitnessKeyUpdate) => Promise<boolean>;
   readonly setKeyring: (keyring: Keyring) => void;

@@ -3,7 +3,7 @@
  * the scheduler locally and change nothing.
  */
 
-import type { Run } from "../../core/scheduler/explain/context.js";
+import type { ExplainedRun } from "../../core/scheduler/explain/context.js";
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { findAgentIssues, findIssues, formatIssue } from "../operations/configuration-issues.js";
@@ -53,7 +53,7 @@ export async function simulate({ options, session }: Invocation): Promise<number
   return ExitCode.ok;
 }
 
-async function formatPlannedActions(run: Run): Promise<readonly string[]> {
+async function formatPlannedActions(run: ExplainedRun): Promise<readonly string[]> {
   const { transitionSummary } = await import("../../core/scheduler/explain/summary.js");
   const lines = transitionSummary(run, { why: true });
   return lines.length === 0 ? ["The cluster would take no action."] : ["Planned actions:", ...lines];

@@ -12,7 +12,7 @@
 import { compareNames, type NodeName } from "../model/names.js";
 import { compareViewIds, sameViewId, type ViewId } from "../model/view-id.js";
 import { type CliquePreference, partitionIntoCliques } from "./clique.js";
-import { differenceSize, emptySet, has, include, intersection, type NodeSet, setOf } from "./node-set.js";
+import { differenceSize, emptySet, has, include, intersection, type NodeSet, setFromRanks } from "./node-set.js";
 import { type MembershipState, sameMember } from "./state.js";
 import type { Member, View } from "./view.js";
 
@@ -91,7 +91,7 @@ function rankOf(state: MembershipState, node: NodeName): number {
 }
 
 function rankSet(state: MembershipState, members: readonly Member[]): NodeSet {
-  return setOf(
+  return setFromRanks(
     members.map(({ node }) => rankOf(state, node)),
     state.roster.nodes.length + 1,
   );
@@ -121,7 +121,7 @@ function withIndirectNodes(
   return reachability.map((set, rank) => {
     if (!indirectRanks.includes(rank)) return set;
     const observers = reachability.flatMap((other, index) => (has(other, rank) ? index : []));
-    return setOf(observers, reachability.length);
+    return setFromRanks(observers, reachability.length);
   });
 }
 

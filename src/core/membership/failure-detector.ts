@@ -14,7 +14,7 @@ import type { NodeName } from "../model/names.js";
 import { sameViewId } from "../model/view-id.js";
 import { chooseCoordinator, findCandidateView } from "./candidate-view.js";
 import type { Heartbeat, Overdue } from "./heartbeat.js";
-import { has, type NodeSet, setOf, withRank } from "./node-set.js";
+import { has, type NodeSet, setFromRanks, withRank } from "./node-set.js";
 import {
   buildRoster,
   HEARTBEATS_PER_TOKEN,
@@ -140,7 +140,7 @@ function knownIncarnationRanks(state: MembershipState, reachable: readonly Membe
   const ranks = reachable.flatMap(({ node, incarnation }) =>
     known(node) === incarnation ? (roster.ranks[node] ?? EMPTY) : EMPTY,
   );
-  return setOf(ranks, roster.nodes.length);
+  return setFromRanks(ranks, roster.nodes.length);
 }
 
 /** Updates each peer's `reachableRanks` after `node` restarted: only reports of its new incarnation count. */

@@ -10,7 +10,7 @@ export function emptySet(size: number): number[] {
   return new Array<number>(Math.ceil(size / WORD_BITS)).fill(0);
 }
 
-export function setOf(ranks: Iterable<number>, size: number): number[] {
+export function setFromRanks(ranks: Iterable<number>, size: number): number[] {
   const set = emptySet(size);
   for (const rank of ranks) include(set, rank);
   return set;

@@ -80,8 +80,8 @@ function findHigherIncarnation(
   for (const { node } of state.reachable) {
     const peer = state.peers[node];
     if (!peer || has(peer.reachableRanks, rank)) continue;
-    const named = list(peer).find((member) => member.node === self)?.incarnation;
-    if (named !== undefined && named > (higher ?? incarnation)) higher = named;
+    const reported = list(peer).find((member) => member.node === self)?.incarnation;
+    if (reported !== undefined && reported > (higher ?? incarnation)) higher = reported;
   }
   return higher;
 }

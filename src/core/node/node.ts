@@ -24,7 +24,7 @@ import { leaseExpiryDeadline } from "./fencer/lease-expiry.js";
 import { graceDeadline, hasPeerExits } from "./fencer/restart-grace.js";
 import { updateWatchdog } from "./fencer/watchdog.js";
 import { newNodeWaitDeadline } from "./join/new-node-wait.js";
-import { noteChanges } from "./journal/local-events.js";
+import { journalLocalChanges } from "./journal/local-events.js";
 import { flushJournal, journalQuorumChange } from "./journal/replication.js";
 import { extendReservation } from "./peers/epoch-reservation.js";
 import { journalStall, measureStall } from "./peers/pause-detection.js";
@@ -104,7 +104,7 @@ function finishStep(context: StepContext, before: NodeState): void {
     const quorum = currentQuorum(context.state);
     if (quorum) journalQuorumChange(context, quorum.quorate, quorum.note);
   }
-  noteChanges(context, before);
+  journalLocalChanges(context, before);
   detectReconnect(context, before);
   flushJournal(context);
   const { state, now } = context;

@@ -27,7 +27,7 @@ import { exitIfStopped, notifyIfFenced } from "./fencer/fence-reaction.js";
 import { checkHeartbeatAfterExit, handleConnectionClosed } from "./fencer/restart-grace.js";
 import { handleWatchdogOpened } from "./fencer/watchdog.js";
 import { needsHeartbeatAcks } from "./heartbeat.js";
-import { noteRefusal } from "./journal/dc-events.js";
+import { journalLocalRefusal } from "./journal/dc-events.js";
 import { onJournalWritten, sendJournalIfDue, writeJournalIfDue } from "./journal/replication.js";
 import { handleAcknowledgement, handleMessage } from "./message-routing.js";
 import { checkRequiredLevel } from "./peers/compatibility.js";
@@ -115,7 +115,7 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       return;
     }
     case "refused":
-      noteRefusal(context, input);
+      journalLocalRefusal(context, input);
       return;
     case "key-generated":
       onKeyGenerated(context, input.key);

@@ -38,12 +38,12 @@ export function beginShutdown(context: StepContext): void {
  * Stops a node that cannot store the cluster's configuration. A follower lets its DC move the resources away first. Any
  * other node would have to schedule from a stale configuration, so it exits at once; then the result is true.
  */
-export function exitIfOutdated(context: StepContext, why: string | undefined): boolean {
-  if (why === undefined) return false;
+export function exitIfOutdated(context: StepContext, reason: string | undefined): boolean {
+  if (reason === undefined) return false;
   const isFollower = actingView(context.state.membership) !== undefined && !context.state.dc;
-  setShutdownState(context, { outdated: why });
+  setShutdownState(context, { outdated: reason });
   if (isFollower) beginShutdown(context);
-  else context.emit({ kind: "exit", code: "outdated", reason: why, final: true });
+  else context.emit({ kind: "exit", code: "outdated", reason: reason, final: true });
   return !isFollower;
 }
 

@@ -23,7 +23,7 @@ import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
 import type { TraceEvent } from "../model/trace.js";
 import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js";
-import type { WitnessAnswer, WitnessQuestion } from "../witness/messages.js";
+import type { WitnessRequest, WitnessResponse } from "../witness/messages.js";
 import type { Request, Response } from "./client-api.js";
 import type { PeerMessage, StorageHealth } from "./peer-messages.js";
 
@@ -82,7 +82,7 @@ export type NodeEffect =
   | { readonly kind: "run-scheduler"; readonly correlationId: number; readonly job: SchedulerJob }
   | { readonly kind: "reply"; readonly id: number; readonly response: Response }
   /** Completed once, by `witness-query-finished`. Queries may complete out of order. */
-  | { readonly kind: "query-witness"; readonly witness: WitnessOptions; readonly question: WitnessQuestion }
+  | { readonly kind: "query-witness"; readonly witness: WitnessOptions; readonly question: WitnessRequest }
   /** Switches the links to these keys, and writes the current one to the key file. */
   | { readonly kind: "keyring"; readonly keyring: Keyring }
   /** Requests a random cluster key. Completed once, by `key-generated`. */
@@ -137,7 +137,7 @@ export interface WitnessKeyUpdate {
 }
 
 export type WitnessQueryOutcome =
-  | { readonly kind: "answered"; readonly answer: WitnessAnswer }
+  | { readonly kind: "answered"; readonly answer: WitnessResponse }
   /** No answer arrived within a third of the requested lease. `reason` is for display. */
   | { readonly kind: "failed"; readonly reason: string };
 

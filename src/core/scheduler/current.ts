@@ -23,7 +23,7 @@ import type {
 
 export type * from "./view.js";
 
-type Observed = Pick<ClusterView, "settings" | "observation">;
+type ObservedCluster = Pick<ClusterView, "settings" | "observation">;
 type NodeStatuses = Readonly<Record<NodeName, NodeStatus>>;
 
 /** The view of a live cluster. */
@@ -37,7 +37,7 @@ export function inputView(input: ScheduleInput, statuses: NodeStatuses = {}): Cl
 }
 
 /** `statuses` supply the details that only a live cluster has. */
-export function observedView({ settings, observation }: Observed, statuses: NodeStatuses = {}): ClusterView {
+export function observedView({ settings, observation }: ObservedCluster, statuses: NodeStatuses = {}): ClusterView {
   const observed = { settings, observation };
   const busy = new Set(observation.instances.flatMap(({ active }) => active.map(({ node }) => node)));
   const nodes = observation.nodes.map((node) => nodeView(node, busy.has(node.index), statuses[node.name]));
@@ -118,7 +118,7 @@ function statusText(node: ObservedNode, active: boolean): string {
   return node.standby && active ? "standby (with active resources)" : (mode ?? "online");
 }
 
-function cloneView(observed: Observed, clone: CloneSettings, orphans: readonly ObservedInstance[]): CloneView {
+function cloneView(observed: ObservedCluster, clone: CloneSettings, orphans: readonly ObservedInstance[]): CloneView {
   const { id, child, promotable, unique, managed } = clone;
   const configured = replicaPositions(observed.observation, clone).map((position, number) =>
     replicaView(observed, child, position, `:${number}`),
@@ -148,7 +148,7 @@ function replicaPositions({ nodes, instancesOf }: Observation, clone: CloneSetti
 }
 
 function replicaView(
-  observed: Observed,
+  observed: ObservedCluster,
   resource: PrimitiveSettings | GroupSettings,
   position: number,
   suffix: string,
@@ -161,7 +161,7 @@ function replicaView(
 }
 
 function instanceView(
-  { settings, observation: { nodes } }: Observed,
+  { settings, observation: { nodes } }: ObservedCluster,
   instance: ObservedInstance,
   id: string,
 ): InstanceView {

@@ -4,7 +4,7 @@ import type { Model } from "./compile/model.js";
 import { diff } from "./diff/diff.js";
 import { fixImmovable } from "./diff/immovable.js";
 import type { Plan } from "./diff/plan.js";
-import { warningsOf } from "./explain/warnings.js";
+import { collectWarnings } from "./explain/warnings.js";
 import type { TransitionGraph } from "./graph.js";
 import type { ScheduleInput } from "./input.js";
 import type { Observation } from "./observe/observation.js";
@@ -53,6 +53,6 @@ export function runScheduler(input: ScheduleInput, replacements: Partial<Stages>
   const violations = verify(model, proposed, new Set(blocked));
   const graph = safeSubgraph(model, proposed, violations);
   // Only the first plan shows the cycles among instances that were then fixed.
-  const warnings = warningsOf(model, solution, revised ? [first.plan, plan] : [plan]);
+  const warnings = collectWarnings(model, solution, revised ? [first.plan, plan] : [plan]);
   return { input, settings, observation: model.observation, model, solution, plan, graph, violations, warnings };
 }

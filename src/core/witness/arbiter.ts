@@ -35,7 +35,7 @@ import { type NodeName, sortedKeys } from "../model/names.js";
 import type { Step } from "../model/step.js";
 import { type Cause, cause, type TraceEvent } from "../model/trace.js";
 import { formatViewId, sameViewId } from "../model/view-id.js";
-import { leaseWithDrift, type WitnessAnswer, type WitnessQuestion } from "./messages.js";
+import { leaseWithDrift, type WitnessRequest, type WitnessResponse } from "./messages.js";
 import { isBetter, isEligible, type PartitionCriteria } from "./partition-choice.js";
 
 export interface ArbiterState {
@@ -69,14 +69,14 @@ interface Lease {
 }
 
 export type ArbiterInput =
-  | { readonly kind: "request"; readonly cluster: string; readonly node: NodeName; readonly question: WitnessQuestion }
+  | { readonly kind: "request"; readonly cluster: string; readonly node: NodeName; readonly question: WitnessRequest }
   /** The node's last connection has closed. */
   | { readonly kind: "disconnected"; readonly cluster: string; readonly node: NodeName };
 
 export type ArbiterEffect =
   /** Must reach the disk before any later effect is carried out. */
   | { readonly kind: "persist"; readonly oldest: MinRevisions }
-  | { readonly kind: "answer"; readonly cluster: string; readonly node: NodeName; readonly answer: WitnessAnswer }
+  | { readonly kind: "answer"; readonly cluster: string; readonly node: NodeName; readonly answer: WitnessResponse }
   | { readonly kind: "trace"; readonly cluster: string; readonly event: TraceEvent };
 
 /** A node counts as alive if its last request is more recent than this. */
@@ -201,7 +201,7 @@ function validateRequest(
 function recordRequest(
   record: ClusterRecord,
   node: NodeName,
-  { view, tokenMs }: WitnessQuestion,
+  { view, tokenMs }: WitnessRequest,
   now: Millis,
 ): ClusterRecord {
   const before = record.nodes[node]?.candidate;
@@ -213,13 +213,13 @@ function recordRequest(
 interface VoteDecision {
   readonly denial?: Cause;
   readonly record: ClusterRecord;
-  readonly verdict: Partial<WitnessAnswer> & Pick<WitnessAnswer, "verdict">;
+  readonly verdict: Partial<WitnessResponse> & Pick<WitnessResponse, "verdict">;
 }
 
 function decideVote(
   state: ArbiterState,
   record: ClusterRecord,
-  question: WitnessQuestion,
+  question: WitnessRequest,
   invalid: Cause | undefined,
   now: Millis,
 ): VoteDecision {
@@ -280,7 +280,7 @@ function decideVote(
   return grant(record, question, view, now);
 }
 
-function grant(record: ClusterRecord, { leaseMs }: WitnessQuestion, view: View, now: Millis): VoteDecision {
+function grant(record: ClusterRecord, { leaseMs }: WitnessRequest, view: View, now: Millis): VoteDecision {
   const others = record.leases.filter((lease) => !sameViewId(lease.view.id, view.id));
   const leases = [...others, { view, until: now + leaseWithDrift(leaseMs) }];
   return { record: { ...record, leases }, verdict: { verdict: "granted", leaseMs } };
@@ -326,7 +326,7 @@ function isSeen(record: ClusterRecord, node: NodeName, now: Millis): boolean {
 
 function buildCriteria(
   record: ClusterRecord,
-  { algorithm, tieBreaker, nodeIds }: WitnessQuestion,
+  { algorithm, tieBreaker, nodeIds }: WitnessRequest,
   now: Millis,
 ): PartitionCriteria {
   const seen = sortedKeys(record.nodes).filter((node) => isSeen(record, node, now));
@@ -359,7 +359,7 @@ function isPreferred(record: ClusterRecord, rival: View, view: View, criteria: P
   return isBetter(theirs, ours, criteria);
 }
 
-function rivalWaitEnd(record: ClusterRecord, view: View, { tokenMs }: WitnessQuestion, now: Millis): Millis {
+function rivalWaitEnd(record: ClusterRecord, view: View, { tokenMs }: WitnessRequest, now: Millis): Millis {
   return (record.nodes[view.id.node]?.candidate?.since ?? now) + RIVAL_WAIT_TOKENS * tokenMs;
 }
 

@@ -19,7 +19,7 @@ import type { NodeName } from "../model/names.js";
 import type { Step } from "../model/step.js";
 import { storedText, type TraceEvent, type TraceFields, type TraceLevel, type TraceName } from "../model/trace.js";
 import { sameViewId, type ViewId } from "../model/view-id.js";
-import type { WitnessAnswer, WitnessQuestion } from "./messages.js";
+import type { WitnessRequest, WitnessResponse } from "./messages.js";
 
 export interface WitnessClientState {
   /** The sequence number of the last request. */
@@ -47,7 +47,7 @@ interface InFlightRequest {
 
 export type WitnessClientInput =
   | { readonly kind: "tick" }
-  | { readonly kind: "answered"; readonly answer: WitnessAnswer }
+  | { readonly kind: "answered"; readonly answer: WitnessResponse }
   | { readonly kind: "failed"; readonly number: number; readonly why: string };
 
 export interface WitnessClientEnvironment {
@@ -69,7 +69,7 @@ export interface WitnessClientEnvironment {
 }
 
 type WitnessClientEffect =
-  | { readonly kind: "ask"; readonly witness: WitnessOptions; readonly question: WitnessQuestion }
+  | { readonly kind: "ask"; readonly witness: WitnessOptions; readonly question: WitnessRequest }
   | { readonly kind: "trace"; readonly event: TraceEvent };
 
 type WitnessClientStep = Step<WitnessClientState, WitnessClientEffect>;
@@ -107,7 +107,7 @@ export function awaitsVotes(
   now: Millis,
 ): boolean {
   if (!view || holdsVotes(state, view, strict ? change : undefined, now)) return false;
-  if (!isAbout(state.wanted, view, change)) return true;
+  if (!hasSubject(state.wanted, view, change)) return true;
   const undecided = !state.lastVerdict || state.lastVerdict.verdict === "wait";
   return undecided && now < verdictDeadline(state, tokenMs);
 }
@@ -163,27 +163,27 @@ function dropStaleState(
 ): WitnessClientState {
   const { lease, wanted, lastVerdict, ...rest } = state;
   const kept = lease && sameViewId(lease.view, view?.id) && now < lease.until ? lease : undefined;
-  const same = view ? isAbout(wanted, view, change) : wanted === undefined;
+  const same = view ? hasSubject(wanted, view, change) : wanted === undefined;
   if (same && kept === lease) return state;
   const leased = kept ? { lease: kept } : {};
   if (same) return { ...rest, ...leased, ...(wanted && { wanted }), ...(lastVerdict && { lastVerdict }) };
-  return { ...rest, ...leased, ...(view ? { wanted: { ...topic(view, change), since: now } } : {}) };
+  return { ...rest, ...leased, ...(view ? { wanted: { ...requestSubject(view, change), since: now } } : {}) };
 }
 
-interface Topic {
+interface RequestSubject {
   readonly view?: ViewId;
   readonly change?: RevisionVersion;
 }
 
-function topic(view: View, change: RevisionVersion | undefined): { view: ViewId; change?: RevisionVersion } {
+function requestSubject(view: View, change: RevisionVersion | undefined): { view: ViewId; change?: RevisionVersion } {
   return { view: view.id, ...(change ? { change } : {}) };
 }
 
-function isAbout(request: Topic | undefined, view: View, change: RevisionVersion | undefined): boolean {
+function hasSubject(request: RequestSubject | undefined, view: View, change: RevisionVersion | undefined): boolean {
   return sameViewId(request?.view, view.id) && sameChange(request?.change, change);
 }
 
-function sameTopic(a: Topic | undefined, b: Topic | undefined): boolean {
+function sameSubject(a: RequestSubject | undefined, b: RequestSubject | undefined): boolean {
   return sameViewId(a?.view, b?.view) && sameChange(a?.change, b?.change);
 }
 
@@ -213,7 +213,7 @@ function unchanged(state: WitnessClientState): WitnessClientStep {
 
 function handleAnswer(
   state: WitnessClientState,
-  answer: WitnessAnswer,
+  answer: WitnessResponse,
   { tokenMs }: WitnessClientEnvironment,
   now: Millis,
 ): WitnessClientStep {
@@ -224,13 +224,13 @@ function handleAnswer(
     ? [trace("info", "quorum.witness-reachable", {}, "the witness is reachable again")]
     : [];
   const next: WitnessClientState = { ...rest, nextAt, lastError: "" };
-  if (!inFlight?.view || !sameTopic(inFlight, state.wanted) || answer.verdict === "noted") {
+  if (!inFlight?.view || !sameSubject(inFlight, state.wanted) || answer.verdict === "noted") {
     return { state: next, effects };
   }
-  const { verdict, reason: why } = answer;
+  const { verdict, reason } = answer;
   const lease = verdict === "granted" ? leaseFrom(inFlight, inFlight.view, answer) : {};
-  const same = state.lastVerdict?.verdict === verdict && state.lastVerdict.why === why;
-  const lastVerdict = same ? state.lastVerdict : { verdict, why };
+  const same = state.lastVerdict?.verdict === verdict && state.lastVerdict.why === reason;
+  const lastVerdict = same ? state.lastVerdict : { verdict, why: reason };
   return {
     state: { ...next, ...lease, ...(lastVerdict && { lastVerdict }) },
     effects: [...effects, ...traceVerdict(state, answer)],
@@ -238,45 +238,48 @@ function handleAnswer(
 }
 
 /** The lease runs from when the request was sent, and is never longer than requested. */
-function leaseFrom(inFlight: InFlightRequest, view: ViewId, answer: WitnessAnswer): Pick<WitnessClientState, "lease"> {
+function leaseFrom(
+  inFlight: InFlightRequest,
+  view: ViewId,
+  answer: WitnessResponse,
+): Pick<WitnessClientState, "lease"> {
   const { at, leaseMs, change } = inFlight;
   return { lease: { view, until: at + Math.min(leaseMs, answer.leaseMs), ...(change ? { change } : {}) } };
 }
 
-function traceVerdict(
-  state: WitnessClientState,
-  { verdict, reason: why }: WitnessAnswer,
-): readonly WitnessClientEffect[] {
-  const known = state.lastVerdict?.verdict === verdict && state.lastVerdict.why === why;
+function traceVerdict(state: WitnessClientState, { verdict, reason }: WitnessResponse): readonly WitnessClientEffect[] {
+  const known = state.lastVerdict?.verdict === verdict && state.lastVerdict.why === reason;
   if (known || verdict === "granted" || verdict === "noted") return [];
   return [
     trace(
       verdict === "wait" ? "debug" : "info",
       "quorum.witness-denied",
-      { cause: storedText(why) },
-      `the witness did not grant its votes: ${why}`,
+      { cause: storedText(reason) },
+      `the witness did not grant its votes: ${reason}`,
     ),
   ];
 }
 
 function handleFailure(
   state: WitnessClientState,
-  why: string,
+  reason: string,
   { tokenMs }: WitnessClientEnvironment,
   now: Millis,
 ): WitnessClientStep {
   const { inFlight, ...rest } = state;
   const nextAt = Math.max(now + MIN_RETRY_MS, (inFlight?.at ?? now) + tokenMs / REQUESTS_PER_TOKEN);
   const failure =
-    inFlight?.view && sameTopic(inFlight, state.wanted) ? ({ lastVerdict: { verdict: "failed", why } } as const) : {};
+    inFlight?.view && sameSubject(inFlight, state.wanted)
+      ? ({ lastVerdict: { verdict: "failed", why: reason } } as const)
+      : {};
   const effects = state.lastError
     ? []
-    : [trace("warn", "quorum.witness-unreachable", { error: why }, `the witness is unreachable: ${why}`)];
-  return { state: { ...rest, nextAt, lastError: why, ...failure }, effects };
+    : [trace("warn", "quorum.witness-unreachable", { error: reason }, `the witness is unreachable: ${reason}`)];
+  return { state: { ...rest, nextAt, lastError: reason, ...failure }, effects };
 }
 
 function isDue(state: WitnessClientState, { view, change }: WitnessClientEnvironment, now: Millis): boolean {
-  if (state.inFlight) return view !== undefined && !isAbout(state.inFlight, view, change);
+  if (state.inFlight) return view !== undefined && !hasSubject(state.inFlight, view, change);
   return now >= state.nextAt || (view !== undefined && !state.lastVerdict);
 }
 
@@ -288,7 +291,7 @@ function sendRequest(
 ): WitnessClientStep {
   const { incarnation, tokenMs, nodeIds, view, change, revision } = env;
   const number = state.number + 1;
-  const question: WitnessQuestion = {
+  const question: WitnessRequest = {
     number,
     incarnation,
     tokenMs,
@@ -301,7 +304,7 @@ function sendRequest(
     ...(view ? { view } : {}),
     holdsLease: holdsVotes(state, view, undefined, now),
   };
-  const inFlight = { number, at: now, leaseMs: question.leaseMs, ...(view ? topic(view, change) : {}) };
+  const inFlight = { number, at: now, leaseMs: question.leaseMs, ...(view ? requestSubject(view, change) : {}) };
   return { state: { ...state, number, inFlight }, effects: [{ kind: "ask", witness, question }] };
 }
 

@@ -10,7 +10,7 @@ import type { View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 
-export interface WitnessQuestion {
+export interface WitnessRequest {
   /** The daemon's request sequence number, which the answer repeats. */
   readonly number: number;
   readonly incarnation: number;
@@ -33,7 +33,7 @@ export interface WitnessQuestion {
   readonly holdsLease: boolean;
 }
 
-export interface WitnessAnswer {
+export interface WitnessResponse {
   readonly number: number;
   /**
    * - `granted`: the view has the votes until `leaseMs` after the request was sent

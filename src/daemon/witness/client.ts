@@ -8,7 +8,7 @@
 import { connect } from "node:tls";
 import type { WitnessOptions } from "../../core/cib/membership-config.js";
 import type { WitnessKeyUpdate, WitnessQueryOutcome } from "../../core/protocol/host-io.js";
-import type { WitnessQuestion } from "../../core/witness/messages.js";
+import type { WitnessRequest } from "../../core/witness/messages.js";
 import type { WitnessFrame } from "../../wire/codecs/witness.js";
 import { checkProtocolVersion, PROTOCOL } from "../../wire/frames.js";
 import type { Logger } from "../log.js";
@@ -47,7 +47,7 @@ export class WitnessClient {
   ) {}
 
   /** Never rejects. */
-  ask(witness: WitnessOptions, question: WitnessQuestion): Promise<WitnessQueryOutcome> {
+  ask(witness: WitnessOptions, question: WitnessRequest): Promise<WitnessQueryOutcome> {
     return new Promise((settle) => {
       const stream = this.streamTo(witness);
       if (!stream) {

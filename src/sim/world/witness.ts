@@ -21,7 +21,7 @@ import {
   type MinRevisions,
   stepArbiter,
 } from "../../core/witness/arbiter.js";
-import type { WitnessAnswer, WitnessQuestion } from "../../core/witness/messages.js";
+import type { WitnessRequest, WitnessResponse } from "../../core/witness/messages.js";
 import type { EventQueue } from "../event-queue.js";
 import type { Endpoint } from "./network.js";
 
@@ -137,7 +137,7 @@ export class Witness {
   query(
     daemon: Endpoint,
     { address, port }: WitnessOptions,
-    question: WitnessQuestion,
+    question: WitnessRequest,
     onOutcome: (outcome: WitnessQueryOutcome) => void,
   ): void {
     const connection = this.#connectionOf(daemon);
@@ -176,7 +176,7 @@ export class Witness {
     });
   }
 
-  #arrive(connection: Connection, address: string, question: WitnessQuestion): void {
+  #arrive(connection: Connection, address: string, question: WitnessRequest): void {
     if (this.state === "powered-off") return;
     if (this.state === "stopped" || connection.process !== this.#process) {
       this.#transmit(connection.node, () => this.#end(connection, "connection refused"));
@@ -197,14 +197,14 @@ export class Witness {
     }
   }
 
-  #answer(connection: Connection, answer: WitnessAnswer): void {
+  #answer(connection: Connection, answer: WitnessResponse): void {
     const onOutcome = connection.open.get(answer.number);
     if (connection.ended || !onOutcome) return;
     connection.open.delete(answer.number);
     onOutcome({ kind: "answered", answer });
   }
 
-  #timeOut(connection: Connection, question: WitnessQuestion): void {
+  #timeOut(connection: Connection, question: WitnessRequest): void {
     this.#end(connection, `no answer within ${Math.round(question.leaseMs / 3)} ms`);
     this.#transmit(connection.node, () => this.#closed(connection));
   }

@@ -6,7 +6,7 @@ const textReason = record<{ requested: { what: string } }>({ requested: record({
 
 /** Always written as the member `requested`, whose text all versions display verbatim. */
 export const reason: Codec<Reason> = {
-  toWire: (what) => textReason.toWire({ requested: { what } }),
+  toWire: (reasonText) => textReason.toWire({ requested: { what: reasonText } }),
   fromWire: (wire) => {
     const [kind, details] = Object.entries(wire ?? {})[0] ?? [];
     if (kind === undefined || kind.startsWith("$") || !details) throw new DecodeError("expected a reason");

@@ -1,6 +1,6 @@
 /** Codecs for the witness protocol (proto/witness.proto). */
 import * as enums from "#enums";
-import type { WitnessAnswer, WitnessQuestion } from "../../core/witness/messages.js";
+import type { WitnessRequest, WitnessResponse } from "../../core/witness/messages.js";
 import { bytes, count, dictionary, enumeration, flag, number, optional, text, union } from "../codec.js";
 import type { ProtocolVersion } from "../frames.js";
 import { revisionVersion, view } from "./common.js";
@@ -8,8 +8,8 @@ import { tieBreaker } from "./membership-config.js";
 
 export type WitnessFrame =
   | ({ readonly kind: "hello" } & ProtocolVersion)
-  | ({ readonly kind: "request" } & WitnessQuestion)
-  | ({ readonly kind: "response" } & WitnessAnswer)
+  | ({ readonly kind: "request" } & WitnessRequest)
+  | ({ readonly kind: "response" } & WitnessResponse)
   | { readonly kind: "stage-key"; readonly number: number; readonly key: Uint8Array }
   | { readonly kind: "commit-key"; readonly number: number; readonly key: Uint8Array }
   | { readonly kind: "key-stored"; readonly number: number }

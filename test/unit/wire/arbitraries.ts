@@ -233,7 +233,7 @@ const tieBreaker = oneOf<TieBreaker>({
   nodes: fc.record({ nodes: fc.array(text, few) }),
 });
 
-const layout: fc.Arbitrary<MembershipConfig> = withOptional(
+const membershipConfig: fc.Arbitrary<MembershipConfig> = withOptional(
   {
     nodes: dictionary(fc.record({ id: number, addresses: fc.array(text, few), votes: count })),
     quorum: withOptional(
@@ -281,8 +281,8 @@ const revision: fc.Arbitrary<Revision> = withOptional(
     parent: version,
     requestId: text,
     revertsParent: fc.boolean(),
-    layout,
-    layoutBefore: layout,
+    layout: membershipConfig,
+    layoutBefore: membershipConfig,
     credentials,
     secrets: fc.constant({ db: { password: "x" } }),
   },
@@ -418,7 +418,7 @@ const clusterState: fc.Arbitrary<ClusterState> = withOptional(
     cluster: text,
     self: text,
     version: text,
-    layout,
+    layout: membershipConfig,
     quorate: fc.boolean(),
     quorumNote: text,
     revision,
@@ -746,7 +746,7 @@ export const joinFrame = oneOf<JoinFrame>({
     tokenMs: number,
     port: fc.nat(65_535),
     linkMode: fc.constantFrom("passive" as const, "active" as const),
-    layout,
+    layout: membershipConfig,
   }),
   refused: fc.record(refusal),
 });

@@ -58,11 +58,11 @@ export function applyEdit(configuration: Configuration, edit: Edit, nodes: reado
   }
 }
 
-function own<T>(record: Readonly<Record<string, T>>, name: string): T | undefined {
+function getOwn<T>(record: Readonly<Record<string, T>>, name: string): T | undefined {
   return Object.hasOwn(record, name) ? record[name] : undefined;
 }
 
-function changed(configuration: Configuration, message: string): EditResult {
+function editSucceeded(configuration: Configuration, message: string): EditResult {
   return { kind: "changed", configuration, message };
 }
 
@@ -92,7 +92,7 @@ function editProperties(configuration: Configuration, edit: Extract<Edit, { kind
   const names = [...Object.keys(edit.set), ...edit.remove];
   const isAgentEdit = areAgentProperties(names);
   if (isAgentEdit && edit.propertySet !== undefined)
-    return changed(withAgentValues(configuration, edit.propertySet, edit), "");
+    return editSucceeded(withAgentValues(configuration, edit.propertySet, edit), "");
   const named = new Set(names.map(canonicalProperty));
   const all = [properties, ...(propertySets ?? []).map(({ values }) => values)].flatMap((values) =>
     Object.keys(values),
@@ -103,10 +103,10 @@ function editProperties(configuration: Configuration, edit: Extract<Edit, { kind
     const targetSets = isAgentEdit ? propertySets : propertySets.filter((set) => !isAgentPropertySet(set));
     const after = applySetChanges(targetSets, changes);
     const sets = [...after, ...propertySets.filter((set) => !targetSets.includes(set))];
-    return changed(after === targetSets ? configuration : { ...configuration, propertySets: sets }, "");
+    return editSucceeded(after === targetSets ? configuration : { ...configuration, propertySets: sets }, "");
   }
   const after = applyValueChanges(properties, changes);
-  return changed(after === properties ? configuration : { ...configuration, properties: after }, "");
+  return editSucceeded(after === properties ? configuration : { ...configuration, properties: after }, "");
 }
 
 function editNode(
@@ -116,13 +116,13 @@ function editNode(
   change: (node: NodeConfig, edit: ValueChanges) => NodeConfig,
 ): EditResult {
   if (!nodes.includes(edit.node)) return refuseNode(edit.node, nodes);
-  const before = own(configuration.nodes, edit.node) ?? { attributes: {} };
+  const before = getOwn(configuration.nodes, edit.node) ?? { attributes: {} };
   const after = change(before, edit);
-  if (after === before) return changed(configuration, "");
+  if (after === before) return editSucceeded(configuration, "");
   const { [edit.node]: _replaced, ...others } = configuration.nodes;
   const { attributes, ...more } = after;
   const empty = Object.keys(attributes).length === 0 && Object.keys(more).length === 0;
-  return changed({ ...configuration, nodes: empty ? others : { ...others, [edit.node]: after } }, "");
+  return editSucceeded({ ...configuration, nodes: empty ? others : { ...others, [edit.node]: after } }, "");
 }
 
 function withAttributes(node: NodeConfig, edit: ValueChanges): NodeConfig {
@@ -155,7 +155,7 @@ function editResource(configuration: Configuration, id: ResourceId, change: Reso
   if (!allResources(configuration).some((resource) => resource.id === id)) return refuseResource(id, configuration);
   const after = mapResources(configuration, (each) => (each.id === id ? change(each) : each));
   const same = JSON.stringify(after.resources) === JSON.stringify(configuration.resources);
-  return changed(same ? configuration : after, "");
+  return editSucceeded(same ? configuration : after, "");
 }
 
 /** `capability` completes the error message "only a primitive ...". */
@@ -200,7 +200,7 @@ function editPin(
   const kept = configuration.constraints.filter(
     (each) => each.id !== added.id && !(isCliConstraint(each) && each.resource === resource && each.node === node),
   );
-  return changed(
+  return editSucceeded(
     { ...configuration, constraints: [...kept, added] },
     `${kind} constraint created for ${resource} to ${node}`,
   );
@@ -220,12 +220,12 @@ function clearPins(configuration: Configuration, edit: Extract<Edit, { kind: "cl
     .filter((each) => expiredBy === undefined || hasExpired(each, expiredBy));
   if (pins.length === 0) {
     const description = `${expiredBy === undefined ? "" : "expired "}migration constraints${node === undefined ? "" : ` for ${node}`}`;
-    return changed(configuration, `${resource} has no ${description}: nothing was removed`);
+    return editSucceeded(configuration, `${resource} has no ${description}: nothing was removed`);
   }
   const constraints = configuration.constraints.filter((each) => !pins.includes(each));
   const names = sortedNames(pins.map(({ id }) => id)).join(", ");
   const message = `Removed migration constraints for ${resource} (${pins.length}: ${names})`;
-  return changed({ ...configuration, constraints }, message);
+  return editSucceeded({ ...configuration, constraints }, message);
 }
 
 export type Edit =

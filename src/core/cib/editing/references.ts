@@ -77,10 +77,10 @@ function rewriteConstraint(constraint: Constraint, rename: Renaming): Constraint
 
 /** Overwrites fields of `whole`. Returns undefined if any new value is undefined. */
 function assignAll<T extends object, P extends Partial<{ [K in keyof T]: T[K] | undefined }>>(
-  parts: P,
-  whole: T,
+  fields: P,
+  target: T,
 ): T | undefined {
-  return Object.values(parts).includes(undefined) ? undefined : { ...whole, ...parts };
+  return Object.values(fields).includes(undefined) ? undefined : { ...target, ...fields };
 }
 
 /** Drops empty sets. Returns undefined if fewer than `minMembers` members remain in total. */

@@ -98,9 +98,11 @@ function restoreBody<T extends Primitive | Template>(body: T, before: T | undefi
   return {
     ...body,
     ...restoreSets(body, before, ["paramSets", "metaSets", "utilizationSets"]),
-    operations: restoreList(numbered(body.operations), numbered(before.operations), ({ name }) => name).map(
-      ({ operation }) => operation,
-    ),
+    operations: restoreList(
+      numberOperations(body.operations),
+      numberOperations(before.operations),
+      ({ name }) => name,
+    ).map(({ operation }) => operation),
   };
 }
 
@@ -110,7 +112,7 @@ interface NumberedOperation {
 }
 
 /** Operations with the same name and interval are distinguished by their order. */
-function numbered(operations: readonly OperationConfig[]): readonly NumberedOperation[] {
+function numberOperations(operations: readonly OperationConfig[]): readonly NumberedOperation[] {
   const counts = new Map<string, number>();
   return operations.map((operation) => {
     const name = `${operation.name} ${operation.interval}`;

@@ -14,7 +14,7 @@ export function applyValueChanges(values: Values, { set, remove }: ValueChanges)
   const kept = Object.entries(values).filter(([name]) => !remove.includes(name) || Object.hasOwn(set, name));
   const after = new Map([...kept, ...Object.entries(set)]);
   const same =
-    after.size === Object.keys(values).length && [...after].every(([name, value]) => own(values, name) === value);
+    after.size === Object.keys(values).length && [...after].every(([name, value]) => getOwn(values, name) === value);
   return same ? values : Object.fromEntries(after);
 }
 
@@ -26,13 +26,13 @@ export function applySetChanges(sets: readonly AttributeSet[], { set, remove }: 
   const targetSet = (name: string) => unconditional.findLast(({ values }) => Object.hasOwn(values, name)) ?? last;
   const changed = sets.map((each) => {
     if (each.rule) return each;
-    const here = Object.fromEntries(Object.entries(set).filter(([name]) => targetSet(name) === each));
-    const values = applyValueChanges(each.values, { set: here, remove });
+    const valuesInSet = Object.fromEntries(Object.entries(set).filter(([name]) => targetSet(name) === each));
+    const values = applyValueChanges(each.values, { set: valuesInSet, remove });
     return values === each.values ? each : { ...each, values };
   });
   return changed.every((each, index) => each === sets[index]) ? sets : changed;
 }
 
-function own<T>(record: Readonly<Record<string, T>>, name: string): T | undefined {
+function getOwn<T>(record: Readonly<Record<string, T>>, name: string): T | undefined {
   return Object.hasOwn(record, name) ? record[name] : undefined;
 }

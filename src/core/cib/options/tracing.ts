@@ -24,7 +24,7 @@ export interface Trace {
   readonly hidden?: readonly string[];
 }
 
-interface Run {
+interface TracedRun {
   readonly operation: string;
   readonly interval: Millis;
 }
@@ -35,7 +35,7 @@ interface TraceConfig {
 }
 
 /** The trace settings for a run, or undefined if it is not traced. `resource` has no instance number. */
-export function traceForRun(configuration: Configuration, resource: ResourceId, run: Run): Trace | undefined {
+export function traceForRun(configuration: Configuration, resource: ResourceId, run: TracedRun): Trace | undefined {
   const config = traceConfigs(configuration).get(resource);
   return config?.selectors.some((selector) => matchesRun(selector, run)) ? config.trace : undefined;
 }
@@ -64,7 +64,7 @@ export function parseTraceSelectors(text: string | undefined): readonly string[]
   return (text ?? "").split(/\s+/).filter(Boolean);
 }
 
-function matchesRun(selector: string, { operation, interval }: Run): boolean {
+function matchesRun(selector: string, { operation, interval }: TracedRun): boolean {
   if (selector === ALL_RUNS) return true;
   const [name, every] = selector.split(":");
   if (name === "probe") return operation === "monitor" && interval === 0;

@@ -17,8 +17,8 @@ export interface Cycle {
 export function findCycle(edges: readonly Edge[]): Cycle | undefined {
   const outgoing = new Map<string, Edge[]>();
   for (const edge of edges) {
-    const known = outgoing.get(edge.from);
-    if (known) known.push(edge);
+    const siblings = outgoing.get(edge.from);
+    if (siblings) siblings.push(edge);
     else outgoing.set(edge.from, [edge]);
   }
   const done = new Set<string>();
@@ -51,8 +51,8 @@ function searchFrom(
       onStack.delete(frame.name);
       stack.pop();
     } else if (onStack.has(edge.to)) {
-      const back = stack.findIndex(({ name }) => name === edge.to);
-      return [...stack.slice(back + 1).flatMap(({ via: by }) => by ?? []), edge];
+      const cycleStart = stack.findIndex(({ name }) => name === edge.to);
+      return [...stack.slice(cycleStart + 1).flatMap(({ via }) => via ?? []), edge];
     } else if (!done.has(edge.to)) {
       stack.push({ name: edge.to, via: edge, next: 0 });
       onStack.add(edge.to);
@@ -63,8 +63,8 @@ function searchFrom(
 
 function describeCycle(cycle: readonly Edge[], edges: readonly Edge[]): Cycle {
   const inCycle = new Set(cycle);
-  const named = edges.filter((edge) => inCycle.has(edge));
-  const id = named.findLast((edge) => edge.id !== undefined)?.id ?? "";
+  const cycleEdges = edges.filter((edge) => inCycle.has(edge));
+  const id = cycleEdges.findLast((edge) => edge.id !== undefined)?.id ?? "";
   const [first] = cycle;
   return { id, names: [...(first ? [first.from] : []), ...cycle.map((edge) => edge.to)] };
 }

@@ -41,8 +41,8 @@ function checkSets(issues: Issues, path: Path, sets: readonly ResourceSet[], exp
 }
 
 function noEffectMessage(one: ResourceId, other: ResourceId): string {
-  const what = one === other ? `${one} with itself` : `${one} with ${other} (one contains the other)`;
-  return `a colocation of ${what} has no effect`;
+  const pair = one === other ? `${one} with itself` : `${one} with ${other} (one contains the other)`;
+  return `a colocation of ${pair} has no effect`;
 }
 
 /** Expands each id to the resources that it covers: a resource's descendants, a tag's members or a template's users. */

@@ -91,7 +91,7 @@ export function proposeRevision(
   then: (revision: Revision) => Continuation,
 ): void {
   const {
-    layout,
+    layout: membershipConfig,
     layoutBefore,
     requestId,
     secrets: _secrets,
@@ -105,7 +105,7 @@ export function proposeRevision(
   const revision: Revision = {
     version: { epoch: context.dc.view.id.epoch, number },
     parent,
-    ...(layout ? { layout } : {}),
+    ...(membershipConfig ? { layout: membershipConfig } : {}),
     ...(layoutBefore ? { layoutBefore } : {}),
     ...(requestId ? { requestId } : {}),
     ...rest,
@@ -219,7 +219,7 @@ function isRevertFinal(context: StepContext, { version, parent = version }: Revi
 export function confirmCurrentRevision(context: StepContext, to: Client, message: string): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `cannot confirm the current configuration: ${obstacle}` };
-  const { version, configuration, layout, layoutBefore } = context.dc.revision;
+  const { version, configuration, layout: membershipConfig, layoutBefore } = context.dc.revision;
   if ((version.epoch === context.dc.view.id.epoch || hasAllNodes(context)) && isDurable(context)) {
     changeStatus(context, [], { kind: "reply", to, message });
     return undefined;
@@ -231,7 +231,7 @@ export function confirmCurrentRevision(context: StepContext, to: Client, message
       cause("confirm", [formatVersion(version)], `confirm revision ${formatVersion(version)}`),
     ),
     configuration,
-    layout,
+    layout: membershipConfig,
     layoutBefore,
   };
   proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", to, revision, message }));
@@ -248,11 +248,11 @@ function isDurable(context: StepContext): boolean {
   const members = memberNames(context.dc.view);
   const holders = members.filter((node) => isEmptyVersion(version) || hasOnDisk(context, node, version));
   if (holders.length === members.length) return isWitnessUpToDate(context);
-  const layout = currentMembershipConfig(context.state);
-  if (layout.quorum.twoNode) return false;
+  const membershipConfig = currentMembershipConfig(context.state);
+  if (membershipConfig.quorum.twoNode) return false;
   return evaluateQuorum({
     members: holders,
-    config: layout,
+    config: membershipConfig,
     previousConfig: layoutBefore,
     allSeen: true,
     witnessVotes: 0,

@@ -192,8 +192,8 @@ function checkQuorumForChange(context: StepContext, target: MembershipConfig, fo
   const replaced = replacesWitness(before, target);
   const result = evaluateViewQuorum(context, target, replaced ? before : undefined);
   if (result.quorate) return undefined;
-  const why = `${result.note}${replaced ? "; the witness has no votes while it is being replaced" : ""}`;
-  const message = `the online nodes would have no quorum after this change (${why}): start the other nodes first`;
+  const reason = `${result.note}${replaced ? "; the witness has no votes while it is being replaced" : ""}`;
+  const message = `the online nodes would have no quorum after this change (${reason}): start the other nodes first`;
   return { code: "unsafe", message };
 }
 

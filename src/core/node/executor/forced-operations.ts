@@ -13,7 +13,7 @@ import type { Request } from "../../protocol/client-api.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
-import { noteCommand, summariseCommand } from "../journal/dc-events.js";
+import { journalLocalCommand, summariseCommand } from "../journal/dc-events.js";
 import { setExecutorState } from "./writer.js";
 
 type ForceRequest = Extract<Request, { kind: "force-operation" }>;
@@ -30,13 +30,14 @@ export function runForcedOperation(context: StepContext, id: number, author: str
     context.reply(id, { kind: "refused", code: primitive ? "invalid" : "no-such-object", message });
     return;
   }
-  if (!READ_ONLY_OPERATIONS.includes(request.operation)) noteCommand(context, author, summariseCommand(request));
+  if (!READ_ONLY_OPERATIONS.includes(request.operation))
+    journalLocalCommand(context, author, summariseCommand(request));
   const correlationId = context.allocateCorrelationId();
   setExecutorState(context, { forcedOperations: { ...context.state.forcedOperations, [correlationId]: id } });
   const { params } = plainOptions(primitive, configuration);
   context.emit({
     kind: "run-operation",
-    correlationId: correlationId,
+    correlationId,
     operation: buildOperationSpec(context, primitive, params, request),
   });
 }

@@ -17,7 +17,7 @@ import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { traceCause } from "../../model/trace.js";
 import type { OperationResult, OperationRun } from "../../protocol/host-io.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
-import { digestOfNamed } from "../../scheduler/resolve/digest.js";
+import { computeNamedDigest } from "../../scheduler/resolve/digest.js";
 import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { alertOnOperation } from "../journal/alerts.js";
@@ -207,7 +207,9 @@ function restartDigestFields(
   { interval, params }: OperationSpec,
   { restartNames }: OperationResult,
 ): Pick<OperationRecord, "restartDigest" | "restartNames"> {
-  return restartNames && interval === 0 ? { restartDigest: digestOfNamed(params, restartNames), restartNames } : {};
+  return restartNames && interval === 0
+    ? { restartDigest: computeNamedDigest(params, restartNames), restartNames }
+    : {};
 }
 
 function sameResult(a: OperationRecord | undefined, b: OperationRecord): boolean {

@@ -41,14 +41,14 @@ export function journalTransitionStart(
   context: StepContext,
   transition: Transition,
   { summary }: TransitionPlan,
-  why: string,
+  reason: string,
 ): void {
   const { trigger, ...writer } = context.dc.journal;
   const more = Math.max(0, summary.length - MAX_EXPLAINED_LINES);
   const event: JournalEvent = {
     kind: "decided",
     transition: transition.id,
-    why,
+    why: reason,
     summary: summary.slice(0, MAX_EXPLAINED_LINES).map(({ causes: _causes, ...line }) => line),
     more,
   };
@@ -110,11 +110,11 @@ export function journalTransitionEnd(
   abortReason: string | undefined,
 ): void {
   const { transition: startEntry, uneventfulMonitors, ...writer } = context.dc.journal;
-  const how = isComplete(transition) ? "complete" : abortReason === undefined ? "failed" : "stopped";
-  const why = how === "stopped" ? (abortReason ?? "") : "";
+  const outcome = isComplete(transition) ? "complete" : abortReason === undefined ? "failed" : "stopped";
+  const reason = outcome === "stopped" ? (abortReason ?? "") : "";
   appendEntry(
     context,
-    { kind: "transition-ended", transition: transition.id, how, why, uneventfulMonitors },
+    { kind: "transition-ended", transition: transition.id, how: outcome, why: reason, uneventfulMonitors },
     startEntry,
   );
   setJournalDcState(context, { journal: { ...writer, uneventfulMonitors: 0 } });
@@ -156,12 +156,12 @@ export function journalRefusal(
 }
 
 /** Records a command that this node executes locally, without the DC. */
-export function noteCommand(context: StepContext, author: string, command: CommandSummary): void {
+export function journalLocalCommand(context: StepContext, author: string, command: CommandSummary): void {
   recordLocalEvent(context, { kind: "command", author, command });
 }
 
 /** Records a request that this node denied before it reached the DC. */
-export function noteRefusal(context: StepContext, input: Extract<NodeInput, { kind: "refused" }>): void {
+export function journalLocalRefusal(context: StepContext, input: Extract<NodeInput, { kind: "refused" }>): void {
   const { author, request, message } = input;
   const refused = { code: "not-permitted", message: truncate(message, DENIED_LIMITS.text) } as const;
   recordLocalEvent(context, { kind: "command", author, command: summariseCommand(request, DENIED_LIMITS), refused });

@@ -9,19 +9,19 @@ import type { StepContext } from "../context/step-context.js";
 import { journalRevision, recordLocalEvent } from "./replication.js";
 import { setJournalState } from "./writer.js";
 
-export function noteChanges(context: StepContext, before: NodeState): void {
+export function journalLocalChanges(context: StepContext, before: NodeState): void {
   const { state } = context;
-  if (before.membership.eligible !== state.membership.eligible) noteEpochWrites(context, state.membership.eligible);
-  if (before.unwrittenVersions !== state.unwrittenVersions) noteRevisionWrites(context, before);
-  if (before.links.statuses !== state.links.statuses) noteLinks(context, before.links.statuses);
+  if (before.membership.eligible !== state.membership.eligible) journalEpochWrites(context, state.membership.eligible);
+  if (before.unwrittenVersions !== state.unwrittenVersions) journalRevisionWrites(context, before);
+  if (before.links.statuses !== state.links.statuses) journalLinkChanges(context, before.links.statuses);
   if (before.revisions !== state.revisions && state.dc) journalOrphans(context, before);
 }
 
-function noteEpochWrites(context: StepContext, isWritable: boolean): void {
+function journalEpochWrites(context: StepContext, isWritable: boolean): void {
   recordLocalEvent(context, { kind: "disk", what: "epoch", condition: isWritable ? "works" : "refuses", detail: "" });
 }
 
-function noteRevisionWrites(context: StepContext, before: NodeState): void {
+function journalRevisionWrites(context: StepContext, before: NodeState): void {
   const isWritable = context.state.unwrittenVersions.length === 0;
   if (isWritable === (before.unwrittenVersions.length === 0)) return;
   recordLocalEvent(context, {
@@ -36,7 +36,7 @@ function noteRevisionWrites(context: StepContext, before: NodeState): void {
  * Records a link that fails while its peer is reachable on another link, and the recovery of that link. The loss of all
  * links to a peer is recorded as a view change instead.
  */
-function noteLinks(context: StepContext, before: readonly LinkStatus[]): void {
+function journalLinkChanges(context: StepContext, before: readonly LinkStatus[]): void {
   const { statuses: shown } = context.state.links;
   const known = context.state.journal.downLinks;
   const isReachable = (peer: string) => shown.some((other) => other.peer === peer && other.up);

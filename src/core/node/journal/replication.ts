@@ -46,9 +46,9 @@ export function appendEntry(context: StepContext, event: JournalEvent, cause?: E
 /** Records a local event on any node. The DC turns the note into an entry. */
 export function recordLocalEvent(context: StepContext, event: JournalEvent): void {
   const { notes } = context.state.journal;
-  const fresh: JournalNote = { time: uniqueTimestamp(notes, context.now.wall), node: context.self, event };
+  const note: JournalNote = { time: uniqueTimestamp(notes, context.now.wall), node: context.self, event };
   const dropped = notes.length < MAX_NOTES ? 0 : 1;
-  updateJournal(context, { notes: [...notes.slice(dropped), fresh] });
+  updateJournal(context, { notes: [...notes.slice(dropped), note] });
   if (dropped > 0) updateSync(context, { sentNotes: Math.max(0, context.state.journal.sync.sentNotes - dropped) });
   sendNotes(context);
 }
@@ -117,9 +117,9 @@ function createEntry(context: StepContext, source: JournalNote, cause?: EntryId)
   return id;
 }
 
-function storeEntries(context: StepContext, fresh: readonly JournalEntry[]): void {
+function storeEntries(context: StepContext, incoming: readonly JournalEntry[]): void {
   const { entries, notes, unwritten } = context.state.journal;
-  const added = selectNewEntries(entries, fresh);
+  const added = selectNewEntries(entries, incoming);
   if (added.length === 0) return;
   updateJournal(context, { entries: mergeEntries(entries, added), unwritten: [...unwritten, ...added] });
   if (notes.length > 0) dropRecordedNotes(context, added);
@@ -174,10 +174,10 @@ export function onJournalWritten(context: StepContext, error: string | undefined
 
 /** Starts the journal synchronisation of a new view. On the DC, call after `becomeDc`. */
 export function openJournal(context: StepContext, view: View): void {
-  const former = context.state.journal.members;
+  const previousMembers = context.state.journal.members;
   updateJournal(context, { members: view.members, sync: INITIAL_SYNC });
   if (context.state.dc) {
-    updateJournalWriter(context, { trigger: journalView(context, view, former) });
+    updateJournalWriter(context, { trigger: journalView(context, view, previousMembers) });
     return;
   }
   const spans = toSpans(context.state.journal.entries);
@@ -185,13 +185,15 @@ export function openJournal(context: StepContext, view: View): void {
 }
 
 /** A restarted daemon has a new incarnation, and so is listed as joined. */
-function journalView(context: StepContext, view: View, former: readonly Member[]): EntryId {
+function journalView(context: StepContext, view: View, previousMembers: readonly Member[]): EntryId {
   const members = memberNames(view);
-  const gone = former.map(({ node }) => node).filter((node) => !members.includes(node));
+  const gone = previousMembers.map(({ node }) => node).filter((node) => !members.includes(node));
   const left = gone.filter((node) => context.state.status.nodes[node]?.state === "left");
   const lost = gone.filter((node) => !left.includes(node));
   const joined = view.members
-    .filter(({ node, incarnation }) => !former.some((old) => old.node === node && old.incarnation === incarnation))
+    .filter(
+      ({ node, incarnation }) => !previousMembers.some((old) => old.node === node && old.incarnation === incarnation),
+    )
     .map(({ node }) => node);
   return appendEntry(context, { kind: "view", members, joined, lost, left });
 }
@@ -299,10 +301,10 @@ function sendNotes(context: StepContext): void {
   const { notes, sync } = context.state.journal;
   const view = actingView(context.state.membership);
   if (!view || !sync.done || notes.length === sync.sentNotes) return;
-  const fresh = notes.slice(sync.sentNotes);
+  const unsent = notes.slice(sync.sentNotes);
   updateSync(context, { sentNotes: notes.length });
-  if (context.state.dc) createEntriesFromNotes(context, fresh, context.self);
-  else context.send([view.id.node], { kind: "journal-notes", view: view.id, notes: fresh });
+  if (context.state.dc) createEntriesFromNotes(context, unsent, context.self);
+  else context.send([view.id.node], { kind: "journal-notes", view: view.id, notes: unsent });
 }
 
 function updateJournal(context: StepContext, changes: Partial<JournalState>): void {

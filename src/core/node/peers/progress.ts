@@ -53,7 +53,7 @@ const AGENT_QUEUE_MS: Millis = 200;
 const SKEW_TOKENS = 1.4;
 
 /** A pending task with a timeout. A local fault is announced after `warnMs`, and acted on after `timeoutMs`. */
-interface Wait {
+interface PendingTask {
   readonly key: string;
   readonly fault: NodeFault;
   readonly warnMs: Millis;
@@ -220,9 +220,9 @@ function advanceWaits(context: StepContext): Record<"warned" | "expired", readon
 }
 
 /** Only the oldest write is timed, so a backlog is not a fault. A slow journal write only causes a warning. */
-function diskWaits(state: NodeState): readonly Wait[] {
+function diskWaits(state: NodeState): readonly PendingTask[] {
   const limit = scaledTimeout(DISK_TIMEOUT_MS, state);
-  return [false, true].flatMap((journal): Wait[] => {
+  return [false, true].flatMap((journal): PendingTask[] => {
     const [key] = Object.entries(state.writes).find(([, { kind }]) => (kind === "journal") === journal) ?? [];
     const timeoutMs = journal ? Number.POSITIVE_INFINITY : limit;
     return key === undefined ? [] : [{ key, fault: { kind: "disk", subject: "" }, warnMs: limit / 2, timeoutMs }];
@@ -230,9 +230,9 @@ function diskWaits(state: NodeState): readonly Wait[] {
 }
 
 /** The operations of a resource run one after another, so only the first is timed. */
-function agentWaits(state: NodeState): readonly Wait[] {
+function agentWaits(state: NodeState): readonly PendingTask[] {
   const graceMs = scaledTimeout(AGENT_GRACE_MS, state);
-  const first = new Map<string, Wait>();
+  const first = new Map<string, PendingTask>();
   for (const [key, { queue, timeoutMs }] of Object.entries(state.progress.runs)) {
     if (first.has(queue)) continue;
     const fault: NodeFault = { kind: "executor", subject: "" };
@@ -242,12 +242,12 @@ function agentWaits(state: NodeState): readonly Wait[] {
 }
 
 /** The oldest answer that each member owes its DC. */
-function answerWaits(state: NodeState): readonly Wait[] {
+function answerWaits(state: NodeState): readonly PendingTask[] {
   const { dc, progress, settings } = state;
   if (!dc) return NONE;
   const timeoutMs = Math.max(ANSWER_TIMEOUT_MS, 2 * connectionBound(state));
   const waiting = Object.entries(dc.pendingBroadcasts);
-  return memberNames(dc.view).flatMap((node): Wait[] => {
+  return memberNames(dc.view).flatMap((node): PendingTask[] => {
     // A member that knows of its own fault decides by itself whether to withdraw.
     if (node === settings.self || progress.faults[node]?.some(isLocalFault)) return [];
     const awaited = dc.reports[node] ? waiting.find(([, { members }]) => members.includes(node))?.[0] : "report";

@@ -17,10 +17,10 @@ export function runJournaled(context: StepContext, queued: QueuedRequest, begin:
   const refusal = begin();
   if (!refusal) return;
   journalRefusal(context, entry, refusal);
-  refuse(context, clientOf(queued), refusal);
+  refuse(context, requestClient(queued), refusal);
 }
 
-export function clientOf({ from, id }: QueuedRequest): Client {
+export function requestClient({ from, id }: QueuedRequest): Client {
   return { node: from, id };
 }
 

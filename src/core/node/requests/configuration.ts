@@ -13,7 +13,7 @@ import type { StepContext } from "../context/step-context.js";
 import { panicConfigError } from "../fencer/fence-reaction.js";
 import { watchdogConfigError } from "../fencer/watchdog.js";
 import { findFeatureObstacle } from "../peers/compatibility.js";
-import { clientOf } from "./common.js";
+import { requestClient } from "./common.js";
 
 export function replaceConfiguration(
   context: StepContext,
@@ -38,7 +38,7 @@ export function editConfiguration(
   const edited = applyEdit(context.dc.revision.configuration, request.edit, nodes);
   if (edited.kind === "refused") return { code: edited.code, message: edited.message };
   if (edited.configuration === context.dc.revision.configuration)
-    return confirmCurrentRevision(context, clientOf(queued), edited.message);
+    return confirmCurrentRevision(context, requestClient(queued), edited.message);
   return writeConfiguration(context, queued, edited.configuration, request.comment, edited.message);
 }
 
@@ -77,7 +77,7 @@ function writeConfiguration(
   const fencingError = watchdogConfigError(context, configuration) ?? panicConfigError(context, configuration);
   if (fencingError) return { code: "invalid", message: fencingError };
   const { layout, layoutBefore } = context.dc.revision;
-  const to = clientOf(queued);
+  const to = requestClient(queued);
   const draft = {
     requestId: queued.request.attempt?.id,
     author: queued.author,

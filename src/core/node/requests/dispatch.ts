@@ -16,7 +16,7 @@ import type { StepContext } from "../context/step-context.js";
 import { attributeChangeError } from "../controller/attribute-dampening.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { absorbAttributeUpdate, confirmAttributes, setAttributes } from "./attributes.js";
-import { clientOf, refuse, runJournaled } from "./common.js";
+import { refuse, requestClient, runJournaled } from "./common.js";
 import { editConfiguration, replaceConfiguration, updateSecret } from "./configuration.js";
 import { findEarlierAttempt, isValidRead } from "./deduplication.js";
 import { clearFencingHistory, confirmFenced, fenceNode } from "./fencing.js";
@@ -32,12 +32,12 @@ export function handleDcRequest(context: StepContext, queued: QueuedRequest): vo
     return;
   }
   const refusal = guardRequest(context, queued.request, () => beginRequest(context, queued));
-  refuse(context, clientOf(queued), refusal);
+  refuse(context, requestClient(queued), refusal);
 }
 
 function beginRequest(context: StepContext, queued: QueuedRequest): void {
   const { request } = queued;
-  const client = clientOf(queued);
+  const client = requestClient(queued);
   const earlier = findEarlierAttempt(context, request);
   const invalid = request.kind === "set-status-attributes" ? attributeChangeError(context, request) : undefined;
   if (earlier !== "none")
@@ -84,7 +84,7 @@ function executeRequest(
   queued: QueuedRequest,
   request: Exclude<Request, MoveRequest | ConfirmRequest>,
 ): Refusal | undefined {
-  const client = clientOf(queued);
+  const client = requestClient(queued);
   switch (request.kind) {
     case "get-state":
     case "get-history":

@@ -12,7 +12,7 @@ import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
 import { clearFencingBackoff, driveFencer, markFenced } from "../fencer/dispatch.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { clientOf, isNode, nodeNotFound } from "./common.js";
+import { isNode, nodeNotFound, requestClient } from "./common.js";
 import { addOneShotRequest } from "./one-shot.js";
 
 /**
@@ -30,7 +30,7 @@ export function fenceNode(
   const oneShot: OneShotRequest = { kind: "fence", node, ...(action && { action }) };
   addOneShotRequest(
     context,
-    clientOf(queued),
+    requestClient(queued),
     oneShot,
     `${node} will be ${action === "off" ? "turned off" : "fenced"}`,
   );
@@ -41,7 +41,7 @@ function unfence(context: StepContext, queued: QueuedRequest, target: NodeName):
   const incarnation = context.state.status.nodes[target]?.incarnation ?? 0;
   const request = { target, incarnation, action: "on", reason: `requested by ${queued.author}` } as const;
   driveFencer(context, { kind: "request", request: { ...request, origin: `${queued.author}@${queued.from}` } });
-  replyToClient(context, clientOf(queued), { kind: "done", message: `${target} will be turned on` });
+  replyToClient(context, requestClient(queued), { kind: "done", message: `${target} will be turned on` });
   return undefined;
 }
 

@@ -20,7 +20,7 @@ import { handleOperationResult } from "../controller/action-results.js";
 import { clearOperationBackoff } from "../controller/backoff.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { clientOf, isNode, nodeNotFound, resourceNotFound, runJournaled } from "./common.js";
+import { isNode, nodeNotFound, requestClient, resourceNotFound, runJournaled } from "./common.js";
 import { recordRequest } from "./deduplication.js";
 import { addOneShotRequest } from "./one-shot.js";
 import { setRequestsDcState } from "./writer.js";
@@ -68,7 +68,8 @@ export function handleMoveChecked(context: StepContext, correlationId: number, r
   setRequestsDcState(context, { pendingMoves: moves });
   const { queued, move } = pending;
   runJournaled(context, queued, () => {
-    if (!refusal) addOneShotRequest(context, clientOf(queued), move, describeMove(move), recordRequest(queued.request));
+    if (!refusal)
+      addOneShotRequest(context, requestClient(queued), move, describeMove(move), recordRequest(queued.request));
     return refusal;
   });
 }
@@ -157,7 +158,7 @@ export function failResource(
   const exitReason = traceCause(context, cause("failed-by", [queued.author], `marked as failed by ${queued.author}`));
   handleOperationResult(context, node, { ...monitor, rc: OcfRc.error, exitReason, lastRcChange: context.now.wall });
   const message = `${monitor.resource} on ${node} is marked as failed`;
-  changeStatus(context, [], { kind: "reply", to: clientOf(queued), message });
+  changeStatus(context, [], { kind: "reply", to: requestClient(queued), message });
   return undefined;
 }
 

@@ -22,7 +22,7 @@ import {
 import type { Source } from "./source.js";
 
 /** Each of `dependents` is colocated with each of `primaries`. */
-interface Link {
+interface ColocationLink {
   readonly dependents: readonly ResourceSettings[];
   readonly role: Role | undefined;
   readonly primaries: readonly ResourceSettings[];
@@ -34,11 +34,11 @@ export function compileColocations(context: Context): Colocation<Source>[] {
   return context.input.configuration.constraints.flatMap((constraint) => {
     if (constraint.kind !== "colocation" && constraint.kind !== "colocation-set") return [];
     const links = constraint.kind === "colocation" ? plainLinks(context, constraint) : setLinks(context, constraint);
-    return links.flatMap((link) => lower(context, constraint, link));
+    return links.flatMap((link) => linkToRelations(context, constraint, link));
   });
 }
 
-function plainLinks(context: Context, constraint: ColocationConstraint): Link[] {
+function plainLinks(context: Context, constraint: ColocationConstraint): ColocationLink[] {
   const { lifetime, role, withRole, score } = constraint;
   if (lifetime && !ruleHolds(lifetime, { now: context.settings.now })) return [];
   const dependents = resourcesNamed(context, constraint.resource);
@@ -46,7 +46,7 @@ function plainLinks(context: Context, constraint: ColocationConstraint): Link[] 
 }
 
 /** Pacemaker Explained, "Colocating Sets of Resources": a member follows the previous one, and a set the next set. */
-function setLinks(context: Context, { sets, score }: ColocationSetConstraint): Link[] {
+function setLinks(context: Context, { sets, score }: ColocationSetConstraint): ColocationLink[] {
   const expanded = expandSets(context, sets);
   const between = adjacentPairs(expanded).map(([set, next]) => ({
     dependents: dependentsIn(set),
@@ -59,7 +59,7 @@ function setLinks(context: Context, { sets, score }: ColocationSetConstraint): L
 }
 
 /** Being apart is not transitive, so with a negative score each member avoids all earlier ones. */
-function linksWithin({ members, role, sequential, ordering }: ExpandedSet, score: Score): Link[] {
+function linksWithin({ members, role, sequential, ordering }: ExpandedSet, score: Score): ColocationLink[] {
   if (sequential === false) return [];
   const placed = ordering === "listed" ? members.toReversed() : members;
   return placed.slice(1).map((member, previous) => ({
@@ -71,10 +71,10 @@ function linksWithin({ members, role, sequential, ordering }: ExpandedSet, score
   }));
 }
 
-function lower(
+function linkToRelations(
   context: Context,
   constraint: ColocationConstraint | ColocationSetConstraint,
-  link: Link,
+  link: ColocationLink,
 ): Colocation<Source>[] {
   const { score, role, withRole } = link;
   // A stopped instance has no node to compare.

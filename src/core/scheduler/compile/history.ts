@@ -6,13 +6,13 @@ import type { Context } from "./context.js";
 
 const historiesById = memoize((state: NodeStateInput) => new Map(state.histories.map((each) => [each.resource, each])));
 
-export function stateOf({ input, settings }: Context, node: number): NodeStateInput | undefined {
+export function findNodeState({ input, settings }: Context, node: number): NodeStateInput | undefined {
   return input.states.find(({ name }) => name === settings.nodes[node]?.name);
 }
 
 /** The call id of the latest start or incoming migration: Infinity while it is pending, -Infinity if there is none. */
 export function lastStart(context: Context, instance: ObservedInstance, node: number): number {
-  const state = stateOf(context, node);
+  const state = findNodeState(context, node);
   const records = (state && historiesById(state).get(instance.historyId)?.operations) ?? [];
   const starts = records.filter(({ operation }) => operation === "start" || operation === "migrate_from");
   return Math.max(...starts.map(({ callId }) => (callId < 0 ? Infinity : callId)));

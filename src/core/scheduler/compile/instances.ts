@@ -6,7 +6,7 @@ import { type Context, leadsGroup } from "./context.js";
 import { lastStart } from "./history.js";
 import { compileLocations, NO_LOCATIONS } from "./locations.js";
 import type { InstancePolicy } from "./model.js";
-import { belongsTo, fixedBy, multipleActivePolicy, restartOf } from "./policy.js";
+import { belongsTo, findFixedReason, findRestartReason, multipleActivePolicy } from "./policy.js";
 import { ban, type Preference, preferNode, promotionBan } from "./preference.js";
 import { quorumRestriction } from "./quorum.js";
 import type { Source } from "./source.js";
@@ -41,9 +41,9 @@ export function compileInstances(context: Context, tickets: TicketRestrictions):
     if (usesHealth) preferences.push(nodeHealth(context, observed));
     if (observed.resource.clone?.promotable) preferences.push(promotionScore(context, observed));
     return {
-      fixed: fixedBy(context, observed) ?? restrictions.find(({ effect }) => effect === "freeze")?.source,
+      fixed: findFixedReason(context, observed) ?? restrictions.find(({ effect }) => effect === "freeze")?.source,
       startBlocked: quorum.startBlocked,
-      restart: restartOf(context, observed),
+      restart: findRestartReason(context, observed),
       undiscovered: located.undiscovered,
       observed,
       current,

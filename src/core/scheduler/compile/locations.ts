@@ -42,7 +42,7 @@ export function compileLocations(context: Context): ReadonlyMap<PrimitiveSetting
   for (const constraint of context.input.configuration.constraints) {
     if (constraint.kind !== "location" && constraint.kind !== "location-rule") continue;
     if (!inEffect(constraint, context.settings.now)) continue;
-    for (const subject of subjectsOf(context, constraint)) {
+    for (const subject of resolveSubjects(context, constraint)) {
       for (const location of evaluate(context, constraint, subject)) distribute(found, subject.resource, location);
     }
   }
@@ -54,18 +54,18 @@ function inEffect(constraint: AnyLocation, now: number): boolean {
   return !constraint.lifetime || ruleHolds(constraint.lifetime, { now });
 }
 
-function subjectsOf(context: Context, constraint: AnyLocation): Subject[] {
+function resolveSubjects(context: Context, constraint: AnyLocation): Subject[] {
   const named = (id: string) => resourcesNamed(context, id).map((resource) => ({ resource }));
   if (constraint.kind === "location") return named(constraint.resource);
   if (constraint.of.kind === "resource") return named(constraint.of.id);
-  if (constraint.of.kind === "pattern") return matching(context, constraint.of.pattern);
+  if (constraint.of.kind === "pattern") return matchPattern(context, constraint.of.pattern);
   return expandSets(context, constraint.of.sets).flatMap(({ members, role, score }) =>
     members.map((resource) => ({ resource, role, score })),
   );
 }
 
 /** Pacemaker Explained, "Specifying locations using pattern matching". Only top-level resources are matched. */
-function matching({ settings }: Context, text: string): Subject[] {
+function matchPattern({ settings }: Context, text: string): Subject[] {
   const negated = text.startsWith("!");
   const pattern = compilePattern(negated ? text.slice(1) : text);
   if (!pattern) return [];

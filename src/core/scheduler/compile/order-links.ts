@@ -7,7 +7,7 @@ import type { Source } from "./source.js";
 
 export const OPPOSITE = { start: "stop", stop: "start", promote: "demote", demote: "promote" } as const;
 
-export interface Side {
+export interface OrderLinkSide {
   readonly resources: readonly ResourceSettings[];
   readonly action: OrderAction;
   /** `require-all=false`: when this side comes first, one of its resources is enough. */
@@ -15,9 +15,9 @@ export interface Side {
 }
 
 /** An order between resources, in one direction. */
-export interface Link {
-  readonly first: Side;
-  readonly then: Side;
+export interface OrderLink {
+  readonly first: OrderLinkSide;
+  readonly then: OrderLinkSide;
   readonly kind: OrderConstraint["orderKind"];
   readonly symmetrical: boolean;
   readonly interleaved?: boolean;
@@ -25,7 +25,10 @@ export interface Link {
 }
 
 /** `kind=Serialize` has no direction, and yields no links. */
-export function orderLinks(context: Context, constraints: readonly (OrderConstraint | OrderSetConstraint)[]): Link[] {
+export function orderLinks(
+  context: Context,
+  constraints: readonly (OrderConstraint | OrderSetConstraint)[],
+): OrderLink[] {
   return constraints
     .flatMap((each) => (each.kind === "order" ? plainLink(context, each) : setLinks(context, each)))
     .filter(({ kind }) => kind !== "Serialize")
@@ -34,7 +37,7 @@ export function orderLinks(context: Context, constraints: readonly (OrderConstra
     .flatMap((link) => (link.symmetrical ? [link, reverse(link)] : link));
 }
 
-function plainLink(context: Context, constraint: OrderConstraint): Link {
+function plainLink(context: Context, constraint: OrderConstraint): OrderLink {
   const { id, orderKind: kind, symmetrical, firstAction, thenAction } = constraint;
   const first = side(resourcesNamed(context, constraint.first), firstAction, constraint.requireAll === false);
   const then = side(resourcesNamed(context, constraint.then), thenAction);
@@ -42,9 +45,15 @@ function plainLink(context: Context, constraint: OrderConstraint): Link {
 }
 
 /** Pacemaker Explained, "Ordering Sets of Resources"; Pacemaker Explained, "Resource Set OR Logic". */
-function setLinks(context: Context, { id, orderKind, symmetrical, sets }: OrderSetConstraint): Link[] {
+function setLinks(context: Context, { id, orderKind, symmetrical, sets }: OrderSetConstraint): OrderLink[] {
   const source: Source = { kind: "constraint", id };
-  const link = (first: Side, then: Side, kind = orderKind): Link => ({ first, then, kind, symmetrical, source });
+  const link = (first: OrderLinkSide, then: OrderLinkSide, kind = orderKind): OrderLink => ({
+    first,
+    then,
+    kind,
+    symmetrical,
+    source,
+  });
   const expanded = expandSets(context, sets);
   const within = expanded
     .filter(({ sequential }) => sequential !== false)
@@ -58,17 +67,17 @@ function setLinks(context: Context, { id, orderKind, symmetrical, sets }: OrderS
   return [...within, ...between];
 }
 
-function side(resources: readonly ResourceSettings[], action: OrderAction = "start", any = false): Side {
+function side(resources: readonly ResourceSettings[], action: OrderAction = "start", any = false): OrderLinkSide {
   return { resources, action, any };
 }
 
 /** Separates the pairs of clones that are ordered node by node (Pacemaker Explained, "Clone Options"). */
-function splitInterleaved(link: Link): Link[] {
+function splitInterleaved(link: OrderLink): OrderLink[] {
   const { first, then } = link;
   const local = (resource: ResourceSettings) => !first.any && cloneOf(resource)?.cloneMin === 0;
   const interleaves = (resource: ResourceSettings) => cloneOf(resource)?.interleave === true;
   if (!then.resources.some(interleaves)) return [link];
-  const only = (whole: Side, test: typeof local, result: boolean): Side => ({
+  const only = (whole: OrderLinkSide, test: typeof local, result: boolean): OrderLinkSide => ({
     ...whole,
     resources: whole.resources.filter((resource) => test(resource) === result),
   });
@@ -80,7 +89,7 @@ function splitInterleaved(link: Link): Link[] {
 }
 
 /** Pacemaker Explained, "Symmetric and asymmetric ordering". */
-function reverse(link: Link): Link {
-  const opposite = ({ resources, action }: Side): Side => ({ resources, action: OPPOSITE[action] });
+function reverse(link: OrderLink): OrderLink {
+  const opposite = ({ resources, action }: OrderLinkSide): OrderLinkSide => ({ resources, action: OPPOSITE[action] });
   return { ...link, first: opposite(link.then), then: opposite(link.first) };
 }

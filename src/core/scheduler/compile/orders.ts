@@ -18,7 +18,7 @@ import {
   trailingPrimitives,
 } from "./context.js";
 import type { Order, Serialization } from "./model.js";
-import { type Link, orderLinks, type Side } from "./order-links.js";
+import { type OrderLink, type OrderLinkSide, orderLinks } from "./order-links.js";
 import type { Source } from "./source.js";
 
 /** At least `needed` of these instances must have performed the first action. */
@@ -41,13 +41,13 @@ export function compileOrders(context: Context): CompiledOrders {
   );
   const links = orderLinks(context, constraints);
   return {
-    orders: links.flatMap((link) => ordersOf(context, link)),
-    relations: links.flatMap((link) => relationsOf(context, link)),
-    serializations: constraints.flatMap((constraint) => serializationsOf(context, constraint)),
+    orders: links.flatMap((link) => buildOrders(context, link)),
+    relations: links.flatMap((link) => buildRelations(context, link)),
+    serializations: constraints.flatMap((constraint) => buildSerializations(context, constraint)),
   };
 }
 
-function activates({ action }: Side): boolean {
+function activates({ action }: OrderLinkSide): boolean {
   return action === "start" || action === "promote";
 }
 
@@ -56,7 +56,7 @@ function instancesOf(context: Context, resources: readonly ResourceSettings[]): 
 }
 
 /** All uncloned primitives are needed, but only one instance of a clone (Pacemaker Explained, "Clone Constraints"). */
-function prerequisites(context: Context, first: Side, members: typeof primitivesIn): Prerequisite[] {
+function prerequisites(context: Context, first: OrderLinkSide, members: typeof primitivesIn): Prerequisite[] {
   if (!activates(first)) return [{ instances: instancesOf(context, first.resources), needed: 0, redundant: false }];
   if (first.any) {
     const instances = instancesOf(
@@ -80,7 +80,7 @@ function prerequisites(context: Context, first: Side, members: typeof primitives
   return found;
 }
 
-function ordersOf(context: Context, link: Link): Order[] {
+function buildOrders(context: Context, link: OrderLink): Order[] {
   const { first, then, source } = link;
   const mandatory = link.kind === "Mandatory";
   const dependents = instancesOf(context, then.resources);
@@ -102,7 +102,7 @@ function possibleOn(instances: readonly ObservedInstance[], node: number | undef
 }
 
 /** Under an asymmetrical order an instance that has already performed its action no longer needs the first side. */
-function relationsOf(context: Context, link: Link): Relation<Source>[] {
+function buildRelations(context: Context, link: OrderLink): Relation<Source>[] {
   const { first, then, source } = link;
   if (link.kind !== "Mandatory" || !activates(first) || !activates(then)) return [];
   const done = then.action === "promote" ? isPromoted : ({ active }: ObservedInstance) => active.length > 0;
@@ -119,12 +119,12 @@ function relationsOf(context: Context, link: Link): Relation<Source>[] {
   });
 }
 
-function select(instances: readonly ObservedInstance[], { action }: Side): Selector {
+function select(instances: readonly ObservedInstance[], { action }: OrderLinkSide): Selector {
   return { variables: indexes(instances), role: action === "promote" ? "promoted" : undefined };
 }
 
 /** The members of a sequential set exclude each other; an unordered set only excludes the other sets. */
-function serializationsOf(context: Context, constraint: OrderConstraint | OrderSetConstraint): Serialization[] {
+function buildSerializations(context: Context, constraint: OrderConstraint | OrderSetConstraint): Serialization[] {
   const { id, orderKind } = constraint;
   const serialize = (members: readonly (readonly ResourceSettings[])[]): Serialization => ({
     members: members.map((resources) => indexes(instancesOf(context, resources))),

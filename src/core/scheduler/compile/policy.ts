@@ -22,7 +22,7 @@ const clusterConditions = memoize((context: Context) => ({
 }));
 
 /** Why no action may change the instance (Pacemaker Explained, "Resource Meta-Attributes"). */
-export function fixedBy(context: Context, instance: ObservedInstance): Source | undefined {
+export function findFixedReason(context: Context, instance: ObservedInstance): Source | undefined {
   const { resource, active } = instance;
   const { lacksFenceDevice, blockedGroups } = clusterConditions(context);
   if (instance.blocked) {
@@ -34,7 +34,7 @@ export function fixedBy(context: Context, instance: ObservedInstance): Source | 
     return { kind: "migrating" };
   }
   for (const { node } of active) {
-    const source = fixedByNode(context.observation.nodes[node]);
+    const source = findNodeFixedReason(context.observation.nodes[node]);
     if (source) return source;
   }
   if (multipleActivePolicy(context, instance) === "block" || (resource.group && blockedGroups.has(resource.group))) {
@@ -48,7 +48,7 @@ function isManaged({ settings }: Context, { kind, resource }: ObservedInstance):
   return kind === "orphan" ? settings.options["stop-orphan-resources"] && !resource.maintenance : resource.managed;
 }
 
-function fixedByNode(node: ObservedNode | undefined): Source | undefined {
+function findNodeFixedReason(node: ObservedNode | undefined): Source | undefined {
   if (!node || node.fence) return undefined;
   if (node.maintenance) return { kind: "unmanaged" };
   // Quorate rule: a node whose daemon is expected back keeps its resources, because nothing can stop them meanwhile.
@@ -71,7 +71,7 @@ export function multipleActivePolicy(
   return counted.length > 1 ? resource.multipleActive : undefined;
 }
 
-export function restartOf(context: Context, instance: ObservedInstance): InstancePolicy["restart"] {
+export function findRestartReason(context: Context, instance: ObservedInstance): InstancePolicy["restart"] {
   if (multipleActivePolicy(context, instance) === "stop_start") return "multiple-active";
   for (const request of context.input.oneShotRequests) {
     if (request.kind !== "restart" || !belongsTo(instance, request.resource)) continue;

@@ -1,7 +1,7 @@
 /** The restrictions that `no-quorum-policy` puts on an instance (Pacemaker Explained, "Cluster Options"). */
 import type { ObservedInstance } from "../observe/observation.js";
 import { type Context, isActiveOn, isPromoted } from "./context.js";
-import { lastStart, stateOf } from "./history.js";
+import { findNodeState, lastStart } from "./history.js";
 import { ban, type Preference, promotionBan } from "./preference.js";
 import type { Source } from "./source.js";
 
@@ -30,7 +30,7 @@ export function quorumRestriction(context: Context, instance: ObservedInstance):
   if (policy === "ignore") return UNRESTRICTED;
   if (!ownedByPartition(context, instance)) return keepOnly;
   // Quorate rule: the majority assumes that a node which never had quorum runs nothing, and will not fence it.
-  const neverQuorate = (node: number) => elsewhere(node) && stateOf(context, node)?.hadQuorum === false;
+  const neverQuorate = (node: number) => elsewhere(node) && findNodeState(context, node)?.hadQuorum === false;
   return { bans: [ban(source, neverQuorate), ...noNewPromotion] };
 }
 

@@ -84,14 +84,14 @@ function requiresFencing({ input }: Model, { resource: { requires } }: ObservedI
 }
 
 /** A node that cannot be trusted to report or stop its resources. */
-interface Suspect {
+interface SuspectNode {
   readonly node: ObservedNode;
 
   /** The history ids of the resources whose state it had reported. */
   readonly reported: ReadonlySet<string>;
 }
 
-const suspectsOf = memoize((model: Model): Suspect[] =>
+const suspectsOf = memoize((model: Model): SuspectNode[] =>
   model.observation.nodes.flatMap((node) => {
     const state = model.input.states.find(({ name }) => name === node.name);
 
@@ -107,9 +107,9 @@ export function awaitedFencing(model: Model, step: Step): number[] {
   if (!isActivation(step.operation) || step.operation === "reload") return [];
   const instance = instanceAt(model, step.instance);
   // Quorate rule: a resource that runs here is restarted or moved at once if the suspect had reported it as stopped.
-  const isUnrelated = ({ reported }: Suspect) =>
+  const isUnrelated = ({ reported }: SuspectNode) =>
     !instance.resource.clone && reported.has(instance.historyId) && isHeldByPartition(model, instance, step);
-  const isRequired = (suspect: Suspect) => requiresFencing(model, instance) && !isUnrelated(suspect);
+  const isRequired = (suspect: SuspectNode) => requiresFencing(model, instance) && !isUnrelated(suspect);
   return suspectsOf(model)
     .filter((suspect) => suspect.node.fence && (isRequired(suspect) || mayRunUnnoticed(model, step, suspect)))
     .map(({ node }) => node.index);
@@ -119,21 +119,21 @@ export function awaitedFencing(model: Model, step: Step): number[] {
 export function safetyBlocker(model: Model, step: Step): Blocker | undefined {
   if (step.implied) {
     const node = at(model.observation.nodes, step.node);
-    return node.fence || isAbandoned(model, step) ? undefined : blockerOf(model, step, node);
+    return node.fence || isAbandoned(model, step) ? undefined : fencingBlocker(model, step, node);
   }
   if (step.operation !== "start" && step.operation !== "promote") return undefined;
   const suspect = suspectsOf(model).find((each) => !each.node.fence && mayRunUnnoticed(model, step, each));
-  return suspect && blockerOf(model, step, suspect.node);
+  return suspect && fencingBlocker(model, step, suspect.node);
 }
 
-function blockerOf(model: Model, step: Step, { index, presence, unclean }: ObservedNode): Blocker {
+function fencingBlocker(model: Model, step: Step, { index, presence, unclean }: ObservedNode): Blocker {
   const isLeased = instanceAt(model, step.instance).resource.requires === "lease" && model.input.leases === "running";
   if (isLeased && presence === "offline") return { kind: "lease", node: index };
   return { kind: unclean && presence !== "awaited" ? "unfenced" : "unreachable", node: index };
 }
 
 /** Quorate rule: a resource that could be active on a suspect node is not started or promoted elsewhere. */
-function mayRunUnnoticed(model: Model, step: Step, { node, reported }: Suspect): boolean {
+function mayRunUnnoticed(model: Model, step: Step, { node, reported }: SuspectNode): boolean {
   const instance = instanceAt(model, step.instance);
   const { requires, isFenceDevice } = instance.resource;
   if (at(model.instances, step.instance).undiscovered.has(node.index)) return false;

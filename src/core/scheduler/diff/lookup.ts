@@ -6,7 +6,7 @@ import type { Activity, ObservedInstance } from "../observe/observation.js";
 import type { Step, StepOperation } from "./plan.js";
 
 /** The steps of each instance, by instance index. */
-export type Steps = readonly (readonly Step[])[];
+export type StepsByInstance = readonly (readonly Step[])[];
 
 export function instanceAt(model: Model, index: number): ObservedInstance {
   return at(model.observation.instances, index);
@@ -21,11 +21,15 @@ export function isActivation(operation: StepOperation | OrderAction): boolean {
   return operation !== "stop" && operation !== "demote";
 }
 
-export function hasSteps(steps: Steps, instances: readonly number[]): boolean {
+export function hasSteps(steps: StepsByInstance, instances: readonly number[]): boolean {
   return instances.some((instance) => steps[instance]?.length);
 }
 
-export function stepsOf(steps: Steps, instances: readonly number[], ...operations: StepOperation[]): Step[] {
+export function findSteps(
+  steps: StepsByInstance,
+  instances: readonly number[],
+  ...operations: StepOperation[]
+): Step[] {
   const found: Step[] = [];
   for (const instance of instances) {
     for (const step of at(steps, instance)) if (operations.includes(step.operation)) found.push(step);
@@ -38,16 +42,16 @@ export function isOnSide(side: OrderSide, { node }: { readonly node: number }): 
 }
 
 /** The steps that perform the action of one side of an order. A live migration counts as a start. */
-export function stepsOfSide(steps: Steps, side: OrderSide): Step[] {
+export function findStepsOnSide(steps: StepsByInstance, side: OrderSide): Step[] {
   const operations: StepOperation[] = side.action === "start" ? ["start", "migrate_from"] : [side.action];
-  return stepsOf(steps, side.instances, ...operations).filter((step) => isOnSide(side, step));
+  return findSteps(steps, side.instances, ...operations).filter((step) => isOnSide(side, step));
 }
 
-export function isMigrating(steps: Steps, instance: number): boolean {
+export function isMigrating(steps: StepsByInstance, instance: number): boolean {
   return at(steps, instance).some(({ operation }) => operation === "migrate_from");
 }
 
 /** The step with which an activation begins: `migrate_to` for a live migration, otherwise the step itself. */
-export function beginningOf(steps: Steps, step: Step): Step {
-  return step.operation === "migrate_from" ? (stepsOf(steps, [step.instance], "migrate_to")[0] ?? step) : step;
+export function firstActivationStep(steps: StepsByInstance, step: Step): Step {
+  return step.operation === "migrate_from" ? (findSteps(steps, [step.instance], "migrate_to")[0] ?? step) : step;
 }

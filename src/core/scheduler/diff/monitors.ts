@@ -4,7 +4,7 @@ import type { Role } from "../../model/role.js";
 import type { Model } from "../compile/model.js";
 import type { ObservedInstance } from "../observe/observation.js";
 import type { OperationSettings } from "../resolve/settings.js";
-import { activityOn, type Steps } from "./lookup.js";
+import { activityOn, type StepsByInstance } from "./lookup.js";
 import type { MonitorChange, Probe, Step, StepOperation } from "./plan.js";
 
 /** `usable` nodes can execute operations. A pending probe is planned again so that steps can wait for it. */
@@ -20,7 +20,7 @@ export function planProbes(model: Model, usable: ReadonlySet<number>): Probe[] {
 }
 
 /** The recurring operations to start and cancel, so that each node monitors the role that its instances end up in. */
-export function planMonitors(model: Model, steps: Steps, usable: ReadonlySet<number>): MonitorChange[] {
+export function planMonitors(model: Model, steps: StepsByInstance, usable: ReadonlySet<number>): MonitorChange[] {
   return model.observation.instances.flatMap((instance) => {
     const own = at(steps, instance.index);
     if (own.length === 0 && isFullyMonitored(model, instance)) return [];

@@ -3,22 +3,22 @@ import { at } from "../../model/collections.js";
 import type { Model, Order, OrderSide } from "../compile/model.js";
 import { isAbandoned } from "./fencing.js";
 import {
-  beginningOf,
+  findSteps,
+  findStepsOnSide,
+  firstActivationStep,
   hasSteps,
   instanceAt,
   isActivation,
   isMigrating,
   isOnSide,
-  type Steps,
-  stepsOf,
-  stepsOfSide,
+  type StepsByInstance,
 } from "./lookup.js";
 import type { Dependency, Step } from "./plan.js";
 
-export function orderDependencies(model: Model, steps: Steps): Dependency[] {
+export function orderDependencies(model: Model, steps: StepsByInstance): Dependency[] {
   return model.orders.flatMap((order, index) => {
     if (!hasSteps(steps, order.then.instances) && !hasSteps(steps, order.first.instances)) return [];
-    const rules = [...constraintOf(model, steps, order), ...groupRestartOf(model, steps, order)];
+    const rules = [...constraintRules(model, steps, order), ...groupRestartRules(model, steps, order)];
     return rules.map(
       ({ instance, ...rule }): Dependency => ({ ...rule, origin: { kind: "order", order: index, instance } }),
     );
@@ -26,18 +26,19 @@ export function orderDependencies(model: Model, steps: Steps): Dependency[] {
 }
 
 /** `instance` is the one to blame for a negative tolerance. */
-type Rule = Omit<Dependency, "origin"> & { readonly instance?: number };
+type DependencyRule = Omit<Dependency, "origin"> & { readonly instance?: number };
 
-function constraintOf(model: Model, steps: Steps, order: Order): Rule[] {
+function constraintRules(model: Model, steps: StepsByInstance, order: Order): DependencyRule[] {
   const { first, then, mandatory } = order;
-  const later = stepsOfSide(steps, then)
+  const later = findStepsOnSide(steps, then)
     .filter((step) => !isAbandoned(model, step))
-    .map((step) => beginningOf(steps, step));
-  if (then.action === "start") later.push(...stepsOf(steps, then.instances, "reload").filter((s) => isOnSide(then, s)));
+    .map((step) => firstActivationStep(steps, step));
+  if (then.action === "start")
+    later.push(...findSteps(steps, then.instances, "reload").filter((s) => isOnSide(then, s)));
   if (later.length === 0) return [];
-  const earlier = stepsOfSide(steps, first).filter((step) => isActivation(then.action) || !isCutOff(model, step));
+  const earlier = findStepsOnSide(steps, first).filter((step) => isActivation(then.action) || !isCutOff(model, step));
   const ordering = mandatory ? "mandatory" : "preferred";
-  const tolerance = mandatory ? toleranceOf(model, steps, order, earlier) : { tolerance: Infinity };
+  const tolerance = mandatory ? orderTolerance(model, steps, order, earlier) : { tolerance: Infinity };
   const unexpected = order.restarts ? unexpectedStops(steps, first) : [];
   return [
     { earlier: [...earlier, ...unexpected], later, ordering, ...tolerance },
@@ -46,19 +47,26 @@ function constraintOf(model: Model, steps: Steps, order: Order): Rule[] {
 }
 
 /** Dependents restart after `multiple-active=stop_unexpected` too (Pacemaker Explained, "Resource Meta-Attributes"). */
-export function unexpectedStops(steps: Steps, { instances }: OrderSide): Step[] {
-  return stepsOf(steps, instances, "stop").filter(({ cause, implied }) => !implied && cause.kind === "multiple-active");
+export function unexpectedStops(steps: StepsByInstance, { instances }: OrderSide): Step[] {
+  return findSteps(steps, instances, "stop").filter(
+    ({ cause, implied }) => !implied && cause.kind === "multiple-active",
+  );
 }
 
 /** To an instance that does not migrate, a migration is a stop and a start that both last from beginning to end. */
-function migrationRules(steps: Steps, { first, then }: Order, earlier: Step[], later: Step[]): Rule[] {
+function migrationRules(
+  steps: StepsByInstance,
+  { first, then }: Order,
+  earlier: Step[],
+  later: Step[],
+): DependencyRule[] {
   const migrates = (step: Step) => isMigrating(steps, step.instance);
   const others = (list: Step[]) => list.filter((step) => !migrates(step));
   const ends = first.action === "start" ? earlier.filter(migrates).map(({ instance }) => instance) : [];
-  const beginnings = then.action === "stop" ? stepsOf(steps, then.instances, "migrate_to") : [];
+  const beginnings = then.action === "stop" ? findSteps(steps, then.instances, "migrate_to") : [];
   const rule = { ordering: "preferred", tolerance: Infinity } as const;
   return [
-    ...(ends.length > 0 ? [{ ...rule, earlier: stepsOf(steps, ends, "stop"), later: others(later) }] : []),
+    ...(ends.length > 0 ? [{ ...rule, earlier: findSteps(steps, ends, "stop"), later: others(later) }] : []),
     ...(beginnings.length > 0 ? [{ ...rule, earlier: others(earlier), later: beginnings }] : []),
   ];
 }
@@ -72,9 +80,9 @@ function isCutOff(model: Model, { implied, node }: Step): boolean {
   return implied === true && isMinority(model) && !at(model.observation.nodes, node).fence;
 }
 
-type Tolerance = Pick<Rule, "tolerance" | "instance">;
+type Tolerance = Pick<DependencyRule, "tolerance" | "instance">;
 
-function toleranceOf(model: Model, steps: Steps, order: Order, earlier: readonly Step[]): Tolerance {
+function orderTolerance(model: Model, steps: StepsByInstance, order: Order, earlier: readonly Step[]): Tolerance {
   const { first, needed } = order;
   if (!isActivation(first.action)) return stopTolerance(model, order, first);
   const isMissing = (index: number) =>
@@ -91,12 +99,12 @@ function stopTolerance(model: Model, order: Order, side: OrderSide): Tolerance {
 }
 
 /** Quorate rule: a group stops before it starts, so a member never starts underneath later members that are active. */
-function groupRestartOf(model: Model, steps: Steps, order: Order): Rule[] {
+function groupRestartRules(model: Model, steps: StepsByInstance, order: Order): DependencyRule[] {
   const { first, then } = order;
   if (order.source.kind !== "group" || first.action !== "start") return [];
-  const later = stepsOf(steps, first.instances, "start");
+  const later = findSteps(steps, first.instances, "start");
   if (later.length === 0) return [];
-  const earlier = stepsOf(steps, then.instances, "stop").filter(({ implied }) => !implied);
+  const earlier = findSteps(steps, then.instances, "stop").filter(({ implied }) => !implied);
   return [{ earlier, later, ordering: "preferred", ...stopTolerance(model, order, then) }];
 }
 
@@ -118,7 +126,7 @@ function isStuck(model: Model, order: Order, side: OrderSide, index: number): bo
 }
 
 /** How many instances of the side are started or promoted already, and stay so without a step. */
-export function countSatisfied(model: Model, steps: Steps, side: OrderSide): number {
+export function countSatisfied(model: Model, steps: StepsByInstance, side: OrderSide): number {
   const changes = side.action === "promote" ? ["stop", "demote", "promote"] : ["stop", "start", "migrate_from"];
   return side.instances.filter((index) =>
     instanceAt(model, index).active.some(

@@ -14,13 +14,13 @@ import {
   type Placement,
   type Selector,
 } from "../solve/problem.js";
-import { beginningOf, hasSteps, instanceAt, type Steps, stepsOf } from "./lookup.js";
+import { findSteps, firstActivationStep, hasSteps, instanceAt, type StepsByInstance } from "./lookup.js";
 import type { Dependency, Step } from "./plan.js";
 
 interface Context {
   readonly model: Model;
   readonly placement: Placement;
-  readonly steps: Steps;
+  readonly steps: StepsByInstance;
 }
 
 export function placementDependencies(context: Context): Dependency[] {
@@ -35,15 +35,17 @@ export function placementDependencies(context: Context): Dependency[] {
 
 /** The steps after which an instance matches the selector. */
 function arrivals({ steps, placement }: Context, { variables, role }: Selector): Step[] {
-  if (role === "promoted") return stepsOf(steps, variables, "promote");
-  if (role === undefined) return stepsOf(steps, variables, "start", "migrate_from");
-  return stepsOf(steps, variables, "start", "demote").filter(({ instance }) => placement[instance]?.promoted === false);
+  if (role === "promoted") return findSteps(steps, variables, "promote");
+  if (role === undefined) return findSteps(steps, variables, "start", "migrate_from");
+  return findSteps(steps, variables, "start", "demote").filter(
+    ({ instance }) => placement[instance]?.promoted === false,
+  );
 }
 
 /** The steps after which an instance no longer matches the selector. */
 function departures({ steps }: Context, { variables, role }: Selector): Step[] {
-  if (role === "unpromoted") return stepsOf(steps, variables, "stop", "promote");
-  return stepsOf(steps, variables, role === "promoted" ? "demote" : "stop");
+  if (role === "unpromoted") return findSteps(steps, variables, "stop", "promote");
+  return findSteps(steps, variables, role === "promoted" ? "demote" : "stop");
 }
 
 /** The node of each instance that matches the selector in the final placement. */
@@ -91,7 +93,7 @@ function makeRoom({ steps }: Context, departing: Step[], arriving: Step[], class
   const departingFrom = groupBy(departing, classOf);
   return [...groupBy(arriving, classOf)].map(([key, later]) => ({
     earlier: departingFrom.get(key) ?? [],
-    later: later.map((step) => beginningOf(steps, step)),
+    later: later.map((step) => firstActivationStep(steps, step)),
     ordering: "preferred",
     tolerance: 0,
     origin: { kind: "occupied" },

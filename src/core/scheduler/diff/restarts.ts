@@ -6,7 +6,15 @@ import { append, at } from "../../model/collections.js";
 import type { Model, Order } from "../compile/model.js";
 import type { Placement } from "../solve/problem.js";
 import { type Demands, lifeCycleSteps } from "./life-cycle.js";
-import { activityOn, instanceAt, isMigrating, isOnSide, type Steps, stepsOf, stepsOfSide } from "./lookup.js";
+import {
+  activityOn,
+  findSteps,
+  findStepsOnSide,
+  instanceAt,
+  isMigrating,
+  isOnSide,
+  type StepsByInstance,
+} from "./lookup.js";
 import { countSatisfied, unexpectedStops } from "./order-dependencies.js";
 import type { Step } from "./plan.js";
 
@@ -32,7 +40,11 @@ export function stepKey({ instance, operation }: Pick<Step, "instance" | "operat
   return `${operation} ${instance}`;
 }
 
-export function planSteps(model: Model, placement: Placement, { unmigratable, blockedTriggers }: Obstacles): Steps {
+export function planSteps(
+  model: Model,
+  placement: Placement,
+  { unmigratable, blockedTriggers }: Obstacles,
+): StepsByInstance {
   const demands = placement.map((_, index): Demands => (unmigratable.has(index) ? { noMigration: true } : {}));
   const plan = (index: number) =>
     lifeCycleSteps({
@@ -48,7 +60,7 @@ export function planSteps(model: Model, placement: Placement, { unmigratable, bl
   for (const index of queue) {
     queue.delete(index);
     const order = at(model.orders, index);
-    const disruption = disruptionOf(model, steps, order, blockedTriggers);
+    const disruption = findDisruption(model, steps, order, blockedTriggers);
     if (!disruption) continue;
     for (const dependent of order.then.instances) {
       const demand = newDemand(model, { placement, steps, disruption }, index, dependent);
@@ -71,15 +83,15 @@ function restartingOrders(model: Model): Map<number, number[]> {
   return orders;
 }
 
-function disruptionOf(
+function findDisruption(
   model: Model,
-  steps: Steps,
+  steps: StepsByInstance,
   { first, needed }: Order,
   blocked: ReadonlySet<string>,
 ): Disruption | undefined {
   // An instance stays available while it migrates.
-  const actions = stepsOfSide(steps, first).filter(({ operation }) => operation !== "migrate_from");
-  const undone = stepsOf(steps, first.instances, first.action === "promote" ? "demote" : "stop");
+  const actions = findStepsOnSide(steps, first).filter(({ operation }) => operation !== "migrate_from");
+  const undone = findSteps(steps, first.instances, first.action === "promote" ? "demote" : "stop");
   const triggers = [...actions, ...unexpectedStops(steps, first)];
   if (triggers.length === 0) return undefined;
   const isOutage = countSatisfied(model, steps, first) < needed;
@@ -92,7 +104,7 @@ function disruptionOf(
 
 function newDemand(
   model: Model,
-  { placement, steps, disruption }: { placement: Placement; steps: Steps; disruption: Disruption },
+  { placement, steps, disruption }: { placement: Placement; steps: StepsByInstance; disruption: Disruption },
   order: number,
   dependent: number,
 ): Demands | undefined {

@@ -5,7 +5,7 @@ import { causeCode } from "../../model/trace.js";
 import type { Order } from "../compile/model.js";
 import type { Blocker, Step, StepOperation } from "../diff/plan.js";
 import type { Change } from "../graph.js";
-import { type Context, listed, type Point, sameValue } from "./context.js";
+import { type Context, type ExplanationPoint, formatList, sameValue } from "./context.js";
 import {
   describeFailure,
   describeNode,
@@ -28,7 +28,7 @@ export interface InstanceChange {
 }
 
 /** The changes to an instance, followed by those that are blocked. Empty if the instance needs none. */
-export function changesOf(context: Context, instance: number): InstanceChange[] {
+export function instanceChanges(context: Context, instance: number): InstanceChange[] {
   return [false, true].flatMap((blocked) => {
     const steps = context.steps(instance).filter((step) => (step.blocked !== undefined) === blocked);
     if (steps.length === 0) return [];
@@ -59,7 +59,7 @@ function classify(steps: readonly Step[]): Pick<InstanceChange, "change" | "from
 }
 
 /** Why a change is made or, if it is blocked, why it cannot be made. */
-export function whyChanged(context: Context, change: InstanceChange): Point[] {
+export function whyChanged(context: Context, change: InstanceChange): ExplanationPoint[] {
   const { instance, steps } = change;
   if (change.blocked)
     return steps.flatMap(({ blocked }) => (blocked ? describeBlocker(context, instance, blocked) : []));
@@ -80,7 +80,10 @@ export function whyChanged(context: Context, change: InstanceChange): Point[] {
 }
 
 /** Why the placement differs from the current state: first why the instance leaves, then why it goes where it goes. */
-export function whyPlaced(context: Context, { instance, from, to, steps }: InstanceChange): readonly Point[] {
+export function whyPlaced(
+  context: Context,
+  { instance, from, to, steps }: InstanceChange,
+): readonly ExplanationPoint[] {
   const placed = context.placed(instance);
   if (!placed) return whyNowhere(context, instance, false);
   const wasPromoted = context.observed(instance).active.some(({ role }) => role === "Promoted");
@@ -109,7 +112,7 @@ export const VERBS: Readonly<Record<InstanceChange["change"], string>> = {
   demote: "be demoted",
 };
 
-function describeCause(context: Context, { instance, node, cause }: Step): Point[] {
+function describeCause(context: Context, { instance, node, cause }: Step): ExplanationPoint[] {
   const name = context.name(instance);
   const { resource } = context.observed(instance);
   switch (cause.kind) {
@@ -140,14 +143,20 @@ function describeCause(context: Context, { instance, node, cause }: Step): Point
         },
       ];
     case "order": {
-      const [other] = changesOf(context, cause.instance);
-      const fate = other ? `${other.blocked ? "must" : "will"} ${VERBS[other.change]}` : "is stopped";
-      return [describeOrder(context, instance, cause.order, cause.instance, fate)];
+      const [other] = instanceChanges(context, cause.instance);
+      const outcome = other ? `${other.blocked ? "must" : "will"} ${VERBS[other.change]}` : "is stopped";
+      return [describeOrder(context, instance, cause.order, cause.instance, outcome)];
     }
   }
 }
 
-function describeOrder(context: Context, instance: number, order: number, other: number, fate: string): Point {
+function describeOrder(
+  context: Context,
+  instance: number,
+  order: number,
+  other: number,
+  outcome: string,
+): ExplanationPoint {
   const { source } = at(context.model.orders, order);
   const name = context.name(instance);
   const link =
@@ -156,22 +165,22 @@ function describeOrder(context: Context, instance: number, order: number, other:
       : `${describeSource(source)} makes ${name} depend on`;
   return {
     code: causeCode("ordered-after", context.name(other), sourceId(source)),
-    text: `${link} ${context.name(other)}, which ${fate}`,
+    text: `${link} ${context.name(other)}, which ${outcome}`,
     next: nextInstance(context, other),
   };
 }
 
-function nextInstance(context: Context, instance: number): Point["next"] {
+function nextInstance(context: Context, instance: number): ExplanationPoint["next"] {
   return { instance, points: () => whyInState(context, instance) };
 }
 
-function whyInState(context: Context, instance: number): readonly Point[] {
-  const changes = changesOf(context, instance);
+function whyInState(context: Context, instance: number): readonly ExplanationPoint[] {
+  const changes = instanceChanges(context, instance);
   if (changes.length > 0) return changes.flatMap((change) => whyChanged(context, change));
   return context.placed(instance) && !context.variable(instance).fixed ? [] : whyNowhere(context, instance, false);
 }
 
-function describeBlocker(context: Context, instance: number, blocker: Blocker): Point[] {
+function describeBlocker(context: Context, instance: number, blocker: Blocker): ExplanationPoint[] {
   const { orders } = context.model;
   const name = context.name(instance);
   switch (blocker.kind) {
@@ -203,12 +212,17 @@ function describeBlocker(context: Context, instance: number, blocker: Blocker): 
     case "cycle": {
       const sources = blocker.orders.flatMap((order) => orders[order]?.source ?? []);
       const command = sources.map((source) => removalCommand(context, source)).findLast(Boolean);
-      return [{ text: `there is an ordering cycle in ${listed(sources.map(describeSource))}`, command }];
+      return [{ text: `there is an ordering cycle in ${formatList(sources.map(describeSource))}`, command }];
     }
   }
 }
 
-function describeWait(context: Context, instance: number, { first, source }: Order, other = first.instances[0]): Point {
+function describeWait(
+  context: Context,
+  instance: number,
+  { first, source }: Order,
+  other = first.instances[0],
+): ExplanationPoint {
   const rule = `${describeSource(source)} makes ${context.name(instance)} wait for`;
   if (other === undefined) return { text: `${rule} a resource without instances` };
   // A group member also waits for the later members, which must stop before it can start.
@@ -216,7 +230,7 @@ function describeWait(context: Context, instance: number, { first, source }: Ord
   return { text: `${rule} ${context.name(other)}, which will not ${verb}`, next: nextInstance(context, other) };
 }
 
-function describeUnfenced({ model }: Context, name: string, node: string): Point {
+function describeUnfenced({ model }: Context, name: string, node: string): ExplanationPoint {
   const text = `${name} may be active on ${node}, which is unclean and cannot be fenced`;
   const command = `crm node clearstate ${node}  # only after making sure that ${node} is powered off`;
   if (!model.settings.options["stonith-enabled"]) return { text: `${text} (stonith-enabled is false)`, command };

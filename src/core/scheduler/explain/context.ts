@@ -8,7 +8,7 @@ import type { ObservedInstance } from "../observe/observation.js";
 import type { Relation, Selector, Solution, Value, Variable } from "../solve/problem.js";
 
 /** The part of a `SchedulerRun` that explanations read. */
-export interface Run {
+export interface ExplainedRun {
   readonly model: Model;
   readonly solution: Solution;
   readonly plan: Plan;
@@ -16,7 +16,7 @@ export interface Run {
 }
 
 /** One cause of a decision. */
-export interface Point {
+export interface ExplanationPoint {
   /** A clause that names its subject and can follow "because". */
   readonly text: string;
   /** The cause code for trace events (model/trace.ts). */
@@ -31,7 +31,7 @@ export interface Point {
 interface FollowUp {
   readonly instance: number;
   readonly node?: number;
-  readonly points: () => readonly Point[];
+  readonly points: () => readonly ExplanationPoint[];
 }
 
 /** An instance with a node and role that it has or could have. */
@@ -54,7 +54,7 @@ export class Context {
    * `explainsExclusions` adds what rules out each other node when only one is eligible.
    */
   constructor(
-    readonly run: Run,
+    readonly run: ExplainedRun,
     readonly detailed: boolean,
     private solverRunsLeft = detailed ? MAX_SOLVER_RUNS : 0,
     readonly explainsExclusions = detailed,
@@ -159,7 +159,7 @@ export function sameValue(a: Value | undefined, b: Value | undefined): boolean {
 const MAX_LISTED = 5;
 
 /** `a, b and c`, without duplicates. A long list ends in `and 7 more`. */
-export function listed(items: readonly string[], conjunction = "and"): string {
+export function formatList(items: readonly string[], conjunction = "and"): string {
   const all = [...new Set(items)];
   const shown = all.length > MAX_LISTED + 1 ? [...all.slice(0, MAX_LISTED), `${all.length - MAX_LISTED} more`] : all;
   return shown.length < 2 ? shown.join("") : `${shown.slice(0, -1).join(", ")} ${conjunction} ${shown.at(-1)}`;
@@ -172,10 +172,13 @@ const MAX_LINKS = 3;
  * Follows each point to its root cause, depth first, and drops repetitions. Instances for which `explainedElsewhere`
  * holds are not followed.
  */
-export function withRootCauses(points: readonly Point[], explainedElsewhere = (_: number) => false): Point[] {
+export function withRootCauses(
+  points: readonly ExplanationPoint[],
+  explainedElsewhere = (_: number) => false,
+): ExplanationPoint[] {
   const seen = new Set<string>();
   const isNew = (key: string) => seen.size < seen.add(key).size;
-  const result: Point[] = [];
+  const result: ExplanationPoint[] = [];
   const stack = points.map((point) => ({ point, depth: 0 })).reverse();
   for (let top = stack.pop(); top; top = stack.pop()) {
     const { text, code, command, next } = top.point;

@@ -11,7 +11,7 @@ export function contradictions({ relations }: Problem<Source>): Chain[] {
     .filter((each) => each.kind === "colocation")
     .filter(({ classes, dependent, primary }) => !classes && dependent.variables.length * primary.variables.length > 0);
   const together = colocations.filter(({ score }) => score >= MANDATORY_SCORE);
-  const byPrimary = groupBy(together, ({ primary }) => keyOf(primary));
+  const byPrimary = groupBy(together, ({ primary }) => selectorKey(primary));
   return colocations.flatMap((apart) => {
     if (apart.score > -MANDATORY_SCORE) return [];
     const toPrimary = chainsTo(apart.primary, byPrimary);
@@ -25,15 +25,15 @@ export function contradictions({ relations }: Problem<Source>): Chain[] {
 
 /** The shortest chain of colocations from each direct or indirect dependent to `target`. */
 function chainsTo(target: Selector, byPrimary: ReadonlyMap<string, Chain>): Map<string, Chain> {
-  const chains = new Map<string, Chain>([[keyOf(target), []]]);
+  const chains = new Map<string, Chain>([[selectorKey(target), []]]);
   for (const [key, chain] of chains) {
     for (const link of byPrimary.get(key) ?? []) {
-      if (!chains.has(keyOf(link.dependent))) chains.set(keyOf(link.dependent), [link, ...chain]);
+      if (!chains.has(selectorKey(link.dependent))) chains.set(selectorKey(link.dependent), [link, ...chain]);
     }
   }
   return chains;
 }
 
-function keyOf({ variables, role }: Selector): string {
+function selectorKey({ variables, role }: Selector): string {
   return `${variables.join()} ${role ?? ""}`;
 }

@@ -1,8 +1,8 @@
 /** The answers of `crm why` and `crm explain`. An unknown resource or node has no paragraphs. */
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { Reason } from "../reason.js";
-import { changesOf, type InstanceChange, VERBS, whyChanged, whyPlaced } from "./changes.js";
-import { Context, type Point, type Run, withRootCauses } from "./context.js";
+import { type InstanceChange, instanceChanges, VERBS, whyChanged, whyPlaced } from "./changes.js";
+import { Context, type ExplainedRun, type ExplanationPoint, withRootCauses } from "./context.js";
 import { topLevelId } from "./sources.js";
 import { whyLeftAlone } from "./stuck.js";
 import { whyHere } from "./why-here.js";
@@ -10,11 +10,11 @@ import { evaluateCandidate, whyNot, whyNowhere } from "./why-not.js";
 
 export interface Paragraph {
   readonly heading: string;
-  readonly points: readonly Point[];
+  readonly points: readonly ExplanationPoint[];
 }
 
 /** The state of each instance of a resource, what happens to it next, and why. */
-export function explainState(run: Run, resource: ResourceId): Paragraph[] {
+export function explainState(run: ExplainedRun, resource: ResourceId): Paragraph[] {
   const context = new Context(run, true);
   const all = instancesNamed(context, resource);
   const inUse = (each: number) => context.observed(each).active.length > 0 || context.placed(each) !== undefined;
@@ -34,27 +34,27 @@ export function explainState(run: Run, resource: ResourceId): Paragraph[] {
 }
 
 /** Why a resource is, or is not, placed on a node. */
-export function explainNode(run: Run, resource: ResourceId, name: NodeName): Paragraph[] {
+export function explainNode(run: ExplainedRun, resource: ResourceId, name: NodeName): Paragraph[] {
   const context = new Context(run, true);
   const node = run.model.settings.nodesByName.get(name)?.index;
   if (node === undefined) return [];
-  const here = instancesNamed(context, resource).filter((each) => context.placed(each)?.node === node);
-  const paragraphs = here.map((instance) => ({
+  const placedOnNode = instancesNamed(context, resource).filter((each) => context.placed(each)?.node === node);
+  const paragraphs = placedOnNode.map((instance) => ({
     heading: stateHeading(context, instance),
-    points: withRootCauses(statePoints(context, instance), (each) => here.includes(each)),
+    points: withRootCauses(statePoints(context, instance), (each) => placedOnNode.includes(each)),
   }));
   return [...paragraphs, ...explainAbsence(context, resource, node)];
 }
 
 /** `explainState`, followed by the reasons against every other node. */
-export function explainPlacement(run: Run, resource: ResourceId): Paragraph[] {
+export function explainPlacement(run: ExplainedRun, resource: ResourceId): Paragraph[] {
   const context = new Context(run, true);
   const absences = run.model.observation.nodes.flatMap(({ index }) => explainAbsence(context, resource, index));
   return [...explainState(run, resource), ...absences];
 }
 
 /** Why a resource is placed where it is or, with `notOn`, why it is not placed on that node. */
-export function placementReasons(run: Run, resource: ResourceId, notOn?: NodeName): Reason[] {
+export function placementReasons(run: ExplainedRun, resource: ResourceId, notOn?: NodeName): Reason[] {
   const paragraphs = notOn === undefined ? explainState(run, resource) : explainNode(run, resource, notOn);
   return [...new Set(paragraphs.flatMap(({ points }) => points.map(({ text }) => text)))];
 }
@@ -84,12 +84,12 @@ function explainAbsence(context: Context, resource: ResourceId, node: number): P
   return [{ heading, points: withRootCauses([...preference, ...whyNot(context, candidate)]) }];
 }
 
-function statePoints(context: Context, instance: number): readonly Point[] {
-  const changes = changesOf(context, instance);
+function statePoints(context: Context, instance: number): readonly ExplanationPoint[] {
+  const changes = instanceChanges(context, instance);
   if (changes.length > 0) {
-    const motive = (change: InstanceChange) =>
+    const changeCauses = (change: InstanceChange) =>
       change.blocked && change.from !== undefined ? whyPlaced(context, change) : [];
-    return changes.flatMap((change) => [...whyChanged(context, change), ...motive(change)]);
+    return changes.flatMap((change) => [...whyChanged(context, change), ...changeCauses(change)]);
   }
   if (context.variable(instance).fixed) return whyLeftAlone(context, instance);
   const placed = context.placed(instance);
@@ -103,10 +103,10 @@ function statePoints(context: Context, instance: number): readonly Point[] {
 
 function stateHeading(context: Context, instance: number): string {
   const { active } = context.observed(instance);
-  const plans = changesOf(context, instance).map((change) => describeChange(context, change));
+  const plans = instanceChanges(context, instance).map((change) => describeChange(context, change));
   const settled = active.length > 0 ? "stays there" : "stays stopped";
-  const outlook = plans.join(", and ") || (context.variable(instance).fixed ? "is left alone" : settled);
-  return `${context.name(instance)} ${describeState(context, instance)} and ${outlook}.`;
+  const plannedState = plans.join(", and ") || (context.variable(instance).fixed ? "is left alone" : settled);
+  return `${context.name(instance)} ${describeState(context, instance)} and ${plannedState}.`;
 }
 
 function describeState(context: Context, instance: number): string {

@@ -4,7 +4,7 @@ import type { NodeName, ResourceId } from "../../model/names.js";
 import type { Action } from "../graph.js";
 import type { ScheduleInput } from "../input.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
-import { Context, type Run } from "./context.js";
+import { Context, type ExplainedRun } from "./context.js";
 
 export interface Outage {
   /** A top-level resource, or a primitive if the outage is indefinite. */
@@ -29,7 +29,7 @@ interface Span {
 }
 
 /** The section that `plan` and `crm_simulate --why` print, with a blank line before it. Empty without outages. */
-export function outageLines(run: Run): string[] {
+export function outageLines(run: ExplainedRun): string[] {
   const lines = outages(run).map(outageLine);
   return lines.length === 0 ? [] : ["", "Expected downtime:", ...lines];
 }
@@ -42,20 +42,24 @@ function outageLine({ resource, duration, fencing }: Outage): string {
 }
 
 /** Live migrations, fence devices and clones that keep an instance in service cause no outage. */
-export function outages(run: Run): Outage[] {
+export function outages(run: ExplainedRun): Outage[] {
   const context = new Context(run, false);
   const durations = measuredDurations(run.model.input);
   const spans = operationSpans(run.graph.actions, durations);
   const services = new Map<ResourceId, Interruption[]>();
   for (const each of interruptions(context)) {
     const { clone, group, id } = each.primitive;
-    const service = spans.has(keyOf(id, each.up)) ? ((clone ?? group)?.id ?? id) : id;
+    const service = spans.has(durationKey(id, each.up)) ? ((clone ?? group)?.id ?? id) : id;
     services.set(service, [...(services.get(service) ?? []), each]);
   }
   return [...services].map(([resource, parts]) => {
-    const begin = Math.min(...parts.map(({ primitive, down }) => spans.get(keyOf(primitive.id, down))?.begin ?? 0));
-    const end = Math.max(...parts.map(({ primitive, up }) => spans.get(keyOf(primitive.id, up))?.end ?? Infinity));
-    const measured = parts.every(({ primitive, up }) => durations.has(keyOf(primitive.id, up)));
+    const begin = Math.min(
+      ...parts.map(({ primitive, down }) => spans.get(durationKey(primitive.id, down))?.begin ?? 0),
+    );
+    const end = Math.max(
+      ...parts.map(({ primitive, up }) => spans.get(durationKey(primitive.id, up))?.end ?? Infinity),
+    );
+    const measured = parts.every(({ primitive, up }) => durations.has(durationKey(primitive.id, up)));
     const duration = end === Infinity ? "indefinite" : measured ? Math.max(0, end - begin) : "unknown";
     return { resource, duration, fencing: [...new Set(parts.flatMap(({ fencing }) => fencing))] };
   });
@@ -84,7 +88,7 @@ function interruptions(context: Context): Interruption[] {
 }
 
 /** The instances of a clone share their measurements. */
-function keyOf(resource: ResourceId, operation: string): string {
+function durationKey(resource: ResourceId, operation: string): string {
   return `${resource.replace(/:\d+$/, "")} ${operation}`;
 }
 
@@ -93,7 +97,7 @@ function measuredDurations({ states }: ScheduleInput): Map<string, Millis> {
   const durations = new Map<string, Millis>();
   for (const { resource, operations } of states.flatMap(({ histories }) => histories)) {
     for (const { operation, rc, execMs } of operations) {
-      const key = keyOf(resource, operation);
+      const key = durationKey(resource, operation);
       if (rc === 0 && execMs !== undefined) durations.set(key, Math.max(execMs, durations.get(key) ?? 0));
     }
   }
@@ -109,7 +113,7 @@ function operationSpans(actions: readonly Action[], durations: ReadonlyMap<strin
   const ready = [...states.values()].filter(({ waiting }) => waiting === 0);
   const spans = new Map<string, Span>();
   for (const { action, begin, next } of ready) {
-    const key = action.kind === "resource" ? keyOf(action.resource, action.operation) : "";
+    const key = action.kind === "resource" ? durationKey(action.resource, action.operation) : "";
     const end = begin + (durations.get(key) ?? 0);
     if (end < (spans.get(key)?.end ?? Infinity)) spans.set(key, { begin, end });
     for (const successor of next.flatMap((id) => states.get(id) ?? [])) {

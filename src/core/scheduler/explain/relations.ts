@@ -2,16 +2,16 @@
 import { causeCode } from "../../model/trace.js";
 import type { Source } from "../compile/model.js";
 import type { Capacity, Colocation, Limit, Relation, Selector } from "../solve/problem.js";
-import { type Assignment, type Context, listed, type Point, selects } from "./context.js";
+import { type Assignment, type Context, type ExplanationPoint, formatList, selects } from "./context.js";
 import { describeSource, removalCommand, sourceId } from "./sources.js";
-import { type Dependency, demandOf, isDependency, Trial } from "./trial.js";
+import { type Dependency, isDependency, Trial, totalDemand } from "./trial.js";
 
 /** `db`, or `promoted db`. */
 export function selectorName(context: Context, { variables, role }: Selector): string {
   const names = variables.map((each) =>
     variables.length > 1 ? context.observed(each).resource.id : context.name(each),
   );
-  return `${role ? `${role} ` : ""}${listed(names, "or") || "a resource without instances"}`;
+  return `${role ? `${role} ` : ""}${formatList(names, "or") || "a resource without instances"}`;
 }
 
 /** `web is in group g with vip`, or `constraint c keeps vip with db`. */
@@ -28,7 +28,7 @@ export function describeColocation(context: Context, relation: Colocation<Source
 }
 
 /** Says what a dependent needs, and what becomes of that primary. `missingOn` is the node that lacks it. */
-export function describeDependency(context: Context, relation: Dependency, missingOn?: number): Point {
+export function describeDependency(context: Context, relation: Dependency, missingOn?: number): ExplanationPoint {
   const { source, dependent, primary } = relation;
   const command = removalCommand(context, source);
   const code = causeCode(
@@ -37,17 +37,17 @@ export function describeDependency(context: Context, relation: Dependency, missi
     [...new Set(primary.variables.map((each) => context.name(each)))],
     sourceId(source),
   );
-  const fate = describeFate(
+  const plannedState = describeOutcome(
     context,
     primary,
     relation.kind === "colocation" && !relation.classes ? missingOn : undefined,
   );
   if (source.kind === "group") {
     const [name, other] = [dependent, primary].map(({ variables }) => selectorName(context, { variables }));
-    return { code, text: `${name} is in group ${source.id} after ${other}, which ${fate}` };
+    return { code, text: `${name} is in group ${source.id} after ${other}, which ${plannedState}` };
   }
   const other = selectorName(context, { variables: primary.variables });
-  const outcome = primary.role ? `and ${other} ${fate}` : `which ${fate}`;
+  const outcome = primary.role ? `and ${other} ${plannedState}` : `which ${plannedState}`;
   if (relation.kind === "colocation")
     return { code, text: `${describeColocation(context, relation)}, ${outcome}`, command };
   const needed = `${relation.minimum > 1 ? `${relation.minimum} instances of ` : ""}${selectorName(context, primary)}`;
@@ -59,7 +59,7 @@ export function describeDependency(context: Context, relation: Dependency, missi
 }
 
 /** `runs on lb1`, `will be promoted on lb2`, `will stop`... */
-function describeFate(context: Context, { variables, role }: Selector, missingOn?: number): string {
+function describeOutcome(context: Context, { variables, role }: Selector, missingOn?: number): string {
   const placed = new Trial(context).matching({ variables, role });
   const state = role ? `be ${role}` : "run";
   if (placed.length === 0) {
@@ -75,11 +75,16 @@ function describeFate(context: Context, { variables, role }: Selector, missingOn
 }
 
 function placedOn(context: Context, instances: readonly number[]): string {
-  return listed(instances.flatMap((each) => context.placed(each) ?? []).map(({ node }) => context.nodeName(node)));
+  return formatList(instances.flatMap((each) => context.placed(each) ?? []).map(({ node }) => context.nodeName(node)));
 }
 
 /** Says how an assignment of a trial violates a relation. */
-export function describeViolation(context: Context, trial: Trial, at: Assignment, relation: Relation<Source>): Point {
+export function describeViolation(
+  context: Context,
+  trial: Trial,
+  at: Assignment,
+  relation: Relation<Source>,
+): ExplanationPoint {
   if (relation.kind === "limit") return describeLimit(relation);
   if (relation.kind === "capacity") return describeShortage(context, trial, relation, at.node);
   if (relation.kind === "requirement" || isDependency(relation)) return describeDependency(context, relation);
@@ -87,16 +92,16 @@ export function describeViolation(context: Context, trial: Trial, at: Assignment
   const { role } = selects(relation.dependent, at) ? relation.primary : relation.dependent;
   const other = selectorName(context, { variables, role });
   const together = variables.some((each) => trial.changes.has(each));
-  const fate = together ? "would have to move with it" : describeFate(context, { variables });
+  const plannedState = together ? "would have to move with it" : describeOutcome(context, { variables });
   const outranks = variables.some((each) => context.variable(each).priority > context.variable(at.instance).priority);
   const rule = `${describeSource(relation.source)} keeps ${context.name(at.instance)} away from ${other}`;
   return {
-    text: `${rule}, which ${outranks ? "has a higher priority and " : ""}${fate}`,
+    text: `${rule}, which ${outranks ? "has a higher priority and " : ""}${plannedState}`,
     command: removalCommand(context, relation.source),
   };
 }
 
-export function describeLimit({ source, members, total, perNode }: Limit<Source>): Point {
+export function describeLimit({ source, members, total, perNode }: Limit<Source>): ExplanationPoint {
   if (source.kind !== "clone") return { text: `${describeSource(source)} limits the number of instances` };
   const max = total ?? perNode;
   const instances = `${members.role ? "promoted " : ""}instance${max === 1 ? "" : "s"}`;
@@ -107,16 +112,16 @@ export function describeLimit({ source, members, total, perNode }: Limit<Source>
   };
 }
 
-function describeShortage(context: Context, trial: Trial, capacity: Capacity<Source>, node: number): Point {
+function describeShortage(context: Context, trial: Trial, capacity: Capacity<Source>, node: number): ExplanationPoint {
   const consumers = trial.consumers(capacity, node);
   const arriving = consumers.filter((each) => trial.changes.has(each));
   const present = consumers.filter((each) => !trial.changes.has(each));
-  const names = (instances: readonly number[]) => listed(instances.map((each) => context.name(each)));
-  const free = Math.max(0, (capacity.available[node] ?? 0) - demandOf(capacity, present));
+  const names = (instances: readonly number[]) => formatList(instances.map((each) => context.name(each)));
+  const free = Math.max(0, (capacity.available[node] ?? 0) - totalDemand(capacity, present));
   const own = Math.max(...arriving.map((each) => context.variable(each).priority));
   const rank = present.every((each) => context.variable(each).priority > own) ? "higher-priority " : "";
   const others = present.length > 0 ? ` after ${rank}${names(present)}` : "";
-  const amounts = `${demandOf(capacity, arriving)} needed, ${free} free${others}`;
+  const amounts = `${totalDemand(capacity, arriving)} needed, ${free} free${others}`;
   return {
     text: `${context.nodeName(node)} lacks ${describeSource(capacity.source)} for ${names(arriving)} (${amounts})`,
   };

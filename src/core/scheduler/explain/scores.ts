@@ -4,13 +4,13 @@ import { formatScore, INFINITY } from "../../model/score.js";
 import { causeCode } from "../../model/trace.js";
 import type { Source, Term } from "../compile/model.js";
 import { type Colocation, MANDATORY_SCORE } from "../solve/problem.js";
-import { type Assignment, Context, type Point, type Run } from "./context.js";
+import { type Assignment, Context, type ExplainedRun, type ExplanationPoint } from "./context.js";
 import { describeColocation, selectorName } from "./relations.js";
 import { describeSource, describeTerm, removalCommand, sourceId } from "./sources.js";
 import { Trial } from "./trial.js";
 
 /** One line per instance, node and role, with the terms of the score. Colocations are not part of these scores. */
-export function scoreLines(run: Run): string[] {
+export function scoreLines(run: ExplainedRun): string[] {
   const context = new Context(run, false);
   return run.model.observation.instances.flatMap(({ index: instance, resource }) => {
     const roles = resource.clone?.promotable ? [false, true] : [false];
@@ -21,7 +21,7 @@ export function scoreLines(run: Run): string[] {
 }
 
 function scoreLine(context: Context, at: Assignment): string {
-  const terms = termsOf(context, at).filter(({ score }) => score !== 0);
+  const terms = scoreTerms(context, at).filter(({ score }) => score !== 0);
   const parts = terms.map(({ source, score }) => `${describeSource(source)}: ${formatScore(score)}`).join(", ");
   const kind = at.promoted ? "promotion score" : "score";
   const subject = `${context.name(at.instance)} ${kind} on ${context.nodeName(at.node)}`;
@@ -29,7 +29,7 @@ function scoreLine(context: Context, at: Assignment): string {
 }
 
 /** The terms of an assignment. `subject` is promoted only for those that apply to the promotion. */
-export function termsOf({ model }: Context, at: Assignment): (Term & { readonly subject: Assignment })[] {
+export function scoreTerms({ model }: Context, at: Assignment): (Term & { readonly subject: Assignment })[] {
   const running = model.termsOf(at.instance, at.node, false);
   const all = at.promoted ? model.termsOf(at.instance, at.node, true) : running;
   return all.map((term, index) => ({ ...term, subject: { ...at, promoted: index >= running.length } }));
@@ -46,7 +46,7 @@ export function scoreLost(context: Context, trial: Trial): number {
 /** A large group has a stickiness term for each member. */
 const MAX_TERMS = 5;
 
-interface ScoredPoint extends Point {
+interface ScoredPoint extends ExplanationPoint {
   readonly instance: number;
   readonly score: number;
   /** Equal for terms that cancel out, such as a rule that gives both nodes the same score. */
@@ -54,7 +54,7 @@ interface ScoredPoint extends Point {
 }
 
 /** The terms that favor the solution over a trial, largest first. A detailed explanation adds those that do not. */
-export function scoreDifferences(context: Context, trial: Trial): Point[] {
+export function scoreDifferences(context: Context, trial: Trial): ExplanationPoint[] {
   const actual = scoredPoints(context, new Trial(context), trial);
   const tried = scoredPoints(context, trial, trial);
   const differences = [
@@ -88,7 +88,7 @@ function scoredPoints(context: Context, side: Trial, trial: Trial): ScoredPoint[
     `${context.name(at.instance)} ${at.promoted} ${describeSource(source)} ${score}`;
   const own = trial
     .changed(side)
-    .flatMap((at) => termsOf(context, at))
+    .flatMap((at) => scoreTerms(context, at))
     .map((term) => ({
       ...describeTerm(context, term.subject, term),
       instance: term.subject.instance,

@@ -9,8 +9,8 @@ import { causeCode } from "../../model/trace.js";
 import type { Source, Term, Unavailability } from "../compile/source.js";
 import type { OperationHistory } from "../input.js";
 import { describeUnclean } from "../observe/nodes.js";
-import { resultOf as classify } from "../observe/results.js";
-import { type Assignment, type Context, listed, type Point } from "./context.js";
+import { classifyResult as classify } from "../observe/results.js";
+import { type Assignment, type Context, type ExplanationPoint, formatList } from "./context.js";
 
 /** A short name for a source, such as `constraint c-web` or `group g-web`. */
 export function describeSource(source: Source): string {
@@ -44,8 +44,8 @@ function ruleInputs(context: Context, source: Source, node: number): string {
   const values = [...names].map((name) =>
     attributes[name] === undefined ? `${name} is not set` : `${name}=${attributes[name]}`,
   );
-  const references = constraint.rules.flatMap(attributeConditions).flatMap(referenceOf);
-  if (references.length > 0) values.push(`compared with ${listed(references)}`);
+  const references = constraint.rules.flatMap(attributeConditions).flatMap(describeValueSource);
+  if (references.length > 0) values.push(`compared with ${formatList(references)}`);
   return values.length > 0 ? ` (${values.join(", ")})` : "";
 }
 
@@ -56,7 +56,7 @@ function attributeConditions({ conditions }: Rule): AttributeCondition[] {
 }
 
 /** Names what `value-source` refers to. The value is left out, because a parameter may be a secret. */
-function referenceOf({ value, valueSource }: AttributeCondition): string[] {
+function describeValueSource({ value, valueSource }: AttributeCondition): string[] {
   if (valueSource === "param") return [`parameter ${value}`];
   return valueSource === "meta" ? [`meta-attribute ${value}`] : [];
 }
@@ -67,13 +67,13 @@ function attributesIn(rule: Rule): string[] {
 }
 
 /** Describes a term of an assignment. `subject.promoted` says that the term applies to the promotion only. */
-export function describeTerm(context: Context, subject: Assignment, term: Term): Point {
+export function describeTerm(context: Context, subject: Assignment, term: Term): ExplanationPoint {
   const { source, score } = term;
   const code = causeCode(source.kind, sourceId(source), `${context.nodeName(subject.node)}=${formatScore(score)}`);
   return { code, ...termText(context, subject, term) };
 }
 
-function termText(context: Context, subject: Assignment, { source, score }: Term): Point {
+function termText(context: Context, subject: Assignment, { source, score }: Term): ExplanationPoint {
   const { instance } = subject;
   const name = context.name(instance);
   const node = context.nodeName(subject.node);
@@ -122,12 +122,12 @@ function termText(context: Context, subject: Assignment, { source, score }: Term
 }
 
 /** Describes a source that restricts an instance regardless of the node. */
-export function describeRestriction(context: Context, instance: number, source: Source): Point {
+export function describeRestriction(context: Context, instance: number, source: Source): ExplanationPoint {
   const detail = "policy" in source ? source.policy : "role" in source ? source.role : sourceId(source);
   return { code: causeCode(source.kind, detail), ...restrictionText(context, instance, source) };
 }
 
-function restrictionText(context: Context, instance: number, source: Source): Point {
+function restrictionText(context: Context, instance: number, source: Source): ExplanationPoint {
   const name = context.name(instance);
   const { active, resource, node } = context.observed(instance);
   switch (source.kind) {
@@ -164,7 +164,7 @@ function restrictionText(context: Context, instance: number, source: Source): Po
       };
     }
     case "multiple-active": {
-      const nodes = listed(active.map((each) => context.nodeName(each.node)));
+      const nodes = formatList(active.map((each) => context.nodeName(each.node)));
       return { text: `${name} is active on ${nodes} at the same time (multiple-active=${source.policy})` };
     }
     case "unmanaged":
@@ -199,7 +199,7 @@ const NODE_STATES: Readonly<Record<Unavailability, readonly [state: string, comm
   shutdown: ["is shutting down"],
 };
 
-export function describeNode(context: Context, node: number, state: Unavailability): Point {
+export function describeNode(context: Context, node: number, state: Unavailability): ExplanationPoint {
   const name = context.nodeName(node);
   const { standbyOnFail: failed, unclean } = at(context.model.observation.nodes, node);
   if (state === "standby" && failed !== undefined) {
@@ -216,7 +216,11 @@ export function describeNode(context: Context, node: number, state: Unavailabili
   return { code: causeCode(state, name), text: `${name} ${description}`, command: command && `${command} ${name}` };
 }
 
-function describeFailCount(context: Context, at: Assignment, source: Source & { kind: "fail-count" }): Point {
+function describeFailCount(
+  context: Context,
+  at: Assignment,
+  source: Source & { kind: "fail-count" },
+): ExplanationPoint {
   const name = context.name(at.instance);
   const { resource, failCounts } = context.observed(at.instance);
   const node = context.nodeName(at.node);
@@ -247,7 +251,7 @@ const FAILURE_EFFECTS: Readonly<Record<string, string>> = {
 };
 
 /** Describes the failure that affects an instance on a node. A migration may have failed on its other node. */
-export function describeFailure(context: Context, instance: number, node: number): Point {
+export function describeFailure(context: Context, instance: number, node: number): ExplanationPoint {
   const { resource, active, bans } = context.observed(context.counterpart(instance, node));
   const name = context.nodeName(node);
   const command = `crm resource cleanup ${resource.id} ${name}`;
@@ -291,7 +295,7 @@ function describeFailedOperation(
   record: OperationHistory,
   effect = "",
   consequence?: string,
-): Point {
+): ExplanationPoint {
   const operation = record.operation === "monitor" && record.interval === 0 ? "probe" : record.operation;
   return {
     code: causeCode(
@@ -300,7 +304,7 @@ function describeFailedOperation(
       record.status === 0 ? `rc=${record.rc}` : `status=${record.status}`,
       consequence,
     ),
-    text: `the ${operation} of ${context.name(instance)} failed on ${node} (${resultOf(record)})${effect}`,
+    text: `the ${operation} of ${context.name(instance)} failed on ${node} (${describeResult(record)})${effect}`,
     command: `crm resource cleanup ${context.observed(instance).resource.id} ${node}`,
   };
 }
@@ -309,7 +313,7 @@ function describeFailedOperation(
  * Finds what ended the migration that began with the `migrate_to` record `departure`. The observation attaches that
  * record to each node of the migration that has no failure of its own, whichever operation failed and wherever it ran.
  */
-function describeFailedMigration(context: Context, instance: number, departure: OperationHistory): Point {
+function describeFailedMigration(context: Context, instance: number, departure: OperationHistory): ExplanationPoint {
   const { active, historyId } = context.observed(instance);
   const { migrateSource: source, migrateTarget: target } = departure;
   if (classify(departure) === "failure") {
@@ -341,12 +345,12 @@ function describeFailedMigration(context: Context, instance: number, departure: 
 /** By `OperationHistory.status`: the cases in which the agent gave no exit code. */
 const EXECUTION_ERRORS: Readonly<Record<number, string>> = { [-1]: "interrupted", 2: "timed out", 7: "not installed" };
 
-function resultOf({ status, rc, exitReason }: OperationHistory): string {
+function describeResult({ status, rc, exitReason }: OperationHistory): string {
   const result = EXECUTION_ERRORS[status] ?? describeExitCode(rc);
   return exitReason ? `${result}: ${exitReason}` : result;
 }
 
-function describeUnmanaged(context: Context, instance: number): Point {
+function describeUnmanaged(context: Context, instance: number): ExplanationPoint {
   const { resource, active, node } = context.observed(instance);
   const { settings, observation } = context.model;
   if (settings.options["maintenance-mode"]) return describeProperty("maintenance-mode");
@@ -357,12 +361,19 @@ function describeUnmanaged(context: Context, instance: number): Point {
   return describeMeta(context, instance, "is-managed", "false", "manage");
 }
 
-function describeProperty(name: string): Point {
+function describeProperty(name: string): ExplanationPoint {
   return { text: `${name} is true`, command: `crm configure property ${name}=false` };
 }
 
 /** Names the place where a meta-attribute is set, which may be a parent, a template or the defaults. */
-function describeMeta(context: Context, instance: number, name: string, value: string, verb: string, rest = ""): Point {
+function describeMeta(
+  context: Context,
+  instance: number,
+  name: string,
+  value: string,
+  verb: string,
+  rest = "",
+): ExplanationPoint {
   const { resource } = context.observed(instance);
   const origin = resource.originOf(name) ?? resource.id;
   const target = context.model.settings.resourcesById.has(origin) ? origin : topLevelId(context, instance);

@@ -1,5 +1,5 @@
 /** Active instances that need an action, but that the cluster has to leave alone. */
-import type { Context, Point } from "./context.js";
+import type { Context, ExplanationPoint } from "./context.js";
 import { describeFailure, describeNode, describeRestriction } from "./sources.js";
 
 /** Whether an active instance is left alone for a reason that the operator should hear about without asking. */
@@ -15,14 +15,14 @@ export function isStuck(context: Context, instance: number): boolean {
 }
 
 /** Describes the problem of an instance, then why the cluster leaves it alone. Empty unless the instance is fixed. */
-export function whyLeftAlone(context: Context, instance: number): Point[] {
+export function whyLeftAlone(context: Context, instance: number): ExplanationPoint[] {
   const fixed = context.model.instances[instance]?.fixed;
   if (!fixed) return [];
-  const troubles = context
+  const problems = context
     .observed(instance)
     .active.flatMap(({ node, failure }) => [
       ...(failure ? [describeFailure(context, instance, node)] : []),
       ...(context.model.observation.nodes[node]?.unclean ? [describeNode(context, node, "unclean")] : []),
     ]);
-  return [...troubles, describeRestriction(context, instance, fixed)];
+  return [...problems, describeRestriction(context, instance, fixed)];
 }

@@ -4,8 +4,8 @@ import { isAbandoned } from "../diff/fencing.js";
 import { instanceLabel } from "../diff/numbers.js";
 import type { Fencing } from "../diff/plan.js";
 import { type ExplainedLine, MAX_EXPLAINED_LINES } from "../graph.js";
-import { changesOf, type InstanceChange, whyChanged } from "./changes.js";
-import { Context, type Point, type Run, withRootCauses } from "./context.js";
+import { type InstanceChange, instanceChanges, whyChanged } from "./changes.js";
+import { Context, type ExplainedRun, type ExplanationPoint, withRootCauses } from "./context.js";
 import { isStuck, whyLeftAlone } from "./stuck.js";
 import { whyNowhere } from "./why-not.js";
 
@@ -16,7 +16,7 @@ const MAX_REASONS = 6;
 const SOLVER_RUNS = 4;
 
 /** The transition's changes, without blocked ones. Only the first `MAX_EXPLAINED_LINES` lines have reasons. */
-export function summarize(run: Run): ExplainedLine[] {
+export function summarize(run: ExplainedRun): ExplainedLine[] {
   const context = new Context(run, false);
 
   const lines = run.plan.fencing.map(
@@ -47,7 +47,7 @@ export function summarize(run: Run): ExplainedLine[] {
  * One line per fencing action and change. With `why`, each change is followed by indented `because:` lines, and the
  * resources that are stuck, or that should run but have no node, are listed too.
  */
-export function transitionSummary(run: Run, { why = false } = {}): string[] {
+export function transitionSummary(run: ExplainedRun, { why = false } = {}): string[] {
   const context = new Context(run, false, 0, why);
 
   const changes = allChanges(context);
@@ -59,7 +59,7 @@ export function transitionSummary(run: Run, { why = false } = {}): string[] {
   return [
     ...run.plan.fencing.map((fencing) => fencingLine(context, fencing)),
     ...changes.flatMap((each) => [
-      heading(each.change, each.label, route(context, each)) + (each.blocked ? "  blocked" : ""),
+      heading(each.change, each.label, formatRoute(context, each)) + (each.blocked ? "  blocked" : ""),
       ...(why ? because(reasonsFor(context, each)) : []),
     ]),
     ...unchanged.flatMap(({ label, state, reasons }) => [heading("leave", label, state), ...because(reasons)]),
@@ -120,7 +120,7 @@ function allChanges(context: Context): Entry[] {
   const entries = plan.steps.flatMap((steps, instance) => {
     if (steps.length === 0) return [];
     const label = instanceLabel(model, plan, instance);
-    return changesOf(context, instance).map((change): Entry => ({ ...change, label, parts: [change] }));
+    return instanceChanges(context, instance).map((change): Entry => ({ ...change, label, parts: [change] }));
   });
   const byLabel = (change: string) =>
     new Map(entries.filter((each) => each.change === change && !each.blocked).map((each) => [each.label, each]));
@@ -138,7 +138,7 @@ function reasonsFor(context: Context, change: Entry): Cause[] {
   return abridge(withRootCauses(points, hasOwnLine), context.observed(change.instance).resource.id);
 }
 
-function abridge(points: readonly Point[], id: string): Cause[] {
+function abridge(points: readonly ExplanationPoint[], id: string): Cause[] {
   const reasons = points.map(({ code = "other", text }) => ({ code, text }));
   if (reasons.length <= MAX_REASONS) return reasons;
   return [
@@ -147,7 +147,7 @@ function abridge(points: readonly Point[], id: string): Cause[] {
   ];
 }
 
-function fencingCode({ model }: Run, node: number, action: Fencing["action"]): string {
+function fencingCode({ model }: ExplainedRun, node: number, action: Fencing["action"]): string {
   const { unclean, unfence } = model.observation.nodes[node] ?? {};
   if (action === "on" || !unclean) return causeCode("unfencing", unfence?.cause);
   const { kind, ...details } = unclean;
@@ -159,7 +159,7 @@ function fencingLine(context: Context, { node, action, reason }: Fencing): strin
 }
 
 /** `lb1 -> lb2`; in a promotable clone with roles, as in `Unpromoted -> Promoted lb1`. */
-function route(context: Context, { instance, change, from, to, steps }: InstanceChange): string {
+function formatRoute(context: Context, { instance, change, from, to, steps }: InstanceChange): string {
   const path = (parts: readonly (string | undefined)[]) => [...new Set(parts)].filter(Boolean).join(" -> ");
   const nodes = path([from, to].map((node) => (node === undefined ? undefined : context.nodeName(node))));
   const { resource, active } = context.observed(instance);

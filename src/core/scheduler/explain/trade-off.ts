@@ -1,30 +1,30 @@
 /** Why other resources did not make room: forces an assignment, solves again, and reports what that would cost. */
 import { solveAssuming } from "../solve/alternatives.js";
 import type { Placement } from "../solve/problem.js";
-import { type Assignment, type Context, listed, type Point, sameValue } from "./context.js";
+import { type Assignment, type Context, type ExplanationPoint, formatList, sameValue } from "./context.js";
 import { scoreDifferences, scoreLost } from "./scores.js";
 import { describeSource } from "./sources.js";
 import { Trial } from "./trial.js";
 
 /** Empty unless the explanation is detailed, because solving again would delay a failover. */
-export function tradeOff(context: Context, { instance, node, promoted }: Assignment): Point[] {
+export function tradeOff(context: Context, { instance, node, promoted }: Assignment): ExplanationPoint[] {
   if (!context.takeSolverRun()) return [];
   const role = promoted ? "promoted" : undefined;
   const alternative = solveAssuming(context.model.problem, { variables: [instance], role, node });
   const action = `${promoted ? "promoting" : "running"} ${context.name(instance)} on ${context.nodeName(node)}`;
   if (alternative.kind === "unknown") return [];
-  if (alternative.kind === "possible") return costOf(context, alternative.placement, instance, action);
+  if (alternative.kind === "possible") return describeCost(context, alternative.placement, instance, action);
   const sources = new Set(alternative.relations.map(({ source }) => describeSource(source)));
   return sources.size > 1 ? [{ text: `${action} is ruled out by the combination of ${[...sources].join(", ")}` }] : [];
 }
 
-function costOf(context: Context, placement: Placement, instance: number, action: string): Point[] {
+function describeCost(context: Context, placement: Placement, instance: number, action: string): ExplanationPoint[] {
   const trial = new Trial(context);
   for (const [each, value] of placement.entries())
     if (!sameValue(value, context.placed(each))) trial.changes.set(each, value);
   const losers = displaced(context, trial);
   if (losers.length > 0) {
-    const names = listed(losers.map((each) => context.name(each)));
+    const names = formatList(losers.map((each) => context.name(each)));
     const state = losers.some((each) => !trial.value(each)) ? "stopped" : "unpromoted";
     const highest = Math.max(...losers.map((each) => context.variable(each).priority));
     const own = context.variable(instance).priority;
@@ -36,7 +36,7 @@ function costOf(context: Context, placement: Placement, instance: number, action
   }
   const moved = [...trial.changes.keys()].filter((each) => each !== instance).map((each) => context.name(each));
   if (moved.length === 0) return [];
-  const text = `${action} would also move ${listed(moved)}`;
+  const text = `${action} would also move ${formatList(moved)}`;
   if (scoreLost(context, trial) <= 0) return [{ text }];
   return [{ text: `${text}, and lower the total score` }, ...scoreDifferences(context, trial)];
 }

@@ -82,7 +82,7 @@ export class Trial {
         return selects(relation.members, assignment) && this.exceeds(relation, node);
       case "capacity":
         if ((relation.demands.get(instance) ?? 0) <= 0) return false;
-        return demandOf(relation, this.consumers(relation, node)) > (relation.available[node] ?? 0);
+        return totalDemand(relation, this.consumers(relation, node)) > (relation.available[node] ?? 0);
     }
   }
 
@@ -108,21 +108,21 @@ export function isDependency(relation: Relation<Source>): boolean {
   return relation.kind === "requirement" || (relation.kind === "colocation" && relation.score >= MANDATORY_SCORE);
 }
 
-export function demandOf({ demands }: Capacity<Source>, instances: readonly number[]): number {
+export function totalDemand({ demands }: Capacity<Source>, instances: readonly number[]): number {
   return instances.reduce((sum, instance) => sum + (demands.get(instance) ?? 0), 0);
 }
 
 /** Makes an assignment and moves everything along that mandatory colocations tie to it, except its own primaries. */
 export function tryAssignment(context: Context, assignment: Assignment, replaces = assignment.instance): Trial {
   const trial = new Trial(context);
-  arrive(trial, { ...assignment, replaces });
+  addArrival(trial, { ...assignment, replaces });
   if (trial.unmetDependencies(assignment).length > 0) return trial;
   for (const arrival of trial.arrivals) {
     for (const via of context.relationsOf(arrival.replaces)) {
       if (via.kind !== "colocation" || !isDependency(via)) continue;
       for (const other of leftBehind(trial, via, arrival)) {
         const instance = context.counterpart(other.instance, arrival.node);
-        arrive(trial, { instance, node: arrival.node, promoted: other.promoted, replaces: other.instance, via });
+        addArrival(trial, { instance, node: arrival.node, promoted: other.promoted, replaces: other.instance, via });
       }
     }
   }
@@ -140,7 +140,7 @@ function leftBehind(trial: Trial, via: Colocation<Source>, arrival: Arrival): As
   return primaries.length === 1 ? primaries : [];
 }
 
-function arrive(trial: Trial, arrival: Arrival): void {
+function addArrival(trial: Trial, arrival: Arrival): void {
   const previous = trial.value(arrival.replaces);
   const swapsRoles = previous && arrival.promoted && trial.value(arrival.instance) !== undefined;
   trial.changes.set(arrival.replaces, swapsRoles ? { node: previous.node, promoted: false } : undefined);

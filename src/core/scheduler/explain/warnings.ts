@@ -3,11 +3,11 @@ import { at } from "../../model/collections.js";
 import type { Model } from "../compile/model.js";
 import type { Plan } from "../diff/plan.js";
 import type { Solution } from "../solve/problem.js";
-import { listed } from "./context.js";
+import { formatList } from "./context.js";
 import { contradictions } from "./contradictions.js";
 import { describeSource } from "./sources.js";
 
-export function warningsOf(model: Model, solution: Solution, plans: readonly Plan[]): string[] {
+export function collectWarnings(model: Model, solution: Solution, plans: readonly Plan[]): string[] {
   return [
     ...new Set([
       ...colocationWarnings(model),
@@ -20,7 +20,7 @@ export function warningsOf(model: Model, solution: Solution, plans: readonly Pla
 
 function colocationWarnings({ problem }: Model): string[] {
   return contradictions(problem).map((colocations) => {
-    const sources = listed(colocations.map(({ source }) => describeSource(source)).sort());
+    const sources = formatList(colocations.map(({ source }) => describeSource(source)).sort());
     return `the mandatory colocations in ${sources} contradict each other: remove one or give it a finite score`;
   });
 }
@@ -28,14 +28,14 @@ function colocationWarnings({ problem }: Model): string[] {
 function cycleWarnings({ orders }: Model, { steps }: Plan): string[] {
   const cycles = new Set(steps.flat().flatMap(({ blocked }) => (blocked?.kind === "cycle" ? [blocked.orders] : [])));
   return [...cycles].map((cycle) => {
-    const sources = listed(cycle.map((order) => describeSource(at(orders, order).source)).sort());
+    const sources = formatList(cycle.map((order) => describeSource(at(orders, order).source)).sort());
     return `an ordering cycle blocks the resources in ${sources}: remove one of these orders or make it optional`;
   });
 }
 
 function budgetWarnings({ observation }: Model, { exhausted }: Solution): string[] {
   if (exhausted.length === 0) return [];
-  const names = listed(exhausted.map((index) => at(observation.instances, index).resource.id));
+  const names = formatList(exhausted.map((index) => at(observation.instances, index).resource.id));
   return [`the placement of ${names} is valid but may not be optimal: the search reached its step limit`];
 }
 

@@ -1,11 +1,11 @@
 /** Why an instance is placed on its node, or promoted there: what it follows, or how that node beat the runner-up. */
 import { causeCode } from "../../model/trace.js";
-import { type Assignment, type Context, listed, type Point, selects } from "./context.js";
+import { type Assignment, type Context, type ExplanationPoint, formatList, selects } from "./context.js";
 import { describeDependency } from "./relations.js";
 import { isDependency, Trial } from "./trial.js";
 import { describeTie, evaluateCandidate } from "./why-not.js";
 
-export function whyHere(context: Context, at: Assignment): readonly Point[] {
+export function whyHere(context: Context, at: Assignment): readonly ExplanationPoint[] {
   const leader = followedPrimary(context, at);
   if (leader) return [leader];
   const { kind, resource } = context.observed(at.instance);
@@ -27,7 +27,7 @@ export function whyHere(context: Context, at: Assignment): readonly Point[] {
 }
 
 /** The mandatory colocation that leaves the instance no choice. Its group takes precedence over constraints. */
-function followedPrimary(context: Context, at: Assignment): Point | undefined {
+function followedPrimary(context: Context, at: Assignment): ExplanationPoint | undefined {
   const solution = new Trial(context);
   const relations = context.relationsOf(at.instance);
   for (const relation of relations.toSorted(
@@ -45,7 +45,7 @@ function followedPrimary(context: Context, at: Assignment): Point | undefined {
   return undefined;
 }
 
-function compareNodes(context: Context, at: Assignment): readonly Point[] {
+function compareNodes(context: Context, at: Assignment): readonly ExplanationPoint[] {
   const verdicts = alternatives(context, at).map((other) => ({
     node: other.node,
     ...evaluateCandidate(context, other),
@@ -65,7 +65,7 @@ function compareNodes(context: Context, at: Assignment): readonly Point[] {
   }
   if (runnerUp.lost > 0) return [...better, ...runnerUp.points()];
   const tied = open.filter(({ kind }) => kind === "tie").map(({ node }) => context.nodeName(node));
-  return [...better, describeTie(context, at, listed(tied))];
+  return [...better, describeTie(context, at, formatList(tied))];
 }
 
 /** The assignments that could have been chosen instead. */

@@ -9,9 +9,17 @@ import { INFINITY } from "../../model/score.js";
 import { causeCode } from "../../model/trace.js";
 import type { Source } from "../compile/model.js";
 import type { Limit } from "../solve/problem.js";
-import { type Assignment, type Context, hasRole, listed, type Point, sameValue, selects } from "./context.js";
+import {
+  type Assignment,
+  type Context,
+  type ExplanationPoint,
+  formatList,
+  hasRole,
+  sameValue,
+  selects,
+} from "./context.js";
 import { describeColocation, describeDependency, describeLimit, describeViolation, selectorName } from "./relations.js";
-import { scoreDifferences, scoreLost, termsOf } from "./scores.js";
+import { scoreDifferences, scoreLost, scoreTerms } from "./scores.js";
 import { describeRestriction, describeTerm } from "./sources.js";
 import { tradeOff } from "./trade-off.js";
 import { type Arrival, type Dependency, Trial, tryAssignment } from "./trial.js";
@@ -21,14 +29,14 @@ export interface Rejection {
   readonly kind: "forbidden" | "lower-score" | "occupied" | "tie" | "trade-off";
   /** How much lower the total score would be. */
   readonly lost: number;
-  readonly points: () => readonly Point[];
+  readonly points: () => readonly ExplanationPoint[];
 }
 
 /**
  * `neededBy` is a dependent that cannot run without the assignment. Keeping a resource running outranks all scores, so
  * scores are then never the cause.
  */
-export function whyNot(context: Context, candidate: Assignment, neededBy?: Assignment): readonly Point[] {
+export function whyNot(context: Context, candidate: Assignment, neededBy?: Assignment): readonly ExplanationPoint[] {
   if (sameValue(context.placed(candidate.instance), candidate)) return [];
   const { kind, points } = evaluateCandidate(context, candidate, neededBy);
   const limit = kind === "forbidden" ? undefined : exhaustedLimit(context, candidate);
@@ -90,7 +98,7 @@ const TIE_BREAKERS = {
   minimal: "node order",
 } as const;
 
-export function describeTie(context: Context, winner: Assignment, losers: string): Point {
+export function describeTie(context: Context, winner: Assignment, losers: string): ExplanationPoint {
   const node = context.nodeName(winner.node);
   const code = causeCode(winner.promoted ? "promotion-tie" : "tie", node);
   const tie = `${node} ties with ${losers} on ${winner.promoted ? "promotion " : ""}score`;
@@ -104,7 +112,7 @@ export function describeTie(context: Context, winner: Assignment, losers: string
 }
 
 /** The trial is valid and better, so something that outranks scores decided. */
-function whyPassedOver(context: Context, trial: Trial, candidate: Assignment): readonly Point[] {
+function whyPassedOver(context: Context, trial: Trial, candidate: Assignment): readonly ExplanationPoint[] {
   const name = context.name(candidate.instance);
   const anchored = trial.arrivals.find(({ replaces }) => context.variable(replaces).anchored);
   if (anchored) return [{ text: `${context.name(anchored.replaces)} has infinite stickiness` }];
@@ -121,7 +129,7 @@ function whyPassedOver(context: Context, trial: Trial, candidate: Assignment): r
   );
   if (powerless.length === 0) return tradeOff(context, candidate);
   const held = context.name(trial.arrivals[0]?.instance ?? candidate.instance);
-  return [{ text: `${held} is not moved for ${listed(powerless)} (critical=false or influence=false)` }];
+  return [{ text: `${held} is not moved for ${formatList(powerless)} (critical=false or influence=false)` }];
 }
 
 function isBanned(context: Context, candidate: Assignment): boolean {
@@ -139,10 +147,10 @@ const GLOBAL_BANS: readonly Source["kind"][] = [
   "multiple-active",
 ];
 
-function bans(context: Context, candidate: Assignment): Point[] {
+function bans(context: Context, candidate: Assignment): ExplanationPoint[] {
   const fixed = context.model.instances[candidate.instance]?.fixed;
   if (fixed) return [describeRestriction(context, candidate.instance, fixed)];
-  const negative = termsOf(context, candidate).filter(({ score }) => score < 0);
+  const negative = scoreTerms(context, candidate).filter(({ score }) => score < 0);
   // A ban that only results from the sum of the other terms is explained by listing them.
   const direct = negative.filter(
     ({ score, source }) => score <= -INFINITY && source.kind !== "promotion-score" && source.kind !== "negative-score",
@@ -151,7 +159,7 @@ function bans(context: Context, candidate: Assignment): Point[] {
 }
 
 /** Why a dependent could not come along: its bans, or the other primaries that it would lose. */
-function whyCannotFollow(context: Context, trial: Trial, dependent: Arrival): Point[] {
+function whyCannotFollow(context: Context, trial: Trial, dependent: Arrival): ExplanationPoint[] {
   const link = dependent.via ? [{ text: describeColocation(context, dependent.via) }] : [];
   if (isBanned(context, dependent)) return [...bans(context, dependent), ...link];
   const unmet = trial.unmetDependencies(dependent).map((each) => describeDependency(context, each, dependent.node));
@@ -159,9 +167,14 @@ function whyCannotFollow(context: Context, trial: Trial, dependent: Arrival): Po
 }
 
 /** Names an unmet dependency, and continues with the question why the primary is not where it is needed. */
-function missingPrimary(context: Context, unmet: Dependency, dependent: Assignment, neededBy?: Assignment): Point {
+function missingPrimary(
+  context: Context,
+  unmet: Dependency,
+  dependent: Assignment,
+  neededBy?: Assignment,
+): ExplanationPoint {
   const { node } = dependent;
-  const relation = narrow(context, unmet, dependent);
+  const relation = narrowDependency(context, unmet, dependent);
   const point = describeDependency(context, relation, node);
   const { variables, role } = relation.primary;
   const [first] = variables;
@@ -194,7 +207,7 @@ function missingPrimary(context: Context, unmet: Dependency, dependent: Assignme
 }
 
 /** Reduces a dependency to one dependent and the primary to blame: the first missing member of a set or group. */
-function narrow(context: Context, relation: Dependency, { instance, node }: Assignment): Dependency {
+function narrowDependency(context: Context, relation: Dependency, { instance, node }: Assignment): Dependency {
   const solution = new Trial(context);
   const dependent = { ...relation.dependent, variables: [instance] };
   let { primary } = relation;
@@ -238,7 +251,7 @@ function weakestHolder(context: Context, { members }: Limit<Source>): number | u
 }
 
 /** Why an instance runs, or is promoted, on no node. The node on which it is active now comes first. */
-export function whyNowhere(context: Context, instance: number, promoted: boolean): readonly Point[] {
+export function whyNowhere(context: Context, instance: number, promoted: boolean): readonly ExplanationPoint[] {
   const { current, fixed, candidates } = context.variable(instance);
   const nodes = context
     .nodesFor(instance)
@@ -247,7 +260,7 @@ export function whyNowhere(context: Context, instance: number, promoted: boolean
   if (node === undefined) return [{ text: "the cluster has no nodes" }];
   const candidate = { instance, node, promoted };
   if (fixed) return bans(context, candidate);
-  const global = termsOf(context, candidate).filter(({ source }) => GLOBAL_BANS.includes(source.kind));
+  const global = scoreTerms(context, candidate).filter(({ source }) => GLOBAL_BANS.includes(source.kind));
   if (global.length > 0) return global.map((term) => describeTerm(context, term.subject, term));
   const solution = new Trial(context);
   const stoppedPrimaries = solution

@@ -6,7 +6,7 @@ import type { Values } from "../../cib/configuration.js";
 import { OBSCURED } from "../../cib/passwords.js";
 import { SECRET_PLACEHOLDER } from "../../cib/secret-values.js";
 import { ExecutionStatus, type OperationHistory } from "../input.js";
-import { digestOf, digestOfNamed, operationDigest } from "../resolve/digest.js";
+import { computeDigest, computeNamedDigest, operationDigest } from "../resolve/digest.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
 import type { Activity } from "./observation.js";
 
@@ -16,7 +16,11 @@ const CREDENTIALS: readonly string[] = ["user", "password", "passwd"];
 /**
  * How to apply the current parameters of a recorded operation. Undefined if they are unchanged or were not recorded.
  */
-export function driftOf(record: OperationHistory, resource: PrimitiveSettings, node: NodeSettings): Activity["drift"] {
+export function detectDrift(
+  record: OperationHistory,
+  resource: PrimitiveSettings,
+  node: NodeSettings,
+): Activity["drift"] {
   if (record.digest === undefined || resource.orphan) return undefined;
   const operation = resource.operation(record.operation, record.interval);
   if (operationDigest(operation, node) === record.digest) return undefined;
@@ -26,9 +30,9 @@ export function driftOf(record: OperationHistory, resource: PrimitiveSettings, n
   // A resource that has not finished starting cannot be reloaded.
   if (record.status === ExecutionStatus.pending && record.operation === "start") return "restart";
   // Parameters that were added to the operation itself, such as tracing, take effect only if it runs again.
-  if (digestOf(resource.parametersOn(node)) === record.digest) return "restart";
+  if (computeDigest(resource.parametersOn(node)) === record.digest) return "restart";
   const { restartDigest, restartNames = [] } = record;
-  return restartDigest === digestOfNamed(parameters, restartNames) ? "reload" : "restart";
+  return restartDigest === computeNamedDigest(parameters, restartNames) ? "reload" : "restart";
 }
 
 /** Status displays do not get the values of secrets, so there a different digest does not prove a change. */
@@ -38,5 +42,5 @@ export function hasHiddenValues(parameters: Values): boolean {
 
 /** The digest of the parameters that are not sensitive. */
 export function publicDigest(parameters: Values, sensitive = CREDENTIALS): string {
-  return digestOf(Object.fromEntries(Object.entries(parameters).filter(([name]) => !sensitive.includes(name))));
+  return computeDigest(Object.fromEntries(Object.entries(parameters).filter(([name]) => !sensitive.includes(name))));
 }

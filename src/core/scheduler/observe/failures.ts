@@ -6,10 +6,10 @@ import { addScores, parseScore, type Score } from "../../model/score.js";
 import type { OperationHistory } from "../input.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
 import type { Failure, FailureBan, NodeIndex } from "./observation.js";
-import { resultOf, severityOf } from "./results.js";
+import { classifyResult, failureSeverity } from "./results.js";
 
 /** The fail count of one operation on one node. */
-export interface Counter {
+export interface FailCounter {
   readonly resource: ResourceId;
   readonly operation: string;
   readonly interval: Millis;
@@ -21,7 +21,7 @@ export interface Counter {
 const FAIL_COUNT = /^fail-count-(([^#]+)(?:#(.+)_(\d+))?)$/;
 
 /** The counters above zero among a node's attributes. */
-export function readCounters(attributes: Values): readonly Counter[] {
+export function readCounters(attributes: Values): readonly FailCounter[] {
   return Object.keys(attributes).flatMap((name) => {
     const [, key, resource, operation = "monitor", interval = 0] = FAIL_COUNT.exec(name) ?? [];
     if (resource === undefined) return [];
@@ -31,24 +31,25 @@ export function readCounters(attributes: Values): readonly Counter[] {
   });
 }
 
-export function totalCount(counters: readonly Counter[]): Score {
+export function totalCount(counters: readonly FailCounter[]): Score {
   return counters.reduce((sum, { count }) => addScores(sum, count), 0);
 }
 
 /** When (ms) all counters of a resource on a node expire together. Infinity if they never do. */
 export function countExpiry(
   resource: PrimitiveSettings,
-  counters: readonly Counter[],
+  counters: readonly FailCounter[],
   records: readonly OperationHistory[],
 ): number {
-  if (records.some((record) => resultOf(record) === "failure" && blocksUntilCleanup(resource, record))) return Infinity;
+  if (records.some((record) => classifyResult(record) === "failure" && blocksUntilCleanup(resource, record)))
+    return Infinity;
   return expiryAfter(resource, latestFailure(counters));
 }
 
 /** When (ms) a failed operation expires: not before the fail count that includes it. Infinity if it never does. */
 export function recordExpiry(
   resource: PrimitiveSettings,
-  counters: readonly Counter[],
+  counters: readonly FailCounter[],
   record: OperationHistory,
 ): number {
   if (blocksUntilCleanup(resource, record)) return Infinity;
@@ -58,7 +59,7 @@ export function recordExpiry(
   return expiryAfter(resource, Math.max(record.lastRcChange ?? 0, counted ? latestFailure(counters) : 0));
 }
 
-export function latestFailure(counters: readonly Counter[]): number {
+export function latestFailure(counters: readonly FailCounter[]): number {
   return Math.max(0, ...counters.map(({ lastFailure }) => lastFailure));
 }
 
@@ -74,10 +75,10 @@ function blocksUntilCleanup(resource: PrimitiveSettings, { operation, interval }
 /** Pacemaker Explained, "Resource Meta-Attributes": ignored failures do not count towards the threshold. */
 export function thresholdBans(
   resource: PrimitiveSettings,
-  counters: readonly Counter[],
+  counters: readonly FailCounter[],
   node: NodeIndex,
 ): FailureBan[] {
-  const needsRecovery = ({ operation, interval }: Counter) => {
+  const needsRecovery = ({ operation, interval }: FailCounter) => {
     const { onFail } = resource.operation(operation, interval);
     return onFail !== "ignore" && (interval === 0 || operation === "monitor");
   };
@@ -88,7 +89,7 @@ export function thresholdBans(
 
 /** The ban that lasts until this failure is cleaned up. A node that cannot stop a resource must not run it again. */
 export function failureBans({ record, recovery }: Failure, node: NodeIndex): FailureBan[] {
-  const severity = severityOf(record);
+  const severity = failureSeverity(record);
   if (severity === "fatal") return [{ kind: "fatal-error", node, everywhere: true, record }];
   if (recovery === "stop") return [{ kind: "on-fail-stop", node, everywhere: true, record }];
   const hard = severity === "hard" || record.operation === "stop";

@@ -4,7 +4,7 @@ import { OcfRc } from "../../model/ocf.js";
 import { ExecutionStatus, type OperationHistory } from "../input.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
 import type { Failure, Recovery } from "./observation.js";
-import { chronological, resultOf } from "./results.js";
+import { classifyResult, sortChronologically } from "./results.js";
 
 type LocalRole = "Stopped" | "Started" | "Promoted";
 
@@ -75,8 +75,8 @@ const BY_SEVERITY: readonly Recovery[] = ["demote", "restart", "stop", "standby"
 
 export function foldHistory(records: readonly OperationHistory[], policy: HistoryPolicy): Readonly<LocalState> {
   const state = { ...NO_HISTORY };
-  for (const record of chronological(records)) {
-    const result = resultOf(record);
+  for (const record of sortChronologically(records)) {
+    const result = classifyResult(record);
     if (result === "irrelevant") continue;
     track(state, record, result === "pending");
     if (result === "pending") enter(state, TRANSITIONS.get(record.operation)?.pending);
@@ -111,7 +111,7 @@ function replacesDefinition(current: OperationHistory | undefined, record: Opera
   if (APPLIES_PARAMETERS.has(record.operation)) return true;
   if (record.operation !== "monitor" && record.operation !== "promote" && record.operation !== "demote") return false;
   if (!current) return true;
-  const authoritative = APPLIES_PARAMETERS.has(current.operation) && resultOf(current) !== "failure";
+  const authoritative = APPLIES_PARAMETERS.has(current.operation) && classifyResult(current) !== "failure";
   return !authoritative && record.digest !== current.digest;
 }
 

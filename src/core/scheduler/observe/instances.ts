@@ -2,8 +2,8 @@
 import type { ResourceId } from "../../model/names.js";
 import type { NodeStateInput, OperationHistory, ResourceHistory } from "../input.js";
 import type { NodeSettings, PrimitiveSettings, Settings } from "../resolve/settings.js";
-import { type Counter, readCounters } from "./failures.js";
-import { isNeverStarted, type LocalStatus, localStatus } from "./local-status.js";
+import { type FailCounter, readCounters } from "./failures.js";
+import { computeLocalStatus, isNeverStarted, type LocalStatus } from "./local-status.js";
 import type { InstanceIdentity, NodeIndex, ObservedNode } from "./observation.js";
 
 /** An instance with its status on each node that reports anything about it, in node order. */
@@ -20,7 +20,7 @@ export interface ReportingNode {
 }
 
 const NUMBERED_ID = /^(.+):(\d+)$/;
-const NO_COUNTERS: readonly Counter[] = [];
+const NO_COUNTERS: readonly FailCounter[] = [];
 
 /** The configured instances in configuration order, then the orphans, active or not. */
 export function reportedInstances(settings: Settings, nodes: readonly ReportingNode[]): readonly ReportedInstance[] {
@@ -55,7 +55,7 @@ class InstanceRegistry {
     const counters = this.countersOn(nodeSettings);
     const statusOf = (instance: ReportedInstance, history: ResourceHistory | undefined) => {
       const report = { node, nodeSettings, history, counters: counters.get(instance) ?? NO_COUNTERS };
-      return localStatus(instance.resource, report, this.settings.now);
+      return computeLocalStatus(instance.resource, report, this.settings.now);
     };
     const presumedStopped = node.presence === "offline" && !this.settings.options["stonith-enabled"];
     for (const recorded of state?.histories ?? []) {
@@ -82,8 +82,8 @@ class InstanceRegistry {
     }
   }
 
-  private countersOn(node: NodeSettings): ReadonlyMap<ReportedInstance, readonly Counter[]> {
-    const counters = new Map<ReportedInstance, readonly Counter[]>();
+  private countersOn(node: NodeSettings): ReadonlyMap<ReportedInstance, readonly FailCounter[]> {
+    const counters = new Map<ReportedInstance, readonly FailCounter[]>();
     for (const counter of readCounters(node.attributes)) {
       const instance = this.find(counter.resource, node.index);
       if (instance) counters.set(instance, [...(counters.get(instance) ?? []), counter]);

@@ -4,10 +4,10 @@ import { isProbe } from "../../cib/operation-result.js";
 import { OcfRc } from "../../model/ocf.js";
 import { ExecutionStatus, type OperationHistory, type ResourceHistory } from "../input.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
-import { driftOf, hasHiddenValues } from "./drift.js";
+import { detectDrift, hasHiddenValues } from "./drift.js";
 import {
-  type Counter,
   countExpiry,
+  type FailCounter,
   failureBans,
   latestFailure,
   recordExpiry,
@@ -16,18 +16,18 @@ import {
 } from "./failures.js";
 import { foldHistory, type LocalState, NO_HISTORY } from "./history.js";
 import type { Activity, Cleanup, FailCount, FailureBan, Monitor, ObservedNode } from "./observation.js";
-import { resultOf } from "./results.js";
+import { classifyResult } from "./results.js";
 
 /** The report of one node about one instance. */
-export interface Report {
+export interface InstanceReport {
   readonly node: ObservedNode;
   readonly nodeSettings: NodeSettings;
   readonly history: ResourceHistory | undefined;
-  readonly counters: readonly Counter[];
+  readonly counters: readonly FailCounter[];
 }
 
 export interface LocalStatus {
-  readonly report: Report;
+  readonly report: InstanceReport;
   readonly state: Readonly<LocalState>;
   readonly activity: Activity | undefined;
   readonly monitors: readonly Monitor[];
@@ -45,27 +45,27 @@ interface Penalties {
   readonly expiresAt: number;
 }
 
-export function localStatus(resource: PrimitiveSettings, report: Report, now: number): LocalStatus {
+export function computeLocalStatus(resource: PrimitiveSettings, report: InstanceReport, now: number): LocalStatus {
   const { node, nodeSettings, history, counters } = report;
   const isExpired = (record: OperationHistory) =>
     recordExpiry(resource, counters, record) <= now ||
-    (resultOf(record) === "unusable" && isOutdated(resource, report, record));
+    (classifyResult(record) === "unusable" && isOutdated(resource, report, record));
   const folded = history ? foldHistory(history.operations, { resource, isExpired }) : NO_HISTORY;
   const agent = history?.agent ?? resource.agent;
   // Results of a previous agent say nothing about the configured one, but a service it started must still be stopped.
   const state = folded.role === "Stopped" && isReplaced(resource, agent) ? NO_HISTORY : folded;
   const monitors = state.monitors.map((record) => {
-    const expired = resultOf(record) === "failure" && isExpired(record);
-    const stale = expired || driftOf(record, resource, nodeSettings) !== undefined;
+    const expired = classifyResult(record) === "failure" && isExpired(record);
+    const stale = expired || detectDrift(record, resource, nodeSettings) !== undefined;
     return { node: node.index, operation: record.operation, interval: record.interval, stale };
   });
   const failed = counters.length > 0 || state.failures.length > 0;
   return {
     report,
     state,
-    activity: state.role === "Stopped" ? undefined : activityOf(resource, report, state, agent),
+    activity: state.role === "Stopped" ? undefined : buildActivity(resource, report, state, agent),
     monitors,
-    penalties: failed ? penaltiesOf(resource, report, state, now) : undefined,
+    penalties: failed ? computePenalties(resource, report, state, now) : undefined,
   };
 }
 
@@ -74,8 +74,9 @@ export function isNeverStarted(
   resource: PrimitiveSettings,
   { operations, agent, shutdownLock }: ResourceHistory,
 ): boolean {
-  const only = operations.length === 1 ? operations[0] : undefined;
-  if (only?.rc !== OcfRc.notRunning || only.status !== ExecutionStatus.done || !isProbe(only)) return false;
+  const soleRecord = operations.length === 1 ? operations[0] : undefined;
+  if (soleRecord?.rc !== OcfRc.notRunning || soleRecord.status !== ExecutionStatus.done || !isProbe(soleRecord))
+    return false;
   return shutdownLock === undefined && isSameAgent(resource.agent, agent);
 }
 
@@ -86,16 +87,16 @@ function isReplaced(resource: PrimitiveSettings, agent: AgentName): boolean {
 /** Whether the operation is known to have run with other parameters than the current ones. */
 function isOutdated(
   resource: PrimitiveSettings,
-  { nodeSettings }: Report,
+  { nodeSettings }: InstanceReport,
   record: OperationHistory | undefined,
 ): boolean {
   if (!record || record.operation === "stop" || hasHiddenValues(resource.parametersOn(nodeSettings))) return false;
-  return driftOf(record, resource, nodeSettings) !== undefined;
+  return detectDrift(record, resource, nodeSettings) !== undefined;
 }
 
-function activityOf(
+function buildActivity(
   resource: PrimitiveSettings,
-  report: Report,
+  report: InstanceReport,
   state: Readonly<LocalState>,
   agent: AgentName,
 ): Activity {
@@ -108,13 +109,18 @@ function activityOf(
     // The loss of a node takes precedence: fencing recovers the resource whatever `on-fail` says.
     failure: node.unclean && node.presence !== "online" ? undefined : failure,
     failureIgnored,
-    drift: isReplaced(resource, agent) ? "restart" : definition && driftOf(definition, resource, nodeSettings),
+    drift: isReplaced(resource, agent) ? "restart" : definition && detectDrift(definition, resource, nodeSettings),
     agent,
   };
 }
 
 /** Quorate rule: a changed definition may have fixed the cause of a failure, so the resource gets another attempt. */
-function penaltiesOf(resource: PrimitiveSettings, report: Report, state: Readonly<LocalState>, now: number): Penalties {
+function computePenalties(
+  resource: PrimitiveSettings,
+  report: InstanceReport,
+  state: Readonly<LocalState>,
+  now: number,
+): Penalties {
   const { node, history, counters } = report;
   const current = state.failures.filter(({ record }) => !isOutdated(resource, report, record));
   const outdated =

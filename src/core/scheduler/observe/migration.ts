@@ -11,23 +11,23 @@ import type { PrimitiveSettings } from "../resolve/settings.js";
 import type { LocalStatus } from "./local-status.js";
 import type { Activity, ObservedInstance } from "./observation.js";
 
-type Whereabouts = Pick<ObservedInstance, "active" | "migration" | "danglingSources">;
+type InstanceLocation = Pick<ObservedInstance, "active" | "migration" | "danglingSources">;
 
 /**
  * What the target has done since `migrate_to`: finished `migrate_from`, nothing that would rule that step out, or
  * something else. `unknown`: it has no history, so a probe will tell.
  */
-type Progress = "arrived" | "waiting" | "diverged" | "unknown";
+type MigrationProgress = "arrived" | "waiting" | "diverged" | "unknown";
 
 /** Where an instance is active once migrations are taken into account. */
-export function whereabouts(
+export function locateInstance(
   resource: PrimitiveSettings,
   statuses: readonly LocalStatus[],
   globalCallIds: boolean,
-): Whereabouts {
+): InstanceLocation {
   const active: Activity[] = [];
   for (const { activity } of statuses) if (activity) active.push(activity);
-  let result: Whereabouts = { active, migration: undefined, danglingSources: [] };
+  let result: InstanceLocation = { active, migration: undefined, danglingSources: [] };
   for (const source of statuses) {
     const { departure } = source.state;
     if (!departure) {
@@ -35,7 +35,7 @@ export function whereabouts(
       continue;
     }
     const target = statuses.find((other) => other !== source && other.report.node.name === departure.migrateTarget);
-    const progress = target ? progressOf(source, target, departure, globalCallIds) : "unknown";
+    const progress = target ? migrationProgress(source, target, departure, globalCallIds) : "unknown";
     result =
       progress === "arrived"
         ? afterArrival(result, source)
@@ -52,12 +52,12 @@ function isCleaningUp({ state, report }: LocalStatus, target: LocalStatus, globa
   return target.report !== report && !(state.last && happenedAfter(state.last, arrival, globalCallIds));
 }
 
-function progressOf(
+function migrationProgress(
   source: LocalStatus,
   target: LocalStatus,
   departure: OperationHistory,
   globalCallIds: boolean,
-): Progress {
+): MigrationProgress {
   const { last, pending, failure } = target.state;
   if (pending?.operation === "migrate_from") return "waiting";
   if (!last) return "unknown";
@@ -76,7 +76,7 @@ function happenedAfter(record: OperationHistory, departure: OperationHistory, gl
 }
 
 /** The source only has to clean up. If that stop has failed, the resource still counts as active there. */
-function afterArrival(before: Whereabouts, { activity, report }: LocalStatus): Whereabouts {
+function afterArrival(before: InstanceLocation, { activity, report }: LocalStatus): InstanceLocation {
   if (!activity || activity.failure) return before;
   const dangling = report.node.presence === "online" && !report.node.maintenance ? [activity.node] : [];
   return {
@@ -93,7 +93,11 @@ interface Interruption {
   readonly waiting: boolean;
 }
 
-function afterInterruption(before: Whereabouts, resource: PrimitiveSettings, interruption: Interruption): Whereabouts {
+function afterInterruption(
+  before: InstanceLocation,
+  resource: PrimitiveSettings,
+  interruption: Interruption,
+): InstanceLocation {
   const { source, target, departure, waiting } = interruption;
   const from = source.activity;
   if (!from && !waiting) return before;

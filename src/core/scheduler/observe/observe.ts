@@ -8,8 +8,8 @@ import type { ResourceId } from "../../model/names.js";
 import type { ScheduleInput } from "../input.js";
 import type { Settings } from "../resolve/settings.js";
 import { type ReportedInstance, reportedInstances } from "./instances.js";
-import { type LocalStatus, localStatus } from "./local-status.js";
-import { whereabouts } from "./migration.js";
+import { computeLocalStatus, type LocalStatus } from "./local-status.js";
+import { locateInstance } from "./migration.js";
 import { canFence, joinDeadline, observeNode } from "./nodes.js";
 import type {
   Cleanup,
@@ -21,8 +21,8 @@ import type {
   ObservedNode,
   UncleanCause,
 } from "./observation.js";
-import { shutdownLockOf } from "./shutdown-lock.js";
-import { unfencingOf } from "./unfencing.js";
+import { findShutdownLock } from "./shutdown-lock.js";
+import { observeUnfencing } from "./unfencing.js";
 
 export function observe(input: ScheduleInput, settings: Settings): Observation {
   const states = new Map(input.states.map((state) => [state.name, state]));
@@ -44,7 +44,7 @@ export function observe(input: ScheduleInput, settings: Settings): Observation {
     nodes: decideFencing(context, instances),
     instances,
     instancesOf: groupByResource(settings, instances),
-    cleanups: reported.flatMap((instance) => cleanupsOf(context, instance)),
+    cleanups: reported.flatMap((instance) => findCleanups(context, instance)),
     recheckAt: nextTimeout(context, reported),
   };
 }
@@ -67,7 +67,7 @@ function keepStartFailures(instance: ReportedInstance, now: number): ReportedIns
   if (!instance.statuses.some(failedToStart) || !instance.statuses.some(works)) return instance;
   const resource = { ...instance.resource, failureTimeout: 0 };
   const statuses = instance.statuses.map((each) =>
-    failedToStart(each) ? localStatus(resource, each.report, now) : each,
+    failedToStart(each) ? computeLocalStatus(resource, each.report, now) : each,
   );
   return { ...instance, statuses };
 }
@@ -109,7 +109,7 @@ function decideFencing({ input, settings, nodes }: Context, instances: readonly 
     if (node.unclean) return { ...node, fence: canFence(input, settings, nodes, node) };
     const nodeSettings = settings.nodes[node.index];
     if (!settings.unfencing || node.presence !== "online" || !nodeSettings) return node;
-    return { ...node, unfence: unfencingOf(nodeSettings, devices) };
+    return { ...node, unfence: observeUnfencing(nodeSettings, devices) };
   });
 }
 
@@ -130,12 +130,12 @@ function isStoppedOrphan({ kind, statuses }: ReportedInstance): boolean {
 function observeInstance(context: Context, instance: ReportedInstance, index: number): ObservedInstance {
   const { input, settings, nodes, cloneBans } = context;
   const { kind, resource, number, node, statuses } = instance;
-  const { active, migration, danglingSources } = whereabouts(resource, statuses, input.globalCallIds ?? false);
-  const { unprobed, probing, monitors } = monitoringOf(instance, context);
+  const { active, migration, danglingSources } = locateInstance(resource, statuses, input.globalCallIds ?? false);
+  const { unprobed, probing, monitors } = observeMonitoring(instance, context);
   const failed = statuses.filter(({ penalties }) => penalties);
   const bans = failed.flatMap(({ penalties }) => penalties?.bans ?? []);
   const cloneBan = cloneBans.get(resource.id);
-  const lock = shutdownLockOf(settings, instance);
+  const lock = findShutdownLock(settings, instance);
   // A node that fails before it has stopped the resource was not shut down cleanly. A later failure leaves the lock.
   const failsWhileActive = active.some(({ node }) => nodes[node]?.unclean);
   return {
@@ -160,7 +160,7 @@ function observeInstance(context: Context, instance: ReportedInstance, index: nu
   };
 }
 
-function monitoringOf({ kind, node, statuses, neverStarted }: ReportedInstance, { online }: Context) {
+function observeMonitoring({ kind, node, statuses, neverStarted }: ReportedInstance, { online }: Context) {
   const probed = [...neverStarted];
   const probing: NodeIndex[] = [];
   const monitors: Monitor[] = [];
@@ -182,7 +182,7 @@ function groupByResource({ primitives }: Settings, instances: readonly ObservedI
   return groups;
 }
 
-function cleanupsOf({ settings, nodes }: Context, instance: ReportedInstance): readonly Cleanup[] {
+function findCleanups({ settings, nodes }: Context, instance: ReportedInstance): readonly Cleanup[] {
   const cleanups: Cleanup[] = [];
   const { historyId: resource, statuses } = instance;
   const obsolete = isStoppedOrphan(instance);
@@ -192,7 +192,7 @@ function cleanupsOf({ settings, nodes }: Context, instance: ReportedInstance): r
     if (obsolete) cleanups.push({ node, resource, scope: "history", cause: "orphan" });
     else if (penalties?.reset) cleanups.push({ node, resource, scope: "failures", cause: penalties.reset });
   }
-  const lock = shutdownLockOf(settings, instance);
+  const lock = findShutdownLock(settings, instance);
   if (lock && lock.expiresAt <= settings.now && lock.node.presence === "offline") {
     cleanups.push({ node: lock.node.index, resource, scope: "history", cause: "lock-expired" });
   }
@@ -206,7 +206,7 @@ function nextTimeout({ input, settings }: Context, instances: readonly ReportedI
   };
   for (const state of input.states) consider(joinDeadline(settings, state));
   for (const instance of instances) {
-    consider(shutdownLockOf(settings, instance)?.expiresAt);
+    consider(findShutdownLock(settings, instance)?.expiresAt);
     for (const { penalties } of instance.statuses) if (penalties) consider(penalties.expiresAt);
   }
   return earliest < Infinity ? earliest : undefined;

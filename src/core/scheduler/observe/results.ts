@@ -20,7 +20,7 @@ const HARD_STATUSES: ReadonlySet<number> = new Set([
 ]);
 
 /** Pacemaker Administration, "How Are OCF Return Codes Interpreted?" and "OCF Return Codes". */
-export function resultOf(record: OperationHistory): Result {
+export function classifyResult(record: OperationHistory): Result {
   const { operation, interval, status } = record;
   if (operation === "notify" || status === ExecutionStatus.cancelled) return "irrelevant";
   if (status === ExecutionStatus.pending) return "pending";
@@ -39,7 +39,7 @@ export function resultOf(record: OperationHistory): Result {
 }
 
 /** Whether a failure rules out its node (`hard`), all nodes (`fatal`) or none (`soft`). */
-export function severityOf({ status, rc, interval }: OperationHistory): "soft" | "hard" | "fatal" {
+export function failureSeverity({ status, rc, interval }: OperationHistory): "soft" | "hard" | "fatal" {
   if (HARD_STATUSES.has(status)) return "hard";
   if (status === ExecutionStatus.timedOut) return "soft";
   if (status === ExecutionStatus.fatalError || rc === OcfRc.notConfigured) return "fatal";
@@ -53,9 +53,9 @@ export function severityOf({ status, rc, interval }: OperationHistory): "soft" |
  * Sorts one node's records by call id (Pacemaker Explained, "Complex Operation History Example"). All results of a
  * recurring operation share a call id, so time decides between them, and in doubt the failure is the later one.
  */
-export function chronological(records: readonly OperationHistory[]): readonly OperationHistory[] {
+export function sortChronologically(records: readonly OperationHistory[]): readonly OperationHistory[] {
   if (records.length < 2) return records;
-  const failed = (record: OperationHistory) => Number(resultOf(record) === "failure");
+  const failed = (record: OperationHistory) => Number(classifyResult(record) === "failure");
   const position = (record: OperationHistory) => (record.callId < 0 ? estimateCallId(record, records) : record.callId);
   return [...records].sort(
     (a, b) => position(a) - position(b) || (a.lastRcChange ?? 0) - (b.lastRcChange ?? 0) || failed(a) - failed(b),

@@ -11,7 +11,7 @@ export interface ShutdownLock {
 }
 
 /** An active resource is locked while its node shuts down. A stopped one is locked if its history says so. */
-export function shutdownLockOf({ options }: Settings, instance: ReportedInstance): ShutdownLock | undefined {
+export function findShutdownLock({ options }: Settings, instance: ReportedInstance): ShutdownLock | undefined {
   if (!options["shutdown-lock"] || instance.kind !== "primitive" || instance.resource.isFenceDevice) return undefined;
   const active = instance.statuses.filter(({ activity }) => activity);
   const holder = (active.length > 0 ? active : instance.statuses).find((status) => lockedSince(status) > 0);

@@ -1,15 +1,15 @@
 /** Which nodes must be unfenced (Pacemaker Explained, "Unfencing" and "Special node attributes"). */
 import type { Values } from "../../cib/configuration.js";
-import { digestOf } from "../resolve/digest.js";
+import { computeDigest } from "../resolve/digest.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
 import { publicDigest } from "./drift.js";
 import { isSet } from "./nodes.js";
 import type { ObservedInstance, Unfencing } from "./observation.js";
 
 /** `instances`: those of the fence devices that provide unfencing. */
-export function unfencingOf(node: NodeSettings, instances: readonly ObservedInstance[]): Unfencing | undefined {
+export function observeUnfencing(node: NodeSettings, instances: readonly ObservedInstance[]): Unfencing | undefined {
   const devices = [...new Set(instances.map(({ resource }) => resource))];
-  const all = digestEntries(devices, node, digestOf);
+  const all = digestEntries(devices, node, computeDigest);
   const digests = { all: all.join(""), secure: digestEntries(devices, node, publicDigest).join("") };
   if (!isSet(node.attributes["#node-unfenced"])) return { cause: "never-unfenced", digests };
   // Entries of cloned devices may carry an instance number.

@@ -10,7 +10,10 @@ export const NO_VALUES: Values = Object.freeze({});
 export type ValuesOnNode = (node: NodeSettings) => Values;
 
 /** The configuration stores a single set without a rule as plain values. This returns sets for either form. */
-export function setsOf(plain: Values | undefined, sets: readonly AttributeSet[] = []): readonly AttributeSet[] {
+export function toAttributeSets(
+  plain: Values | undefined,
+  sets: readonly AttributeSet[] = [],
+): readonly AttributeSet[] {
   return plain && Object.keys(plain).length > 0 ? [{ id: "", score: 0, values: plain }, ...sets] : sets;
 }
 

@@ -23,7 +23,7 @@ const ESCAPES: Values = {
 };
 
 /** 32 hexadecimal digits. */
-export function digestOf(parameters: Values): string {
+export function computeDigest(parameters: Values): string {
   const attributes = Object.keys(parameters)
     .filter((name) => !EXCLUDED.has(name))
     .sort()
@@ -32,8 +32,8 @@ export function digestOf(parameters: Values): string {
 }
 
 /** The digest of only the named parameters, such as those that cannot be reloaded. */
-export function digestOfNamed(parameters: Values, names: readonly string[]): string {
-  return digestOf(pick(parameters, ...names.filter((name) => Object.hasOwn(parameters, name))));
+export function computeNamedDigest(parameters: Values, names: readonly string[]): string {
+  return computeDigest(pick(parameters, ...names.filter((name) => Object.hasOwn(parameters, name))));
 }
 
 /** The digests of one parameter record, keyed by the operation options that they also cover. */
@@ -48,7 +48,8 @@ export function operationDigest(operation: OperationSettings, node: NodeSettings
   const parameters = operation.digestedParametersOn(node);
   const cache = cachedDigests(parameters);
   const key = interval > 0 ? `${timeout} ${meta.fails} ${meta.timeouts}` : "";
-  const digest = cache.get(key) ?? digestOf(interval > 0 ? withRecurringOptions(parameters, operation) : parameters);
+  const digest =
+    cache.get(key) ?? computeDigest(interval > 0 ? withRecurringOptions(parameters, operation) : parameters);
   cache.set(key, digest);
   return digest;
 }

@@ -2,7 +2,7 @@
 import type { Values } from "../../cib/configuration.js";
 import { addScores, INFINITY, type Score } from "../../model/score.js";
 import type { ScheduleInput } from "../input.js";
-import { evaluateSets, setsOf } from "./attribute-sets.js";
+import { evaluateSets, toAttributeSets } from "./attribute-sets.js";
 import type { ClusterOptions, NodeSettings } from "./settings.js";
 import { lenientScore, readUtilization } from "./typed-values.js";
 
@@ -12,8 +12,8 @@ export function resolveNodes(input: ScheduleInput, options: ClusterOptions): rea
   const states = new Map(input.states.map((state) => [state.name, state]));
   return input.nodes.map(({ name, id }, index) => {
     const [config, state] = [configuration.nodes[name], states.get(name)];
-    const permanent = evaluateSets(setsOf(config?.attributes, config?.attributeSets), { now });
-    const capacity = evaluateSets(setsOf(config?.utilization, config?.utilizationSets), { now });
+    const permanent = evaluateSets(toAttributeSets(config?.attributes, config?.attributeSets), { now });
+    const capacity = evaluateSets(toAttributeSets(config?.utilization, config?.utilizationSets), { now });
     const attributes: Record<string, string> = Object.assign(Object.create(null), permanent, state?.attributes);
     Object.assign(
       attributes,
@@ -26,7 +26,8 @@ export function resolveNodes(input: ScheduleInput, options: ClusterOptions): rea
       attributes,
       capacity: readUtilization({ ...capacity, ...state?.utilization }),
       health: healthScore(attributes, options),
-      attributeScore: (attribute) => (attributes[attribute] ? scoreOf(attributes[attribute], options) : undefined),
+      attributeScore: (attribute) =>
+        attributes[attribute] ? healthValueScore(attributes[attribute], options) : undefined,
     };
   });
 }
@@ -52,7 +53,7 @@ function healthScore(attributes: Values, options: ClusterOptions): Score {
   if (strategy === "none") return 0;
   return Object.entries(attributes)
     .filter(([name]) => name.startsWith("#health"))
-    .map(([, value]) => scoreOf(value, options))
+    .map(([, value]) => healthValueScore(value, options))
     .reduce(addScores, strategy === "progressive" ? options["node-health-base"] : 0);
 }
 
@@ -63,7 +64,7 @@ const FIXED_COLOR_SCORES = new Map([
   ["only-green", { red: -INFINITY, yellow: -INFINITY, green: 0 }],
 ]);
 
-function scoreOf(value: string, options: ClusterOptions): Score {
+function healthValueScore(value: string, options: ClusterOptions): Score {
   const color = value.toLowerCase();
   if (color !== "red" && color !== "yellow" && color !== "green") return lenientScore(value) ?? 0;
   return FIXED_COLOR_SCORES.get(options["node-health-strategy"])?.[color] ?? options[`node-health-${color}`];

@@ -5,7 +5,14 @@ import { OPERATION_OPTIONS } from "../../cib/options/registry.js";
 import type { Millis } from "../../model/duration.js";
 import { pick } from "../../model/records.js";
 import { parseRole, type Role } from "../../model/role.js";
-import { evaluatePerNode, evaluateSets, NO_VALUES, override, setsOf, type ValuesOnNode } from "./attribute-sets.js";
+import {
+  evaluatePerNode,
+  evaluateSets,
+  NO_VALUES,
+  override,
+  toAttributeSets,
+  type ValuesOnNode,
+} from "./attribute-sets.js";
 import type { OnFail, OperationSettings, PrimitiveSettings } from "./settings.js";
 import { optionReader } from "./typed-values.js";
 
@@ -81,7 +88,7 @@ function define(config: OperationConfig, { now, agent, splitOptions }: Operation
     interval,
     role: readOperationOptions(properties).role,
     meta,
-    parameters: setsOf(parameters, paramSets),
+    parameters: toAttributeSets(parameters, paramSets),
   };
 }
 

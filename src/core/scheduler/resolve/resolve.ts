@@ -1,6 +1,6 @@
 /** The first stage of the scheduler: applies templates, inheritance, defaults and rules to the configuration. */
 import type { ScheduleInput } from "../input.js";
-import { setsOf } from "./attribute-sets.js";
+import { toAttributeSets } from "./attribute-sets.js";
 import { clusterOptions } from "./cluster-options.js";
 import { resolveNodes } from "./nodes.js";
 import { optionSplitter } from "./operations.js";
@@ -18,8 +18,8 @@ export function resolve(input: ScheduleInput): Settings {
     input,
     options,
     templates: new Map(configuration.templates?.map((template) => [template.id, template])),
-    resourceDefaults: setsOf(configuration.rscDefaults, configuration.rscDefaultSets),
-    operationDefaults: setsOf(configuration.opDefaults, configuration.opDefaultSets),
+    resourceDefaults: toAttributeSets(configuration.rscDefaults, configuration.rscDefaultSets),
+    operationDefaults: toAttributeSets(configuration.opDefaults, configuration.opDefaultSets),
     splitOptions: optionSplitter(),
     unfencing: false,
   });

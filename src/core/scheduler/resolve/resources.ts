@@ -9,7 +9,7 @@ import { CLONE_META, RESOURCE_META } from "../../cib/options/registry.js";
 import { parseBoolean } from "../../model/boolean.js";
 import type { Role } from "../../model/role.js";
 import type { ScheduleInput } from "../input.js";
-import { evaluatePerNode, evaluateSets, NO_VALUES, override, setsOf } from "./attribute-sets.js";
+import { evaluatePerNode, evaluateSets, NO_VALUES, override, toAttributeSets } from "./attribute-sets.js";
 import { type OptionSplitter, resolveOperations, withTemplateOperations } from "./operations.js";
 import type {
   CloneSettings,
@@ -62,18 +62,20 @@ function resolveCloneable(resource: Primitive | Group, scope: ClusterScope, ance
   return resolvePrimitive(resource, scope, ancestors);
 }
 
-function layerOf(resource: Resource, { templates, input: { now } }: ClusterScope): Layer {
+function buildLayer(resource: Resource, { templates, input: { now } }: ClusterScope): Layer {
   const primitive = resource.kind === "primitive" ? resource : undefined;
   const template = templates.get(primitive?.template ?? "");
   const context = { now, agent: primitive?.agent };
-  const metaSets = setsOf(resource.meta, resource.metaSets).map(withoutPlaceholders);
+  const metaSets = toAttributeSets(resource.meta, resource.metaSets).map(withoutPlaceholders);
   const own = evaluateSets(metaSets, context);
   return {
     id: resource.id,
     template,
-    meta: template ? evaluateSets(setsOf(template.meta, template.metaSets).concat(metaSets), context) : own,
+    meta: template ? evaluateSets(toAttributeSets(template.meta, template.metaSets).concat(metaSets), context) : own,
     metaWithoutTemplate: own,
-    parameters: setsOf(template?.params, template?.paramSets).concat(setsOf(resource.params, resource.paramSets)),
+    parameters: toAttributeSets(template?.params, template?.paramSets).concat(
+      toAttributeSets(resource.params, resource.paramSets),
+    ),
   };
 }
 
@@ -105,7 +107,7 @@ function resolveCommon(resource: Resource, layers: readonly Layer[], scope: Clus
     // Pacemaker Explained, "Exempting a Resource from Health Restrictions": a clone decides for its instances.
     allowUnhealthyNodes: clone?.allowUnhealthyNodes ?? typed["allow-unhealthy-nodes"],
     parametersOn: evaluatePerNode(parameterLayers, now),
-    originOf: (name) => (meta[name] === undefined ? undefined : originOf(name, layers)),
+    originOf: (name) => (meta[name] === undefined ? undefined : findOptionOrigin(name, layers)),
   } satisfies CommonSettings;
 }
 
@@ -113,7 +115,7 @@ function highestRole(targetRole: Role, promotable: boolean): CommonSettings["tar
   return targetRole === "Stopped" || (targetRole === "Unpromoted" && promotable) ? targetRole : "Started";
 }
 
-function originOf(name: string, layers: readonly Layer[]): string {
+function findOptionOrigin(name: string, layers: readonly Layer[]): string {
   const layer = layers.findLast(({ meta }) => meta[name] !== undefined);
   if (!layer) return "rsc_defaults";
   return layer.template && layer.metaWithoutTemplate[name] !== layer.meta[name] ? layer.template.id : layer.id;
@@ -123,7 +125,7 @@ export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ance
   const { now } = scope.input;
   const { agent } = primitive;
   const { group, clone } = ancestors;
-  const layer = layerOf(primitive, scope);
+  const layer = buildLayer(primitive, scope);
   const layers = [...ancestors.layers, layer];
   const { template } = layer;
   const common = resolveCommon(primitive, layers, scope, clone);
@@ -132,8 +134,8 @@ export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ance
   const deviceParameters = isFenceDevice
     ? layers.map(({ parameters }) => evaluateSets(parameters, { now })).reduce(override)
     : NO_VALUES;
-  const utilization = setsOf(template?.utilization, template?.utilizationSets).concat(
-    setsOf(primitive.utilization, primitive.utilizationSets),
+  const utilization = toAttributeSets(template?.utilization, template?.utilizationSets).concat(
+    toAttributeSets(primitive.utilization, primitive.utilizationSets),
   );
   const operations = resolveOperations(withTemplateOperations(primitive.operations, template?.operations ?? []), {
     now,
@@ -184,7 +186,7 @@ function supportsHandover({ provider, type }: PrimitiveSettings["agent"]): boole
 }
 
 function resolveGroup(config: Group, scope: ClusterScope, { layers: outer, clone }: Ancestors): GroupSettings {
-  const layer = layerOf(config, scope);
+  const layer = buildLayer(config, scope);
   const layers = [...outer, layer];
   const members: PrimitiveSettings[] = [];
   const group: GroupSettings = {
@@ -202,7 +204,7 @@ function resolveGroup(config: Group, scope: ClusterScope, { layers: outer, clone
 
 /** Pacemaker Explained, "Clone Options". Quorate rule: an explicit `clone-max=0` means no instances. */
 function resolveClone(config: Clone, scope: ClusterScope): CloneSettings {
-  const layers = [layerOf(config, scope)];
+  const layers = [buildLayer(config, scope)];
   const common = resolveCommon(config, layers, scope);
   const typed = readCloneMeta(common.meta);
   const { promotable, notify, ordered, interleave } = typed;

@@ -10,16 +10,16 @@ import type { Fencing, MonitorChange, Plan, Probe, Step } from "../diff/plan.js"
 import type { FenceAction, ResourceAction } from "../graph.js";
 import { operationDigest } from "../resolve/digest.js";
 import { type AgentCall, agentEnvironment } from "./agent-environment.js";
-import type { Draft } from "./graph-builder.js";
+import type { ActionDraft } from "./graph-builder.js";
 
-interface Call extends Pick<AgentCall, "expectedRc" | "migration" | "notification"> {
+interface InstanceCall extends Pick<AgentCall, "expectedRc" | "migration" | "notification"> {
   readonly instance: number;
   readonly node: number;
   readonly operation: string;
   readonly interval?: Millis;
 }
 
-export function resourceAction(model: Model, plan: Plan, call: Call): Draft<ResourceAction> {
+export function resourceAction(model: Model, plan: Plan, call: InstanceCall): ActionDraft<ResourceAction> {
   const { interval = 0, expectedRc = OcfRc.ok, migration, notification } = call;
   const { resource: primitive, historyId } = instanceAt(model, call.instance);
   const node = at(model.settings.nodes, call.node);
@@ -41,13 +41,13 @@ export function resourceAction(model: Model, plan: Plan, call: Call): Draft<Reso
 }
 
 /** An implied step becomes a barrier, so that orderings still pass through it. */
-export function stepAction(model: Model, plan: Plan, step: Step, notification: Values | undefined): Draft {
+export function stepAction(model: Model, plan: Plan, step: Step, notification: Values | undefined): ActionDraft {
   const { instance, node } = step;
   if (step.implied) {
     return { kind: "pseudo", task: `implied ${step.operation} of ${instanceLabel(model, plan, instance)}` };
   }
   const operation = step.operation === "reload" ? "reload-agent" : step.operation;
-  const migration = operation.startsWith("migrate_") ? migrationOf(model, plan, instance) : undefined;
+  const migration = operation.startsWith("migrate_") ? findMigration(model, plan, instance) : undefined;
   const action = {
     ...resourceAction(model, plan, { instance, node, operation, migration, notification }),
     ...lockTakenBy(model, step),
@@ -64,7 +64,7 @@ function lockTakenBy(model: Model, { instance, node, operation }: Step): Pick<Re
 }
 
 /** The steps of a migration end with `migrate_from` on the target and `stop` on the source. */
-function migrationOf(model: Model, plan: Plan, instance: number): AgentCall["migration"] {
+function findMigration(model: Model, plan: Plan, instance: number): AgentCall["migration"] {
   const nodes = at(plan.steps, instance)
     .slice(-2)
     .map(({ node }) => at(model.settings.nodes, node).name);
@@ -72,12 +72,12 @@ function migrationOf(model: Model, plan: Plan, instance: number): AgentCall["mig
 }
 
 /** A probe expects what the plan assumed, so that any other result aborts the transition. */
-export function probeAction(model: Model, plan: Plan, { instance, node }: Probe): Draft {
+export function probeAction(model: Model, plan: Plan, { instance, node }: Probe): ActionDraft {
   const expectedRc = expectedIn(activityOn(instanceAt(model, instance), node)?.role ?? "Stopped");
   return resourceAction(model, plan, { instance, node, operation: "monitor", expectedRc });
 }
 
-export function monitorAction(model: Model, plan: Plan, monitor: MonitorChange): Draft {
+export function monitorAction(model: Model, plan: Plan, monitor: MonitorChange): ActionDraft {
   if (monitor.change === "cancel") return { ...resourceAction(model, plan, monitor), operation: "cancel" };
   const { role } = instanceAt(model, monitor.instance).resource.operation(monitor.operation, monitor.interval);
   return resourceAction(model, plan, { ...monitor, expectedRc: expectedIn(role) });
@@ -88,7 +88,7 @@ function expectedIn(role: string | undefined): ExitCode {
   return role === "Promoted" ? OcfRc.promoted : OcfRc.ok;
 }
 
-export function fenceAction(model: Model, fencing: Fencing): Draft<FenceAction> {
+export function fenceAction(model: Model, fencing: Fencing): ActionDraft<FenceAction> {
   const { name, unfence } = at(model.observation.nodes, fencing.node);
   const digests = fencing.action === "on" && unfence ? { digests: unfence.digests } : {};
   return { kind: "fence", ...fencing, node: name, ...digests };

@@ -2,7 +2,7 @@
 import type { Values } from "../../cib/configuration.js";
 import { at, groupBy } from "../../model/collections.js";
 import type { CloneScope, Model } from "../compile/model.js";
-import { instanceAt, isActivation, stepsOf } from "../diff/lookup.js";
+import { findSteps, instanceAt, isActivation } from "../diff/lookup.js";
 import { instanceLabel } from "../diff/numbers.js";
 import type { Plan, Step, StepOperation } from "../diff/plan.js";
 import { resourceAction } from "./actions.js";
@@ -17,7 +17,7 @@ export function orderClonePhases(transition: Transition): void {
   const { model, graph, steps } = transition;
   for (const { replicas, ordered } of model.clones) {
     const lists = PHASES.flatMap((phase) => {
-      const byReplica = replicas.map((replica) => transition.vertices(stepsOf(steps, replica, phase)));
+      const byReplica = replicas.map((replica) => transition.vertices(findSteps(steps, replica, phase)));
       // See `ordered` in Pacemaker Explained, "Clone Options".
       if (!ordered) return [byReplica.flat()];
       return isActivation(phase) ? byReplica : byReplica.reverse();
@@ -39,7 +39,7 @@ function notifyClone(transition: Transition, clone: CloneScope): void {
   let recipients = instances.flatMap((instance) => recipientsOf(model, instance));
   let previous = transition.vertices(transition.probesOf(instances));
   for (const phase of PHASES) {
-    const steps = stepsOf(transition.steps, instances, phase);
+    const steps = findSteps(transition.steps, instances, phase);
     if (steps.length === 0) continue;
     const vertices = transition.vertices(steps);
     const before = recipients.map((recipient) => notify(transition, recipient, "pre", phase));
@@ -108,7 +108,7 @@ function notifiedInstances(model: Model, plan: Plan, { replicas }: CloneScope): 
   return [...new Set([...labels, ...byLabel.keys()])].map((label) => {
     const instances = byLabel.get(label) ?? [];
     const nodesOf = (operation: StepOperation) =>
-      stepsOf(plan.steps, instances, operation)
+      findSteps(plan.steps, instances, operation)
         .filter(({ blocked }) => !blocked)
         .map(nameOf);
     const active = instances.flatMap((index) => instanceAt(model, index).active);

@@ -4,19 +4,19 @@ import { findCycles, postorder, shortestPath } from "../diff/digraph.js";
 import type { Action } from "../graph.js";
 
 /** An action without its place in the graph. */
-export type Draft<A = Action> = A extends Action ? Omit<A, "id" | "after"> : never;
+export type ActionDraft<A = Action> = A extends Action ? Omit<A, "id" | "after"> : never;
 
 export type Vertex = number;
 type Vertices = readonly Vertex[];
 
 export class GraphBuilder {
-  private readonly drafts: Draft[] = [];
+  private readonly drafts: ActionDraft[] = [];
   /** For each vertex, those that it waits for. */
   private readonly inputs: Vertex[][] = [];
   private readonly preferences: { readonly earlier: Vertex; readonly later: Vertex }[] = [];
   private readonly exclusions: (readonly Vertices[])[] = [];
 
-  add(draft: Draft): Vertex {
+  add(draft: ActionDraft): Vertex {
     this.inputs.push([]);
     return this.drafts.push(draft) - 1;
   }

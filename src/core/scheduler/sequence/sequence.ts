@@ -2,7 +2,7 @@
 import { at, groupBy } from "../../model/collections.js";
 import type { Model, OrderSide } from "../compile/model.js";
 import { awaitedFencing, isAbandoned, needsUnfencing } from "../diff/fencing.js";
-import { beginningOf, instanceAt, isActivation, stepsOfSide } from "../diff/lookup.js";
+import { findStepsOnSide, firstActivationStep, instanceAt, isActivation } from "../diff/lookup.js";
 import type { Plan, Probe, Step } from "../diff/plan.js";
 import type { TransitionGraph } from "../graph.js";
 import { monitorAction } from "./actions.js";
@@ -66,7 +66,7 @@ function orderUnfencing(transition: Transition): void {
     transition.require([unfencing], plan.probes.filter(isAffected));
     transition.require(
       [unfencing],
-      affected.filter(({ operation }) => isActivation(operation)).map((step) => beginningOf(steps, step)),
+      affected.filter(({ operation }) => isActivation(operation)).map((step) => firstActivationStep(steps, step)),
     );
     transition.prefer(
       affected.filter(({ operation }) => operation === "stop"),
@@ -93,7 +93,8 @@ function orderAcrossStoppedInstances(transition: Transition): void {
   const placeholders = new Map<string, Vertex>();
   const placeholdersOf = (side: OrderSide): Vertex[] => {
     const isSkipped = (index: number) =>
-      instanceAt(model, index).active.length === 0 && stepsOfSide(steps, { ...side, instances: [index] }).length === 0;
+      instanceAt(model, index).active.length === 0 &&
+      findStepsOnSide(steps, { ...side, instances: [index] }).length === 0;
     if (!side.instances.every(isSkipped)) return [];
     return side.instances.map((index) => {
       const key = `${side.action} ${index}`;
@@ -103,7 +104,7 @@ function orderAcrossStoppedInstances(transition: Transition): void {
     });
   };
   const verticesOf = (side: OrderSide) =>
-    transition.vertices(stepsOfSide(steps, side).filter((step) => !isAbandoned(model, step)));
+    transition.vertices(findStepsOnSide(steps, side).filter((step) => !isAbandoned(model, step)));
   for (const { first, then } of model.orders) {
     const [earlier, later] = [placeholdersOf(first), placeholdersOf(then)];
     if (earlier.length + later.length === 0) continue;

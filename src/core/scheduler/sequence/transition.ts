@@ -2,7 +2,7 @@
 import type { Values } from "../../cib/configuration.js";
 import { append } from "../../model/collections.js";
 import type { Model } from "../compile/model.js";
-import type { Steps } from "../diff/lookup.js";
+import type { StepsByInstance } from "../diff/lookup.js";
 import type { Fencing, Plan, Probe, Step } from "../diff/plan.js";
 import { fenceAction, probeAction, stepAction } from "./actions.js";
 import { GraphBuilder, type Vertex } from "./graph-builder.js";
@@ -12,7 +12,7 @@ type Entry = Fencing | Probe | Step;
 export class Transition {
   readonly graph = new GraphBuilder();
   /** The unblocked steps of each instance. */
-  readonly steps: Steps;
+  readonly steps: StepsByInstance;
   /** For a step of a clone with notifications, the barrier after the notifications that follow it. */
   readonly notified = new Map<Step, Vertex>();
   private readonly vertexOf = new Map<Entry, Vertex>();

@@ -56,7 +56,7 @@ function attempt(problem: Problem<unknown>, assumption: Assumption): Placement |
 function upstreamProblem<S>(problem: Problem<S>, assumption: Assumption): Problem<S> {
   const bySubject = new Map<number, Relation<S>[]>();
   for (const relation of problem.relations)
-    for (const index of subjectsOf(relation)) append(bySubject, index, relation);
+    for (const index of constrainedVariables(relation)) append(bySubject, index, relation);
   const relationsOf = (index: number) => bySubject.get(index) ?? [];
   const upstream = reachable(assumption.variables, (index) =>
     relationsOf(index).flatMap((relation) => ("primary" in relation ? relation.primary.variables : [])),
@@ -68,7 +68,7 @@ function upstreamProblem<S>(problem: Problem<S>, assumption: Assumption): Proble
   };
 }
 
-function subjectsOf(relation: Relation<unknown>): Iterable<number> {
+function constrainedVariables(relation: Relation<unknown>): Iterable<number> {
   if (relation.kind === "capacity") return relation.demands.keys();
   return (relation.kind === "limit" ? relation.members : relation.dependent).variables;
 }

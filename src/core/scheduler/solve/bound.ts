@@ -167,7 +167,7 @@ export class Bound {
     this.domains.meter.steps += 2 * roots.length;
     for (let index = 0; index < roots.length; index++) {
       const root = roots[index] as Subtree;
-      if (root.stale || !root.gains) root.gains = gainsOf(this.domains.of(root.vertex), this.table(root));
+      if (root.stale || !root.gains) root.gains = computeGains(this.domains.of(root.vertex), this.table(root));
       const { base, start, promotion } = root.gains;
       if (base !== 0n) value += base;
       if (start > 0n) starts.push(start);
@@ -202,7 +202,7 @@ export class Bound {
 }
 
 /** The base is the last option of the domain: the only one if the variable is decided, and otherwise STOPPED. */
-function gainsOf(domain: Domain, table: readonly bigint[]): Gains {
+function computeGains(domain: Domain, table: readonly bigint[]): Gains {
   const base = table[table.length - 1] as bigint;
   let unpromoted = base;
   let best = base;

@@ -10,7 +10,7 @@ import { type Constraint, matches, type Network, type Option, STOPPED, type Vert
 export type Domain = readonly Option[];
 
 /** Counts the work done. One step is roughly one look at one option. */
-export interface Meter {
+export interface StepCounter {
   steps: number;
 }
 
@@ -24,7 +24,7 @@ export class Domains {
 
   constructor(
     readonly network: Network,
-    readonly meter: Meter,
+    readonly meter: StepCounter,
     initial: (vertex: Vertex) => Domain,
   ) {
     this.load = new Array<number>(network.problem.nodeCount).fill(0);

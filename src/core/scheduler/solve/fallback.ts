@@ -2,9 +2,10 @@
  * Heuristics for a component that could not be proven optimal within the budget. Their purpose is that a hard
  * component still recovers its resources and respects their priorities.
  */
+
+import type { Block } from "./blocks.js";
 import { reachable } from "./graphs.js";
 import type { Incumbent } from "./incumbent.js";
-import type { Block } from "./layout.js";
 import type { Vertex } from "./network.js";
 import { findObstacles } from "./regions.js";
 
@@ -33,10 +34,10 @@ export function applyHeuristics(incumbent: Incumbent, component: readonly Block[
 function rearrangeNeighbors(incumbent: Incumbent, block: Block): void {
   const neighborhood = [block];
   while (!incumbent.isIdeal(block)) {
-    const obstacles = findObstacles(incumbent, incumbent.layout.scopeOf(neighborhood), NEIGHBORHOOD_STEPS) ?? [];
+    const obstacles = findObstacles(incumbent, incumbent.blockIndex.scopeOf(neighborhood), NEIGHBORHOOD_STEPS) ?? [];
     neighborhood.push(...obstacles);
     if (obstacles.length === 0 || neighborhood.length > NEIGHBORHOOD_BLOCKS) return;
-    incumbent.improve(incumbent.layout.scopeOf(neighborhood), NEIGHBORHOOD_STEPS);
+    incumbent.improve(incumbent.blockIndex.scopeOf(neighborhood), NEIGHBORHOOD_STEPS);
   }
 }
 

@@ -4,11 +4,11 @@
  */
 
 import { at } from "../../model/collections.js";
+import { type Block, type BlockIndex, buildBlockIndex } from "./blocks.js";
 import { Bound, descending } from "./bound.js";
-import { Domains, type Meter } from "./domains.js";
-import { type Block, type Layout, layoutOf } from "./layout.js";
+import { Domains, type StepCounter } from "./domains.js";
 import { type Network, type Option, STOPPED, sameValue, type Vertex } from "./network.js";
-import { observersOf, type SearchResult, search } from "./search.js";
+import { findAdvisoryDependents, type SearchResult, search } from "./search.js";
 
 /** The steps per option that placing a single block may take. They are granted even if the budget has run out. */
 const BLOCK_STEPS = 100;
@@ -18,7 +18,7 @@ export function countOptions(vertices: readonly Vertex[]): number {
 }
 
 export class Incumbent {
-  readonly layout: Layout;
+  readonly blockIndex: BlockIndex;
   /** Every option that propagation alone does not rule out. */
   readonly possible: Domains;
   /** The placement itself: all variables are decided. */
@@ -27,10 +27,10 @@ export class Incumbent {
 
   constructor(
     network: Network,
-    readonly meter: Meter,
+    readonly meter: StepCounter,
   ) {
-    this.layout = layoutOf(network);
-    const vertices = this.layout.blocks.flat();
+    this.blockIndex = buildBlockIndex(network);
+    const vertices = this.blockIndex.blocks.flat();
     this.possible = new Domains(network, meter, ({ options }) => options);
     this.possible.enforce(vertices.toReversed());
     this.placed = new Domains(network, meter, (vertex) => [this.currentOption(vertex)]);
@@ -53,7 +53,7 @@ export class Incumbent {
   /** Looks for better options for `scope` while everything else stays. */
   improve(scope: readonly Vertex[], budget = BLOCK_STEPS * countOptions(scope)): SearchResult {
     const { placed, possible } = this;
-    const observers = observersOf(scope);
+    const observers = findAdvisoryDependents(scope);
     const floor = placed.total(scope) + placed.total(observers);
     const { options, exhausted } = search(placed, { scope, initial: possible, observers, floor, budget });
     if (options) placed.assign(scope, options);
@@ -89,7 +89,7 @@ export class Incumbent {
   private place(scope: readonly Vertex[]): void {
     const { placed, possible } = this;
     const budget = BLOCK_STEPS * countOptions(scope);
-    const { options } = search(placed, { scope, initial: possible, observers: observersOf(scope), budget });
+    const { options } = search(placed, { scope, initial: possible, observers: findAdvisoryDependents(scope), budget });
     if (options) placed.assign(scope, options);
     else for (const vertex of scope) if (placed.of(vertex).length > 1) placed.set(vertex, [STOPPED]);
   }

@@ -23,7 +23,7 @@ export function holdPrimaries<S>(problem: Problem<S>, place: (problem: Problem<S
   let deferred = colocations.filter((c) => !c.influence && c.score !== 0 && runningPrimaries(c).length > 0);
   let { variables } = problem;
   for (let round = 0; round < MAX_ROUNDS && deferred.length > 0; round++) {
-    const waiting = downstreamOf(deferred, colocations);
+    const waiting = transitiveDependents(deferred, colocations);
     const mustWait = ({ primary }: Colocation<S>) => primary.variables.some((index) => waiting.has(index));
     const held = new Set(deferred.filter((colocation) => !mustWait(colocation)).flatMap(runningPrimaries));
     if (held.size === 0) break;
@@ -43,13 +43,13 @@ export function holdPrimaries<S>(problem: Problem<S>, place: (problem: Problem<S
 }
 
 /** The dependents of `some` colocations, and whatever is colocated with them in turn. */
-function downstreamOf<S>(some: readonly Colocation<S>[], all: readonly Colocation<S>[]): Set<number> {
+function transitiveDependents<S>(roots: readonly Colocation<S>[], all: readonly Colocation<S>[]): Set<number> {
   const dependents = new Map<number, (readonly number[])[]>();
   for (const { primary, dependent } of all) {
     for (const index of primary.variables) append(dependents, index, dependent.variables);
   }
   return reachable(
-    some.flatMap(({ dependent }) => dependent.variables),
+    roots.flatMap(({ dependent }) => dependent.variables),
     (index) => dependents.get(index)?.flat() ?? [],
   );
 }

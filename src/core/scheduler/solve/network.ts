@@ -3,7 +3,7 @@
  * class of nodes, and test the options of the constraint's subjects against the count of their class.
  */
 import { at } from "../../model/collections.js";
-import { type Objective, objectiveOf } from "./objective.js";
+import { buildObjective, type Objective } from "./objective.js";
 import {
   type Colocation,
   type Limit,
@@ -92,7 +92,7 @@ export function buildNetwork(problem: Problem<unknown>): Network {
   return { problem, vertices, constraints, capacities, counterCount };
 }
 
-function vertexOf(variable: Variable, index: number, objective: Objective): Vertex {
+function buildVertex(variable: Variable, index: number, objective: Objective): Vertex {
   const { fixed, current, candidates } = variable;
   const option = ({ node, promoted }: Value, utility: bigint): Option => ({ node, promoted, utility });
   const options = fixed ? [] : candidates.map((candidate) => option(candidate, objective.utility(index, candidate)));
@@ -100,7 +100,9 @@ function vertexOf(variable: Variable, index: number, objective: Objective): Vert
   return { index, variable, priority: objective.priority(index), options, mandatory: [], advisory: [], countedBy: [] };
 }
 
-type Details = Partial<Pick<Constraint, "classes" | "minimum" | "maximum" | "weights" | "heaviest" | "reward">>;
+type ConstraintDetails = Partial<
+  Pick<Constraint, "classes" | "minimum" | "maximum" | "weights" | "heaviest" | "reward">
+>;
 
 class NetworkBuilder {
   readonly vertices: readonly Vertex[];
@@ -111,8 +113,8 @@ class NetworkBuilder {
   private readonly oneClass: readonly number[];
 
   constructor(problem: Problem<unknown>) {
-    this.objective = objectiveOf(problem);
-    this.vertices = problem.variables.map((variable, index) => vertexOf(variable, index, this.objective));
+    this.objective = buildObjective(problem);
+    this.vertices = problem.variables.map((variable, index) => buildVertex(variable, index, this.objective));
     this.classPerNode = Array.from({ length: problem.nodeCount }, (_, node) => node);
     this.oneClass = this.classPerNode.map(() => 0);
   }
@@ -156,7 +158,8 @@ class NetworkBuilder {
       if (perNode === Infinity) continue;
       for (const node of new Set(options.map((option) => option.node))) onNode[node] = at(onNode, node) + 1;
     }
-    const add = (details: Details) => this.add("quota", relation, this.select(members, "free"), members, details);
+    const add = (details: ConstraintDetails) =>
+      this.add("quota", relation, this.select(members, "free"), members, details);
     if (anywhere > total) add({ classes: this.oneClass, maximum: [total] });
     if (onNode.some((count) => count > perNode)) add({ maximum: onNode.map(() => perNode) });
   }
@@ -171,7 +174,7 @@ class NetworkBuilder {
     relation: Relation<unknown>,
     subjects: Selector,
     counted: Selector,
-    { classes, minimum = 1, maximum = [], weights, heaviest = 1, reward = 0n }: Details,
+    { classes, minimum = 1, maximum = [], weights, heaviest = 1, reward = 0n }: ConstraintDetails,
   ): void {
     // A capacity that nothing uses still breaks ties.
     if (subjects.variables.length === 0 && relation.kind !== "capacity") return;

@@ -38,9 +38,9 @@ export function isRunning({ current, candidates }: Variable): boolean {
   return current !== undefined && candidates.some(({ node }) => node === current.node);
 }
 
-export function objectiveOf(problem: Problem<unknown>): Objective {
+export function buildObjective(problem: Problem<unknown>): Objective {
   const { variables } = problem;
-  const resources = resourcesOf(variables);
+  const resources = resourcesByVariable(variables);
   const goals = [...new Set(resources)].flatMap(({ active, promoted }) => (promoted ? [active, promoted] : [active]));
   linkGoals(problem, resources);
   inheritTiers(goals);
@@ -70,7 +70,7 @@ export function objectiveOf(problem: Problem<unknown>): Objective {
 }
 
 /** The resource of each variable. */
-function resourcesOf(variables: readonly Variable[]): Resource[] {
+function resourcesByVariable(variables: readonly Variable[]): Resource[] {
   const byKey = new Map<Variable["resource"], Resource>();
   const goal = (priority: number, needs: Goal[]): Goal => ({
     priority,

@@ -8,9 +8,9 @@
  */
 
 import { at } from "../../model/collections.js";
+import type { Block } from "./blocks.js";
 import { descending } from "./bound.js";
 import { countOptions, type Incumbent } from "./incumbent.js";
-import type { Block } from "./layout.js";
 import { type Constraint, matches, type Option, type Vertex } from "./network.js";
 import { search } from "./search.js";
 
@@ -34,7 +34,7 @@ interface Region {
 
 /** Improves a component within `budget` steps. Returns the blocks that are not proven optimal. */
 export function optimize(incumbent: Incumbent, component: readonly Block[], budget: number): Block[] {
-  const { layout, meter, placed } = incumbent;
+  const { blockIndex, meter, placed } = incumbent;
   const deadline = meter.steps + budget;
   const regions = new Map(component.map((block): [Block, Region] => [block, { blocks: [block] }]));
   const regionOf = (block: Block) => regions.get(block) as Region;
@@ -49,7 +49,7 @@ export function optimize(incumbent: Incumbent, component: readonly Block[], budg
       if (meter.steps >= deadline) break;
       const nearby = neighborsOf(incumbent, next.blocks).map(regionOf);
       const region = merge([next, ...nearby.filter(({ abandoned }) => !abandoned)], regions, queue);
-      const scope = layout.scopeOf(region.blocks);
+      const scope = blockIndex.scopeOf(region.blocks);
       const obstacles = improveRegion(incumbent, scope, deadline)?.map(regionOf);
       if (!obstacles || obstacles.some(({ abandoned }) => abandoned)) region.abandoned = true;
       else if (obstacles.length === 0) region.ceiling = placed.total(scope);
@@ -72,13 +72,13 @@ function merge(parts: readonly Region[], regions: Map<Block, Region>, queue: Set
 }
 
 /** Searching a large region again for each new obstacle is expensive, so it grows by up to its own size at once. */
-function neighborsOf({ layout }: Incumbent, region: readonly Block[]): Block[] {
+function neighborsOf({ blockIndex }: Incumbent, region: readonly Block[]): Block[] {
   if (region.length < LARGE_REGION) return [];
   const found = new Set(region);
   for (const block of found) {
     if (found.size >= 2 * region.length) break;
     for (const { partner, subjects } of block.flatMap((vertex) => vertex.countedBy.concat(vertex.advisory))) {
-      if (partner) for (const vertex of [partner, ...subjects]) found.add(layout.blockOf(vertex));
+      if (partner) for (const vertex of [partner, ...subjects]) found.add(blockIndex.blockOf(vertex));
     }
   }
   return [...found];
@@ -102,11 +102,11 @@ function improveRegion(incumbent: Incumbent, scope: readonly Vertex[], deadline:
  * their way.
  */
 export function findObstacles(incumbent: Incumbent, scope: readonly Vertex[], budget: number): Block[] | undefined {
-  const { possible, placed, layout } = incumbent;
+  const { possible, placed, blockIndex } = incumbent;
   const floor = placed.total(scope);
   const { options, exhausted } = search(possible, { scope, initial: possible, floor, first: true, budget });
   if (!options) return exhausted ? undefined : [];
-  const obstacles = new Set(conflictsWith(incumbent, scope, options).map(layout.blockOf));
+  const obstacles = new Set(conflictsWith(incumbent, scope, options).map(blockIndex.blockOf));
   return obstacles.size > 0 ? [...obstacles] : undefined;
 }
 

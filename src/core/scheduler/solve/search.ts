@@ -41,7 +41,7 @@ export function search(domains: Domains, request: SearchRequest): SearchResult {
 }
 
 /** The variables outside `scope` whose advisory colocations depend on it. */
-export function observersOf(scope: readonly Vertex[]): Vertex[] {
+export function findAdvisoryDependents(scope: readonly Vertex[]): Vertex[] {
   const observers = new Set<Vertex>();
   for (const vertex of scope) {
     for (const { kind, subjects } of vertex.countedBy) {

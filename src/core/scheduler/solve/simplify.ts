@@ -17,7 +17,7 @@ export function simplify<S>({ relations, variables: declared }: Problem<S>): Rel
     // For a fixed dependent each colocation is a score of its own.
     else if (relation.dependent.variables.some((index) => declared[index]?.fixed)) others.push(relation);
     else {
-      const key = keyOf(relation, relation.kind === "requirement" ? relation.minimum : "node");
+      const key = relationKey(relation, relation.kind === "requirement" ? relation.minimum : "node");
       const need = dependentsByNeed.get(key) ?? { relation, all: new Set() };
       dependentsByNeed.set(key, need);
       for (const index of relation.dependent.variables) need.all.add(index);
@@ -25,13 +25,16 @@ export function simplify<S>({ relations, variables: declared }: Problem<S>): Rel
   }
   for (const { relation, all } of dependentsByNeed.values()) {
     const weaker = relation.kind === "requirement" && relation.minimum <= 1;
-    const colocated = weaker ? dependentsByNeed.get(keyOf(relation, "node"))?.all : undefined;
+    const colocated = weaker ? dependentsByNeed.get(relationKey(relation, "node"))?.all : undefined;
     const variables = [...all].filter((index) => !colocated?.has(index));
     if (variables.length > 0) others.push({ ...relation, dependent: { variables, role: relation.dependent.role } });
   }
   return others;
 }
 
-function keyOf({ dependent, primary }: { dependent: Selector; primary: Selector }, extent: number | "node"): string {
+function relationKey(
+  { dependent, primary }: { dependent: Selector; primary: Selector },
+  extent: number | "node",
+): string {
   return `${extent} ${dependent.role} ${primary.role} ${primary.variables}`;
 }

@@ -8,11 +8,11 @@
  * 4. If the budget runs out, apply heuristics (fallback.ts).
  */
 import { releaseAnchors } from "./anchors.js";
-import type { Meter } from "./domains.js";
+import type { Block } from "./blocks.js";
+import type { StepCounter } from "./domains.js";
 import { applyHeuristics } from "./fallback.js";
 import { countOptions, Incumbent } from "./incumbent.js";
 import { holdPrimaries } from "./influence.js";
-import type { Block } from "./layout.js";
 import { buildNetwork, sameValue } from "./network.js";
 import { MANDATORY_SCORE, type Problem, type Solution, type Value, type Variable } from "./problem.js";
 import { optimize } from "./regions.js";
@@ -31,7 +31,7 @@ const MAX_RERUNS = 10;
 
 /** Deterministic. Never fails: contradictory relations stop the variables that are subject to them. */
 export function solve<S>(problem: Problem<S>, options: SolveOptions = {}): Solution {
-  const meter: Meter = { steps: 0 };
+  const meter: StepCounter = { steps: 0 };
   const held = holdPrimaries(problem, (partial) => solveToFixedPoint(partial, options, meter).placement);
   return solveToFixedPoint(held, options, meter);
 }
@@ -40,7 +40,7 @@ export function solve<S>(problem: Problem<S>, options: SolveOptions = {}): Solut
  * If the budget ran out, the next run of the scheduler could find a further improvement and move resources a second
  * time. So that run is anticipated, until it changes nothing.
  */
-function solveToFixedPoint(problem: Problem<unknown>, options: SolveOptions, meter: Meter): Solution {
+function solveToFixedPoint(problem: Problem<unknown>, options: SolveOptions, meter: StepCounter): Solution {
   const first = solveOnce(problem, options, meter);
   let { variables } = problem;
   let latest = first;
@@ -63,7 +63,7 @@ function movedTo(variable: Variable, current: Value | undefined): Variable {
   return { ...variable, current, candidates, anchored };
 }
 
-function solveOnce(problem: Problem<unknown>, options: SolveOptions, meter: Meter): Solution {
+function solveOnce(problem: Problem<unknown>, options: SolveOptions, meter: StepCounter): Solution {
   const network = buildNetwork({ ...problem, relations: simplify(problem) });
   const incumbent = new Incumbent(network, meter);
   const released = releaseAnchors(incumbent.possible);
@@ -78,9 +78,11 @@ function solveOnce(problem: Problem<unknown>, options: SolveOptions, meter: Mete
 
 /** Returns the blocks that are not proven optimal. */
 function solveComponents(incumbent: Incumbent, options: SolveOptions): Block[] {
-  const improvable = new Set(incumbent.layout.blocks.filter((block) => !incumbent.isIdeal(block)));
+  const improvable = new Set(incumbent.blockIndex.blocks.filter((block) => !incumbent.isIdeal(block)));
   if (improvable.size === 0) return [];
-  const components = incumbent.layout.components().filter((blocks) => blocks.some((block) => improvable.has(block)));
+  const components = incumbent.blockIndex
+    .components()
+    .filter((blocks) => blocks.some((block) => improvable.has(block)));
   incumbent.rebuild(
     components.map((blocks) => blocks.flat()),
     [...improvable],

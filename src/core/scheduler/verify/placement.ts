@@ -6,7 +6,7 @@ import { activations, nodeName, type Replay, type Timeline, timelinesOf } from "
 import { unsafe, type Violation } from "./violation.js";
 
 /** An instance on a node where it is active after the transition. */
-interface Place extends Value {
+interface PlacedInstance extends Value {
   readonly timeline: Timeline;
 }
 
@@ -18,8 +18,8 @@ export function* checkPlacement(replay: Replay, blocked: ReadonlySet<number>): I
   const { variables, relations } = replay.model.problem;
   const isBusy = (index: number) => replay.timelines[index]?.instance.active.some(({ pending }) => pending) === true;
   const isStuck = (index: number) => blocked.has(index) || variables[index]?.fixed === true || isBusy(index);
-  for (const place of matching(replay, { variables: [...variables.keys()] })) {
-    const ban = banOf(replay, place);
+  for (const place of selectInstances(replay, { variables: [...variables.keys()] })) {
+    const ban = findBan(replay, place);
     if (ban) yield* report(replay, place, ban, isStuck(place.timeline.instance.index));
   }
   for (const [place, id] of bannedByLocation(replay)) {
@@ -38,7 +38,12 @@ export function* checkPlacement(replay: Replay, blocked: ReadonlySet<number>): I
   }
 }
 
-function* report(replay: Replay, { timeline, node }: Place, rule: string, excused: boolean): Iterable<Violation> {
+function* report(
+  replay: Replay,
+  { timeline, node }: PlacedInstance,
+  rule: string,
+  excused: boolean,
+): Iterable<Violation> {
   const cause = activations(timeline).findLast((change) => change.node === node);
   if (cause) yield unsafe("placement", cause.action, `violates ${rule}`);
   else if (!excused) {
@@ -47,8 +52,8 @@ function* report(replay: Replay, { timeline, node }: Place, rule: string, excuse
   }
 }
 
-function matching(replay: Replay, { variables, role }: Selector): Place[] {
-  const places: Place[] = [];
+function selectInstances(replay: Replay, { variables, role }: Selector): PlacedInstance[] {
+  const places: PlacedInstance[] = [];
   for (const timeline of timelinesOf(replay, variables)) {
     const variable = replay.model.problem.variables[timeline.instance.index];
     for (const { node, promoted } of timeline.final) {
@@ -61,7 +66,7 @@ function matching(replay: Replay, { variables, role }: Selector): Place[] {
 }
 
 /** The candidates should already reflect the target role and the node's state. Checking those too covers compile. */
-function banOf({ model }: Replay, { timeline, node, promoted }: Place): string | undefined {
+function findBan({ model }: Replay, { timeline, node, promoted }: PlacedInstance): string | undefined {
   const { index, resource } = timeline.instance;
   if (resource.targetRole === "Stopped" || (promoted && resource.targetRole === "Unpromoted")) return "its target-role";
   const state = model.observation.nodes[node];
@@ -71,10 +76,10 @@ function banOf({ model }: Replay, { timeline, node, promoted }: Place): string |
 }
 
 /** Unconditional bans, read from the configuration to check the compile stage. Yields the constraint's id as well. */
-function* bannedByLocation(replay: Replay): Iterable<readonly [Place, string]> {
+function* bannedByLocation(replay: Replay): Iterable<readonly [PlacedInstance, string]> {
   for (const ban of replay.model.input.configuration.constraints) {
     if (ban.kind !== "location" || ban.score > -INFINITY || ban.role || ban.until) continue;
-    for (const place of matching(replay, { variables: replay.model.instancesOf(ban.resource) })) {
+    for (const place of selectInstances(replay, { variables: replay.model.instancesOf(ban.resource) })) {
       if (nodeName(replay, place.node) === ban.node) yield [place, ban.id];
     }
   }
@@ -86,12 +91,14 @@ function participants(relation: Relation<Source>): readonly number[] {
   return [...relation.dependent.variables, ...relation.primary.variables];
 }
 
-function breaches(replay: Replay, relation: Relation<Source>): readonly Place[] {
+function breaches(replay: Replay, relation: Relation<Source>): readonly PlacedInstance[] {
   switch (relation.kind) {
     case "colocation":
       return colocationBreaches(replay, relation);
     case "requirement":
-      return matching(replay, relation.primary).length < relation.minimum ? matching(replay, relation.dependent) : [];
+      return selectInstances(replay, relation.primary).length < relation.minimum
+        ? selectInstances(replay, relation.dependent)
+        : [];
     case "limit":
       return limitBreaches(replay, relation);
     case "capacity":
@@ -99,29 +106,32 @@ function breaches(replay: Replay, relation: Relation<Source>): readonly Place[] 
   }
 }
 
-function colocationBreaches(replay: Replay, { dependent, primary, score, classes }: Colocation<Source>): Place[] {
+function colocationBreaches(
+  replay: Replay,
+  { dependent, primary, score, classes }: Colocation<Source>,
+): PlacedInstance[] {
   if (Math.abs(score) < INFINITY) return [];
-  const classOf = ({ node }: Place) => classes?.[node] ?? node;
-  const occupied = new Set(matching(replay, primary).map(classOf));
-  return matching(replay, dependent).filter((place) => occupied.has(classOf(place)) !== score > 0);
+  const classOf = ({ node }: PlacedInstance) => classes?.[node] ?? node;
+  const occupied = new Set(selectInstances(replay, primary).map(classOf));
+  return selectInstances(replay, dependent).filter((place) => occupied.has(classOf(place)) !== score > 0);
 }
 
-function limitBreaches(replay: Replay, { members, total, perNode }: Limit<Source>): Place[] {
-  const places = matching(replay, members);
+function limitBreaches(replay: Replay, { members, total, perNode }: Limit<Source>): PlacedInstance[] {
+  const places = selectInstances(replay, members);
   if (total !== undefined && new Set(places.map(({ timeline }) => timeline)).size > total) return places;
   if (perNode === undefined) return [];
   const counts = sumByNode(places, () => 1);
   return places.filter(({ node }) => (counts[node] ?? 0) > perNode);
 }
 
-function capacityBreaches(replay: Replay, { available, demands }: Capacity<Source>): Place[] {
-  const demandOf = ({ timeline }: Place) => demands.get(timeline.instance.index) ?? 0;
-  const places = matching(replay, { variables: [...demands.keys()] }).filter((place) => demandOf(place) > 0);
+function capacityBreaches(replay: Replay, { available, demands }: Capacity<Source>): PlacedInstance[] {
+  const demandOf = ({ timeline }: PlacedInstance) => demands.get(timeline.instance.index) ?? 0;
+  const places = selectInstances(replay, { variables: [...demands.keys()] }).filter((place) => demandOf(place) > 0);
   const used = sumByNode(places, demandOf);
   return places.filter(({ node }) => (used[node] ?? 0) > (available[node] ?? 0));
 }
 
-function sumByNode(places: readonly Place[], weight: (place: Place) => number): readonly number[] {
+function sumByNode(places: readonly PlacedInstance[], weight: (place: PlacedInstance) => number): readonly number[] {
   const sums: number[] = [];
   for (const place of places) sums[place.node] = (sums[place.node] ?? 0) + weight(place);
   return sums;

@@ -2,10 +2,10 @@
 import { type Action, describeAction } from "../graph.js";
 
 /** The safety properties that every transition must have. */
-export type Property = "graph" | "life-cycle" | "exclusion" | "fencing" | "order" | "placement";
+export type SafetyProperty = "graph" | "life-cycle" | "exclusion" | "fencing" | "order" | "placement";
 
 export interface Violation {
-  readonly property: Property;
+  readonly property: SafetyProperty;
   /** Names resources, nodes and actions, never parameter values. */
   readonly message: string;
   /** The action that is unsafe to execute. Absent if the fault is that an action is missing. */
@@ -13,10 +13,10 @@ export interface Violation {
 }
 
 /** `problem` continues a sentence whose subject is the action. */
-export function unsafe(property: Property, action: Action, problem: string): Violation {
+export function unsafe(property: SafetyProperty, action: Action, problem: string): Violation {
   return { property, action, message: `"${describeAction(action)}" ${problem}` };
 }
 
-export function unordered(property: Property, first: Action, then: Action): Violation {
+export function unordered(property: SafetyProperty, first: Action, then: Action): Violation {
   return unsafe(property, then, `does not wait for "${describeAction(first)}"`);
 }

@@ -13,7 +13,7 @@ import type { Placement, Problem, Selector } from "../../../../src/core/schedule
 import { Random } from "../../../../src/sim/random.js";
 import { type RunningResources, runTransition } from "../../../unit/core/scheduler/run-transitions.js";
 import * as small from "../../../unit/core/scheduler/small-cluster.js";
-import { isValid, judge, optimum } from "../../../unit/core/scheduler/solve/brute-force.js";
+import { createScorer, isValid, optimum } from "../../../unit/core/scheduler/solve/brute-force.js";
 import {
   after,
   on,
@@ -174,7 +174,7 @@ test("5,000 small clusters are placed optimally, and every fifth also when a nod
       subject.setStandby(node, standby);
       placement = subject.transition(label);
       assert.ok(isValid(problem, placement), `${label}: invalid`);
-      assert.deepEqual(judge(problem)(placement), optimum(problem), `${label}: not optimal`);
+      assert.deepEqual(createScorer(problem)(placement), optimum(problem), `${label}: not optimal`);
     }
   }
 });

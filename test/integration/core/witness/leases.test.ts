@@ -21,7 +21,7 @@ import {
   type WitnessClientState,
   witnessClientDeadline,
 } from "../../../../src/core/witness/client.js";
-import type { WitnessAnswer, WitnessQuestion } from "../../../../src/core/witness/messages.js";
+import type { WitnessRequest, WitnessResponse } from "../../../../src/core/witness/messages.js";
 
 const NAMES: readonly NodeName[] = ["a", "b", "c", "d"];
 const TOKEN = 1000;
@@ -42,8 +42,8 @@ interface TestNode {
   client: WitnessClientState;
   frozen: boolean;
   /** Messages in flight on the node's connection, in order. */
-  questions: WitnessQuestion[];
-  answers: WitnessAnswer[];
+  questions: WitnessRequest[];
+  answers: WitnessResponse[];
 }
 
 /** The nodes whose requests or answers are not delivered during a step. */

@@ -198,9 +198,9 @@ test("the delay is skipped only if the target is already off", () => {
       "c fenced",
     ]);
   }
-  const asked = delayed();
+  const fencer = delayed();
   assert.deepEqual(
-    asked.runs.map(({ timeoutMs }) => timeoutMs),
+    fencer.runs.map(({ timeoutMs }) => timeoutMs),
     [3000],
   );
 });

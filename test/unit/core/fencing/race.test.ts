@@ -31,9 +31,9 @@ test("the busier node goes first: by priority, then resource count, then lower i
 });
 
 test("the two delays differ even if the nodes disagree about each other's load", () => {
-  const beliefs = [0, 1, 2].flatMap((mine) => [0, 1, 2].map((theirs) => [mine, theirs] as const));
-  for (const [a, b] of beliefs) {
-    for (const [c, d] of beliefs) {
+  const loadEstimates = [0, 1, 2].flatMap((own) => [0, 1, 2].map((peer) => [own, peer] as const));
+  for (const [a, b] of loadEstimates) {
+    for (const [c, d] of loadEstimates) {
       const first = totalDelay({ ...ONE, running: a }, { ...TWO, running: b });
       const second = totalDelay({ ...TWO, running: c }, { ...ONE, running: d });
       assert.ok(Math.abs(first - second) >= 3000, `${a} ${b} ${c} ${d}`);

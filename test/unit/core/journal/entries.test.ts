@@ -79,9 +79,9 @@ const anyEntries = fc.array(
 
 test("two replicas converge by fetching the spans that they lack", () => {
   fc.assert(
-    fc.property(anyEntries, anyEntries, fc.integer({ min: 1, max: 7 }), (mine, theirs, batch) => {
-      let local = merge([], mine);
-      const remote = merge([], theirs);
+    fc.property(anyEntries, anyEntries, fc.integer({ min: 1, max: 7 }), (localEntries, remoteEntries, batch) => {
+      let local = merge([], localEntries);
+      const remote = merge([], remoteEntries);
       for (let rounds = 0; rounds < 100; rounds++) {
         const lacking = newestSpans(subtractSpans(toSpans(remote), toSpans(local)), batch);
         if (lacking.length === 0) break;
@@ -89,7 +89,7 @@ test("two replicas converge by fetching the spans that they lack", () => {
         assert.ok(fetched.length > 0 && fetched.length <= batch);
         local = merge(local, fetched);
       }
-      assert.deepEqual(local, merge(remote, mine));
+      assert.deepEqual(local, merge(remote, localEntries));
       assert.deepEqual(
         local,
         [...local].sort((a, b) => compareEntryIds(a.id, b.id)),

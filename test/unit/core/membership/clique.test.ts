@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { partitionIntoCliques } from "../../../../src/core/membership/clique.js";
-import { has, setOf } from "../../../../src/core/membership/node-set.js";
+import { has, setFromRanks } from "../../../../src/core/membership/node-set.js";
 
 type Linked = (a: string, b: string) => boolean;
 
 function partition(nodes: readonly string[], linked: Linked, preferred: readonly string[], first?: number): string[][] {
-  const rankSet = (wanted: (node: string) => boolean) => {
-    const found = nodes.flatMap((node, rank) => (wanted(node) ? rank : []));
-    return setOf(found, nodes.length);
+  const rankSet = (predicate: (node: string) => boolean) => {
+    const found = nodes.flatMap((node, rank) => (predicate(node) ? rank : []));
+    return setFromRanks(found, nodes.length);
   };
   const links = nodes.map((a) => rankSet((b) => a !== b && linked(a, b)));
   const kept = rankSet((node) => preferred.includes(node));

@@ -44,7 +44,7 @@ function recorded(incarnation: number, number: number): Heartbeat {
 }
 
 /** Runs lb2 for ten token timeouts. Returns the views that it installed, with their times. */
-function runNode(replay: (beat: number) => readonly NodeInput[]): readonly string[] {
+function runNode(replay: (heartbeatIndex: number) => readonly NodeInput[]): readonly string[] {
   const installed: string[] = [];
   let { state, effects } = createNode(settings(200), { epoch: 7, revisions: [] }, at(0));
   const inputs: NodeInput[] = [];
@@ -56,8 +56,8 @@ function runNode(replay: (beat: number) => readonly NodeInput[]): readonly strin
     }
   };
   collect(0, effects);
-  for (let now = 1, beat = 0; now < 10 * TOKEN; now++) {
-    if (now % (TOKEN / 5) === 0) inputs.push(...replay(beat++));
+  for (let now = 1, heartbeatIndex = 0; now < 10 * TOKEN; now++) {
+    if (now % (TOKEN / 5) === 0) inputs.push(...replay(heartbeatIndex++));
     if (nextDeadline(state) <= now) inputs.push({ kind: "time" });
     for (let input = inputs.shift(); input; input = inputs.shift()) {
       ({ state, effects } = stepNode(state, input, at(now)));
@@ -75,9 +75,9 @@ function at(mono: number) {
 
 test("replayed heartbeats neither add members nor delay a daemon's first view", () => {
   const alone = runNode(() => []);
-  const withReplay = runNode((beat) => [
-    { kind: "heartbeat", from: "lb1", link: 0, heartbeat: recorded(101, beat) },
-    { kind: "heartbeat", from: "lb3", link: 0, heartbeat: recorded(103, beat) },
+  const withReplay = runNode((heartbeatIndex) => [
+    { kind: "heartbeat", from: "lb1", link: 0, heartbeat: recorded(101, heartbeatIndex) },
+    { kind: "heartbeat", from: "lb3", link: 0, heartbeat: recorded(103, heartbeatIndex) },
   ]);
   assert.equal(alone.length, 1);
   assert.deepEqual(

@@ -200,7 +200,7 @@ class Cluster {
   isQuorate(partition: readonly string[], config?: MembershipConfig): boolean {
     const newest = this.newest(partition);
     if (!newest) return false;
-    const configs = config ? { config: config } : { config: newest.config, previousConfig: newest.before };
+    const configs = config ? { config } : { config: newest.config, previousConfig: newest.before };
     return evaluateQuorum({ members: partition, ...configs, allSeen: true, witnessVotes: 0 }).quorate;
   }
 
@@ -235,12 +235,12 @@ class Cluster {
       this.#write(partition, { config }, reached.toReversed());
   }
 
-  change(node: number, wanted: MembershipEdit, reached: readonly boolean[]): void {
+  change(node: number, requestedEdit: MembershipEdit, reached: readonly boolean[]): void {
     const partition = this.partitionOf(node);
     const newest = this.newest(partition);
     if (!newest || newest.before || !this.isQuorate(partition)) return;
-    if (wanted.kind === "remove-node" && partition.includes(wanted.node)) return;
-    const edited = applyMembershipEdits(newest.config, [wanted]);
+    if (requestedEdit.kind === "remove-node" && partition.includes(requestedEdit.node)) return;
+    const edited = applyMembershipEdits(newest.config, [requestedEdit]);
     if (edited.kind === "refused" || edited.config.quorum.twoNode) return;
     const config = adaptMembership(edited.config, partition, false)?.config ?? edited.config;
     this.#begin(partition, newest.config, config, reached);

@@ -34,12 +34,12 @@ export function runTransition(
 
 /** Runs transitions until there is nothing to do. */
 export function converged(before: Cluster, running: RunningResources = new Set(), rounds = 10): Cluster {
-  let now = before;
+  let current = before;
   for (let round = 0; round < rounds; round++) {
-    if (scheduleFor(now).graph.actions.length === 0) return now;
-    now = runTransition(now, running);
+    if (scheduleFor(current).graph.actions.length === 0) return current;
+    current = runTransition(current, running);
   }
-  throw new Error(`not converged after ${rounds} transitions: ${actionNames(scheduleFor(now)).join(", ")}`);
+  throw new Error(`not converged after ${rounds} transitions: ${actionNames(scheduleFor(current)).join(", ")}`);
 }
 
 function executeIn(running: RunningResources, action: Action): number | undefined {
@@ -47,11 +47,11 @@ function executeIn(running: RunningResources, action: Action): number | undefine
     for (const entry of running) if (entry.endsWith(`@${action.node}`)) running.delete(entry);
   }
   if (action.kind !== "resource") return undefined;
-  const here = `${action.resource}@${action.node}`;
-  if (action.operation === "start" || action.operation === "migrate_from") running.add(here);
-  if (action.operation === "stop" || action.operation === "migrate_to") running.delete(here);
+  const key = `${action.resource}@${action.node}`;
+  if (action.operation === "start" || action.operation === "migrate_from") running.add(key);
+  if (action.operation === "stop" || action.operation === "migrate_to") running.delete(key);
   if (action.operation !== "monitor" || action.interval > 0) return undefined;
-  return running.has(here) ? OcfRc.ok : OcfRc.notRunning;
+  return running.has(key) ? OcfRc.ok : OcfRc.notRunning;
 }
 
 /** The inverse of `snapshotToInput` for one node. */

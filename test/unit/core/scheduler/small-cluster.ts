@@ -31,7 +31,7 @@ export const NOW = 1_800_000_000_000;
 
 export function primitive(
   id: string,
-  more: Partial<Pick<Primitive, "meta" | "params" | "operations">> = {},
+  overrides: Partial<Pick<Primitive, "meta" | "params" | "operations">> = {},
 ): Primitive {
   return {
     kind: "primitive",
@@ -40,7 +40,7 @@ export function primitive(
     params: {},
     meta: {},
     operations: [],
-    ...more,
+    ...overrides,
   };
 }
 
@@ -75,7 +75,7 @@ export function colocation(resource: string, withResource: string, score: Score 
 export function order(
   first: string,
   then: string,
-  more: Partial<Omit<Extract<Constraint, { kind: "order" }>, "kind">> = {},
+  overrides: Partial<Omit<Extract<Constraint, { kind: "order" }>, "kind">> = {},
 ): Constraint {
   return {
     kind: "order",
@@ -86,12 +86,12 @@ export function order(
     then,
     thenAction: "start",
     symmetrical: true,
-    ...more,
+    ...overrides,
   };
 }
 
-export function configure(more: Partial<Configuration>): Configuration {
-  return { ...EMPTY_CONFIGURATION, ...more };
+export function configure(overrides: Partial<Configuration>): Configuration {
+  return { ...EMPTY_CONFIGURATION, ...overrides };
 }
 
 /** A cluster at one moment. The `with...` functions return modified copies. */
@@ -162,7 +162,7 @@ export function withOperation(
   node: string,
   resource: string,
   name: string,
-  more: Partial<OperationRecord> = {},
+  overrides: Partial<OperationRecord> = {},
 ): Cluster {
   const operations = before.status.nodes[node]?.operations ?? {};
   const callId = Math.max(0, ...Object.values(operations).map((record) => record.callId)) + 1;
@@ -180,7 +180,7 @@ export function withOperation(
     execMs: 0,
     queueMs: 0,
     digest: "",
-    ...more,
+    ...overrides,
   };
   const key = operationKey(record.resource, record.operation, record.interval);
   return withNode(before, node, { operations: { ...operations, [key]: record } });

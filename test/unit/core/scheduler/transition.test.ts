@@ -41,7 +41,7 @@ function running(more: readonly ReturnType<typeof primitive>[] = []): Cluster {
   return converged(cluster(LBS, { resources: [fenceDevice(), vip, ...more] }));
 }
 
-function why(before: Cluster, subject: string): readonly string[] {
+function reasonsFor(before: Cluster, subject: string): readonly string[] {
   const line = scheduleFor(before).summary.find((other) => other.subject === subject);
   return line?.because ?? [];
 }
@@ -171,7 +171,7 @@ describe("recovery", () => {
   test("a failed monitor leads to a stop, a start and a new monitor", () => {
     const failed = failsOnLb2(running());
     assert.deepEqual(summary(scheduleFor(failed)), ["recover vip lb2"]);
-    assert.deepEqual(why(failed, "vip"), ["the monitor of vip failed on lb2 (not running)"]);
+    assert.deepEqual(reasonsFor(failed, "vip"), ["the monitor of vip failed on lb2 (not running)"]);
     assert.deepEqual(actionNames(scheduleFor(failed)), [
       "stop vip on lb2",
       "start vip on lb2",
@@ -237,7 +237,7 @@ describe("recovery", () => {
     const changed = { ...vip, params: { ip: "198.18.0.11" } };
     const later = withConfiguration(running(), { resources: [fenceDevice(), changed] });
     assert.deepEqual(summary(scheduleFor(later)), ["restart vip lb2"]);
-    assert.deepEqual(why(later, "vip"), ["the parameters of vip have changed"]);
+    assert.deepEqual(reasonsFor(later, "vip"), ["the parameters of vip have changed"]);
     assert.deepEqual(summary(scheduleFor(converged(later))), []);
   });
 
@@ -437,7 +437,7 @@ describe("fencing", () => {
     const result = scheduleFor(requested);
     assert.deepEqual(summary(result), ["fence lb1", "fence lb2", "move fence lb1 -> lb3", "move vip lb2 -> lb3"]);
     assert.ok(waitsFor(result, "fence lb1", "fence lb2"), "lb1 is the DC");
-    assert.deepEqual(why(requested, "lb1"), ["an administrator asked for it to be fenced"]);
+    assert.deepEqual(reasonsFor(requested, "lb1"), ["an administrator asked for it to be fenced"]);
   });
 
   test("a node that has left or was fenced does not delay recovery", () => {

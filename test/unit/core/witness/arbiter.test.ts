@@ -5,7 +5,7 @@ import type { TieBreaker, WitnessOptions } from "../../../../src/core/cib/member
 import type { View } from "../../../../src/core/membership/view.js";
 import type { NodeName } from "../../../../src/core/model/names.js";
 import { type ArbiterState, createArbiter, leaseHolder, stepArbiter } from "../../../../src/core/witness/arbiter.js";
-import { leaseWithDrift, type WitnessAnswer, type WitnessQuestion } from "../../../../src/core/witness/messages.js";
+import { leaseWithDrift, type WitnessRequest, type WitnessResponse } from "../../../../src/core/witness/messages.js";
 
 const LONGEST_LEASE = 10_000;
 const LEASE = 3000;
@@ -33,19 +33,19 @@ class ArbiterHarness {
   }
 
   /** Sends the request from the view's DC. `view()` lists the DC first, so the members are sorted here. */
-  requestVotes(wanted: View, more: Partial<WitnessQuestion> = {}): WitnessAnswer {
-    const members = [...wanted.members].sort((a, b) => (a.node < b.node ? -1 : 1));
-    return this.question(wanted.id.node, { view: { id: wanted.id, members }, ...more });
+  requestVotes(requestedView: View, overrides: Partial<WitnessRequest> = {}): WitnessResponse {
+    const members = [...requestedView.members].sort((a, b) => (a.node < b.node ? -1 : 1));
+    return this.send(requestedView.id.node, { view: { id: requestedView.id, members }, ...overrides });
   }
 
   ping(...nodes: readonly NodeName[]): void {
-    for (const node of nodes) assert.equal(this.question(node).verdict, "noted");
+    for (const node of nodes) assert.equal(this.send(node).verdict, "noted");
   }
 
-  question(node: NodeName, more: Partial<WitnessQuestion> = {}): WitnessAnswer {
+  send(node: NodeName, overrides: Partial<WitnessRequest> = {}): WitnessResponse {
     const nodeIds = Object.fromEntries(this.nodes.map((name, index) => [name, index + 1]));
     const { algorithm, tieBreaker } = this;
-    const question = {
+    const request = {
       number: ++this.number,
       incarnation: 1,
       tokenMs: TOKEN,
@@ -56,16 +56,20 @@ class ArbiterHarness {
       revision: { epoch: 0, number: 0 },
       reconfiguring: false,
       holdsLease: false,
-      ...more,
+      ...overrides,
     };
-    const { state, effects } = stepArbiter(this.state, { kind: "request", cluster: "web", node, question }, this.now);
+    const { state, effects } = stepArbiter(
+      this.state,
+      { kind: "request", cluster: "web", node, question: request },
+      this.now,
+    );
     this.state = state;
     const answers = effects.flatMap((effect) => (effect.kind === "answer" ? [effect] : []));
     assert.deepEqual(
       answers.map((answer) => [answer.node, answer.answer.number]),
       [[node, this.number]],
     );
-    return answers[0]?.answer as WitnessAnswer;
+    return answers[0]?.answer as WitnessResponse;
   }
 
   disconnect(node: NodeName): void {
@@ -232,15 +236,15 @@ for (const [name, tieBreaker, winner] of tieBreakers) {
 
 test("after a restart, only a view that reports a valid lease gets the votes until all leases have expired", () => {
   const arbiter = new ArbiterHarness(["a", "b"], "ffsplit", { kind: "lowest" }, 0);
-  const stranger = arbiter.requestVotes(view(9, "b"));
-  assert.equal(stranger.verdict, "refused");
+  const withoutLease = arbiter.requestVotes(view(9, "b"));
+  assert.equal(withoutLease.verdict, "refused");
   assert.equal(arbiter.requestVotes(view(3, "a"), { holdsLease: true }).verdict, "granted");
   assert.equal(arbiter.requestVotes(view(3, "a"), { holdsLease: true }).verdict, "granted");
   arbiter.now += leaseWithDrift(LONGEST_LEASE);
   assert.equal(arbiter.requestVotes(view(9, "b")).verdict, "granted");
 });
 
-const invalidRequests: readonly [string, NodeName, Partial<WitnessQuestion>, RegExp][] = [
+const invalidRequests: readonly [string, NodeName, Partial<WitnessRequest>, RegExp][] = [
   ["an unlisted node", "x", {}, /x is not in its own node list/],
   ["a lease that is too long", "a", { leaseMs: LONGEST_LEASE + 1 }, /longer than longest_lease/],
   ["no lease", "a", { leaseMs: 0 }, /must be positive/],
@@ -254,14 +258,14 @@ const invalidRequests: readonly [string, NodeName, Partial<WitnessQuestion>, Reg
   ],
   ["an unlisted member", "a", { view: view(2, "a", "q") }, /a view member is not in the node list/],
 ];
-for (const [name, node, question, why] of invalidRequests) {
+for (const [name, node, request, reason] of invalidRequests) {
   test(`an invalid request is refused and not recorded: ${name}`, () => {
     const arbiter = new ArbiterHarness(["a", "b"]);
     arbiter.requestVotes(view(1, "b"));
     const before = arbiter.state;
-    const answer = arbiter.question(node, { view: view(2, node), ...question });
+    const answer = arbiter.send(node, { view: view(2, node), ...request });
     assert.equal(answer.verdict, "refused");
-    assert.match(answer.reason, why);
+    assert.match(answer.reason, reason);
     assert.deepEqual(arbiter.state, before);
   });
 }
@@ -276,7 +280,7 @@ test("the state that a client with the key can create is bounded", () => {
   const arbiter = new ArbiterHarness(["a"]);
   for (let index = 0; index < 600; index++) {
     const name = `n${index}`;
-    arbiter.question(name, { nodeIds: { [name]: 1 }, view: view(index, name) });
+    arbiter.send(name, { nodeIds: { [name]: 1 }, view: view(index, name) });
   }
   const record = arbiter.state.clusters.web;
   assert.ok(Object.keys(record?.nodes ?? {}).length <= 256);

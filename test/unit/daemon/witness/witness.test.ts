@@ -8,7 +8,7 @@ import { connect } from "node:tls";
 import fc from "fast-check";
 import type { WitnessOptions } from "../../../../src/core/cib/membership-config.js";
 import type { WitnessQueryOutcome } from "../../../../src/core/protocol/host-io.js";
-import type { WitnessQuestion } from "../../../../src/core/witness/messages.js";
+import type { WitnessRequest } from "../../../../src/core/witness/messages.js";
 import { WitnessClient } from "../../../../src/daemon/witness/client.js";
 import { WitnessServer } from "../../../../src/daemon/witness/server.js";
 import { clientOptions, witnessKey } from "../../../../src/daemon/witness/tls.js";
@@ -53,7 +53,7 @@ function client(context: TestContext, node: string, key = KEY, cluster = "web"):
   return created;
 }
 
-function question(node: string, epoch?: number): WitnessQuestion {
+function question(node: string, epoch?: number): WitnessRequest {
   const view = { id: { epoch: epoch ?? 0, node, incarnation: 1 }, members: [{ node, incarnation: 1 }] };
   return {
     number: ++number,

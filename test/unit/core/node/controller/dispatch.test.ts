@@ -18,8 +18,15 @@ test("a large transition is dispatched over several steps, without waiting for r
     version: { epoch: 1, number: 1 },
     configuration: { ...EMPTY_CONFIGURATION, resources },
   };
-  const layout = { nodes: { lb1: { id: 1, addresses: ["127.0.0.1"], votes: 1 } }, quorum: DEFAULT_QUORUM };
-  const settings = { cluster: "web", self: "lb1", version: "1", layout, incarnation: 1, tokenMs: 1000 };
+  const membershipConfig = { nodes: { lb1: { id: 1, addresses: ["127.0.0.1"], votes: 1 } }, quorum: DEFAULT_QUORUM };
+  const settings = {
+    cluster: "web",
+    self: "lb1",
+    version: "1",
+    layout: membershipConfig,
+    incarnation: 1,
+    tokenMs: 1000,
+  };
   const inputs: NodeInput[] = [];
   const batches: { size: number; mono: number }[] = [];
   let mono = 0;

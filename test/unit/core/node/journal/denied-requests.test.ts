@@ -4,8 +4,15 @@ import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js
 import { createNode, stepNode } from "../../../../../src/core/node/node.js";
 
 test("a denied request is recorded without its values, even when there is no DC", () => {
-  const layout = { nodes: { lb1: { id: 1, addresses: ["127.0.0.1"], votes: 1 } }, quorum: DEFAULT_QUORUM };
-  const settings = { cluster: "web", self: "lb1", version: "1", layout, incarnation: 1, tokenMs: 1000 };
+  const membershipConfig = { nodes: { lb1: { id: 1, addresses: ["127.0.0.1"], votes: 1 } }, quorum: DEFAULT_QUORUM };
+  const settings = {
+    cluster: "web",
+    self: "lb1",
+    version: "1",
+    layout: membershipConfig,
+    incarnation: 1,
+    tokenMs: 1000,
+  };
   const now = { mono: 0, wall: 5000 };
   const { state } = createNode(settings, { epoch: 0, revisions: [] }, now);
   const edit = { kind: "resource-params", resource: "db", set: { password: "x" }, remove: [] } as const;

@@ -50,14 +50,14 @@ function cluster(stored = BASE) {
       .join("\n");
   };
   run(10_000);
-  const ask = (request: Request) => {
+  const submit = (request: Request) => {
     scenario.world.request("b", "request", request);
     return run(1000);
   };
   const load = (change: Partial<Configuration>) =>
-    ask({ kind: "replace-configuration", configuration: { ...BASE, ...change }, comment: "" });
+    submit({ kind: "replace-configuration", configuration: { ...BASE, ...change }, comment: "" });
   const state = () => scenario.world.stateOf("b") ?? assert.fail("the daemon has stopped");
-  return { scheduler, run, ask, load, state };
+  return { scheduler, run, ask: submit, load, state };
 }
 
 const names = (count: number) => Array.from({ length: count }, (_, index) => `n${index}`);
@@ -78,7 +78,7 @@ function nestedRules(depth: number, spec: Values = { hours: "9-16" }): Partial<C
 }
 
 test("the DC refuses configurations beyond the limits", () => {
-  const { ask, load, state } = cluster();
+  const { ask: submit, load, state } = cluster();
   const pattern = (id: string, text: string) =>
     ({ kind: "location-rule", id, of: { kind: "pattern", pattern: text }, node: "a", score: 1, rules: [] }) as const;
   const cases: [Partial<Configuration>, RegExp][] = [
@@ -103,15 +103,16 @@ test("the DC refuses configurations beyond the limits", () => {
   ];
   for (const [change, message] of cases) assert.match(load(change), message);
   const secret = { kind: "change-secret", resource: "web", name: "key", change: "set", comment: "" } as const;
-  assert.match(ask({ ...secret, value: "x".repeat(200_000) }), /65536 bytes/);
+  assert.match(submit({ ...secret, value: "x".repeat(200_000) }), /65536 bytes/);
   assert.deepEqual(state().revision.configuration, BASE);
   load(nestedRules(16));
   assert.equal(state().revision.configuration.constraints.length, 1);
 });
 
 test("transient attributes are limited, including delayed ones", () => {
-  const { ask, state } = cluster();
-  const set = (set: Values, delayMs = 0) => ask({ kind: "set-status-attributes", node: "a", set, remove: [], delayMs });
+  const { ask: submit, state } = cluster();
+  const set = (set: Values, delayMs = 0) =>
+    submit({ kind: "set-status-attributes", node: "a", set, remove: [], delayMs });
   assert.match(set({ constructor: "1" }), /not a valid attribute name/);
   assert.match(set(values(1, 70_000)), /65536 bytes/);
   assert.match(set(values(10, 60_000)), /512 KiB/);
@@ -122,11 +123,11 @@ test("transient attributes are limited, including delayed ones", () => {
 });
 
 test("a scheduler failure is reported on every node, changes nothing, and ends with a rollback", () => {
-  const { scheduler, run, ask, load, state } = cluster();
+  const { scheduler, run, ask: submit, load, state } = cluster();
   const { nodes } = state().status;
   scheduler.broken = true;
   assert.match(load({ properties: { "stop-all-resources": "true" } }), /the scheduler failed \(boom\)/);
-  assert.match(ask({ kind: "move", resource: "web", from: "b" }), /the scheduler failed/);
+  assert.match(submit({ kind: "move", resource: "web", from: "b" }), /the scheduler failed/);
   run(120_000);
   assert.match(checkHealth(buildStatusModel(state(), 0)).text, /CRIT: scheduler failed: boom/);
   load({});
@@ -152,8 +153,8 @@ test("status does not expand a stored configuration that exceeds a limit", () =>
 });
 
 test("an error in the stored configuration does not block other changes", () => {
-  const { ask, state } = cluster({ ...BASE, ...nestedRules(1, { hours: "noon" }) });
-  ask({ kind: "edit", edit: { kind: "property", set: { "batch-limit": "5" }, remove: [] }, comment: "" });
+  const { ask: submit, state } = cluster({ ...BASE, ...nestedRules(1, { hours: "noon" }) });
+  submit({ kind: "edit", edit: { kind: "property", set: { "batch-limit": "5" }, remove: [] }, comment: "" });
   assert.equal(state().revision.configuration.properties["batch-limit"], "5");
 });
 

@@ -45,7 +45,7 @@ const web = group("g-web", [
 ]);
 
 /** `vip` runs on lb2. */
-const calm = converged(cluster(LBS, { resources: [power, vip] }));
+const stable = converged(cluster(LBS, { resources: [power, vip] }));
 const unfenced = converged(cluster(LBS, { properties: { "stonith-enabled": "false" }, resources: [vip] }));
 /** `db` on lb3, and `vip` with it. */
 const together = converged(
@@ -96,7 +96,7 @@ describe("why a resource is on its node", () => {
   check([
     {
       name: "it is there already",
-      before: calm,
+      before: stable,
       says: ["vip is running on lb2 and stays there.", "  vip is already running on lb2 (stickiness 100)"],
     },
     {
@@ -113,7 +113,7 @@ describe("why a resource is on its node", () => {
     {
       name: "a constraint made by crm resource move",
       before: converged(
-        withConfiguration(calm, { constraints: [{ ...location("vip", "lb3", INFINITY), id: "cli-prefer-vip" }] }),
+        withConfiguration(stable, { constraints: [{ ...location("vip", "lb3", INFINITY), id: "cli-prefer-vip" }] }),
       ),
       says: [
         "vip is running on lb3 and stays there.",
@@ -145,7 +145,7 @@ describe("why a resource is on its node", () => {
     },
     {
       name: "a move was requested",
-      before: withRequest(calm, { kind: "move", resource: "vip", to: "lb3" }),
+      before: withRequest(stable, { kind: "move", resource: "vip", to: "lb3" }),
       says: ["vip is running on lb2 and will move to lb3.", "  an administrator asked to move vip to lb3"],
     },
   ]);
@@ -155,7 +155,7 @@ describe("why a resource moves, stops or restarts", () => {
   check([
     {
       name: "standby",
-      before: withNodeAttribute(calm, "lb2", { standby: "on" }),
+      before: withNodeAttribute(stable, "lb2", { standby: "on" }),
       says: [
         "vip is running on lb2 and will move to lb3.",
         "  lb2 is in standby -> crm node online lb2",
@@ -164,7 +164,7 @@ describe("why a resource moves, stops or restarts", () => {
     },
     {
       name: "a ban",
-      before: withConfiguration(calm, {
+      before: withConfiguration(stable, {
         constraints: [{ ...location("vip", "lb2", -INFINITY), id: "cli-ban-vip-on-lb2" }],
       }),
       says: [
@@ -175,7 +175,7 @@ describe("why a resource moves, stops or restarts", () => {
     },
     {
       name: "its node is lost",
-      before: withState(calm, "lb2", "lost"),
+      before: withState(stable, "lb2", "lost"),
       says: [
         "vip may be running on lb2 and will move to lb3.",
         "  lb2 is unclean (it left the cluster unexpectedly)",
@@ -195,7 +195,7 @@ describe("why a resource moves, stops or restarts", () => {
     },
     {
       name: "a failure that does not ban it",
-      before: withOperation(calm, "lb2", "vip", "monitor", { interval: 10_000, rc: 7 }),
+      before: withOperation(stable, "lb2", "vip", "monitor", { interval: 10_000, rc: 7 }),
       says: [
         "vip has failed on lb2 and will be recovered.",
         "  the monitor of vip failed on lb2 (not running) -> crm resource cleanup vip lb2",
@@ -222,7 +222,7 @@ describe("why a resource moves, stops or restarts", () => {
     },
     {
       name: "its parameters have changed",
-      before: withConfiguration(calm, { resources: [power, { ...vip, params: { state: "/new" } }] }),
+      before: withConfiguration(stable, { resources: [power, { ...vip, params: { state: "/new" } }] }),
       says: ["vip is running on lb2 and will restart.", "  the parameters of vip have changed"],
     },
     {
@@ -236,12 +236,12 @@ describe("why a resource moves, stops or restarts", () => {
     },
     {
       name: "quorum is lost",
-      before: { ...calm, quorate: false },
+      before: { ...stable, quorate: false },
       says: ["vip is running on lb2 and will stop.", "  the partition has no quorum (no-quorum-policy=stop)"],
     },
     {
       name: "it is no longer configured",
-      before: withConfiguration(calm, { resources: [power] }),
+      before: withConfiguration(stable, { resources: [power] }),
       says: ["vip is running on lb2 and will stop.", "  vip is no longer in the configuration"],
     },
   ]);
@@ -251,7 +251,7 @@ describe("why a resource is not running", () => {
   check([
     {
       name: "it is disabled",
-      before: converged(withMeta(calm, "vip", { "target-role": "Stopped" })),
+      before: converged(withMeta(stable, "vip", { "target-role": "Stopped" })),
       says: ["vip is not running and stays stopped.", "  vip has target-role=Stopped -> crm resource start vip"],
     },
     {
@@ -265,7 +265,7 @@ describe("why a resource is not running", () => {
     },
     {
       name: "stop-all-resources is set",
-      before: converged(withProperty(calm, { "stop-all-resources": "true" })),
+      before: converged(withProperty(stable, { "stop-all-resources": "true" })),
       says: [
         "vip is not running and stays stopped.",
         "  stop-all-resources is true -> crm configure property stop-all-resources=false",
@@ -309,7 +309,7 @@ describe("why nothing is done", () => {
   check([
     {
       name: "it is unmanaged",
-      before: withMeta(calm, "vip", { "is-managed": "false" }),
+      before: withMeta(stable, "vip", { "is-managed": "false" }),
       says: ["vip is running on lb2 and is left alone.", "  vip has is-managed=false -> crm resource manage vip"],
     },
     {
@@ -323,12 +323,12 @@ describe("why nothing is done", () => {
     },
     {
       name: "its node is in maintenance",
-      before: withNodeAttribute(calm, "lb2", { maintenance: "true" }),
+      before: withNodeAttribute(stable, "lb2", { maintenance: "true" }),
       says: ["vip is running on lb2 and is left alone.", "  lb2 is in maintenance -> crm node ready lb2"],
     },
     {
       name: "the cluster is in maintenance",
-      before: withProperty(calm, { "maintenance-mode": "true" }),
+      before: withProperty(stable, { "maintenance-mode": "true" }),
       says: [
         "vip is running on lb2 and is left alone.",
         "  maintenance-mode is true -> crm configure property maintenance-mode=false",
@@ -344,12 +344,12 @@ describe("why nothing is done", () => {
     },
     {
       name: "the daemon of its node may come back",
-      before: withAwaited(calm, "lb2"),
+      before: withAwaited(stable, "lb2"),
       says: ["vip is running on lb2 and is left alone.", "  lb2 is waiting for its cluster daemon to restart"],
     },
     {
       name: "its node is lost, and there is no quorum to fence it",
-      before: { ...withState(calm, "lb2", "lost"), quorate: false },
+      before: { ...withState(stable, "lb2", "lost"), quorate: false },
       says: [
         "vip may be running on lb2 and should stop, but is blocked.",
         "  vip may be active on lb2, which is unclean and cannot be fenced without quorum -> crm node clearstate lb2  # only after making sure that lb2 is powered off",
@@ -363,7 +363,7 @@ describe("why a resource is not on a given node", () => {
   check([
     {
       name: "another node scores higher",
-      before: calm,
+      before: stable,
       node: "lb1",
       says: [
         "vip is not placed on lb1:",
@@ -404,7 +404,7 @@ describe("why a resource is not on a given node", () => {
     },
     {
       name: "its start failed there",
-      before: failed(calm, "lb3", "vip", "start", "INFINITY", 1),
+      before: failed(stable, "lb3", "vip", "start", "INFINITY", 1),
       node: "lb3",
       says: [
         "vip is not placed on lb3:",
@@ -413,7 +413,7 @@ describe("why a resource is not on a given node", () => {
     },
     {
       name: "the node is offline",
-      before: withState(calm, "lb1", "left"),
+      before: withState(stable, "lb1", "left"),
       node: "lb1",
       says: ["vip is not placed on lb1:", "  lb1 is offline"],
     },
@@ -506,7 +506,7 @@ describe("conflicts and trade-offs", () => {
     },
     {
       name: "stickiness outweighs a preference",
-      before: withConfiguration(calm, { constraints: [location("vip", "lb1", 50)] }),
+      before: withConfiguration(stable, { constraints: [location("vip", "lb1", 50)] }),
       says: [
         "vip is running on lb2 and stays there.",
         "  vip is already running on lb2 (stickiness 100)",
@@ -575,7 +575,7 @@ describe("promotion", () => {
 });
 
 test("crm explain covers every other node", () => {
-  const headings = explainPlacement(runOf(calm), "vip").map(({ heading }) => heading);
+  const headings = explainPlacement(runOf(stable), "vip").map(({ heading }) => heading);
   assert.deepEqual(headings, [
     "vip is running on lb2 and stays there.",
     "vip is not placed on lb1:",

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { inputView } from "../../../../../src/core/scheduler/current.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
-import { digestOf } from "../../../../../src/core/scheduler/resolve/digest.js";
+import { computeDigest } from "../../../../../src/core/scheduler/resolve/digest.js";
 import { monitor, operation } from "../small-cluster.js";
 import { BEGINNING, DOWN, expectAfter, inputOf, LOST, NO_FENCING, type Situation, transition } from "./situation.js";
 
@@ -84,12 +84,18 @@ describe("changed definitions", () => {
   expectAfter("a:start", "a:stop a:start", { params });
   expectAfter("a:monitor=0/7", "a:stop a:start", { params });
   expectAfter("a:monitor=2/7", "a:monitor a:start", { params });
-  const reloadable = { restartDigest: digestOf({}), restartNames: [] };
+  const reloadable = { restartDigest: computeDigest({}), restartNames: [] };
   expectAfter("a:start=pending", "a:stop a:start", { params, record: reloadable });
   expectAfter("a:start", "a:stop a:start", { operations: [operation("start", { trace_ra: "1" })], record: reloadable });
-  expectAfter("a:start", "a:reload-agent", { params, record: { restartDigest: digestOf({}), restartNames: ["ip"] } });
-  expectAfter("a:start", "a:stop a:start", { params, record: { restartDigest: digestOf({}), restartNames: ["port"] } });
-  expectAfter("a:start", "", { params, record: { secureDigest: digestOf({}), secureNames: ["port"] } });
+  expectAfter("a:start", "a:reload-agent", {
+    params,
+    record: { restartDigest: computeDigest({}), restartNames: ["ip"] },
+  });
+  expectAfter("a:start", "a:stop a:start", {
+    params,
+    record: { restartDigest: computeDigest({}), restartNames: ["port"] },
+  });
+  expectAfter("a:start", "", { params, record: { secureDigest: computeDigest({}), secureNames: ["port"] } });
   expectAfter("a:start=6 a:stop", "a:start", { params, ...counted("start_0") });
   expectAfter("a:start=6 a:stop", "", { params: { password: "lrm://" }, ...counted("start_0") });
   expectAfter("a:start", "a:stop a:start", { historyOnA: { agent: { class: "systemd", type: "r" } } });

@@ -10,7 +10,7 @@ import {
   type ScheduleInput,
 } from "../../../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
-import { digestOf } from "../../../../../src/core/scheduler/resolve/digest.js";
+import { computeDigest } from "../../../../../src/core/scheduler/resolve/digest.js";
 import { clone, configure, fenceDevice, location, NOW, primitive } from "../small-cluster.js";
 
 export interface Situation {
@@ -58,7 +58,7 @@ function parseEvent(event: string, index: number): OperationHistory {
     status: STATUSES[result] ?? ExecutionStatus.done,
     exitReason: "",
     lastRcChange: BEGINNING + index,
-    digest: interval === 0 ? digestOf({}) : undefined,
+    digest: interval === 0 ? computeDigest({}) : undefined,
     ...(operation.startsWith("migrate") ? { migrateSource: "a", migrateTarget: "b" } : {}),
   };
 }

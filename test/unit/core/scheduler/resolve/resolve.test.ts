@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
 import { INFINITY } from "../../../../../src/core/model/score.js";
-import { digestOfNamed, operationDigest } from "../../../../../src/core/scheduler/resolve/digest.js";
+import { computeNamedDigest, operationDigest } from "../../../../../src/core/scheduler/resolve/digest.js";
 import { settingsOf } from "./settings-of.js";
 
 test("cluster options are read under their newer names", () => {
@@ -85,7 +85,7 @@ test("digests keep the format that existing histories contain", () => {
     operationDigest(p.operation("monitor", 5000), a),
     md5('CRM_meta_fails="2" CRM_meta_timeout="3000" b="2" z="&lt;&amp;"'),
   );
-  assert.equal(digestOfNamed(p.parametersOn(a), ["b", "constructor"]), md5('b="2"'));
+  assert.equal(computeNamedDigest(p.parametersOn(a), ["b", "constructor"]), md5('b="2"'));
 });
 
 test("remote nodes and guest nodes are refused by name", () => {

@@ -43,9 +43,11 @@ function holds(problem: AnyProblem, relation: Relation<unknown>, placement: Plac
     }
     case "capacity":
       return relation.available.every((available, node) => {
-        const here = [...relation.demands].filter(([index, demand]) => demand > 0 && placement[index]?.node === node);
-        const used = here.reduce((sum, [, demand]) => sum + demand, 0);
-        return used <= available || here.every(([index]) => problem.variables[index]?.fixed);
+        const demandsOnNode = [...relation.demands].filter(
+          ([index, demand]) => demand > 0 && placement[index]?.node === node,
+        );
+        const used = demandsOnNode.reduce((sum, [, demand]) => sum + demand, 0);
+        return used <= available || demandsOnNode.every(([index]) => problem.variables[index]?.fixed);
       });
   }
 }
@@ -102,7 +104,7 @@ function ranks({ variables, relations }: AnyProblem): (index: number, promoted: 
 }
 
 /** Returns a function that lists the criteria of the objective for a placement, most important first. */
-export function judge(problem: AnyProblem): (placement: Placement) => number[] {
+export function createScorer(problem: AnyProblem): (placement: Placement) => number[] {
   const { variables, relations } = problem;
   const rank = ranks(problem);
   const tiers = [...new Set(variables.flatMap((_, index) => [rank(index, false), rank(index, true)]))].sort(
@@ -152,7 +154,7 @@ export function judge(problem: AnyProblem): (placement: Placement) => number[] {
 
 /** The criteria of the best valid placement. */
 export function optimum(problem: AnyProblem): number[] {
-  const criteriaOf = judge(problem);
+  const criteriaOf = createScorer(problem);
   const values = domains(problem);
   const lastVariable = (relation: Relation<unknown>) =>
     "primary" in relation

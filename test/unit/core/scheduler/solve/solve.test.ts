@@ -5,7 +5,7 @@ import { at } from "../../../../../src/core/model/collections.js";
 import { solveAssuming } from "../../../../../src/core/scheduler/solve/alternatives.js";
 import type { Problem } from "../../../../../src/core/scheduler/solve/problem.js";
 import { solve } from "../../../../../src/core/scheduler/solve/solve.js";
-import { isValid, judge, optimum } from "./brute-force.js";
+import { createScorer, isValid, optimum } from "./brute-force.js";
 import {
   after,
   antiColocations,
@@ -34,7 +34,7 @@ describe("the objective", () => {
       const problem = smallProblem(seed);
       const { placement, exhausted } = solve(problem);
       assert.ok(isValid(problem, placement) && exhausted.length === 0, `seed ${seed}`);
-      assert.deepEqual(judge(problem)(placement), optimum(problem), `seed ${seed}`);
+      assert.deepEqual(createScorer(problem)(placement), optimum(problem), `seed ${seed}`);
       assert.deepEqual(solve(after(problem, placement)).placement, placement, `seed ${seed}`);
       assert.ok(isValid(problem, solve(problem, { budget: 0 }).placement), `seed ${seed}`);
     }

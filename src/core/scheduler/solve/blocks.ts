@@ -6,7 +6,7 @@ import type { Constraint, Network, Vertex } from "./network.js";
 /** Variables that are always searched together: those joined by mandatory colocations, or by the limits of a clone. */
 export type Block = readonly Vertex[];
 
-export interface Layout {
+export interface BlockIndex {
   /** In placement order. */
   readonly blocks: readonly Block[];
   blockOf(vertex: Vertex): Block;
@@ -16,7 +16,7 @@ export interface Layout {
   components(): Block[][];
 }
 
-export function layoutOf({ problem, vertices, constraints }: Network): Layout {
+export function buildBlockIndex({ problem, vertices, constraints }: Network): BlockIndex {
   const primaries = new Map<Vertex, Vertex[]>();
   for (const relation of problem.relations) {
     if (relation.kind !== "colocation" || relation.score === 0) continue;
