@@ -22,7 +22,7 @@ const CORE = [
   "node",
 ];
 
-/** Likewise in src/core/node. The files at its top level may import every subsystem. */
+/** A folder of src/core/node may import only the folders before it. Top-level files may import all of them. */
 const NODE = [
   "context",
   "journal",

@@ -52,13 +52,13 @@ export const race = defineBench(
       values: [] as Millis[],
     }));
     const problems: string[] = [];
-    for (let turn = 1; turn <= repetitions; turn++) {
-      for (const [at, fault] of FAULTS.entries()) {
+    for (let repetition = 1; repetition <= repetitions; repetition++) {
+      for (const [index, fault] of FAULTS.entries()) {
         const result = await runRace(lab, cluster, prober, fault, tokenMs);
-        downtimes[at]?.values.push(result.downtimeMs);
-        problems.push(...result.problems.map((problem) => `${fault.label}, ${turn}: ${problem}`));
+        downtimes[index]?.values.push(result.downtimeMs);
+        problems.push(...result.problems.map((problem) => `${fault.label}, ${repetition}: ${problem}`));
       }
-      log(`${turn} of ${repetitions}: ${problems.length} failures`);
+      log(`${repetition} of ${repetitions}: ${problems.length} failures`);
     }
     return { series: downtimes, problems };
   },

@@ -68,8 +68,8 @@ class Trial {
 
   /** Removes and re-adds the resources. Waits for all nodes first, because changes are refused during a join. */
   async startAll(): Promise<Millis> {
-    const areBack = (model: StatusModel) => this.names.every((name) => isMember(model, name));
-    await this.cluster.waitFor("all nodes are members", areBack, TIMEOUT_MS);
+    const allRejoined = (model: StatusModel) => this.names.every((name) => isMember(model, name));
+    await this.cluster.waitFor("all nodes are members", allRejoined, TIMEOUT_MS);
     await this.cluster.waitUntilSettled(TIMEOUT_MS);
     await this.cluster.load(dummyResources(this.lab, this.names, 0));
     await this.cluster.waitUntilSettled(TIMEOUT_MS);

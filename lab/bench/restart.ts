@@ -85,8 +85,8 @@ export async function killAndWait(cluster: Cluster, watch: ViewWatch, victim: No
   const before = incarnation();
   const fromMs = monotonicMs();
   cluster.node(victim).signalDaemon("SIGKILL");
-  const isBack = () => incarnation() !== before && watch.agree(names);
-  await watch.waitFor(`${victim} has rejoined`, isBack, TIMEOUT_MS);
+  const hasRejoined = () => incarnation() !== before && watch.agree(names);
+  await watch.waitFor(`${victim} has rejoined`, hasRejoined, TIMEOUT_MS);
   return Math.max(...names.map((name) => watch.latest(name)?.atMs ?? 0)) - fromMs;
 }
 

@@ -103,7 +103,7 @@ async function startQuorate(lab: Lab, settings: StackSettings): Promise<Machine>
 /** Alternates the commands, so that background load affects them equally. */
 async function timeCommands(commands: readonly TimedCommand[], runs: number): Promise<readonly Series[]> {
   const series = commands.map(({ label }) => ({ label, unit: "ms", values: [] as Millis[] }));
-  for (let turn = 0; turn < runs; turn++) {
+  for (let run = 0; run < runs; run++) {
     for (const [index, { machine, argv }] of commands.entries()) {
       const began = monotonicMs();
       await machine.runOrFail(argv);

@@ -81,10 +81,10 @@ export class LabNode {
     const { daemon } = this;
     if (!daemon) throw new LabError(`no daemon runs on ${this.name}`);
     daemon.expected = true;
-    const gone = once(daemon.nsenter, "exit");
+    const exited = once(daemon.nsenter, "exit");
     this.signalDaemon("SIGTERM");
     const late = delay(timeoutMs, "late" as const, { ref: false });
-    if ((await Promise.race([gone, late])) === "late") {
+    if ((await Promise.race([exited, late])) === "late") {
       throw new LabError(`the daemon of ${this.name} did not stop within ${timeoutMs} ms: see ${this.logFile}`);
     }
   }

@@ -132,7 +132,7 @@ async function failOver(demo: DemoEnvironment, victim: NodeName, injectFault: ()
   const faultMs = monotonicMs();
   await injectFault();
   const isNew = (model: StatusModel) => fencings(model.state, victim).find(({ id }) => !known.has(id));
-  const model = await demo.cluster.waitFor(`${victim} is fenced`, (seen) => isNew(seen) !== undefined);
+  const model = await demo.cluster.waitFor(`${victim} is fenced`, (current) => isNew(current) !== undefined);
   const fencedMs = monotonicMs() - faultMs;
   const to = await activeElsewhere(demo, victim);
   return `${isNew(model)?.delegate} fenced it within ${seconds(fencedMs)} and the service moved to ${to}`;

@@ -1,7 +1,7 @@
 /**
  * The out-of-band power switch behind `fence_lab`. It uses FIFOs, so network faults do not affect it.
  *
- * A client creates the FIFO `reply.UNIQUE` in the switch's directory, writes `UNIQUE ACTION PLUG` to the FIFO
+ * A client creates the FIFO `reply.ID` in the switch's directory, writes `ID ACTION PLUG` to the FIFO
  * `requests`, and reads its reply to the end. PLUG is `-` if the action takes none. Lines are shorter than PIPE_BUF, so
  * they never interleave. The reply is `ok` or `error TEXT`; `status` replies `ok on` or `ok off`, and `list` adds one
  * line `PLUG,` per plug.
@@ -61,10 +61,10 @@ export class PowerSwitch {
   }
 
   private async serve(line: string): Promise<void> {
-    const [unique = "", action = "", plug = "", ...rest] = line.split(" ");
-    if (!/^[A-Za-z0-9._-]+$/.test(unique)) return; // no valid reply FIFO
+    const [requestId = "", action = "", plug = "", ...rest] = line.split(" ");
+    if (!/^[A-Za-z0-9._-]+$/.test(requestId)) return; // no valid reply FIFO
     const answer = rest.length > 0 ? "error a request is: UNIQUE ACTION PLUG" : await this.perform(action, plug);
-    await this.reply(unique, answer);
+    await this.reply(requestId, answer);
   }
 
   private async perform(action: string, plug: string): Promise<string> {
@@ -100,8 +100,8 @@ export class PowerSwitch {
   }
 
   /** Opening a FIFO for writing fails until its reader has opened it, so retry for a while without blocking. */
-  private async reply(unique: string, answer: string): Promise<void> {
-    const fifo = join(this.settings.directory, `reply.${unique}`);
+  private async reply(requestId: string, answer: string): Promise<void> {
+    const fifo = join(this.settings.directory, `reply.${requestId}`);
     for (let waitedMs = 0; waitedMs < READER_TIMEOUT_MS; waitedMs += READER_POLL_MS) {
       const outcome = tryWrite(fifo, `${answer}\n`);
       if (outcome !== "no-reader") return;

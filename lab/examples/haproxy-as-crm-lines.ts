@@ -77,8 +77,8 @@ async function checkBalancing(site: Site): Promise<void> {
     for (let times = 0; times < 6; times++) seen.push(await site.get(`http://${VIP}:${port}/`));
     return seen;
   };
-  const inTurn = await answers(80);
-  const [two, three] = ["server2", "server3"].map((name) => inTurn.filter((each) => each === name).length);
+  const roundRobin = await answers(80);
+  const [two, three] = ["server2", "server3"].map((name) => roundRobin.filter((each) => each === name).length);
   site.expect("requests served by server2 (weight 2) and server3", [two, three], [4, 2]);
   site.expect("servers used by one client (balance source)", new Set(await answers(81)).size, 1);
 

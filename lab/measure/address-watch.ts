@@ -57,8 +57,10 @@ export class AddressWatch {
 
   /** The routing table is cheap to read but lacks the interface, so `ip` runs only if there are several holders. */
   private holders(): readonly Machine[] {
-    const having = this.machines.filter((machine) => holdsAddress(machine, this.address));
-    return having.length < 2 ? having : having.filter((machine) => isReachable(machine, this.address));
+    const holdingMachines = this.machines.filter((machine) => holdsAddress(machine, this.address));
+    return holdingMachines.length < 2
+      ? holdingMachines
+      : holdingMachines.filter((machine) => isReachable(machine, this.address));
   }
 }
 

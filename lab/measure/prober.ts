@@ -74,9 +74,9 @@ export class Prober {
 
   async stop(): Promise<void> {
     if (this.child.exitCode !== null || this.child.signalCode !== null) return;
-    const gone = once(this.child, "exit");
+    const exited = once(this.child, "exit");
     this.child.stdin?.end();
-    await gone;
+    await exited;
   }
 
   private async first(

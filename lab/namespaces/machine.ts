@@ -122,12 +122,12 @@ export class Machine {
       const { unshare, initPid } = this.power;
       this.power.dying = true;
       // The machine may be rebooting itself concurrently.
-      const gone = once(unshare, "exit");
+      const exited = once(unshare, "exit");
       await Promise.all(this.addresses.map((_, link) => this.network.detach(this.port(link))));
       const nsenterPids = this.nsenterPids(unshare);
       signalProcess(initPid, "SIGKILL");
       for (const pid of nsenterPids) signalProcess(pid, "SIGKILL");
-      await gone;
+      await exited;
       this.power = undefined;
     });
   }

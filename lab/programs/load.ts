@@ -104,8 +104,8 @@ function takeConnection(): Connection {
 process.stdin.on("end", () => {
   ended = true;
   setTimeout(() => {
-    const whole: LoadResult = { ...result, seconds: (monotonicMs() - firstMs - TIMEOUT_MS) / 1000 };
-    process.stdout.write(`${JSON.stringify(whole)}\n`, () => process.exit(0));
+    const finalResult: LoadResult = { ...result, seconds: (monotonicMs() - firstMs - TIMEOUT_MS) / 1000 };
+    process.stdout.write(`${JSON.stringify(finalResult)}\n`, () => process.exit(0));
   }, TIMEOUT_MS);
 });
 process.stdin.resume();

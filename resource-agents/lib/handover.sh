@@ -16,7 +16,7 @@
 #   keeping      on the old holder: the deadline
 #   handing-on   on the new holder: the deadline, followed by NIC/ADDRESS of each old holder
 #   drainer      the pid of the current agent_drain
-#   bequeathed   when record_connections last ran
+#   recorded-at  when record_connections last ran
 #
 # Variables are shared with lib/ocf.sh, lib/address.sh and the agent:
 # shellcheck disable=SC2034,SC2154
@@ -104,11 +104,11 @@ release_addresses() {
 add table arp $nft_table
 delete table arp $nft_table
 table arp $nft_table {
-  chain asked {
+  chain arp_input {
     type filter hook input priority 0
     $input_rules
   }
-  chain asks {
+  chain arp_output {
     type filter hook output priority 0
     $output_rules
   }
@@ -371,9 +371,9 @@ recover_after_crash() {
 record_connections() {
   [ -n "${QUORATE_HANDOVER_DATA:-}" ] && have_command ss || return 0
   now
-  load_state bequeathed
+  load_state recorded-at
   [ "$now" -ge "$((${state_value:-0} + 1000))" ] || return 0
-  save_state bequeathed "$now"
+  save_state recorded-at "$now"
   list_connections | awk -v file="$ocf_state_dir/vip-$ocf_instance.connections" '
     BEGIN { while ((getline < file) > 0) before[$0]; close(file); printf "" > file }
     { print > file }

@@ -125,10 +125,10 @@ function checkParameters(
 
 /** Required, without a default, and set under neither its new nor its old name. */
 function missingParameters(agent: AgentName, params: readonly string[], { parameters }: AgentMetadata): string[] {
-  const given = agent.class === "stonith" ? CLUSTER_SUPPLIED_PARAMS : [];
+  const clusterSupplied = agent.class === "stonith" ? CLUSTER_SUPPLIED_PARAMS : [];
   const old = parameters.map(({ obsoletes }) => obsoletes);
   return parameters.flatMap(({ name, required, defaultValue, obsoletes }) => {
-    const needed = required && !defaultValue && !given.includes(name) && !old.includes(name);
+    const needed = required && !defaultValue && !clusterSupplied.includes(name) && !old.includes(name);
     const set = params.includes(name) || (obsoletes !== undefined && params.includes(obsoletes));
     return needed && !set ? [name] : [];
   });

@@ -19,6 +19,7 @@ export type RunResult =
 
 const MAX_OUTPUT_BYTES = 1024 * 1024;
 
+/** Never rejects. `output` and `errors` in the result are the standard output and standard error. */
 export function runAgent({ path, args, env, timeLimitMs }: AgentRun): Promise<RunResult> {
   return new Promise((resolve) => {
     const child = trySpawn(() => spawn(path, args, { detached: true, stdio: ["ignore", "pipe", "pipe"], env }));
@@ -47,12 +48,12 @@ export function runAgent({ path, args, env, timeLimitMs }: AgentRun): Promise<Ru
     child.once("error", (error) => finish({ kind: "failed", reason: `cannot run the agent: ${error.message}` }));
     child.once("close", (rc, signal) => {
       if (rc === null) finish({ kind: "failed", reason: `the agent was killed by ${signal}` });
-      else finish({ kind: "exited", rc, output: text(output), errors: text(errors) });
+      else finish({ kind: "exited", rc, output: decodeUtf8(output), errors: decodeUtf8(errors) });
     });
   });
 }
 
-function text(chunks: readonly Buffer[]): string {
+function decodeUtf8(chunks: readonly Buffer[]): string {
   return Buffer.concat(chunks).toString("utf8");
 }
 

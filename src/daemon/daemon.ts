@@ -151,9 +151,9 @@ export class Daemon {
 
   private nodeSettings({ incarnation }: StoreProxy, watchdog: WatchdogDevice | undefined): NodeSettings {
     const { config, self, version } = this.settings;
-    const { cluster, tokenMs, membership: layout } = config;
+    const { cluster, tokenMs, membership } = config;
     return {
-      ...{ cluster, self, version, layout, incarnation, tokenMs },
+      ...{ cluster, self, version, layout: membership, incarnation, tokenMs },
       clusterKey: this.settings.clusterKey.toString("hex"),
       ...(watchdog ? { watchdog: watchdog.settings } : {}),
       ...(config.reboot ? { canReboot: true } : {}),
@@ -214,7 +214,7 @@ export class Daemon {
       runFenceAgent: (run) => executor.runFenceAgent(run),
       runScheduler: (job) => store.runScheduler(job),
       reply: (id, response) => ipc.reply(id, response),
-      askWitness: (options, question) => witness.ask(options, question),
+      askWitness: (options, query) => witness.ask(options, query),
       updateWitnessKey: (update) => witness.updateKey(update),
       setKeyring: (keyring) => {
         const keys = toLinkKeys(keyring);

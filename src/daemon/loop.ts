@@ -55,7 +55,7 @@ export interface EffectHost {
   readonly runFenceAgent: (run: FenceAgentSpec) => Promise<FenceAgentResult>;
   readonly runScheduler: (job: SchedulerJob) => Promise<SchedulerResult>;
   readonly reply: (id: number, response: Response) => void;
-  readonly askWitness: (witness: WitnessOptions, question: WitnessRequest) => Promise<WitnessQueryOutcome>;
+  readonly askWitness: (witness: WitnessOptions, query: WitnessRequest) => Promise<WitnessQueryOutcome>;
   /** Resolves with whether the witness has stored the update. */
   readonly updateWitnessKey: (update: WitnessKeyUpdate) => Promise<boolean>;
   readonly setKeyring: (keyring: Keyring) => void;

@@ -13,7 +13,7 @@ export class Random {
   #counter = 1;
 
   constructor(seed: number, label: string) {
-    const hash = hashOf(`${seed}/${label}`);
+    const hash = hashText(`${seed}/${label}`);
     this.#a = hash;
     this.#b = Math.imul(hash, 0x9e3779b1) >>> 0;
     this.#c = seed >>> 0;
@@ -52,7 +52,7 @@ export class Random {
 }
 
 /** FNV-1a over the code units. */
-function hashOf(text: string): number {
+function hashText(text: string): number {
   let hash = 0x811c9dc5;
   for (let index = 0; index < text.length; index++) {
     hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193) >>> 0;

@@ -29,9 +29,9 @@ acl_targets:
 async function nobody(): Promise<readonly string[] | undefined> {
   const [user, group] = await Promise.all([userIds("nobody"), groupId("haclient")]);
   if (!user || group === undefined) return undefined;
-  const become = ["setpriv", `--reuid=${user.uid}`, `--regid=${user.gid}`, `--groups=${group}`];
-  const [program = "", ...args] = [...become, process.execPath, "--check", join(PROJECT, "bin/crm.js")];
-  return spawnSync(program, args).status === 0 ? become : undefined;
+  const switchUser = ["setpriv", `--reuid=${user.uid}`, `--regid=${user.gid}`, `--groups=${group}`];
+  const [program = "", ...args] = [...switchUser, process.execPath, "--check", join(PROJECT, "bin/crm.js")];
+  return spawnSync(program, args).status === 0 ? switchUser : undefined;
 }
 
 const asUser = await nobody();
@@ -55,8 +55,8 @@ await inLab(import.meta.url, () => {
     await Promise.all(["web1", "web2"].map((name) => lab().startWebServer(name)));
     cluster = await Cluster.start(lab());
     const web = readFileSync(join(EXAMPLE, "web.yaml"), "utf8");
-    const here = web.replace("/run/power", lab().powerDirectory).replace("/etc/haproxy", EXAMPLE);
-    await cluster.load(here + MORE);
+    const labConfiguration = web.replace("/run/power", lab().powerDirectory).replace("/etc/haproxy", EXAMPLE);
+    await cluster.load(labConfiguration + MORE);
     await cluster.waitFor("the proxy runs", (model) => activeNode(model, "haproxy") !== undefined);
     await cluster.waitUntilSettled();
   });
@@ -124,9 +124,9 @@ await inLab(import.meta.url, () => {
     assert.doesNotMatch(cib, /PLANTED-2/);
     assert.equal(await crm("resource", "secret", "d", "show", "fake"), "PLANTED-2\n");
     for (const { machine } of cluster.nodes) {
-      const having = filesWith(machine.disk, "PLANTED");
-      assert.ok(having.length > 0);
-      for (const file of having) {
+      const matchingFiles = filesWith(machine.disk, "PLANTED");
+      assert.ok(matchingFiles.length > 0);
+      for (const file of matchingFiles) {
         assert.match(file, /\/state\//);
         assert.equal(statSync(file).mode & 0o077, 0, file);
       }

@@ -65,12 +65,12 @@ await inLab(import.meta.url, () => {
 
   test("the daemon has real-time priority, and its resources do not", { skip: noRealTime }, async () => {
     const processes = cluster.node(await servingNode()).machine.processes();
-    const policyOf = (program: RegExp) => {
+    const schedulingPolicy = (program: RegExp) => {
       const found = processes.find(({ command }) => program.test(command));
       const fields = readFileSync(`/proc/${found?.pid ?? assert.fail(`${program} runs`)}/stat`, "utf8").split(" ");
       return fields.at(SCHEDULING_POLICY);
     };
-    assert.deepEqual([/^\S+ \S*quorated\.js /, /^\S+ \S*web-server\.js /].map(policyOf), [ROUND_ROBIN, OTHER]);
+    assert.deepEqual([/^\S+ \S*quorated\.js /, /^\S+ \S*web-server\.js /].map(schedulingPolicy), [ROUND_ROBIN, OTHER]);
   });
 
   test("the daemon's real-time threads have one priority, so none can starve another", {
@@ -130,14 +130,17 @@ await inLab(import.meta.url, () => {
     const other = cluster.nodes.find((node) => node.name !== dc)?.name ?? "";
     if ((await servingNode()) === dc) await cluster.crm("resource", "move", "site", other);
     const serving = activeNode(
-      await cluster.waitFor("the DC does not serve", (seen) => ![undefined, dc].includes(activeNode(seen, "web"))),
+      await cluster.waitFor(
+        "the DC does not serve",
+        (current) => ![undefined, dc].includes(activeNode(current, "web")),
+      ),
       "web",
     );
     const before = fenceCount(await cluster.waitUntilSettled(), dc);
     const outage = await measureDuring(async () => {
       await cluster.node(dc).machine.cutPower();
-      await cluster.waitFor("another DC, and the old one fenced", (seen) => {
-        return seen.state.dc !== dc && fenceCount(seen, dc) === before + 1;
+      await cluster.waitFor("another DC, and the old one fenced", (current) => {
+        return current.state.dc !== dc && fenceCount(current, dc) === before + 1;
       });
     });
     assert.equal(outage.failed, 0, outage.firstError);
@@ -149,7 +152,7 @@ await inLab(import.meta.url, () => {
     const before = fenceCount(await cluster.waitUntilSettled(), leaving);
     await cluster.node(leaving).stopDaemon();
     assert.notEqual(watch.holder(), leaving);
-    const model = await cluster.waitFor("the node has left", (seen) => !isMember(seen, leaving));
+    const model = await cluster.waitFor("the node has left", (current) => !isMember(current, leaving));
     assert.equal(fenceCount(model, leaving), before);
     cluster.node(leaving).startDaemon();
     await cluster.waitUntilSettled();

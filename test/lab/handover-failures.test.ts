@@ -41,7 +41,8 @@ await inLab(import.meta.url, () => {
   // Journal entries reach the members in batches, after the status.
   const journalShows = (entry: RegExp) =>
     eventually(`the journal has ${entry}`, async () => entry.test(await cluster.crm("history", "log")));
-  const allEnd = ({ ends }: HeldConnections) => eventually("all connections have ended", () => ends.length === COUNT);
+  const waitUntilAllClosed = ({ ends }: HeldConnections) =>
+    eventually("all connections have ended", () => ends.length === COUNT);
 
   async function moveTo({ name }: LabNode): Promise<void> {
     await cluster.crm("resource", "move", "vip", name);
@@ -78,7 +79,7 @@ await inLab(import.meta.url, () => {
   }
 
   test("set-up: three nodes with a proxy each", { skip }, async () => {
-    // Peers wait two tokens for a killed daemon, which must be enough for a restart on a busy machine.
+    // Peers wait two token timeouts for a killed daemon, which must be enough for a restart on a busy machine.
     cluster = await Cluster.start(lab(), { size: 3, tokenMs: 3000, restartMs: 200 });
     client = await lab().startClient("client");
     const machines = cluster.nodes.map((node) => node.machine);
@@ -90,7 +91,7 @@ await inLab(import.meta.url, () => {
 
   scenario("connections that remain after drain_timeout are closed", async ({ target, held }) => {
     await moveTo(target);
-    await allEnd(held);
+    await waitUntilAllClosed(held);
   });
 
   scenario(
@@ -100,7 +101,7 @@ await inLab(import.meta.url, () => {
       await moveTo(target);
       await source.machine.runOrFail(["umount", NFT]);
       await journalShows(/migrate_to vip .*moved without connection handover.*install the package nftables/);
-      await allEnd(held);
+      await waitUntilAllClosed(held);
     },
   );
 
@@ -111,7 +112,7 @@ await inLab(import.meta.url, () => {
       await moveTo(target);
       removeMock();
       await journalShows(/migrate_from vip .*moved without connection handover.*Could not process rule/);
-      await allEnd(held);
+      await waitUntilAllClosed(held);
     },
   );
 

@@ -24,7 +24,7 @@ else
     const bmcs = new Map<string, Bmc>();
     let cluster: Cluster;
 
-    function bmcOf(node: string): Bmc {
+    function findBmc(node: string): Bmc {
       const bmc = bmcs.get(node);
       assert.ok(bmc);
       return bmc;
@@ -33,7 +33,7 @@ else
     function configuration(): string {
       const common = { username: BMC_USER, password: BMC_PASSWORD, lanplus: "1", cipher: "3" };
       const devices = names.map((node) => {
-        const params = { ...common, ip: bmcOf(node).machine.address, pcmk_host_list: node };
+        const params = { ...common, ip: findBmc(node).machine.address, pcmk_host_list: node };
         return [`bmc-${node}`, { agent: "stonith:fence_ipmilan", params }] as const;
       });
       return stringify({
@@ -103,17 +103,17 @@ else
 
     test("crm fence test detects a dead BMC without fencing the node", async () => {
       await cluster.waitUntilSettled();
-      await bmcOf("lb3").machine.cutPower();
+      await findBmc("lb3").machine.cutPower();
       const { code, stdout, stderr } = await cluster.node("lb1").command("crm", "-y", "fence", "test", "lb3");
       assert.equal(code, 1);
       assert.match(stdout, /^bmc-lb3: not responding: /);
       assert.match(stderr, /a fence device of lb3 is not responding; the node was not fenced/);
-      await bmcOf("lb3").machine.powerOn();
+      await findBmc("lb3").machine.powerOn();
     });
 
     test("fencing waits for a slow BMC", async () => {
       await cluster.waitUntilSettled();
-      bmcOf("lb3").delaySeconds = 3;
+      findBmc("lb3").delaySeconds = 3;
       const { code, stdout, stderr } = await cluster.node("lb1").command("crm", "-y", "fence", "test", "lb3");
       assert.equal(code, 0, stderr);
       const [, seconds] = /reported lb3 as rebooted after ([\d.]+) s/.exec(stdout) ?? [];
@@ -122,7 +122,7 @@ else
 
     test("a BMC that falsely reports success is detected, and its node shuts down", async () => {
       await cluster.waitFor("all are members", (model) => names.every((name) => isMember(model, name)));
-      bmcOf("lb2").fakesSuccess = true;
+      findBmc("lb2").fakesSuccess = true;
       const { code, stderr } = await cluster.node("lb1").command("crm", "-y", "fence", "test", "lb2");
       assert.equal(code, 1, stderr);
       assert.match(stderr, /bmc-lb2 reported success, but lb2 is still running; check the device's parameters/);

@@ -51,7 +51,7 @@ await inLab(import.meta.url, () => {
     return entries;
   }
 
-  test("a stall of 1.5 tokens is reported on all nodes, with its length and a suggested token", async () => {
+  test("a stall of 1.5 token timeouts is reported on all nodes, with its length and a suggested token", async () => {
     cluster = await Cluster.start(lab(), { tokenMs: TOKEN_MS });
     await cluster.load(stringify({ properties: { "stonith-enabled": false } }));
     const { state } = await cluster.waitUntilSettled();
@@ -91,8 +91,9 @@ await inLab(import.meta.url, () => {
     const lost = entries.findLast(({ kind, lost: nodes }) => kind === "view" && (nodes as string[]).includes(victim));
     const decided = entries.find(({ kind, cause }) => kind === "decided" && cause === lost?.id);
     assert.ok(decided, "the transition names the view that caused it");
-    const belongs = entries.filter(({ cause }) => cause === decided.id).map(({ kind }) => kind);
-    for (const kind of ["ordered", "fencing", "operation", "transition-ended"]) assert.ok(belongs.includes(kind), kind);
+    const causedKinds = entries.filter(({ cause }) => cause === decided.id).map(({ kind }) => kind);
+    for (const kind of ["ordered", "fencing", "operation", "transition-ended"])
+      assert.ok(causedKinds.includes(kind), kind);
     for (const node of cluster.nodes) {
       const { stdout } = await node.command("crm", "history", "resource", "web", "--detail");
       assert.match(stdout, new RegExp(`move web from ${victim} to .*because`), node.name);

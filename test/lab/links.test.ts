@@ -149,32 +149,37 @@ await inLab(import.meta.url, () => {
   });
 
   test("a node's address changes at run time, and overrides its configuration file after a restart", async (context) => {
-    const mover = others[0];
-    const [first = "", old = ""] = mover.machine.addresses;
+    const readdressed = others[0];
+    const [first = "", old = ""] = readdressed.machine.addresses;
     const moved = "198.18.1.99";
     const client = await dc.connect();
     const addresses = [first, moved];
-    const edits = [{ kind: "node-addresses", node: mover.name, addresses }] as const;
+    const edits = [{ kind: "node-addresses", node: readdressed.name, addresses }] as const;
     const answer = await client.request({ kind: "change-membership", edits, force: false, comment: "link 1 moves" });
     assert.equal(answer.kind, "done", JSON.stringify(answer));
     client.close();
-    await waitForFailedLinks(dc, [`1 to ${mover.name}`]);
-    await mover.machine.runOrFail(["ip", "address", "delete", `${old}/24`, "dev", "eth1"]);
-    await mover.machine.runOrFail(["ip", "address", "add", `${moved}/24`, "dev", "eth1"]);
+    await waitForFailedLinks(dc, [`1 to ${readdressed.name}`]);
+    await readdressed.machine.runOrFail(["ip", "address", "delete", `${old}/24`, "dev", "eth1"]);
+    await readdressed.machine.runOrFail(["ip", "address", "add", `${moved}/24`, "dev", "eth1"]);
     await waitForFailedLinks(dc, []);
-    assert.equal((await dc.state())?.links.find(({ peer, link }) => peer === mover.name && link === 1)?.address, moved);
+    assert.equal(
+      (await dc.state())?.links.find(({ peer, link }) => peer === readdressed.name && link === 1)?.address,
+      moved,
+    );
 
-    await mover.stopDaemon();
-    mover.startDaemon();
-    const { state } = await cluster.waitFor(`${mover.name} is back`, (model) => isMember(model, mover.name));
+    await readdressed.stopDaemon();
+    readdressed.startDaemon();
+    const { state } = await cluster.waitFor(`${readdressed.name} is back`, (model) =>
+      isMember(model, readdressed.name),
+    );
     assert.deepEqual(state.status.fencing, []);
     // With link 0 down, the node stays a member only if the new address on link 1 works.
-    const cut = () => lab().network.unplug(mover.machine.port(0));
-    await assertUnaffected(context, cut, () => waitForFailedLinks(dc, [`0 to ${mover.name}`]));
+    const cut = () => lab().network.unplug(readdressed.machine.port(0));
+    await assertUnaffected(context, cut, () => waitForFailedLinks(dc, [`0 to ${readdressed.name}`]));
     await lab().network.heal();
     await waitForFailedLinks(dc, []);
     for (const node of cluster.nodes) await waitForFailedLinks(node, []);
-    assert.match((await mover.command("crm", "corosync", "status", "ring")).stdout, /addr\t= 198\.18\.1\.99/);
+    assert.match((await readdressed.command("crm", "corosync", "status", "ring")).stdout, /addr\t= 198\.18\.1\.99/);
   });
 
   test("a node that loses both links is fenced", async () => {

@@ -10,7 +10,7 @@ import { PROJECT } from "../../lab/common/project.js";
 import { type Outlet, PowerSwitch } from "../../lab/devices/power-switch.js";
 import { eventually } from "./support/eventually.js";
 
-class Lamp implements Outlet {
+class RecordingOutlet implements Outlet {
   readonly log: string[] = [];
   powered = true;
   async powerOn(): Promise<void> {
@@ -23,7 +23,7 @@ class Lamp implements Outlet {
   }
 }
 
-class Broken implements Outlet {
+class FailingOutlet implements Outlet {
   readonly powered = true;
   async powerOn(): Promise<void> {
     throw new Error("no contact");
@@ -34,11 +34,11 @@ class Broken implements Outlet {
 }
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-power-"));
-const lamp = new Lamp();
+const outlet = new RecordingOutlet();
 const errors: Error[] = [];
 const plugs = new Map<string, Outlet>([
-  ["lb1", lamp],
-  ["lb2", new Broken()],
+  ["lb1", outlet],
+  ["lb2", new FailingOutlet()],
 ]);
 const onError = (error: Error) => errors.push(error);
 const powerSwitch = new PowerSwitch({ directory, plugs, bootDelayMs: 1000, onError });
@@ -51,10 +51,10 @@ let requestCount = 0;
 
 /** Sends a request the way fence_lab does. */
 async function request(action: string, plug: string): Promise<string> {
-  const unique = `test.${++requestCount}`;
-  const fifo = join(directory, `reply.${unique}`);
+  const requestId = `test.${++requestCount}`;
+  const fifo = join(directory, `reply.${requestId}`);
   execFileSync("mkfifo", [fifo]);
-  appendFileSync(join(directory, "requests"), `${unique} ${action} ${plug}\n`);
+  appendFileSync(join(directory, "requests"), `${requestId} ${action} ${plug}\n`);
   const answer = await readFile(fifo, "utf8");
   rmSync(fifo);
   return answer;
@@ -64,47 +64,47 @@ test("status, list and monitor do not change the power", async () => {
   assert.equal(await request("status", "lb1"), "ok on\n");
   assert.equal(await request("list", "-"), "ok\nlb1,\nlb2,\n");
   assert.equal(await request("monitor", "-"), "ok\n");
-  assert.deepEqual(lamp.log, []);
+  assert.deepEqual(outlet.log, []);
 });
 
 test("off and on reply after they have completed", async () => {
   assert.equal(await request("off", "lb1"), "ok\n");
-  assert.equal(lamp.powered, false);
+  assert.equal(outlet.powered, false);
   assert.equal(await request("status", "lb1"), "ok off\n");
   assert.equal(await request("on", "lb1"), "ok\n");
-  assert.deepEqual(lamp.log.splice(0), ["off", "on"]);
+  assert.deepEqual(outlet.log.splice(0), ["off", "on"]);
 });
 
 test("reboot replies when the machine is off, and powers it on afterwards", async () => {
   assert.equal(await request("reboot", "lb1"), "ok\n");
-  await eventually("the machine is on again", () => lamp.powered);
-  assert.deepEqual(lamp.log.splice(0), ["off", "on"]);
+  await eventually("the machine is on again", () => outlet.powered);
+  assert.deepEqual(outlet.log.splice(0), ["off", "on"]);
 });
 
 test("off cancels the pending power-on of a reboot", async () => {
   await request("reboot", "lb1");
   await request("off", "lb1");
   await request("on", "lb1");
-  assert.deepEqual(lamp.log.splice(0), ["off", "off", "on"]);
+  assert.deepEqual(outlet.log.splice(0), ["off", "off", "on"]);
 });
 
 test("a failed or invalid request gets an error reply with the reason", async () => {
   assert.equal(await request("off", "lb2"), "error welded shut\n");
   assert.match(await request("off", "lb9"), /^error no plug lb9, there are lb1, lb2/);
   assert.match(await request("explode", "lb1"), /^error unknown action explode/);
-  assert.equal(lamp.powered, true);
+  assert.equal(outlet.powered, true);
 });
 
 test("fence_lab controls the switch", async () => {
   const agent = `${PROJECT}/resource-agents/fence_lab`;
   const fence = (...args: string[]) => run([agent, `--switch=${directory}`, ...args]);
   assert.equal((await fence("--action=off", "--plug=lb1")).code, 0);
-  assert.equal(lamp.powered, false);
+  assert.equal(outlet.powered, false);
   assert.equal((await fence("--action=status", "--plug=lb1")).code, 2);
   assert.match((await fence("--action=list")).stdout, /^lb1,\nlb2,\n/);
   assert.match((await fence("--action=off", "--plug=lb2")).stderr, /welded shut/);
   assert.equal((await fence("--action=on", "--plug=lb1")).code, 0);
-  assert.deepEqual(lamp.log.splice(0), ["off", "on"]);
+  assert.deepEqual(outlet.log.splice(0), ["off", "on"]);
 });
 
 test("a dead client and malformed requests do not block other clients", async () => {

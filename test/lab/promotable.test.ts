@@ -47,8 +47,8 @@ await inLab(import.meta.url, () => {
 async function promoteByScore(cluster: Cluster, node: string): Promise<void> {
   for (let tries = 1; ; tries++) {
     await cluster.crm("node", "status-attr", node, "set", "master-db", "1000");
-    const isThere = (model: StatusModel) => promotedNodes(model).join() === node;
-    const seen = cluster.waitFor(`${node} is promoted`, isThere, 5000).then(() => true);
+    const isPromotedOnNode = (model: StatusModel) => promotedNodes(model).join() === node;
+    const seen = cluster.waitFor(`${node} is promoted`, isPromotedOnNode, 5000).then(() => true);
     if (tries === 5 ? await seen : await seen.catch(() => false)) return;
   }
 }

@@ -41,8 +41,8 @@ else
     }
 
     async function settled(): Promise<string> {
-      const seen = await cluster.waitUntilSettled();
-      return activeNode(seen, "web") ?? "";
+      const status = await cluster.waitUntilSettled();
+      return activeNode(status, "web") ?? "";
     }
 
     test("set-up: a cluster with sbd on every node and fence_sbd", async () => {
@@ -86,8 +86,8 @@ else
       const times = fenceCount(await cluster.waitUntilSettled(), victim);
       cluster.node(victim).signalDaemon("SIGSTOP");
       await cluster.waitFor(`${victim} is fenced`, (model) => fenceCount(model, victim) === times + 1);
-      const seen = await cluster.waitFor("web runs", (model) => activeNode(model, "web") !== undefined);
-      assert.notEqual(activeNode(seen, "web"), victim);
+      const status = await cluster.waitFor("web runs", (model) => activeNode(model, "web") !== undefined);
+      assert.notEqual(activeNode(status, "web"), victim);
       assert.equal(cluster.node(victim).machine.powered, false);
       await settled();
     });

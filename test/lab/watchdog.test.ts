@@ -18,8 +18,8 @@ await inLab(import.meta.url, () => {
   /** Waits until `web` runs on a node other than the victim, and returns that node. */
   async function recovered(victim: string): Promise<string> {
     const elsewhere = (node: string | undefined) => node !== undefined && node !== victim;
-    const seen = await cluster.waitFor("web runs elsewhere", (model) => elsewhere(activeNode(model, "web")));
-    return activeNode(seen, "web") ?? "";
+    const status = await cluster.waitFor("web runs elsewhere", (model) => elsewhere(activeNode(model, "web")));
+    return activeNode(status, "web") ?? "";
   }
 
   async function settled(): Promise<string> {
@@ -58,8 +58,8 @@ await inLab(import.meta.url, () => {
     assert.match(await cluster.status(), waiting);
     await recovered(victim);
     assert.equal(cluster.watchdog(victim).resets.length, 1, "the node was reset before its resource was recovered");
-    const took = monotonicMs() - began;
-    assert.ok(took > TIMEOUT_MS, `recovered after ${took} ms`);
+    const elapsedMs = monotonicMs() - began;
+    assert.ok(elapsedMs > TIMEOUT_MS, `recovered after ${elapsedMs} ms`);
   });
 
   test("an unplugged node restarts its daemon or is reset, and rejoins when reconnected", async () => {
@@ -68,8 +68,8 @@ await inLab(import.meta.url, () => {
     const began = monotonicMs();
     await lab().network.unplug(machine.port(0));
     await recovered(victim);
-    const took = monotonicMs() - began;
-    assert.ok(took > TIMEOUT_MS, `recovered after ${took} ms`);
+    const elapsedMs = monotonicMs() - began;
+    assert.ok(elapsedMs > TIMEOUT_MS, `recovered after ${elapsedMs} ms`);
     const gone = cluster.node(victim).unexpectedExits.length + cluster.watchdog(victim).resets.length;
     assert.ok(gone > 0, "the daemon was not restarted and the machine was not reset");
     await lab().network.plug(machine.port(0));

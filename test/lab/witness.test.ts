@@ -23,7 +23,7 @@ await inLab(import.meta.url, () => {
   let cluster: Cluster;
   let witness: LabWitness;
 
-  async function stateOf(name: string): Promise<ClusterState> {
+  async function readState(name: string): Promise<ClusterState> {
     let state: ClusterState | undefined;
     await eventually(`${name} answers`, async () => {
       state = await cluster.node(name).state();
@@ -33,8 +33,8 @@ await inLab(import.meta.url, () => {
     return state;
   }
 
-  async function isLone(name: string, quorate: boolean): Promise<boolean> {
-    const state = await stateOf(name);
+  async function isOnlyMember(name: string, quorate: boolean): Promise<boolean> {
+    const state = await readState(name);
     const members = state.view?.members.map((member) => member.node) ?? [];
     return members.join() === name && state.quorate === quorate;
   }
@@ -47,7 +47,7 @@ await inLab(import.meta.url, () => {
     });
     await witness.start(cluster.node("lb1"));
     await eventually("both are members, with the vote of the witness", async () => {
-      const [one, two] = [await stateOf("lb1"), await stateOf("lb2")];
+      const [one, two] = [await readState("lb1"), await readState("lb2")];
       return [one, two].every((state) => state.quorate && state.quorumNote === "3 of 3 votes (1 from the witness)");
     });
     const { stdout } = await cluster.node("lb2").command("crm", "corosync", "status", "qdevice");
@@ -58,19 +58,19 @@ await inLab(import.meta.url, () => {
     await lab().network.partition([["lb1"], ["lb2"]]);
     await eventually(
       "lb1 is quorate alone and lb2 is not",
-      async () => (await isLone("lb1", true)) && (await isLone("lb2", false)),
+      async () => (await isOnlyMember("lb1", true)) && (await isOnlyMember("lb2", false)),
     );
     for (const until = monotonicMs() + 4000; monotonicMs() < until; await delay(50)) {
-      assert.deepEqual([(await stateOf("lb1")).quorate, (await stateOf("lb2")).quorate], [true, false]);
+      assert.deepEqual([(await readState("lb1")).quorate, (await readState("lb2")).quorate], [true, false]);
     }
-    assert.match((await stateOf("lb2")).witness?.why ?? "", /lb1\) is preferred/);
+    assert.match((await readState("lb2")).witness?.why ?? "", /lb1\) is preferred/);
   });
 
   test("the holder keeps the vote when the witness restarts during the partition", async () => {
     await witness.machine.cutPower();
     await witness.machine.powerOn();
     for (const until = monotonicMs() + 6000; monotonicMs() < until; await delay(50)) {
-      assert.deepEqual([(await stateOf("lb1")).quorate, (await stateOf("lb2")).quorate], [true, false]);
+      assert.deepEqual([(await readState("lb1")).quorate, (await readState("lb2")).quorate], [true, false]);
     }
   });
 
@@ -78,14 +78,14 @@ await inLab(import.meta.url, () => {
     await lab().network.partition([["lb1"], ["lb2", "witness"]]);
     await eventually("lb2 has the vote", async () => {
       // Read lb2 first: lb1 must have lost the vote before lb2 gets it.
-      const [two, one] = [(await stateOf("lb2")).quorate, (await stateOf("lb1")).quorate];
+      const [two, one] = [(await readState("lb2")).quorate, (await readState("lb1")).quorate];
       assert.ok(!(one && two), "both are quorate");
       return two;
     });
     await lab().network.heal();
     await eventually(
       "both nodes are quorate",
-      async () => (await stateOf("lb1")).quorate && (await stateOf("lb2")).quorate,
+      async () => (await readState("lb1")).quorate && (await readState("lb2")).quorate,
     );
   });
 
@@ -94,7 +94,7 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
     const cutAt = monotonicMs();
     await cluster.node("lb1").machine.cutPower();
-    await eventually("lb2 is quorate alone", () => isLone("lb2", true));
+    await eventually("lb2 is quorate alone", () => isOnlyMember("lb2", true));
     context.diagnostic(`quorate ${Math.round(monotonicMs() - cutAt)} ms after the power cut (token 1000 ms)`);
     const log = readFileSync(cluster.node("lb2").logFile, "utf8");
     const [viewAt, quorateAt] = [loggedAt(log, /^view .*@lb2: lb2 /), loggedAt(log, /^quorate: 2 of 3 votes \(1 from/)];
@@ -120,8 +120,8 @@ await inLab(import.meta.url, () => {
 
   test("both nodes stay quorate without the witness, and the status reports it", async () => {
     await witness.machine.cutPower();
-    await eventually("the witness is unreachable", async () => (await stateOf("lb1")).witness?.contact === "silent");
-    assert.ok((await stateOf("lb1")).quorate);
+    await eventually("the witness is unreachable", async () => (await readState("lb1")).witness?.contact === "silent");
+    assert.ok((await readState("lb1")).quorate);
     assert.match(await cluster.status(), /Witness: .* is unreachable from/);
   });
 });

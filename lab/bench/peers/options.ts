@@ -31,8 +31,8 @@ export function remainingTurns(
 
   function scenariosLeft(contender: Contender, run: number): readonly string[] {
     const before = results.filter((each) => each.contender === contender.name && each.run === run);
-    const isLeft = (letter: string) => !before.some(({ scenario }) => scenario === letter);
-    return scenariosFor(contender, letters).flatMap(({ letter }) => (isLeft(letter) ? letter : []));
+    const isPending = (letter: string) => !before.some(({ scenario }) => scenario === letter);
+    return scenariosFor(contender, letters).flatMap(({ letter }) => (isPending(letter) ? letter : []));
   }
 }
 
@@ -60,9 +60,9 @@ export function parseOptions(args: readonly string[]): PeersOptions {
 }
 
 /** A word matches a whole name or its prefix before a dash: `A` selects A and A-DC. */
-function select<T>(text: string, all: readonly T[], nameOf: (each: T) => string): readonly T[] {
+function select<T>(text: string, all: readonly T[], getName: (each: T) => string): readonly T[] {
   const words = text.split(",");
-  const matches = (word: string, each: T) => nameOf(each) === word || nameOf(each).startsWith(`${word}-`);
+  const matches = (word: string, each: T) => getName(each) === word || getName(each).startsWith(`${word}-`);
   const unknown = words.find((word) => !all.some((each) => matches(word, each)));
   if (unknown !== undefined) throw new InvalidArgumentError(`Unknown name "${unknown}".`);
   return all.filter((each) => words.some((word) => matches(word, each)));

@@ -85,7 +85,7 @@ export function findScenario(letter: string): Scenario {
 
 async function plannedMove(testbed: Testbed) {
   const from = testbed.active();
-  const result = await testbed.observe({ act: () => testbed.stack.move(from, another(testbed, from)) });
+  const result = await testbed.observe({ act: () => testbed.stack.move(from, otherMachine(testbed, from)) });
   if (testbed.active() === from) throw new LabError(`the address did not move from ${from.name}`);
   return result;
 }
@@ -130,15 +130,15 @@ async function powerCut(testbed: Testbed, onDc: boolean) {
 async function placeAddress(testbed: Testbed, stack: ClusterManager, onDc: boolean): Promise<void> {
   const [active, dc] = [testbed.active(), await stack.dc()];
   if ((active === dc) === onDc) return;
-  await stack.move(active, onDc ? dc : another(testbed, dc));
+  await stack.move(active, onDc ? dc : otherMachine(testbed, dc));
   await testbed.restore();
   if ((testbed.active() === (await stack.dc())) !== onDc)
     throw new LabError("the address did not move to the requested node");
 }
 
-function another(testbed: Testbed, than: Machine): Machine {
-  const found = testbed.stack.machines.find((machine) => machine !== than);
-  if (!found) throw new LabError(`there is no machine other than ${than.name}`);
+function otherMachine(testbed: Testbed, excluded: Machine): Machine {
+  const found = testbed.stack.machines.find((machine) => machine !== excluded);
+  if (!found) throw new LabError(`there is no machine other than ${excluded.name}`);
   return found;
 }
 

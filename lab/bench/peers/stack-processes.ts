@@ -3,8 +3,8 @@ import type { Machine } from "../../namespaces/machine.js";
 import type { LabProcess } from "../../namespaces/processes.js";
 
 export function stackProcesses(machine: Machine): readonly LabProcess[] {
-  const isOfMachine = ({ pid, parentPid, name }: LabProcess) => {
+  const belongsToMachine = ({ pid, parentPid, name }: LabProcess) => {
     return pid === machine.initPid || (parentPid === machine.initPid && name === "sleep");
   };
-  return machine.processes().filter((each) => !isOfMachine(each) && each.name !== "haproxy");
+  return machine.processes().filter((each) => !belongsToMachine(each) && each.name !== "haproxy");
 }

@@ -98,19 +98,21 @@ export class Testbed {
       await undo.act();
       await this.waitForRecovery();
     }
-    const whole = { fromMs, toMs: monotonicMs() };
-    const { failed, proberLateMs } = this.prober.measureSoFar(whole);
+    const fullWindow = { fromMs, toMs: monotonicMs() };
+    const { failed, proberLateMs } = this.prober.measureSoFar(fullWindow);
     const answering = await held.countResponding(HELD_TIMEOUT_MS);
     await held.close();
     const metrics = {
       downtime: this.prober.measureSoFar({ fromMs, toMs: backMs }).downtimeMs,
-      ...(undo && { downtimeAfterUndo: this.prober.measureSoFar({ fromMs: backMs, toMs: whole.toMs }).downtimeMs }),
+      ...(undo && {
+        downtimeAfterUndo: this.prober.measureSoFar({ fromMs: backMs, toMs: fullWindow.toMs }).downtimeMs,
+      }),
       failed,
       broken: HELD - answering,
       conflict: this.conflicts({ fromMs, toMs: monotonicMs() }).reduce((all, span) => all + span.toMs - span.fromMs, 0),
       clientDelay: proberLateMs,
     };
-    return { metrics, timeline: this.timeline(whole) };
+    return { metrics, timeline: this.timeline(fullWindow) };
   }
 
   /** Measures the time from powering on all machines to the first response. */
@@ -142,12 +144,12 @@ export class Testbed {
 
   private timeline(window: Window): Timeline {
     const gaps = gapsIn(this.prober.endedSince(window.fromMs), window);
-    const seen = gaps.filter(({ fromMs, toMs }) => toMs - fromMs >= VISIBLE_MS);
+    const visibleGaps = gaps.filter(({ fromMs, toMs }) => toMs - fromMs >= VISIBLE_MS);
     const since = (ms: Millis) => Math.round(ms - window.fromMs);
     const sinceFault = ({ fromMs, toMs }: Window) => ({ fromMs: since(fromMs), toMs: since(toMs) });
     return {
       durationMs: since(window.toMs),
-      outages: seen.map(sinceFault),
+      outages: visibleGaps.map(sinceFault),
       conflicts: this.conflicts(window).map(sinceFault),
     };
   }

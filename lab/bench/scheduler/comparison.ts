@@ -39,13 +39,13 @@ export function medianCost(costs: readonly Cost[], metric: Metric): Measured | u
 
 /** Returns Pacemaker's cost divided by ours. */
 export function costRatio({ ours, theirs }: Row, metric: Metric): Measured | undefined {
-  const [own, other] = [medianCost(ours, metric), medianCost(theirs, metric)];
-  if (!own || !other || own.isLowerBound) return undefined;
-  return { value: other.value / own.value, isLowerBound: other.isLowerBound };
+  const [ourCost, theirCost] = [medianCost(ours, metric), medianCost(theirs, metric)];
+  if (!ourCost || !theirCost || ourCost.isLowerBound) return undefined;
+  return { value: theirCost.value / ourCost.value, isLowerBound: theirCost.isLowerBound };
 }
 
 /** Returns the time of our command minus Node.js start-up, in milliseconds. */
 export function timeWithoutStartup({ node, ours }: Row): number | undefined {
-  const [start, whole] = [medianCost(node, "ms"), medianCost(ours, "ms")];
-  return start && whole && !whole.isLowerBound ? whole.value - start.value : undefined;
+  const [startup, total] = [medianCost(node, "ms"), medianCost(ours, "ms")];
+  return startup && total && !total.isLowerBound ? total.value - startup.value : undefined;
 }

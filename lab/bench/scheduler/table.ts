@@ -14,13 +14,13 @@ export const LEGEND = "Medians. s -Node: excluding Node.js start-up. ms warm: th
 
 export function formatRow(row: Row): string {
   const rounds = String(Math.max(row.ours.length, row.theirs.length));
-  const beyond = timeWithoutStartup(row);
+  const netMs = timeWithoutStartup(row);
   return cells([
     row.size,
     row.mode,
     rounds,
     seconds(row.ours),
-    beyond === undefined ? "-" : short(beyond / 1000),
+    netMs === undefined ? "-" : short(netMs / 1000),
     row.warmMs === undefined ? "" : short(row.warmMs),
     mib(row.ours),
     seconds(row.theirs),

@@ -42,6 +42,7 @@ export interface LaunchEvents {
   readonly closed: () => void;
 }
 
+/** Starts the program. All outcomes, including a failure to start, are reported through `events`. */
 export function launch(request: LaunchRequest, events: LaunchEvents): void {
   const current = ensureLauncher();
   if (current instanceof Error) events.failed(current.code ?? "EUNKNOWN");
@@ -150,6 +151,7 @@ class Launcher {
     this.keepAlive();
   }
 
+  /** `type` is p (started), f (failed), x (exited), c (output closed), or the descriptor that `content` came from. */
   private handleEvent(id: number, type: string, content: Buffer): void {
     const watch = this.watches.get(id);
     if (watch) {

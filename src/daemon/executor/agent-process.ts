@@ -58,8 +58,8 @@ export function isRepeatable(action: string | undefined): boolean {
 }
 
 /**
- * Never rejects. A local error says nothing about the resource, and a failed stop gets the node fenced, so the run is
- * retried until its timeout.
+ * Runs the agent. Never rejects. Transient local errors are retried until the timeout, because they say nothing about
+ * the resource, and a failed stop gets the node fenced.
  */
 export async function runAgent(run: AgentRun): Promise<AgentResult> {
   const deadline = performance.now() + run.timeoutMs;
@@ -83,7 +83,7 @@ function runOnce(run: AgentRun): Promise<AgentResult> {
   return new Promise((resolve) => launch(request, new RunningAgent(run, resolve)));
 }
 
-/** Called when the daemon exits, since their results could no longer be processed. */
+/** Sends SIGTERM to all running agents. Called when the daemon exits and can no longer process their results. */
 export function terminateRunningAgents(): void {
   for (const group of running) signalGroup(group, "SIGTERM");
 }

@@ -309,7 +309,7 @@ async function monitorDevice(spec: OperationSpec): Promise<AgentResult> {
   const { run, tries } = monitorRun(spec);
   const startedAt = performance.now();
   let result = await invokeFenceAgent(run);
-  for (let tried = 1; tried < tries && result.kind === "exited" && result.rc !== OcfRc.ok; tried++) {
+  for (let attempt = 1; attempt < tries && result.kind === "exited" && result.rc !== OcfRc.ok; attempt++) {
     const timeoutMs = run.timeoutMs - Math.round(performance.now() - startedAt);
     if (timeoutMs <= 0) break;
     result = await invokeFenceAgent({ ...run, timeoutMs });

@@ -15,6 +15,7 @@ const MAX_OUTPUT_BYTES = 512 * 1024;
 
 const ENVIRONMENT = { PATH: SEARCH_PATH, LC_ALL: "C" };
 
+/** Runs the agent named in `spec`. Never rejects: a failure to run it is reported in the result. */
 export async function runFenceAgent(spec: FenceAgentSpec): Promise<FenceAgentResult> {
   return runTimed(spec, invokeFenceAgent);
 }
@@ -35,6 +36,7 @@ async function runTimed(
   return { ...toOutcome(result), output, exitReason: exitReason(result, spec.timeoutMs), execMs };
 }
 
+/** Like `runFenceAgent`, but returns the raw result of the process. */
 export async function invokeFenceAgent(spec: Omit<FenceAgentSpec, "device">): Promise<AgentResult> {
   const path = fenceAgentPath(spec.agent);
   if (path === undefined) return notRun(`${JSON.stringify(spec.agent)} is not a valid fence agent name`);

@@ -104,6 +104,6 @@ function withoutSecrets(text: string, environment: AgentRun["environment"], hidd
   const secrets = Object.entries(environment)
     .filter(([name, value]) => isSecret(name.replace(/^OCF_RESKEY_/, "")) && value !== "")
     .map(([, value]) => value);
-  const whole = text.replace(/(?<![^\n])[^\n]*(\n\[\d+ bytes left out\]\n)[^\n]*/g, "$1");
-  return secrets.reduce((rest, secret) => rest.replaceAll(secret, OBSCURED), whole);
+  const completeLines = text.replace(/(?<![^\n])[^\n]*(\n\[\d+ bytes left out\]\n)[^\n]*/g, "$1");
+  return secrets.reduce((rest, secret) => rest.replaceAll(secret, OBSCURED), completeLines);
 }

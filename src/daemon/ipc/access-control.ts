@@ -114,13 +114,13 @@ export class AccessControl {
     if (accessAt(permissions, "cib", "status") === "deny") return denied(name, "see the status", "read status");
     if (response.kind === "journal" && this.hiddenResourceIds(name, permissions).size > 0)
       return denied(name, "read the journal, which covers hidden resources", "read cib");
-    const seen = project(response, this.projection(name, permissions));
-    if (seen.kind !== "state" || response.kind !== "state") return seen;
-    const { revision, status } = seen.state;
+    const readable = project(response, this.projection(name, permissions));
+    if (readable.kind !== "state" || response.kind !== "state") return readable;
+    const { revision, status } = readable.state;
     const hidden = hiddenResources(response.state.revision.configuration, revision.configuration);
     const { secrets } = referencedSecrets(revision.configuration, response.state.revision.secrets);
     const state = {
-      ...seen.state,
+      ...readable.state,
       revision: secrets && writesCib(permissions) ? { ...revision, secrets } : revision,
       status: visibleStatus(status, hidden),
     };
@@ -131,9 +131,9 @@ export class AccessControl {
   private projection(name: string, permissions: readonly Permission[]): Projection {
     const current = this.state().revision;
     const { secrets = {} } = current;
-    const configuration = (whole: Configuration) => {
-      const visible = this.filterConfiguration(whole, name, permissions);
-      if (whole === current.configuration) return visible;
+    const configuration = (unfiltered: Configuration) => {
+      const visible = this.filterConfiguration(unfiltered, name, permissions);
+      if (unfiltered === current.configuration) return visible;
       return mapParams(visible, (owner, param, value) => {
         if (lookUpSecret(secrets, owner, param) !== undefined) return SECRET_PLACEHOLDER;
         // Permissions follow a renamed object, so they no longer protect it under its old name.
@@ -233,12 +233,12 @@ export class AccessControl {
     const visibleDenial = shown !== now && checkElements(name, permissions, shown, request.configuration);
     if (visibleDenial) return visibleDenial;
     const { xmlNotes: _, ...submitted } = request.configuration;
-    const whole = threeWayMerge(shown, submitted, now);
-    if (whole.kind === "conflict")
+    const merged = threeWayMerge(shown, submitted, now);
+    if (merged.kind === "conflict")
       return refused(
-        `${whole.paths.map(formatPath).join(", ")}: ${name} may not change an object that is partly hidden by ACLs`,
+        `${merged.paths.map(formatPath).join(", ")}: ${name} may not change an object that is partly hidden by ACLs`,
       );
-    const { configuration } = whole;
+    const { configuration } = merged;
     const denial = this.checkChange(name, permissions, configuration);
     return denial ?? { kind: "allowed", request: { ...request, configuration, base: version } };
   }
@@ -262,18 +262,22 @@ export class AccessControl {
   }
 
   private currentRevision() {
-    const { revision, layout } = this.state();
-    return { ...revision, nodes: Object.keys(layout.nodes) };
+    const { revision, layout: membership } = this.state();
+    return { ...revision, nodes: Object.keys(membership.nodes) };
   }
 
-  private filterConfiguration(whole: Configuration, name: string, permissions: readonly Permission[]): Configuration {
+  private filterConfiguration(
+    unfiltered: Configuration,
+    name: string,
+    permissions: readonly Permission[],
+  ): Configuration {
     const { configuration: active, nodes } = this.currentRevision();
-    const known = whole === active ? this.visibleCache.get(whole)?.get(name) : undefined;
+    const known = unfiltered === active ? this.visibleCache.get(unfiltered)?.get(name) : undefined;
     if (known) return known;
-    const visible = visibleConfiguration(whole, toCib(whole), nodes, permissions);
-    if (whole === active) {
-      const others = this.visibleCache.get(whole) ?? new Map<string, Configuration>();
-      this.visibleCache.set(whole, others.set(name, visible));
+    const visible = visibleConfiguration(unfiltered, toCib(unfiltered), nodes, permissions);
+    if (unfiltered === active) {
+      const others = this.visibleCache.get(unfiltered) ?? new Map<string, Configuration>();
+      this.visibleCache.set(unfiltered, others.set(name, visible));
     }
     return visible;
   }
@@ -322,26 +326,26 @@ const paramOwners = memoize((configuration: Configuration): ReadonlySet<string> 
 
 /** Also hides objects that would be invalid without the hidden ones. */
 function visibleConfiguration(
-  whole: Configuration,
+  unfiltered: Configuration,
   cib: XmlElement,
   nodes: readonly string[],
   permissions: readonly Permission[],
 ): Configuration {
-  const seen = filterReadable(permissions, cib);
+  const readable = filterReadable(permissions, cib);
   // The notes can quote values that were since hidden or stashed.
-  const { xmlNotes, ...written } = whole;
-  if (seen === cib) return xmlNotes ? written : whole;
-  const [all, left] = [cib, seen].map((root) => childOf(root, "configuration"));
+  const { xmlNotes, ...written } = unfiltered;
+  if (readable === cib) return xmlNotes ? written : unfiltered;
+  const [all, left] = [cib, readable].map((root) => childOf(root, "configuration"));
   if (!all || !left) return EMPTY_CONFIGURATION;
   return pruneInvalid(restoreOriginal(readConfigurationElement(left), readConfigurationElement(all), written), {
     nodes,
   }).configuration;
 }
 
-function hiddenResources(whole: Configuration, visible: Configuration): ReadonlySet<string> {
-  if (whole === visible) return new Set();
+function hiddenResources(unfiltered: Configuration, visible: Configuration): ReadonlySet<string> {
+  if (unfiltered === visible) return new Set();
   const left = new Set(allResources(visible).map(({ id }) => id));
-  return new Set(allResources(whole).flatMap(({ id }) => (left.has(id) ? [] : [id])));
+  return new Set(allResources(unfiltered).flatMap(({ id }) => (left.has(id) ? [] : [id])));
 }
 
 /** For example `nvpair target-role` or `primitive vip`. */

@@ -36,15 +36,15 @@ export class CarrierWatch {
   private check(): void {
     const local = localAddresses();
     if (!local) return;
-    const own = this.nodes[this.self]?.addresses ?? [];
-    const downLinks = own.flatMap((address, link) => (local.has(address) ? [] : [link]));
+    const ownAddresses = this.nodes[this.self]?.addresses ?? [];
+    const downLinks = ownAddresses.flatMap((address, link) => (local.has(address) ? [] : [link]));
     if (downLinks.join() === this.downLinks.join()) return;
     this.downLinks = downLinks;
     this.onChange(downLinks);
   }
 }
 
-/** Undefined if the kernel cannot be asked, which takes a file descriptor. The links then keep their last state. */
+/** Returns undefined if the query fails, for example with EMFILE. The links then keep their last state. */
 function localAddresses(): ReadonlySet<string> | undefined {
   try {
     return new Set(Object.values(networkInterfaces()).flatMap((all) => all?.map(({ address }) => address) ?? []));

@@ -66,17 +66,19 @@ export class PeerSession {
    * Resumes from the peer's position, or returns the reason why that is impossible. `announced` is the stream number
    * that we sent on this connection; no other stream may use the connection.
    */
-  resume(theirs: SessionPosition, announced: number): string | undefined {
-    if (theirs.incarnation < this.peerIncarnation) return "outdated incarnation: a newer one is known for this node";
-    this.observeIncarnation(theirs.incarnation);
-    if (theirs.stream < this.peerStream) return "outdated message stream: a newer one is known for this daemon";
+  resume(peerPosition: SessionPosition, announced: number): string | undefined {
+    if (peerPosition.incarnation < this.peerIncarnation)
+      return "outdated incarnation: a newer one is known for this node";
+    this.observeIncarnation(peerPosition.incarnation);
+    if (peerPosition.stream < this.peerStream) return "outdated message stream: a newer one is known for this daemon";
     if (announced !== this.outgoing.stream) return "the message stream was restarted during the handshake";
-    if (theirs.stream !== this.peerStream) {
-      this.peerStream = theirs.stream;
+    if (peerPosition.stream !== this.peerStream) {
+      this.peerStream = peerPosition.stream;
       this.received = 0;
     }
-    const isSameStream = theirs.peerIncarnation === this.ownIncarnation && theirs.peerStream === this.outgoing.stream;
-    if (isSameStream) this.outgoing.acknowledge(theirs.received);
+    const isSameStream =
+      peerPosition.peerIncarnation === this.ownIncarnation && peerPosition.peerStream === this.outgoing.stream;
+    if (isSameStream) this.outgoing.acknowledge(peerPosition.received);
     return undefined;
   }
 

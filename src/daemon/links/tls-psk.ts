@@ -9,6 +9,7 @@ export interface PskSettings extends LinkKeys {
   readonly self: NodeName;
 }
 
+/** The TLS options for connecting to a peer with the current cluster key. */
 export function clientOptions({ cluster, self, clusterKey }: PskSettings): ConnectionOptions {
   return pskClientAs(cluster, self, messageKey(cluster, clusterKey));
 }

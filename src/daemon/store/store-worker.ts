@@ -22,7 +22,9 @@ export interface StoreService {
   /** Opens the store in a replacement worker. The main process already has the contents. */
   reopen(settings: StoreSettings): Promise<void>;
   openArchive(stateDir: string, runDir: string): void;
+  /** Resolves with undefined once the record is on disk, or with the error message. */
   persist(record: DiskRecord): Promise<string | undefined>;
+  /** Like `persist`, for a revision encoded as a delta against the previous one. */
   persistRevision(revision: Delta): Promise<string | undefined>;
   runScheduler(job: Delta): Promise<SchedulerResult>;
   close(): Promise<void>;

@@ -46,18 +46,18 @@ export class WitnessClient {
     private readonly logger: Logger,
   ) {}
 
-  /** Never rejects. */
-  ask(witness: WitnessOptions, question: WitnessRequest): Promise<WitnessQueryOutcome> {
+  /** Sends the query and resolves with the response or the reason for the failure. Never rejects. */
+  ask(witness: WitnessOptions, query: WitnessRequest): Promise<WitnessQueryOutcome> {
     return new Promise((settle) => {
       const stream = this.streamTo(witness);
       if (!stream) {
         settle({ kind: "failed", reason: this.lastError });
         return;
       }
-      const timeoutMs = question.leaseMs / 3;
+      const timeoutMs = query.leaseMs / 3;
       const timeout = setTimeout(() => stream.end(`no answer within ${Math.round(timeoutMs)} ms`), timeoutMs);
-      this.waiting.set(question.number, { settle, timeout });
-      stream.send({ kind: "request", ...question });
+      this.waiting.set(query.number, { settle, timeout });
+      stream.send({ kind: "request", ...query });
     });
   }
 
@@ -90,10 +90,10 @@ export class WitnessClient {
 
   /** Returns the connection, opening it if necessary. Undefined during the backoff. */
   private streamTo({ address, port }: WitnessOptions): WitnessStream | undefined {
-    const known = this.connection;
-    if (known?.address === address && known.port === port) return known.stream;
-    if (known) {
-      known.stream.end("the witness address has changed");
+    const current = this.connection;
+    if (current?.address === address && current.port === port) return current.stream;
+    if (current) {
+      current.stream.end("the witness address has changed");
       this.retryAt = 0;
     }
     if (performance.now() < this.retryAt) return undefined;
@@ -141,7 +141,7 @@ export class WitnessClient {
     this.lastError = reason;
     for (const { settle, timeout } of this.waiting.values()) {
       clearTimeout(timeout);
-      settle({ kind: "failed", reason: reason });
+      settle({ kind: "failed", reason });
     }
     this.waiting.clear();
     for (const settle of this.keyUpdates.values()) settle(false);

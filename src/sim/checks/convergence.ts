@@ -62,13 +62,13 @@ function versionsIn(revisions: readonly Revision[]): string {
 }
 
 function partitionProblems<State>(world: World<State>, state: ClusterState): readonly string[] {
-  const { revision, status, layout, quorate, self } = state;
+  const { revision, status, layout: membership, quorate, self } = state;
   const configuration = withSecretValues(revision);
   const now = world.machine(self).wall;
   const { graph, placements } = schedule({
     configuration,
     status,
-    nodeIds: nodeIdsByName(layout),
+    nodeIds: nodeIdsByName(membership),
     quorate,
     dc: self,
     now,
@@ -93,11 +93,16 @@ function roleMismatches<State>(world: World<State>, state: ClusterState, node: N
     : [`promoted on ${node}: ${actual || "nothing"}; according to ${state.self}: ${known || "nothing"}`];
 }
 
-function promotedOn({ revision, status, layout, quorate }: ClusterState, node: NodeName): ReadonlySet<string> {
+function promotedOn(
+  { revision, status, layout: membership, quorate }: ClusterState,
+  node: NodeName,
+): ReadonlySet<string> {
   const configuration = withSecretValues(revision);
-  const input = { configuration, status, nodeIds: nodeIdsByName(layout), quorate, now: 0 };
+  const input = { configuration, status, nodeIds: nodeIdsByName(membership), quorate, now: 0 };
   const instances = currentView(input).resources.flatMap(instanceViews);
-  const promoted = instances.filter(({ on }) => on.some((place) => place.node === node && place.role === "Promoted"));
+  const promoted = instances.filter(({ on }) =>
+    on.some((position) => position.node === node && position.role === "Promoted"),
+  );
   return new Set(promoted.map(({ historyId }) => historyId));
 }
 
@@ -137,9 +142,9 @@ export function differingJournals<State>(world: World<State>): readonly string[]
       const other = world.journalOf(node);
       const at = own.findIndex((entry, index) => !isSame(entry, other[index]));
       if (at < 0 && other.length === own.length) return [];
-      const place = at < 0 ? own.length : at;
-      const [here, there] = [own[place], other[place]].map((entry) => JSON.stringify(entry));
-      return [`the journals of ${self} and ${node} differ at ${place}: ${here} and ${there}`];
+      const position = at < 0 ? own.length : at;
+      const [dcEntry, memberEntry] = [own[position], other[position]].map((entry) => JSON.stringify(entry));
+      return [`the journals of ${self} and ${node} differ at ${position}: ${dcEntry} and ${memberEntry}`];
     });
   });
 }

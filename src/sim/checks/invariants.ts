@@ -15,7 +15,7 @@
  * promised a newer epoch sends nothing in an older one. Two disjoint views are never both quorate, except with
  * two_node.
  *
- * S4: A node that stalled for longer than a token sends and starts nothing until it has installed another view.
+ * S4: A node that stalled for longer than the token timeout sends and starts nothing until it installs a new view.
  *
  * Intent before action: no operation or fencing action starts before every member has it in its status, so the next DC
  * knows everything that could be active. Also, a node leaves only when nothing runs on it, and never runs a fence agent
@@ -156,7 +156,7 @@ export class Invariants {
     if (quorate && !twoNode && !isIndirect) this.#checkSingleQuorum(node, view);
   }
 
-  /** The node has stalled for longer than a token, whether or not it noticed. */
+  /** The node has stalled for longer than the token timeout, whether or not it noticed. */
   stalled(node: NodeName): void {
     const claim = this.#claims.get(node);
     if (claim) this.#stalledIn.set(node, claim.view.id);
@@ -188,8 +188,9 @@ export class Invariants {
       case "handover-data":
         return;
       case "leave": {
-        const mayStay = (resource: ResourceId) => this.#multiInstance.has(resource) || this.#unmanaged.has(resource);
-        const active = [...this.truth.active(node)].filter((resource) => !mayStay(resource));
+        const mayKeepRunning = (resource: ResourceId) =>
+          this.#multiInstance.has(resource) || this.#unmanaged.has(resource);
+        const active = [...this.truth.active(node)].filter((resource) => !mayKeepRunning(resource));
         if (active.length === 0 || this.#maintenance) return;
         throw new Violation("a node leaves only with nothing running", { node, active });
       }
@@ -221,7 +222,7 @@ export class Invariants {
   ): void {
     const key = operationKey(resource, operation, interval);
     const own = memberStates.find(({ self }) => self === node);
-    if (operation === "start" && isActiveThere(own?.status.nodes[node], resource)) return;
+    if (operation === "start" && isActiveOnNode(own?.status.nodes[node], resource)) return;
     const isKnown = ({ status }: ClusterState) => status.nodes[node]?.operations[key]?.outcome === "pending";
     const unaware = memberStates.filter((state) => !isKnown(state)).map(({ self }) => self);
     if (unaware.length > 0) throw new Violation("intent before action", { node, operation: key, unaware });
@@ -331,10 +332,10 @@ export class Invariants {
   }
 
   #checkSingleQuorum(node: NodeName, view: View): void {
-    const mine = new Set(memberNames(view));
+    const ownMembers = new Set(memberNames(view));
     for (const [other, claim] of this.#claims) {
       if (!claim.quorate || claim.twoNode || claim.isIndirect || this.truth.isFrozen(other)) continue;
-      if (memberNames(claim.view).some((member) => mine.has(member))) continue;
+      if (memberNames(claim.view).some((member) => ownMembers.has(member))) continue;
       const views = { [node]: formatViewId(view.id), [other]: formatViewId(claim.view.id) };
       throw new Violation("S3: two partitions are quorate", views);
     }
@@ -384,12 +385,12 @@ function multiInstanceResources(configuration: Configuration): ReadonlySet<Resou
 }
 
 /** Whether the resource was started or found active on the node, with no stop recorded since. */
-function isActiveThere(row: NodeStatus | undefined, resource: ResourceId): boolean {
+function isActiveOnNode(row: NodeStatus | undefined, resource: ResourceId): boolean {
   const records = Object.values(row?.operations ?? {}).filter((record) => record.resource === resource);
-  const lastOf = (which: (record: OperationRecord) => boolean) =>
-    Math.max(-1, ...records.filter(which).map(({ callId }) => callId));
-  const lastSuccess = lastOf(
+  const lastCallId = (matches: (record: OperationRecord) => boolean) =>
+    Math.max(-1, ...records.filter(matches).map(({ callId }) => callId));
+  const lastSuccess = lastCallId(
     ({ operation, outcome, rc }) => operation !== "stop" && outcome === "complete" && rc === OcfRc.ok,
   );
-  return lastSuccess > lastOf(({ operation }) => operation === "stop");
+  return lastSuccess > lastCallId(({ operation }) => operation === "stop");
 }

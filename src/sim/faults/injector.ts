@@ -223,8 +223,8 @@ export class FaultInjector<State> {
 
   /** Adds the replaced nodes that could not be added when their fault ended. */
   #addMissingNodes(): void {
-    for (const { layout, quorate } of dcStates(this.world)) {
-      const missing = this.world.options.nodes.filter((node) => !layout.nodes[node]);
+    for (const { layout: membership, quorate } of dcStates(this.world)) {
+      const missing = this.world.options.nodes.filter((node) => !membership.nodes[node]);
       if (quorate) for (const node of missing) this.#add(node);
     }
   }
@@ -271,31 +271,35 @@ export class FaultInjector<State> {
   #affectedLinks(fault: NetworkFault): readonly (readonly [Link, Partial<Link>])[] {
     const { network, options } = this.world;
     const pairs = directedPairs(options.nodes);
-    const on = (which: readonly (readonly [NodeName, NodeName])[], change: Partial<Link>, number?: number) =>
-      which
+    const changeLinks = (
+      selected: readonly (readonly [NodeName, NodeName])[],
+      change: Partial<Link>,
+      number?: number,
+    ) =>
+      selected
         .flatMap(([from, to]) => (number === undefined ? network.links(from, to) : [network.link(from, to, number)]))
         .map((link) => [link, change] as const);
     switch (fault.kind) {
       case "partition": {
-        const sideOf = (node: NodeName) => fault.groups.findIndex((group) => group.includes(node));
-        return on(
-          pairs.filter(([from, to]) => sideOf(from) !== sideOf(to)),
+        const partitionIndex = (node: NodeName) => fault.groups.findIndex((group) => group.includes(node));
+        return changeLinks(
+          pairs.filter(([from, to]) => partitionIndex(from) !== partitionIndex(to)),
           CUT,
         );
       }
       case "bad-link":
-        return on([[fault.from, fault.to]], fault.link, fault.number);
+        return changeLinks([[fault.from, fault.to]], fault.link, fault.number);
       case "bad-tcp":
-        return on(fault.pairs, { tcp: fault.tcp }, fault.number);
+        return changeLinks(fault.pairs, { tcp: fault.tcp }, fault.number);
       case "bad-network":
-        return on(pairs, fault.link, fault.number);
+        return changeLinks(pairs, fault.link, fault.number);
       case "interface-down":
         return network.interfaceLinks(fault.node, fault.number).map((link) => [link, CUT] as const);
       case "partial-partition":
-        return on(fault.broken, CUT);
+        return changeLinks(fault.broken, CUT);
       case "flapping-link": {
         const [a, b] = fault.between;
-        return on(
+        return changeLinks(
           [
             [a, b],
             [b, a],
@@ -339,19 +343,19 @@ export class FaultInjector<State> {
 const STOPS_WITHIN_MS = 4000;
 const CUT: Partial<Link> = { cut: true };
 
-function corrupt(disk: Disk, how: DiskDamage): void {
-  switch (how.kind) {
+function corrupt(disk: Disk, damage: DiskDamage): void {
+  switch (damage.kind) {
     case "lost":
       disk.wipe();
       return;
     case "restored":
-      disk.restore(how.ageMs);
+      disk.restore(damage.ageMs);
       return;
     case "damaged":
-      disk.damage(how.file);
+      disk.damage(damage.file);
       return;
     default:
-      assertNever(how);
+      assertNever(damage);
   }
 }
 

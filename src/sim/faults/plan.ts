@@ -99,25 +99,32 @@ const GENERATORS: readonly FaultGenerator[] = [
   [3, ({ random, node, tokenMs }) => ({ lasts: random.between(0.2, 8) * tokenMs, fault: { kind: "frozen", node } })],
   [2, slowLoop],
   [2, ({ random, node }) => ({ lasts: random.between(1000, 30_000), fault: { kind: "clean-stop", node } })],
-  [3, ({ random, nodes }) => lasting(random, 30_000, { kind: "partition", groups: splitAtRandom(nodes, random) })],
-  [3, ({ random, ...context }) => lasting(random, 20_000, badLink(context, random))],
+  [
+    3,
+    ({ random, nodes }) =>
+      withRandomDuration(random, 30_000, { kind: "partition", groups: splitAtRandom(nodes, random) }),
+  ],
+  [3, ({ random, ...context }) => withRandomDuration(random, 20_000, badLink(context, random))],
   [2, badNetwork],
   [1, interfaceDown],
   [
     1,
     ({ random, nodes }) =>
-      lasting(random, 20_000, { kind: "partial-partition", broken: randomCutPairs(nodes, random) }),
+      withRandomDuration(random, 20_000, { kind: "partial-partition", broken: randomCutPairs(nodes, random) }),
   ],
   [1, flappingLink],
-  [3, ({ random, node, nodes, links }) => lasting(random, 40_000, partialFailure(node, nodes, links, random))],
-  [2, ({ random, node }) => lasting(random, 10_000, badDisk(node, random))],
+  [
+    3,
+    ({ random, node, nodes, links }) => withRandomDuration(random, 40_000, partialFailure(node, nodes, links, random)),
+  ],
+  [2, ({ random, node }) => withRandomDuration(random, 10_000, badDisk(node, random))],
   [1, clockDrift],
   [1, wallJump],
   [1, ({ random, node }) => ({ lasts: 0, fault: { kind: "votes", node, votes: random.integer(4) } })],
   [1, ({ random, nodes }) => ({ lasts: 0, fault: { kind: "quorum-options", set: options(nodes, random) } })],
   [1, ({ random, node }) => ({ lasts: random.between(5000, 40_000), fault: { kind: "replaced-node", node } })],
   [3, ({ random, resource }) => ({ lasts: 0, fault: badAgent(resource, random) })],
-  [3, ({ random, devices }) => lasting(random, 40_000, badDevice(random.pick(devices), random))],
+  [3, ({ random, devices }) => withRandomDuration(random, 40_000, badDevice(random.pick(devices), random))],
   [
     2,
     ({ random, resource }) => ({ lasts: 0, fault: { kind: "resource-dies", resource, how: random.pick(DETECTIONS) } }),
@@ -130,10 +137,14 @@ const GENERATORS: readonly FaultGenerator[] = [
 ];
 
 const WITNESS_GENERATORS: readonly FaultGenerator[] = [
-  [5, ({ random, nodes }) => lasting(random, 20_000, { kind: "witness-cut", nodes: someOf(nodes, random) })],
-  [2, ({ random, node, tokenMs }) => lasting(random, 20_000, slowWitness(node, tokenMs, random))],
-  [5, ({ random }) => lasting(random, 20_000, { kind: "witness-down", silently: random.chance(0.5) })],
-  [1, ({ random }) => lasting(random, 60_000, { kind: "witness-drift", rate: random.between(0.99, 1.01) })],
+  [
+    5,
+    ({ random, nodes }) =>
+      withRandomDuration(random, 20_000, { kind: "witness-cut", nodes: randomSubset(nodes, random) }),
+  ],
+  [2, ({ random, node, tokenMs }) => withRandomDuration(random, 20_000, slowWitness(node, tokenMs, random))],
+  [5, ({ random }) => withRandomDuration(random, 20_000, { kind: "witness-down", silently: random.chance(0.5) })],
+  [1, ({ random }) => withRandomDuration(random, 60_000, { kind: "witness-drift", rate: random.between(0.99, 1.01) })],
   [2, ({ random }) => ({ lasts: 0, fault: { kind: "quorum-options", set: witnessOptions(random) } })],
 ];
 
@@ -146,8 +157,8 @@ function draw(generators: readonly FaultGenerator[], random: Random): (context: 
   throw new RangeError("unreachable: the drawn number exceeds the total weight");
 }
 
-function lasting(random: Random, longest: Millis, fault: Fault): TimedFault {
-  return { lasts: random.between(500, longest), fault };
+function withRandomDuration(random: Random, maxMs: Millis, fault: Fault): TimedFault {
+  return { lasts: random.between(500, maxMs), fault };
 }
 
 /** Usually one machine with its disk intact; sometimes all machines, a reset clock or a corrupted disk. */
@@ -210,7 +221,7 @@ export function partialFailure(
 }
 
 function badNetwork({ random, tokenMs, links }: DrawContext): TimedFault {
-  return lasting(random, 20_000, {
+  return withRandomDuration(random, 20_000, {
     kind: "bad-network",
     ...someLink(links, random),
     link: randomImpairment(tokenMs, random),
@@ -218,12 +229,12 @@ function badNetwork({ random, tokenMs, links }: DrawContext): TimedFault {
 }
 
 function interfaceDown({ random, node, links }: DrawContext): TimedFault {
-  return lasting(random, 30_000, { kind: "interface-down", node, number: random.integer(links) });
+  return withRandomDuration(random, 30_000, { kind: "interface-down", node, number: random.integer(links) });
 }
 
-/** The link is down for half a token, then up for half a token: noticeable, but too short for a timeout. */
+/** The link is down and up for half a token timeout each: noticeable, but too short to expire the token. */
 function flappingLink({ random, nodes, tokenMs }: DrawContext): TimedFault {
-  return lasting(random, MAX_FLAPPING_MS, {
+  return withRandomDuration(random, MAX_FLAPPING_MS, {
     kind: "flapping-link",
     between: pair(nodes, random),
     everyMs: tokenMs / 2,
@@ -254,13 +265,13 @@ function badDisk(node: NodeName, random: Random): Fault {
 }
 
 function clockDrift({ random, node }: DrawContext): TimedFault {
-  return lasting(random, 60_000, { kind: "clock-drift", node, rate: random.between(0.99, 1.01) });
+  return withRandomDuration(random, 60_000, { kind: "clock-drift", node, rate: random.between(0.99, 1.01) });
 }
 
 /** Steps the wall clock by up to an hour back or a day forward, as NTP might. */
 function wallJump({ random, node }: DrawContext): TimedFault {
   const byMs = random.pick([-3_600_000, -5000, 5000, 300_000, 86_400_000]);
-  return lasting(random, 60_000, { kind: "wall-jump", node, byMs });
+  return withRandomDuration(random, 60_000, { kind: "wall-jump", node, byMs });
 }
 
 function options(nodes: readonly NodeName[], random: Random): Values {
@@ -274,7 +285,7 @@ function options(nodes: readonly NodeName[], random: Random): Values {
   ]);
 }
 
-function someOf(nodes: readonly NodeName[], random: Random): readonly NodeName[] {
+function randomSubset(nodes: readonly NodeName[], random: Random): readonly NodeName[] {
   return random.chance(0.3) ? nodes : [random.pick(nodes)];
 }
 

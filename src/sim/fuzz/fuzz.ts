@@ -64,33 +64,33 @@ export function fuzz<State>(
   const violation = catchViolation(() => {
     const duration = options.minutes * 60_000;
     for (let from = 0; from < duration; from += ROUND_MS) {
-      const lasts = Math.min(ROUND_MS, duration - from);
+      const roundMs = Math.min(ROUND_MS, duration - from);
       scheduleFaults(
         world,
         faults,
-        plan.filter(({ at }) => at >= from && at < from + lasts),
+        plan.filter(({ at }) => at >= from && at < from + roundMs),
         from,
       );
-      world.runFor(lasts + 1);
+      world.runFor(roundMs + 1);
       faults.healEverything();
       checkConvergence(world, faults);
     }
   });
   const liveness = violation || options.nodes < 3 ? undefined : fuzzLiveness(options, core);
-  return liveness?.violation ? liveness : resultOf(world, violation, plan);
+  return liveness?.violation ? liveness : buildResult(world, violation, plan);
 }
 
 /** Uses a world of its own: after the plan's changes to votes and quorum options, there may be no healthy majority. */
 export function fuzzLiveness<State>(options: FuzzOptions, core: NodeCore<State>): FuzzResult {
   const world = newWorld(options, core);
-  return resultOf(
+  return buildResult(
     world,
     catchViolation(() => checkLiveness(world)),
     [],
   );
 }
 
-function resultOf<State>(
+function buildResult<State>(
   world: World<State>,
   violation: Violation | undefined,
   plan: readonly PlannedFault[],
@@ -107,10 +107,10 @@ function scheduleFaults<State>(
   from: Millis,
 ): void {
   const { queue, now } = world;
-  for (const { number, at, lasts, fault } of planned) {
+  for (const { number, at, lasts: roundMs, fault } of planned) {
     const begins = now + at - from;
     queue.at(begins, () => faults.begin(fault));
-    if (lasts > 0) queue.at(begins + lasts, () => faults.end(fault));
+    if (roundMs > 0) queue.at(begins + roundMs, () => faults.end(fault));
     if (INTERRUPTING.includes(fault.kind)) writeAround(world, number, begins);
   }
 }

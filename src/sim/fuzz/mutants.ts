@@ -84,7 +84,7 @@ function mutant(name: string, invariant: Mutant["invariant"], defect: string, ho
   const { settings = same, disk = same, input = same, before = same, after = same } = hooks;
   const core: NodeCore<NodeState> = {
     ...productionCore,
-    create: (given, found, now) => productionCore.create(settings(given), disk(found), now),
+    create: (candidate, found, now) => productionCore.create(settings(candidate), disk(found), now),
     step: (state, original, now) => {
       const taken = input(original, state);
       return taken ? after(productionCore.step(before(state, now), taken, now), now, state) : { state, effects: [] };
@@ -169,7 +169,7 @@ function oneAcknowledgementIsEnough(step: Step): Step {
 }
 
 function unknownBecomes(response: Response): (step: Step) => Step {
-  const isUnknown = (given: Response) => given.kind === "refused" && given.code === "outcome-unknown";
+  const isUnknown = (candidate: Response) => candidate.kind === "refused" && candidate.code === "outcome-unknown";
   return ({ state, effects }) => ({
     state,
     effects: effects.map((effect) =>

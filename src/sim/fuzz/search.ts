@@ -63,8 +63,8 @@ function report(options: FuzzOptions): void {
 function shrinkFailure(options: FuzzOptions, original: FuzzResult): FuzzResult {
   const rule = original.violation?.rule ?? "";
   const broken = (plan: readonly PlannedFault[]) => fuzz(options, productionCore, plan).violation?.rule;
-  const begun = original.plan.filter(({ at }) => at <= original.simulatedMs);
-  return fuzz(options, productionCore, shrink(begun, broken, rule, SHRINK_TRIES));
+  const startedFaults = original.plan.filter(({ at }) => at <= original.simulatedMs);
+  return fuzz(options, productionCore, shrink(startedFaults, broken, rule, SHRINK_TRIES));
 }
 
 function describeWorld(options: FuzzOptions): void {
@@ -77,7 +77,7 @@ function describeWorld(options: FuzzOptions): void {
 function replayArguments(options: FuzzOptions, plan: readonly PlannedFault[]): string {
   const { seed, nodes, minutes, tokenMs, links, quorum, diskLoss, watchdog, leased } = options;
   const only = plan.map((fault) => fault.number).join(",");
-  const pinned = [
+  const clusterArguments = [
     ...(tokenMs === undefined ? [] : [`--token ${tokenMs}ms`]),
     ...(links === undefined ? [] : [`--links ${links}`]),
     ...(quorum === undefined ? [] : [`--quorum "${quorum}"`]),
@@ -85,7 +85,9 @@ function replayArguments(options: FuzzOptions, plan: readonly PlannedFault[]): s
     ...(watchdog ? ["--watchdog"] : []),
     ...(leased ? ["--leased"] : []),
   ];
-  return [`--seed ${seed} --nodes ${nodes} --minutes ${minutes}`, ...pinned, `--only ${only || "none"}`].join(" ");
+  return [`--seed ${seed} --nodes ${nodes} --minutes ${minutes}`, ...clusterArguments, `--only ${only || "none"}`].join(
+    " ",
+  );
 }
 
 /** Runs one seed, optionally with only some of its faults. Returns the exit code: 1 for a violation, otherwise 0. */

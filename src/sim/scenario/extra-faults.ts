@@ -83,10 +83,10 @@ function unlessImpossible(step: () => void): void {
 function drawFaults<State>({ trace, options }: World<State>, random: Random): readonly PlannedFault[] {
   // Cause events only annotate others. Ignoring them keeps regression seeds stable when one is added.
   const events = trace.filter(({ name }) => !name.endsWith(".cause"));
-  const moments = [...new Set(events.map(({ at }) => at))];
+  const eventTimes = [...new Set(events.map(({ at }) => at))];
   return Array.from({ length: 1 + random.integer(2) }, (_, number) => ({
     number,
-    at: random.pick(moments) + random.between(0, random.chance(0.5) ? 10 : 300),
+    at: random.pick(eventTimes) + random.between(0, random.chance(0.5) ? 10 : 300),
     lasts: random.between(0.3, random.chance(0.5) ? 2 : 10) * options.tokenMs,
     fault: drawFault(options.nodes, random),
   }));

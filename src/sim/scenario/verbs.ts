@@ -179,11 +179,11 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   "op-slow": (scenario, args) =>
     injectAgentFault(scenario, args, { kind: "slow", takesMs: requireDuration(requireNamed(args.named, "takes")) }),
   "kill-resource": (scenario, { positional }) => {
-    const [resource = "", on, node = "", how = "process"] = positional;
-    if (on !== "on" || (how !== "process" && how !== "silent" && how !== "address")) {
+    const [resource = "", on, node = "", failure = "process"] = positional;
+    if (on !== "on" || (failure !== "process" && failure !== "silent" && failure !== "address")) {
       throw new RangeError("usage: kill-resource RSC on NODE [silent|address]");
     }
-    scenario.world.killResource(node, resource, how);
+    scenario.world.killResource(node, resource, failure);
     return [];
   },
   witness: (scenario, args) => witness(scenario, args),
@@ -394,9 +394,9 @@ function fenceDevice<State>(scenario: Scenario<State>, { positional, named }: Ar
   for (const mode of ["works", "fails", "hangs", "lies"] as const) if (positional[1] === mode) device.mode = mode;
 }
 
-function breakWatchdog<State>(scenario: Scenario<State>, node: NodeName, how: string): void {
+function breakWatchdog<State>(scenario: Scenario<State>, node: NodeName, failure: string): void {
   const { watchdog } = scenario.world.machine(node);
-  if (!watchdog || how !== "broken")
+  if (!watchdog || failure !== "broken")
     throw new RangeError("usage: watchdog NODE broken (the node must have a watchdog)");
   watchdog.broken = true;
 }
@@ -404,13 +404,19 @@ function breakWatchdog<State>(scenario: Scenario<State>, node: NodeName, how: st
 function injectAgentFault<State>(
   scenario: Scenario<State>,
   { positional, named }: Arguments,
-  how: AgentFault["how"],
+  failure: AgentFault["how"],
 ): readonly string[] {
   const [resource = "", operation = "", on, node] = positional;
   if (on !== undefined && on !== "on") throw new RangeError(`unexpected "${on}"; expected RSC OP [on NODE] [times=N]`);
   if (node !== undefined) scenario.world.machine(node);
   const times = Number(named.get("times") ?? 1);
-  scenario.world.agentFaults.push({ resource, operation, ...(node === undefined ? {} : { node }), times, how });
+  scenario.world.agentFaults.push({
+    resource,
+    operation,
+    ...(node === undefined ? {} : { node }),
+    times,
+    how: failure,
+  });
   return [];
 }
 
@@ -511,8 +517,8 @@ function findGate<State>(scenario: Scenario<State>, words: readonly string[]): G
 function reported<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {
   const state = scenario.world.reportOf(node);
   if (!state) throw new RangeError(`${node} has no running daemon`);
-  const { revision, status, layout, quorate, faults = [] } = state;
-  const input = { configuration: revision.configuration, status, nodeIds: nodeIdsByName(layout), quorate, now: 0 };
+  const { revision, status, layout: membership, quorate, faults = [] } = state;
+  const input = { configuration: revision.configuration, status, nodeIds: nodeIdsByName(membership), quorate, now: 0 };
   const instances = currentView(input).resources.flatMap(instanceViews);
   return [
     // The fault of a node that has gone down since is reported with a prefix.

@@ -107,10 +107,10 @@ export class Network {
 
   /** Cuts every link between two nodes of different groups, both ways, and no other. */
   partition(groups: readonly (readonly NodeName[])[]): void {
-    const groupOf = new Map(groups.flatMap((group, index) => group.map((node) => [node, index] as const)));
+    const groupByNode = new Map(groups.flatMap((group, index) => group.map((node) => [node, index] as const)));
     for (const [from, peers] of this.#links) {
       for (const [to, links] of peers) {
-        for (const link of links) link.cut = groupOf.get(from) !== groupOf.get(to);
+        for (const link of links) link.cut = groupByNode.get(from) !== groupByNode.get(to);
       }
     }
     this.resume();

@@ -195,8 +195,8 @@ export class Resources {
     return { score: this.#promoted.has(resource) ? "10" : "5" };
   }
 
-  #killed(spec: OperationSpec, how: AgentFault["how"] | undefined): AgentOutcome {
-    this.#applyFailure(spec, how?.kind === "hangs" && how.leavesRunning);
+  #killed(spec: OperationSpec, failure: AgentFault["how"] | undefined): AgentOutcome {
+    this.#applyFailure(spec, failure?.kind === "hangs" && failure.leavesRunning);
     return { kind: "timed-out", rc: OcfRc.error, exitReason: `killed after ${spec.timeoutMs} ms` };
   }
 

@@ -137,15 +137,15 @@ export class Witness {
   query(
     daemon: Endpoint,
     { address, port }: WitnessOptions,
-    question: WitnessRequest,
+    query: WitnessRequest,
     onOutcome: (outcome: WitnessQueryOutcome) => void,
   ): void {
     const connection = this.#connectionOf(daemon);
-    connection.open.set(question.number, onOutcome);
-    this.queue.after(question.leaseMs / 3, () => {
-      if (connection.open.has(question.number)) this.#timeOut(connection, question);
+    connection.open.set(query.number, onOutcome);
+    this.queue.after(query.leaseMs / 3, () => {
+      if (connection.open.has(query.number)) this.#timeOut(connection, query);
     });
-    this.#transmit(connection.node, () => this.#arrive(connection, `${address}:${port}`, question));
+    this.#transmit(connection.node, () => this.#arrive(connection, `${address}:${port}`, query));
   }
 
   /** Drops the connection of a daemon that has exited. The witness notices only if the machine still has power. */
@@ -176,7 +176,7 @@ export class Witness {
     });
   }
 
-  #arrive(connection: Connection, address: string, question: WitnessRequest): void {
+  #arrive(connection: Connection, address: string, query: WitnessRequest): void {
     if (this.state === "powered-off") return;
     if (this.state === "stopped" || connection.process !== this.#process) {
       this.#transmit(connection.node, () => this.#end(connection, "connection refused"));
@@ -185,7 +185,7 @@ export class Witness {
     const accepted = this.#accepted.get(connection.node);
     if (accepted !== connection && connection.ended) return;
     this.#accepted.set(connection.node, connection);
-    const input = { kind: "request", cluster: CLUSTER, node: connection.node, question } as const;
+    const input = { kind: "request", cluster: CLUSTER, node: connection.node, question: query } as const;
     const arbiter =
       this.#arbiters.get(address) ?? createArbiter(LONGEST_LEASE_MS, this.#disk.get(address) ?? {}, this.#startedAt);
     const { state, effects } = stepArbiter(arbiter, input, this.#clock());
@@ -204,8 +204,8 @@ export class Witness {
     onOutcome({ kind: "answered", answer });
   }
 
-  #timeOut(connection: Connection, question: WitnessRequest): void {
-    this.#end(connection, `no answer within ${Math.round(question.leaseMs / 3)} ms`);
+  #timeOut(connection: Connection, query: WitnessRequest): void {
+    this.#end(connection, `no answer within ${Math.round(query.leaseMs / 3)} ms`);
     this.#transmit(connection.node, () => this.#closed(connection));
   }
 

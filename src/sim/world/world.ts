@@ -70,8 +70,8 @@ export class World<State> extends WorldState<State> {
   }
 
   /**
-   * Runs until only heartbeats and recurring monitors have happened for three tokens and a second. Returns false if
-   * that does not happen within `bound`.
+   * Runs until only heartbeats and recurring monitors have happened for three token timeouts plus one second.
+   * Returns false if that does not happen within `bound`.
    */
   runUntilIdle(bound: Millis): boolean {
     const quietMs = 3 * this.options.tokenMs + 1000;

@@ -21,19 +21,19 @@ describe("one seed", () => {
 describe("many seeds", () => {
   it("give the same traces in one thread and in two", async () => {
     const range = { from: 1, count: 6 };
-    const here = await runSeeds(range, KIND, { workers: 1, core: "production" });
+    const singleThreaded = await runSeeds(range, KIND, { workers: 1, core: "production" });
     const spread = await runSeeds(range, KIND, { workers: 2, core: "production" });
-    assert.deepEqual(spread, here);
-    assert.equal(new Set(here.map(({ digest }) => digest)).size, range.count);
+    assert.deepEqual(spread, singleThreaded);
+    assert.equal(new Set(singleThreaded.map(({ digest }) => digest)).size, range.count);
   });
 
   it("end with the lowest failing seed, whichever finishes first", async () => {
     const range = { from: 1, count: 12 };
-    const here = await runSeeds(range, KIND, { workers: 1, core: "acknowledge-alone" });
+    const singleThreaded = await runSeeds(range, KIND, { workers: 1, core: "acknowledge-alone" });
     const spread = await runSeeds(range, KIND, { workers: 3, core: "acknowledge-alone" });
-    assert.deepEqual(spread, here);
-    assert.ok(here.slice(0, -1).every(({ violatedRule: broken }) => broken === undefined));
-    assert.match(here.at(-1)?.violatedRule ?? "", /^S2: /);
+    assert.deepEqual(spread, singleThreaded);
+    assert.ok(singleThreaded.slice(0, -1).every(({ violatedRule: broken }) => broken === undefined));
+    assert.match(singleThreaded.at(-1)?.violatedRule ?? "", /^S2: /);
   });
 
   it("reject an unknown core", async () => {

@@ -114,9 +114,9 @@ async function start(subject: ServerUnderTest): Promise<void> {
   assert.equal(run.rc, 0, run.stderr);
 }
 
-function waitForResponse(subject: ServerUnderTest, word: string): Promise<void> {
+function waitForResponse(subject: ServerUnderTest, body: string): Promise<void> {
   const request = () => httpGet(subject.url).catch(() => undefined);
-  return eventually(`the server responds with ${word}`, async () => (await request()) === word);
+  return eventually(`the server responds with ${body}`, async () => (await request()) === body);
 }
 
 async function runMonitor(subject: ServerUnderTest): Promise<number> {

@@ -6,7 +6,7 @@ import { createServer, type Server } from "node:http";
 import { connect } from "node:net";
 import { test } from "node:test";
 import type { Params } from "../../unit/resource-agents/agent-under-test.js";
-import { childrenOf } from "../../unit/resource-agents/agent-under-test.js";
+import { listChildPids } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";
 import { inLab } from "../support/in-lab.js";
 import { httpGet } from "./http-client.js";
@@ -83,7 +83,7 @@ await inLab(import.meta.url, () => {
       await subject.backend();
       await eventually("the backend is used", async () => (await httpStatus(subject)) === 200);
       assert.deepEqual(await codesByLevel(subject, url), { none: 0, 0: 0, 10: 0, 20: 0 });
-      for (const worker of childrenOf(subject.watchedPid())) process.kill(worker, "SIGSTOP");
+      for (const worker of listChildPids(subject.watchedPid())) process.kill(worker, "SIGSTOP");
       assert.deepEqual(await codesByLevel(subject, url), { none: 1, 0: 0, 10: 1, 20: 1 });
       const { rc, reason } = await subject.run("monitor", { ...url, level: "close" });
       assert.deepEqual([rc, reason.includes("OCF_CHECK_LEVEL")], [6, true]);
@@ -97,9 +97,12 @@ await inLab(import.meta.url, () => {
       for (let reload = 0; reload < 3; reload++) {
         held.push(await holdRequest(subject.port, server));
         assert.equal((await subject.run("reload", { max_old_workers: "9" })).rc, 0);
-        await eventually("nginx's old workers are shutting down", () => childrenOf(pid).filter(isNewNginx).length <= 1);
+        await eventually(
+          "nginx's old workers are shutting down",
+          () => listChildPids(pid).filter(isNewNginx).length <= 1,
+        );
       }
-      await eventually("each held request keeps a worker", () => childrenOf(pid).length >= 4);
+      await eventually("each held request keeps a worker", () => listChildPids(pid).length >= 4);
       const { rc, stderr } = await subject.run("monitor", { max_old_workers: "1" });
       assert.equal(rc, 0, stderr);
       await eventually("two connections are closed", () => held.filter(({ closed }) => closed).length === 2);

@@ -10,7 +10,7 @@ export interface ServerKind {
   readonly agent: string;
   /** Why the server cannot run on this machine, or false. */
   readonly skipReason: string | false;
-  readonly configuration: (directory: string, port: number, word: string) => string;
+  readonly configuration: (directory: string, port: number, body: string) => string;
   /** The endpoint that the monitor queries in addition to checking the process. */
   readonly healthCheck: "stats socket" | "url";
   /** True if the monitor detects changes to the configuration file. */
@@ -22,7 +22,7 @@ const haproxy: ServerKind = {
   skipReason: missing("haproxy"),
   healthCheck: "stats socket",
   watchesConfiguration: true,
-  configuration: (directory, port, word) => `global
+  configuration: (directory, port, body) => `global
   stats socket ${directory}/stats.sock mode 600
 defaults
   mode http
@@ -31,7 +31,7 @@ defaults
   timeout server 60s
 frontend web
   bind 127.0.0.1:${port}
-  http-request return status 200 content-type text/plain string ${word}
+  http-request return status 200 content-type text/plain string ${body}
 `,
 };
 
@@ -42,14 +42,14 @@ const nginx: ServerKind = {
   skipReason: missing("nginx"),
   healthCheck: "url",
   watchesConfiguration: true,
-  configuration: (directory, port, word) => `user root;
+  configuration: (directory, port, body) => `user root;
 pid ${directory}/nginx.pid;
 error_log ${directory}/error.log;
 events { worker_connections 64; }
 http {
   access_log off;
   ${TEMPORARY.map((each) => `${each}_temp_path ${directory}/${each};`).join(" ")}
-  server { listen 127.0.0.1:${port}; location / { return 200 ${word}; } }
+  server { listen 127.0.0.1:${port}; location / { return 200 ${body}; } }
 }
 `,
 };
@@ -65,9 +65,9 @@ const httpd: ServerKind = {
   skipReason: missing("apache2") || singleUserSkipReason(),
   healthCheck: "url",
   watchesConfiguration: false,
-  configuration: (directory, port, word) => {
-    mkdirSync(join(directory, word), { recursive: true });
-    writeFileSync(join(directory, word, "index.html"), word);
+  configuration: (directory, port, body) => {
+    mkdirSync(join(directory, body), { recursive: true });
+    writeFileSync(join(directory, body, "index.html"), body);
     return `ServerName localhost
 Listen 127.0.0.1:${port}
 ErrorLog ${directory}/error.log
@@ -76,7 +76,7 @@ LoadModule authz_core_module /usr/lib/apache2/modules/mod_authz_core.so
 LoadModule dir_module /usr/lib/apache2/modules/mod_dir.so
 User nobody
 Group nogroup
-DocumentRoot ${directory}/${word}
+DocumentRoot ${directory}/${body}
 DirectoryIndex index.html
 `;
   },
@@ -106,8 +106,8 @@ export class ServerUnderTest extends AgentUnderTest {
     return super.environment({ conf: this.conf, ...url, ...params });
   }
 
-  configure(word: string): void {
-    writeFileSync(this.conf, this.kind.configuration(this.directory, this.port, word));
+  configure(body: string): void {
+    writeFileSync(this.conf, this.kind.configuration(this.directory, this.port, body));
   }
 
   breakConfiguration(): void {

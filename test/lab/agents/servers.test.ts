@@ -6,7 +6,7 @@ import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { test } from "node:test";
 import { signalProcess } from "../../../lab/namespaces/processes.js";
-import { alive, childrenOf } from "../../unit/resource-agents/agent-under-test.js";
+import { alive, listChildPids } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";
 import { inLab } from "../support/in-lab.js";
 import { httpGet } from "./http-client.js";
@@ -41,8 +41,8 @@ async function start(subject: ServerUnderTest): Promise<number> {
 }
 
 async function waitForWorkers(pid: number): Promise<number[]> {
-  await eventually("there are workers", () => childrenOf(pid).length > 0);
-  return childrenOf(pid);
+  await eventually("there are workers", () => listChildPids(pid).length > 0);
+  return listChildPids(pid);
 }
 
 /** Sends an incomplete request, which keeps the connection open. */
@@ -176,8 +176,8 @@ await inLab(import.meta.url, () => {
       await start(subject);
       let reloading = true;
       const reloads = (async () => {
-        for (const word of ["second", "third", "fourth"]) {
-          subject.configure(word);
+        for (const body of ["second", "third", "fourth"]) {
+          subject.configure(body);
           const run = await subject.run("reload");
           assert.equal(run.rc, 0, run.stderr);
         }

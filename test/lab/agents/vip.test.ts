@@ -144,8 +144,16 @@ await inLab(import.meta.url, () => {
     });
 
     test(`${name}: start fails on an address conflict and names the other host`, async () => {
-      const theirs = ["ip", "addr", "add", `${ip}/${network}`, "dev", "eth0", ...(name === "IPv6" ? ["nodad"] : [])];
-      await neighbour.runOrFail(theirs);
+      const addConflictingAddress = [
+        "ip",
+        "addr",
+        "add",
+        `${ip}/${network}`,
+        "dev",
+        "eth0",
+        ...(name === "IPv6" ? ["nodad"] : []),
+      ];
+      await neighbour.runOrFail(addConflictingAddress);
       const { code, reason } = await vip("start", { ip, conflict_wait: "1s" });
       assert.equal(code, 1);
       assert.match(reason, new RegExp(`${ip} is in use by another host, 02:00:c6:12:00:33: `));

@@ -9,7 +9,7 @@ import { groupId, userName } from "../../../src/daemon/system/accounts.js";
 import { claimDirectory } from "../../../src/daemon/system/claim-directory.js";
 import { temporaryDirectory } from "./temporary-directory.js";
 
-const modeOf = (path: string) => statSync(path).mode & 0o7777;
+const fileMode = (path: string) => statSync(path).mode & 0o7777;
 
 test("accounts come from NSS, and a failed lookup does not make the socket public", async (context) => {
   const directory = temporaryDirectory(context);
@@ -24,7 +24,7 @@ test("accounts come from NSS, and a failed lookup does not make the socket publi
   const socket = join(directory, "ro.sock");
   const server = await listenAt(socket, READERS, () => undefined);
   context.after(() => server.close());
-  assert.equal(modeOf(socket), 0o660);
+  assert.equal(fileMode(socket), 0o660);
 });
 
 test("a launcher lock that others could open is replaced by a private one", (context) => {
@@ -33,7 +33,7 @@ test("a launcher lock that others could open is replaced by a private one", (con
   context.after(() => closeSync(old));
   chmodSync(lock, 0o644);
   execFileSync(join(PACKAGE_ROOT, "bin", "agent-launcher"), [lock], { input: "" });
-  assert.equal(modeOf(lock), 0o600);
+  assert.equal(fileMode(lock), 0o600);
   assert.notEqual(statSync(lock).ino, fstatSync(old).ino);
 });
 
@@ -41,7 +41,7 @@ test("the daemon's directories are not writable by others", async (context) => {
   const directory = temporaryDirectory(context);
   chmodSync(directory, 0o777);
   await claimDirectory(directory, 0o755);
-  assert.equal(modeOf(directory), 0o755);
+  assert.equal(fileMode(directory), 0o755);
   chmodSync(directory, 0o1777);
   await assert.rejects(claimDirectory(directory, 0o755), /shared with other users/);
 });

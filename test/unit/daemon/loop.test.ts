@@ -33,7 +33,7 @@ function setUp(change: Partial<EffectHost> = {}) {
     persist: (record) => new Promise((done) => writes.put({ record, done })),
     runOperation: () => Promise.reject(new Error("unexpected operation")),
     runFenceAgent: () => Promise.reject(new Error("unexpected fence agent run")),
-    runScheduler: (question) => Promise.resolve(runSchedulerJob(question)),
+    runScheduler: (job) => Promise.resolve(runSchedulerJob(job)),
     reply: noop,
     setKeyring: () => undefined,
     updateWitnessKey: async () => false,

@@ -198,8 +198,8 @@ test("a resource receives its secret parameters, and is stopped before the daemo
   const configuration = { ...EMPTY_CONFIGURATION, properties: { "stonith-enabled": "false" }, resources: [web] };
   const answer = await client.request({ kind: "replace-configuration", configuration, comment: "" });
   assert.equal(answer.kind, "done", JSON.stringify(answer));
-  const startOf = ({ status }: ClusterState) => status.nodes.lb1?.operations.web_start_0;
-  const before = startOf(await until(client, (state) => startOf(state)?.outcome === "complete"));
+  const startRecord = ({ status }: ClusterState) => status.nodes.lb1?.operations.web_start_0;
+  const before = startRecord(await until(client, (state) => startRecord(state)?.outcome === "complete"));
   const watchFile = join(at.directory, "run", "watch", "web");
   const first = Number(readFileSync(watchFile, "utf8"));
   assert.notEqual(processStartTime(first), undefined);
@@ -208,7 +208,7 @@ test("a resource receives its secret parameters, and is stopped before the daemo
   const secret = { resource: "web", name: "command", change: "set", value: "sleep 2000" } as const;
   assert.equal((await client.request({ kind: "change-secret", ...secret, comment: "" })).kind, "done");
   const { revision } = await until(client, (state) => {
-    const start = startOf(state);
+    const start = startRecord(state);
     return start?.outcome === "complete" && start.callId !== before?.callId;
   });
   assert.ok(!JSON.stringify(revision.configuration).includes("2000"));

@@ -19,7 +19,7 @@ export interface AgentRun {
   readonly rc: number;
   readonly stdout: string;
   readonly stderr: string;
-  /** What follows `ocf_exit_reason:`; empty when the agent gave none. */
+  /** The text after `ocf_exit_reason:`; empty when the agent gave none. */
   readonly reason: string;
 }
 
@@ -99,11 +99,11 @@ export function missing(...programs: readonly string[]): string | false {
 
 /** True if the process exists and is not a zombie. Suspended processes count as alive. */
 export function alive(pid: number): boolean {
-  return parentOf(pid) !== undefined;
+  return readParentPid(pid) !== undefined;
 }
 
 /** The parent's pid; undefined if the process is gone or a zombie. */
-function parentOf(pid: number): number | undefined {
+function readParentPid(pid: number): number | undefined {
   try {
     const [, state, parent] = /.*\) (\S) (\d+)/s.exec(readFileSync(`/proc/${pid}/stat`, "utf8")) ?? [];
     return state === "Z" || state === "X" ? undefined : Number(parent);
@@ -112,7 +112,7 @@ function parentOf(pid: number): number | undefined {
   }
 }
 
-export function childrenOf(pid: number): number[] {
+export function listChildPids(pid: number): number[] {
   const pids = readdirSync("/proc").map(Number).filter(Number.isInteger);
-  return pids.filter((each) => parentOf(each) === pid);
+  return pids.filter((each) => readParentPid(each) === pid);
 }

@@ -105,13 +105,13 @@ test("a missing or unresponsive switch fails instead of hanging", async () => {
 });
 
 test("an answer that is neither ok nor error is not a success", async () => {
-  const strange = newDirectory();
-  execFileSync("mkfifo", [join(strange, "requests")]);
-  const pending = fence({ action: "off", port: "lb1", switch: strange });
-  const requests = await open(join(strange, "requests"), "r");
+  const otherDirectory = newDirectory();
+  execFileSync("mkfifo", [join(otherDirectory, "requests")]);
+  const pending = fence({ action: "off", port: "lb1", switch: otherDirectory });
+  const requests = await open(join(otherDirectory, "requests"), "r");
   const requestId = (await requests.read()).buffer.toString("latin1").split(" ")[0];
   await requests.close();
-  const reply = await open(join(strange, `reply.${requestId}`), "w");
+  const reply = await open(join(otherDirectory, `reply.${requestId}`), "w");
   await reply.write("perhaps");
   await reply.close();
   const { rc, reason } = await pending;

@@ -3,7 +3,7 @@ import { chmodSync, existsSync, linkSync, mkdirSync, readFileSync, rmSync, symli
 import { join } from "node:path";
 import { test } from "node:test";
 import { eventually } from "../../lab/support/eventually.js";
-import { AgentUnderTest, alive, childrenOf, type Params } from "./agent-under-test.js";
+import { AgentUnderTest, alive, listChildPids, type Params } from "./agent-under-test.js";
 
 /** Runs `body` with a fresh resource, and stops and removes the resource afterwards. */
 async function withProcess(params: Params, body: (subject: AgentUnderTest) => Promise<void>): Promise<void> {
@@ -23,7 +23,7 @@ async function start(subject: AgentUnderTest): Promise<number> {
 
 /** The scripts below set their traps before they start a child. */
 function trapsInstalled(pid: number): Promise<void> {
-  return eventually("the script has a child", () => childrenOf(pid).length > 0);
+  return eventually("the script has a child", () => listChildPids(pid).length > 0);
 }
 
 test("start and stop are idempotent", () =>
@@ -68,8 +68,8 @@ test("after the program is killed, monitor returns 7 and start works", () =>
 test("children that outlive the program fail the monitor, and stop kills them", () =>
   withProcess({ command: "sh -c 'sleep 1000 & sleep 1000; true'" }, async (subject) => {
     const pid = await start(subject);
-    await eventually("both children run", () => childrenOf(pid).length === 2);
-    const children = childrenOf(pid);
+    await eventually("both children run", () => listChildPids(pid).length === 2);
+    const children = listChildPids(pid);
     process.kill(pid, "SIGKILL");
     await eventually("the program has exited", () => !alive(pid));
     const { rc, reason } = await subject.run("monitor");
@@ -83,7 +83,7 @@ test("a program that ignores the stop signal is killed, children included", () =
   withProcess({ command: `sh -c 'trap "" TERM; sleep 1000 & sleep 1000'`, stop_timeout: "200ms" }, async (subject) => {
     const pid = await start(subject);
     await trapsInstalled(pid);
-    const all = [pid, ...childrenOf(pid)];
+    const all = [pid, ...listChildPids(pid)];
     assert.equal((await subject.run("stop")).rc, 0);
     assert.deepEqual(all.filter(alive), []);
   }));

@@ -9,12 +9,12 @@ describe("the event queue", () => {
     fc.assert(
       fc.property(fc.array(fc.nat(50)), (times) => {
         const queue = new EventQueue();
-        const happened: (readonly [number, number])[] = [];
-        for (const [index, time] of times.entries()) queue.at(time, () => happened.push([queue.now, index]));
+        const fired: (readonly [number, number])[] = [];
+        for (const [index, time] of times.entries()) queue.at(time, () => fired.push([queue.now, index]));
         while (queue.next !== Number.POSITIVE_INFINITY) queue.runNext();
         const expected = times.map((time, index) => [time, index] as const);
         assert.deepEqual(
-          happened,
+          fired,
           expected.toSorted((a, b) => a[0] - b[0] || a[1] - b[1]),
         );
       }),
@@ -23,15 +23,15 @@ describe("the event queue", () => {
 
   it("accepts events from a running event, and never moves the clock back", () => {
     const queue = new EventQueue();
-    const happened: number[] = [];
+    const fired: number[] = [];
     queue.at(10, () => {
-      queue.at(5, () => happened.push(queue.now));
-      queue.after(1, () => happened.push(queue.now));
+      queue.at(5, () => fired.push(queue.now));
+      queue.after(1, () => fired.push(queue.now));
     });
     queue.runNext();
     queue.runNext();
     queue.runNext();
-    assert.deepEqual(happened, [10, 11]);
+    assert.deepEqual(fired, [10, 11]);
     assert.throws(() => {
       queue.after(1, () => undefined);
       queue.advanceTo(20);

@@ -1,6 +1,7 @@
 /**
- * The whole scheduler against brute force. Each random cluster is written twice: as a configuration, and by hand as a
- * placement problem. What runs after one transition must be optimal for that problem, and must need no second one.
+ * Compares the scheduler with a brute-force search. Each random cluster is built twice: as a configuration, and
+ * independently as a placement problem. The placement after one transition must be optimal for that problem, and must
+ * need no second transition.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -107,7 +107,7 @@ class Simulation {
   private advance(delayed: DelayedTraffic): void {
     this.now += STEP;
     for (const testNode of this.nodes) {
-      if (!delayed.questions.includes(testNode.name)) this.deliverQuestions(testNode);
+      if (!delayed.questions.includes(testNode.name)) this.deliverQueries(testNode);
       if (testNode.frozen) continue;
       const answers = delayed.answers.includes(testNode.name) ? [] : testNode.answers.splice(0);
       for (const answer of answers) this.step(testNode, { kind: "answered", answer });
@@ -137,9 +137,9 @@ class Simulation {
     }
   }
 
-  private deliverQuestions(testNode: TestNode): void {
-    for (const question of testNode.questions.splice(0)) {
-      const input = { kind: "request", cluster: "web", node: testNode.name, question } as const;
+  private deliverQueries(testNode: TestNode): void {
+    for (const query of testNode.questions.splice(0)) {
+      const input = { kind: "request", cluster: "web", node: testNode.name, question: query } as const;
       const { state, effects } = stepArbiter(this.arbiter, input, this.read(this.arbiterClock));
       this.arbiter = state;
       for (const effect of effects) if (effect.kind === "answer") testNode.answers.push(effect.answer);

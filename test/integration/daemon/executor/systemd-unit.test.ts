@@ -90,10 +90,10 @@ test("starts, monitors and stops a unit given by short name, full name or instan
 }, async (context) => {
   const { run } = await setUp(context, { "web.service": {}, "web@one.service": {}, "web.socket": {} });
   for (const type of ["web", "web.service", "web@one", "web.socket"]) {
-    const seen: string[] = [];
+    const results: string[] = [];
     for (const operation of ["monitor", "start", "monitor", "stop", "stop", "monitor"])
-      seen.push(await run(operation, type));
-    assert.deepEqual(seen, ["exited 7", "exited 0", "exited 0", "exited 0", "exited 0", "exited 7"], type);
+      results.push(await run(operation, type));
+    assert.deepEqual(results, ["exited 7", "exited 0", "exited 0", "exited 0", "exited 0", "exited 7"], type);
   }
 });
 
@@ -188,8 +188,8 @@ test("start installs and loads the Restart=no drop-in, and stop removes it", {
 test("concurrent starts share reloads", { skip }, async (context) => {
   const types = Array.from({ length: 20 }, (_, index) => `web@${index}`);
   const { run, systemd } = await setUp(context, Object.fromEntries(types.map((type) => [`${type}.service`, {}])));
-  const seen = await Promise.all(types.map((type) => run("start", type)));
-  assert.deepEqual(new Set(seen), new Set(["exited 0"]));
+  const results = await Promise.all(types.map((type) => run("start", type)));
+  assert.deepEqual(new Set(results), new Set(["exited 0"]));
   const reloads = systemd.calls.filter((call) => call === "reload").length;
   assert.ok(reloads < types.length / 2, `${reloads} reloads`);
 });

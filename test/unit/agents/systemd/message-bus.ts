@@ -31,10 +31,10 @@ export class PrivateBus {
   }
 
   async kill(): Promise<void> {
-    const gone = once(this.daemon, "exit");
+    const exited = once(this.daemon, "exit");
     if (this.daemon.exitCode !== null || this.daemon.signalCode !== null) return;
     this.daemon.kill("SIGKILL");
-    await gone;
+    await exited;
   }
 }
 

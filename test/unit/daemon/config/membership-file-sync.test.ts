@@ -24,7 +24,7 @@ async function syncFile(
   symlinkSync("real.yaml", path);
   const { logger, lines } = logLines();
   const file = new MembershipFileSync(path, written, committed, logger);
-  for (const layout of later) file.update(layout);
+  for (const membership of later) file.update(membership);
   await file.close();
   const parsed = parseQuorateYaml(readFileSync(join(directory, "real.yaml"), "utf8"), path);
   assert.ok(parsed.kind === "ok");
@@ -34,18 +34,18 @@ async function syncFile(
 
 test("a file that matched the cluster is kept up to date", async (context) => {
   const grown = [membershipConfig("lb1 lb2", { twoNode: true, waitForAll: true }), membershipConfig("lb1 lb2 lb3")];
-  const { layout } = await syncFile(context, membershipConfig("lb1"), membershipConfig("lb1"), ...grown);
-  assert.deepEqual(layout, membershipConfig("lb1 lb2 lb3"));
+  const { layout: membership } = await syncFile(context, membershipConfig("lb1"), membershipConfig("lb1"), ...grown);
+  assert.deepEqual(membership, membershipConfig("lb1 lb2 lb3"));
 });
 
 test("a file that differed from the cluster is left unchanged, with a warning", async (context) => {
-  const { layout, lines } = await syncFile(
+  const { layout: membership, lines } = await syncFile(
     context,
     membershipConfig("lb1 lb9"),
     membershipConfig("lb1"),
     membershipConfig("lb1 lb2"),
   );
-  assert.deepEqual(layout, membershipConfig("lb1 lb9"));
+  assert.deepEqual(membership, membershipConfig("lb1 lb9"));
   assert.match(
     (await lines.take()).msg,
     /differs from the cluster's membership configuration, which takes precedence: node lb9 removed$/,

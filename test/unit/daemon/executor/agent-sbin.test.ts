@@ -14,7 +14,7 @@ test("HA_SBIN_DIR links to Quorate's tools and to /usr/sbin, and Quorate's take 
   const ours = readdirSync(AGENT_TOOLS);
   assert.ok(ours.includes("crm_attribute"));
   for (const name of ours) assert.equal(readlinkSync(join(path, name)), join(AGENT_TOOLS, name));
-  const theirs = readdirSync("/usr/sbin").filter((name) => !ours.includes(name));
-  assert.ok(theirs.length > 0);
-  for (const name of theirs) assert.equal(readlinkSync(join(path, name)), join("/usr/sbin", name));
+  const systemPrograms = readdirSync("/usr/sbin").filter((name) => !ours.includes(name));
+  assert.ok(systemPrograms.length > 0);
+  for (const name of systemPrograms) assert.equal(readlinkSync(join(path, name)), join("/usr/sbin", name));
 });

@@ -94,8 +94,8 @@ test("starting a busy device makes up to pcmk_monitor_retries attempts", async (
   };
   assert.deepEqual(await started(1, "2"), [0, "", 2]);
   assert.deepEqual(await started(2, "3"), [0, "", 3]);
-  const [rc, reason, asked] = await started(2, "2");
-  assert.deepEqual([rc, asked], [1, 2]);
+  const [rc, reason, requestCount] = await started(2, "2");
+  assert.deepEqual([rc, requestCount], [1, 2]);
   assert.match(String(reason), /device is busy/);
 });
 
@@ -106,10 +106,10 @@ function flakySwitch(context: TestContext, failures: number) {
   execFileSync("mkfifo", [fifo]);
   const requests = new Socket({ fd: openSync(fifo, constants.O_RDWR | constants.O_NONBLOCK), writable: false });
   context.after(() => requests.destroy());
-  let asked = 0;
+  let requestCount = 0;
   createInterface({ input: requests }).on("line", (line) => {
-    const answer = asked++ < failures ? "error device is busy" : "ok";
+    const answer = requestCount++ < failures ? "error device is busy" : "ok";
     writeFile(join(directory, `reply.${line.split(" ")[0]}`), `${answer}\n`, () => undefined);
   });
-  return { directory, asked: () => asked };
+  return { directory, asked: () => requestCount };
 }

@@ -9,7 +9,7 @@ import { agentFixture } from "../fixture.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 import { NO_CALLBACKS, testPaths } from "./executor-fixture.js";
 
-function scripts(context: TestContext) {
+function setUpInitScript(context: TestContext) {
   const directory = temporaryDirectory(context);
   copyFileSync(agentFixture("init-script"), join(directory, "web"));
   const before = process.env.QUORATE_INIT_D;
@@ -37,35 +37,35 @@ function scripts(context: TestContext) {
 }
 
 test("starts, monitors and stops a script as class lsb and as class service", async (context) => {
-  const { run, stoppedWith } = scripts(context);
-  stoppedWith(3);
+  const { run, stoppedWith: setStoppedStatusCode } = setUpInitScript(context);
+  setStoppedStatusCode(3);
   for (const name of ["lsb", "service"] as const) {
     const operations = ["monitor", "start", "monitor", "stop", "monitor"];
-    const seen: string[] = [];
-    for (const operation of operations) seen.push(await run(operation, "web", name));
-    assert.deepEqual(seen, ["exited 7", "exited 0", "exited 0", "exited 0", "exited 7"]);
+    const results: string[] = [];
+    for (const operation of operations) results.push(await run(operation, "web", name));
+    assert.deepEqual(results, ["exited 7", "exited 0", "exited 0", "exited 0", "exited 7"]);
   }
 });
 
 test("status codes 1 to 3 mean not running, and other codes are errors", async (context) => {
-  const { run, stoppedWith } = scripts(context);
-  const seen: string[] = [];
+  const { run, stoppedWith: setStoppedStatusCode } = setUpInitScript(context);
+  const results: string[] = [];
   for (const code of [1, 2, 3, 4, 150]) {
-    stoppedWith(code);
-    seen.push(await run("monitor"));
+    setStoppedStatusCode(code);
+    results.push(await run("monitor"));
   }
-  assert.deepEqual(seen, ["exited 7", "exited 7", "exited 7", "exited 1", "exited 1"]);
+  assert.deepEqual(results, ["exited 7", "exited 7", "exited 7", "exited 1", "exited 1"]);
 });
 
 test("a missing script, an invalid name and an unsupported action have exit reasons", async (context) => {
-  const { run } = scripts(context);
+  const { run } = setUpInitScript(context);
   assert.match(await run("start", "other"), /^not-run 5: init script .*\/other does not exist$/);
   assert.match(await run("start", "../web"), /^not-run 1: "\.\.\/web" is not a valid init script name$/);
   assert.equal(await run("promote"), "exited 3: init scripts do not support promote");
 });
 
 test("an init script's metadata has no parameters", async (context) => {
-  scripts(context);
+  setUpInitScript(context);
   const result = await readAgentMetadata({ class: "lsb", type: "web" });
   assert.ok(result.kind === "metadata");
   assert.deepEqual(result.metadata.parameters, []);

@@ -9,6 +9,7 @@ import { Inbox } from "../inbox.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 import { NO_CALLBACKS, testPaths } from "./executor-fixture.js";
 
+/** Creates an executor whose `run` traces each operation. `traces` is the directory of the trace files. */
 export function tracing(context: TestContext) {
   const directory = temporaryDirectory(context);
   const warnings = new Inbox<string>();

@@ -29,14 +29,14 @@ function withRole(...permissions: string[]) {
     revision: { ...plain.revision, comment: "pin=hidden-pin", secrets: { db: { key: "the-secret" } } },
   };
   const access = new AccessControl(() => state);
-  const ask = (request: Request) => {
+  const sendRequest = (request: Request) => {
     const decision = access.authorize(ALICE, request);
     return decision.kind === "refused" ? decision.message : "allowed";
   };
   const replace = (change: Partial<Configuration>) =>
-    ask({ kind: "replace-configuration", configuration: { ...configuration, ...change }, comment: "" });
-  const edit = (change: Edit) => ask({ kind: "edit", edit: change, comment: "" });
-  return { access, state, ask, replace, edit };
+    sendRequest({ kind: "replace-configuration", configuration: { ...configuration, ...change }, comment: "" });
+  const edit = (change: Edit) => sendRequest({ kind: "edit", edit: change, comment: "" });
+  return { access, state, ask: sendRequest, replace, edit };
 }
 
 test("a change that the CIB does not show is refused", () => {
@@ -62,19 +62,19 @@ test("a permission for an id does not cover another element that is given this i
 });
 
 test("a reader's request never reaches the DC, even if it would change nothing now", () => {
-  const { ask, replace } = withRole("read cib");
+  const { ask: sendRequest, replace } = withRole("read cib");
   assert.match(replace({}), /may not change the configuration/);
-  assert.match(ask({ kind: "move", resource: "db", to: "lb2" }), /write location:db/);
-  assert.match(ask({ kind: "restart", resource: "created-soon" }), /not found/);
+  assert.match(sendRequest({ kind: "move", resource: "db", to: "lb2" }), /write location:db/);
+  assert.match(sendRequest({ kind: "restart", resource: "created-soon" }), /not found/);
 });
 
 test("settings that reach beyond their object need `write cib`", () => {
-  const attempts = ({ ask, edit }: ReturnType<typeof withRole>) => [
+  const attempts = ({ ask: sendRequest, edit }: ReturnType<typeof withRole>) => [
     edit({ kind: "resource-meta", resource: "db", set: { "trace-directory": "/etc/cron.d" }, remove: [] }),
     edit({ kind: "property", set: {}, remove: ["enable-acl"] }),
     edit({ kind: "node-attribute", node: "lb1", set: { terminate: "true" }, remove: [] }),
-    ask({ kind: "set-status-attributes", node: "lb1", set: { terminate: "true" }, remove: [] }),
-    ask({ kind: "change-secret", resource: "db", name: "key", change: "unstash", comment: "" }),
+    sendRequest({ kind: "set-status-attributes", node: "lb1", set: { terminate: "true" }, remove: [] }),
+    sendRequest({ kind: "change-secret", resource: "db", name: "key", change: "unstash", comment: "" }),
   ];
   const operator = withRole("read cib", "write ref:db", "write property", "write node", "write status");
   for (const answer of attempts(operator)) assert.match(answer, /`write cib`/);

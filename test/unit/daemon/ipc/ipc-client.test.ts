@@ -10,11 +10,11 @@ import { clusterState } from "../../tui/cluster-states.js";
 
 test("a state update that was delayed by a pending response is sent afterwards", async () => {
   const written: (() => void)[] = [];
-  const seen = new FrameReader();
+  const frameReader = new FrameReader();
   const socket = new Duplex({
     read: () => undefined,
     write: (chunk, _encoding, done) => {
-      seen.push(chunk);
+      frameReader.push(chunk);
       written.push(done);
     },
   });
@@ -35,7 +35,7 @@ test("a state update that was delayed by a pending response is sent afterwards",
   for (let turn = 0; turn < 4; turn++) {
     await new Promise(setImmediate);
     written.shift()?.();
-    for (let bytes = seen.next(); bytes; bytes = seen.next()) {
+    for (let bytes = frameReader.next(); bytes; bytes = frameReader.next()) {
       const decoded = serverFrameCodec.decode(bytes);
       if (decoded.ok) kinds.push(decoded.value.kind);
     }

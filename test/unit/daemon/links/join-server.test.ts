@@ -22,13 +22,13 @@ const lb2 = { node: "lb2", addresses: ["127.0.0.2"] };
 const KEY = randomBytes(32);
 
 /** A member that has recorded one token. The DC answers every request with `response`. */
-async function member(context: TestContext, response: Response = { kind: "done", message: "" }) {
+async function startMember(context: TestContext, response: Response = { kind: "done", message: "" }) {
   const settings = { cluster: "web", self: "lb1", port: await freePort(), tokenMs: 1000, linkMode: "passive" } as const;
-  const layout: MembershipConfig = {
+  const membership: MembershipConfig = {
     nodes: { lb1: { id: 1, addresses: ["127.0.0.1"], votes: 1 } },
     quorum: DEFAULT_QUORUM,
   };
-  const token = parseJoinToken(newToken(settings, layout));
+  const token = parseJoinToken(newToken(settings, membership));
   assert.ok(token);
   const secret = Buffer.from(token.secret).toString("hex");
   const record = {
@@ -43,7 +43,7 @@ async function member(context: TestContext, response: Response = { kind: "done",
   };
   const requests: Request[] = [];
   const host: JoinServerHost = {
-    membership: () => layout,
+    membership: () => membership,
     credentials: () => ({ tokens: [record], rotationRequested: false, excluded: [] }),
     keyring: () => ({ current: KEY.toString("hex") }),
     request: async (_author, request) => {
@@ -58,7 +58,7 @@ async function member(context: TestContext, response: Response = { kind: "done",
     clusterKey: KEY,
     incarnation: 1,
     mode: "passive",
-    nodes: layout.nodes,
+    nodes: membership.nodes,
     joinServer,
   } as const;
   const links = await PeerLinks.open(
@@ -74,7 +74,7 @@ async function member(context: TestContext, response: Response = { kind: "done",
 }
 
 test("a machine gets the key when the DC has redeemed its token", async (context) => {
-  const { token, record, requests } = await member(context);
+  const { token, record, requests } = await startMember(context);
   const answer = await requestJoin(token, lb2);
   assert.ok(answer.kind === "welcome", JSON.stringify(answer));
   assert.deepEqual(Buffer.from(answer.key), KEY);
@@ -86,14 +86,14 @@ test("a machine gets the key when the DC has redeemed its token", async (context
 
 test("refusals are passed on, but repeated attempts stop reaching the DC", async (context) => {
   const refusal = { kind: "refused", code: "not-permitted", message: "used" } as const;
-  const { token, requests } = await member(context, refusal);
+  const { token, requests } = await startMember(context, refusal);
   assert.deepEqual(await requestJoin(token, lb2), refusal);
   for (let attempt = 0; attempt < 12; attempt++) await requestJoin(token, lb2);
   assert.equal(requests.length, 10);
 });
 
 test("unrecorded and expired tokens fail the handshake, and so does a token used as a node's key", async (context) => {
-  const { token, record, requests, dial } = await member(context);
+  const { token, record, requests, dial } = await startMember(context);
   await assert.rejects(once(dial("lb1"), "secureConnect"));
   for (const change of [{ secret: randomBytes(16) }, { cluster: "other" }]) {
     await assert.rejects(requestJoin({ ...token, ...change }, lb2), /unknown, expired or revoked/);
@@ -104,15 +104,15 @@ test("unrecorded and expired tokens fail the handshake, and so does a token used
 });
 
 test("malformed requests, bad names and foreign addresses do not reach the DC", async (context) => {
-  const { requests, lines, dial } = await member(context);
+  const { requests, lines, dial } = await startMember(context);
   const send = (bytes: Uint8Array) => {
     const socket = dial(JOINING_NODE_NAME);
     socket.write(frame(bytes));
     return socket.toArray().then(String, () => "");
   };
-  const ask = (node: string) => send(joinFrameCodec.encode({ kind: "request", ...PROTOCOL, ...lb2, node }));
-  assert.match(await ask("lb2"), /claims the address 127.0.0.2 but connects from 127.0.0.1/);
-  assert.match(await ask("a\nb"), /not a valid node name/);
+  const joinAs = (node: string) => send(joinFrameCodec.encode({ kind: "request", ...PROTOCOL, ...lb2, node }));
+  assert.match(await joinAs("lb2"), /claims the address 127.0.0.2 but connects from 127.0.0.1/);
+  assert.match(await joinAs("a\nb"), /not a valid node name/);
   assert.equal(await send(Buffer.from([1, 2, 3])), "");
   await lines.until(({ msg }) => msg.startsWith("dropped a join request"));
   assert.deepEqual(requests, []);

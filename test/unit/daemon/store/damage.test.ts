@@ -52,7 +52,7 @@ interface DamageTarget {
   readonly foreign: string;
 }
 
-const DAMAGES: Readonly<Record<string, (place: DamageTarget) => void>> = {
+const DAMAGES: Readonly<Record<string, (target: DamageTarget) => void>> = {
   "end truncated": ({ path }) => truncateSync(path, readFileSync(path).length - 9),
   "a bit flipped": ({ path }) => flip(path, 0.495),
   "a bit flipped near the end": ({ path }) => flip(path, 0.999),

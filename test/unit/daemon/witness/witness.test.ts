@@ -53,7 +53,7 @@ function client(context: TestContext, node: string, key = KEY, cluster = "web"):
   return created;
 }
 
-function question(node: string, epoch?: number): WitnessRequest {
+function createQuery(node: string, epoch?: number): WitnessRequest {
   const view = { id: { epoch: epoch ?? 0, node, incarnation: 1 }, members: [{ node, incarnation: 1 }] };
   return {
     number: ++number,
@@ -77,9 +77,15 @@ function formatOutcome(outcome: WitnessQueryOutcome): string {
 }
 
 /** Repeats a request until the response matches. A witness grants no votes in its first second. */
-async function askUntil(client: WitnessClient, options: WitnessOptions, epoch: number, expected: RegExp, node: string) {
+async function queryUntil(
+  client: WitnessClient,
+  options: WitnessOptions,
+  epoch: number,
+  expected: RegExp,
+  node: string,
+) {
   for (;;) {
-    const text = formatOutcome(await client.ask(options, question(node, epoch)));
+    const text = formatOutcome(await client.ask(options, createQuery(node, epoch)));
     if (expected.test(text)) return text;
     assert.match(text, /just started|waiting for a request|is preferred|has the votes|failed/);
     await new Promise((resolve) => setTimeout(resolve, 20));
@@ -92,22 +98,22 @@ test("one node gets the votes, and keeps its lease after disconnecting", async (
   context.mock.method(performance, "now", () => 10 * readings++);
   const { options } = await witness(context);
   const [a, b] = [client(context, "a"), client(context, "b")];
-  assert.equal(formatOutcome(await b.ask(options, question("b"))), "noted");
-  await askUntil(a, options, 2, /^granted/, "a");
-  assert.match(formatOutcome(await b.ask(options, question("b", 2))), /^refused: view 2@a \(a\) is preferred/);
+  assert.equal(formatOutcome(await b.ask(options, createQuery("b"))), "noted");
+  await queryUntil(a, options, 2, /^granted/, "a");
+  assert.match(formatOutcome(await b.ask(options, createQuery("b", 2))), /^refused: view 2@a \(a\) is preferred/);
   a.close();
-  await askUntil(b, options, 3, /^(wait|refused): view 2@a \(a\) has the votes/, "b");
+  await queryUntil(b, options, 3, /^(wait|refused): view 2@a \(a\) has the votes/, "b");
 });
 
 test("a request fails for a wrong key, an unknown cluster or an unreachable witness", async (context) => {
   const { options, lines } = await witness(context);
-  const wrong = await client(context, "a", randomBytes(32)).ask(options, question("a"));
+  const wrong = await client(context, "a", randomBytes(32)).ask(options, createQuery("a"));
   assert.equal(wrong.kind, "failed");
-  const stranger = await client(context, "a", KEY, "other").ask(options, question("a"));
+  const stranger = await client(context, "a", KEY, "other").ask(options, createQuery("a"));
   assert.equal(stranger.kind, "failed");
   const line = await lines.take();
   assert.match(line.msg, /refused a connection from 127.0.0.1/);
-  const unreachable = await client(context, "a").ask({ ...options, port: await freePort() }, question("a"));
+  const unreachable = await client(context, "a").ask({ ...options, port: await freePort() }, createQuery("a"));
   assert.match(formatOutcome(unreachable), /ECONNREFUSED/);
 });
 
@@ -118,27 +124,27 @@ test("all pending requests fail if the witness is silent for a third of the leas
   const { port } = silent.address() as { port: number };
   const node = client(context, "a");
   const options = { address: "127.0.0.1", port, algorithm: "lms", tieBreaker: { kind: "lowest" } } as const;
-  const outcomes = await Promise.all([node.ask(options, question("a")), node.ask(options, question("a", 1))]);
+  const outcomes = await Promise.all([node.ask(options, createQuery("a")), node.ask(options, createQuery("a", 1))]);
   assert.deepEqual(outcomes.map(formatOutcome), Array(2).fill("failed: no answer within 333 ms"));
-  assert.match(formatOutcome(await node.ask(options, question("a"))), /no answer within/);
+  assert.match(formatOutcome(await node.ask(options, createQuery("a"))), /no answer within/);
 });
 
 test("the client reconnects after the witness restarts", async (context) => {
   const first = await witness(context);
   const a = client(context, "a");
-  await askUntil(a, first.options, 2, /^granted/, "a");
+  await queryUntil(a, first.options, 2, /^granted/, "a");
   await first.server.close();
-  assert.equal((await a.ask(first.options, question("a", 2))).kind, "failed");
+  assert.equal((await a.ask(first.options, createQuery("a", 2))).kind, "failed");
   await witness(context, first.options.port);
-  await askUntil(a, first.options, 2, /^granted/, "a");
+  await queryUntil(a, first.options, 2, /^granted/, "a");
 });
 
 test("a node's second connection replaces its first", async (context) => {
   const { options, lines } = await witness(context);
   const [one, other] = [client(context, "a"), client(context, "a")];
-  assert.equal(formatOutcome(await one.ask(options, question("a"))), "noted");
-  assert.equal(formatOutcome(await other.ask(options, question("a"))), "noted");
-  assert.equal(formatOutcome(await one.ask(options, question("a"))), "noted", "it connects again");
+  assert.equal(formatOutcome(await one.ask(options, createQuery("a"))), "noted");
+  assert.equal(formatOutcome(await other.ask(options, createQuery("a"))), "noted");
+  assert.equal(formatOutcome(await one.ask(options, createQuery("a"))), "noted", "it connects again");
   const logged = [await lines.take()];
   while (lines.size > 0) logged.push(await lines.take());
   assert.ok(!logged.some(({ msg }) => msg.includes("disconnected:")), "no disconnect is logged");
@@ -164,7 +170,7 @@ for (const [name, bytes, why] of garbage) {
   test(`an authenticated node that sends ${name} is disconnected without affecting others`, async (context) => {
     const { options, lines } = await witness(context);
     const b = client(context, "b");
-    assert.equal(formatOutcome(await b.ask(options, question("b"))), "noted");
+    assert.equal(formatOutcome(await b.ask(options, createQuery("b"))), "noted");
     const socket = connect({
       ...clientOptions({ cluster: "web", node: "a" }, KEY),
       host: options.address,
@@ -174,7 +180,7 @@ for (const [name, bytes, why] of garbage) {
     socket.once("secureConnect", () => socket.write(bytes));
     await new Promise((resolve) => socket.once("close", resolve).resume());
     for (let line = await lines.take(); !why.test(line.msg); line = await lines.take()) assert.ok(line);
-    assert.equal(formatOutcome(await b.ask(options, question("b"))), "noted");
+    assert.equal(formatOutcome(await b.ask(options, createQuery("b"))), "noted");
   });
 }
 
@@ -187,7 +193,7 @@ test("unfinished handshakes do not lock out nodes", async (context) => {
   });
   const a = client(context, "a");
   for (;;) {
-    const outcome = await a.ask(options, question("a"));
+    const outcome = await a.ask(options, createQuery("a"));
     if (formatOutcome(outcome) === "noted") break;
     assert.equal(outcome.kind, "failed");
     await new Promise((resolve) => setTimeout(resolve, 100));
@@ -218,7 +224,7 @@ test("replaying a recorded connection fails", async (context) => {
   const { options, lines } = await witness(context);
   const { recorded, port } = await eavesdropper(context, options.port);
   const a = client(context, "a");
-  await askUntil(a, { ...options, port }, 2, /^granted/, "a");
+  await queryUntil(a, { ...options, port }, 2, /^granted/, "a");
   a.close();
   await lines.until(({ msg }) => msg.startsWith("web/a disconnected"));
 
@@ -227,7 +233,7 @@ test("replaying a recorded connection fails", async (context) => {
   for (const chunk of recorded) replay.write(chunk);
   await new Promise((resolve) => replay.once("close", resolve).resume());
   await lines.until(({ msg }) => msg.startsWith("refused a connection"));
-  assert.ok(await askUntil(client(context, "b"), options, 3, /^granted/, "b"));
+  assert.ok(await queryUntil(client(context, "b"), options, 3, /^granted/, "b"));
 });
 
 test("the witness survives random frames from an authenticated node", async (context) => {
@@ -242,7 +248,7 @@ test("the witness survives random frames from an authenticated node", async (con
     socket.once("secureConnect", () => socket.end(Buffer.concat([frame(whole), frame(damaged)])));
     await new Promise((resolve) => socket.once("close", resolve).resume());
   }
-  await askUntil(client(context, "a"), options, 2 ** 50, /^(granted|refused|wait)/, "a");
+  await queryUntil(client(context, "a"), options, 2 ** 50, /^(granted|refused|wait)/, "a");
 });
 
 test("a rotated key survives restarts of the witness, until another key file is installed", async (context) => {
@@ -252,7 +258,7 @@ test("a rotated key survives restarts of the witness, until another key file is 
     await server.close();
     ({ server, options } = await witness(context, options.port, directory, configured));
   };
-  const works = async (node: WitnessClient) => (await node.ask(options, question("b"))).kind === "answered";
+  const works = async (node: WitnessClient) => (await node.ask(options, createQuery("b"))).kind === "answered";
   const clusterKey = randomBytes(32);
   const next = witnessKey("web", clusterKey);
   const accepted = async () => [await works(client(context, "x")), await works(client(context, "y", next))];

@@ -5,18 +5,18 @@ import { Channel } from "../../../../src/daemon/workers/channel.js";
 
 test("a notification does not overtake the result that was sent before it", async () => {
   const port = new EventEmitter();
-  const seen: string[] = [];
+  const order: string[] = [];
   const notified = new Promise<void>((resolve) => {
     const changed = () => {
-      seen.push("changed");
+      order.push("changed");
       resolve();
     };
     const channel = new Channel<{ pull(): string }>(port, { changed });
-    void (async () => seen.push(await channel.call("pull")))();
+    void (async () => order.push(await channel.call("pull")))();
   });
   // Node.js emits all messages of one read before it runs any promise callback.
   port.emit("message", { kind: "result", id: 1, value: "state" });
   port.emit("message", { kind: "call", method: "changed", args: [] });
   await notified;
-  assert.deepEqual(seen, ["state", "changed"]);
+  assert.deepEqual(order, ["state", "changed"]);
 });

@@ -19,16 +19,16 @@ function cuts(world: ReturnType<typeof faultyWorld>["world"]): string {
 
 describe("network faults", () => {
   const partition: Fault = { kind: "partition", groups: [["a"], ["b", "c"]] };
-  const torn: Fault = { kind: "partial-partition", broken: [["b", "c"]] };
+  const partialPartition: Fault = { kind: "partial-partition", broken: [["b", "c"]] };
 
   it("overlap, and ending one does not repair links that another has cut", () => {
     const { world, faults } = faultyWorld();
     faults.begin(partition);
-    faults.begin(torn);
+    faults.begin(partialPartition);
     assert.equal(cuts(world), "ab ac ba bc ca");
     faults.end(partition);
     assert.equal(cuts(world), "bc");
-    faults.end(torn);
+    faults.end(partialPartition);
     assert.equal(cuts(world), "");
   });
 

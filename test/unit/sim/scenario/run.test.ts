@@ -26,7 +26,7 @@ const EMPTY = {
   rscDefaults: {},
   opDefaults: {},
 };
-const play = (text: string) =>
+const runText = (text: string) =>
   runScenario(
     text,
     stubCore((_, input) =>
@@ -79,29 +79,29 @@ describe("scenario syntax", () => {
 
 describe("running a scenario", () => {
   it("prints the trace, with identical events of several nodes folded", () => {
-    const { text, differing } = play(TEXT);
+    const { text, differing } = runText(TEXT);
     assert.match(text, /run for=1s\n\| \+0\.0s {2}a node\.started \[also b\]\n\n/);
     assert.match(text, /holders db\n\| db: none\n/);
     assert.deepEqual(
       differing.map((step) => step.verb),
       ["run", "holders"],
     );
-    assert.deepEqual(play(text).differing, []);
+    assert.deepEqual(runText(text).differing, []);
   });
 
   it("reports the line of an invalid step", () => {
-    assert.throws(() => play("cluster a b\n\nfly a"), /line 3: fly: unknown verb/);
-    assert.throws(() => play("cluster a b\ncrash c"), /line 2: crash: no node c/);
-    assert.throws(() => play("crash a"), /line 1: crash: there is no cluster yet/);
+    assert.throws(() => runText("cluster a b\n\nfly a"), /line 3: fly: unknown verb/);
+    assert.throws(() => runText("cluster a b\ncrash c"), /line 2: crash: no node c/);
+    assert.throws(() => runText("crash a"), /line 1: crash: there is no cluster yet/);
     assert.throws(
-      () => play("cluster a b\npartition a"),
+      () => runText("cluster a b\npartition a"),
       /line 2: partition: every node must be in a partition; missing: b/,
     );
-    assert.throws(() => play("cluster a b\nloss many"), /line 2: loss: invalid percentage "many"/);
-    assert.throws(() => play("cluster a b\nrun for=soon"), /line 2: run: invalid duration "soon"/);
-    assert.throws(() => play("cluster a b\nboot a\nboot a"), /line 3: boot: a is already powered on/);
+    assert.throws(() => runText("cluster a b\nloss many"), /line 2: loss: invalid percentage "many"/);
+    assert.throws(() => runText("cluster a b\nrun for=soon"), /line 2: run: invalid duration "soon"/);
+    assert.throws(() => runText("cluster a b\nboot a\nboot a"), /line 3: boot: a is already powered on/);
     assert.throws(
-      () => play("cluster a b\nboot a\ncrm node juggle a"),
+      () => runText("cluster a b\nboot a\ncrm node juggle a"),
       /line 3: crm: unsupported command "node juggle a"; use one of: node standby/,
     );
   });
