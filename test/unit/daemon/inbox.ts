@@ -1,24 +1,34 @@
+import { inspect } from "node:util";
+
+/** Only detects a hang. Do not shorten it to check speed. */
+const TIMEOUT_MS = 120_000;
+const REPORTED_ITEMS = 10;
+
 /** Queues the values passed to a callback, so that tests can await them instead of sleeping. */
 export class Inbox<T> {
   private readonly items: T[] = [];
   private readonly waiting: ((item: T) => void)[] = [];
 
   readonly put = (item: T): void => {
-    const taker = this.waiting.shift();
-    if (taker) taker(item);
+    const receive = this.waiting.shift();
+    if (receive) receive(item);
     else this.items.push(item);
   };
 
+  /** Resolves with the next item. Rejects if none arrives in time. */
   take(): Promise<T> {
-    const item = this.items.shift();
-    return item !== undefined ? Promise.resolve(item) : new Promise((resolve) => this.waiting.push(resolve));
+    return this.takeBefore(performance.now() + TIMEOUT_MS, () => "the next item");
   }
 
-  /** Discards items until one matches, and returns it. */
+  /** Discards items until one matches, and returns it. On timeout, rejects with the condition and the last items. */
   async until(matches: (item: T) => boolean): Promise<T> {
+    const deadline = performance.now() + TIMEOUT_MS;
+    const discarded: T[] = [];
+    const describe = () => `${matches}\nlast discarded items: ${inspect(discarded.slice(-REPORTED_ITEMS))}`;
     for (;;) {
-      const item = await this.take();
+      const item = await this.takeBefore(deadline, describe);
       if (matches(item)) return item;
+      discarded.push(item);
     }
   }
 
@@ -30,5 +40,22 @@ export class Inbox<T> {
 
   get size(): number {
     return this.items.length;
+  }
+
+  private takeBefore(deadline: number, describeAwaited: () => string): Promise<T> {
+    const item = this.items.shift();
+    if (item !== undefined) return Promise.resolve(item);
+    return new Promise((resolve, reject) => {
+      const receive = (received: T) => {
+        clearTimeout(timer);
+        resolve(received);
+      };
+      const expire = () => {
+        this.waiting.splice(this.waiting.indexOf(receive), 1);
+        reject(new Error(`timed out after ${TIMEOUT_MS} ms waiting for: ${describeAwaited()}`));
+      };
+      const timer = setTimeout(expire, Math.max(0, deadline - performance.now()));
+      this.waiting.push(receive);
+    });
   }
 }
