@@ -103,6 +103,6 @@ async function readVersions(node: LabNode): Promise<string> {
 function worstDelay({ logFile }: LabNode, since: number): number {
   const reports = [...readFileSync(logFile, "utf8").matchAll(/loop-delay (\d+) ([\d.]+)/g)];
   const delays = reports.filter(([, time]) => Number(time) >= since).map(([, , ms]) => Number(ms));
-  if (delays.length === 0) throw new LabError(`${logFile} has no reports from the probe`);
+  if (delays.length === 0) throw new LabError(`${logFile} has no recent output from lab/programs/loop-delay.ts`);
   return Math.max(...delays);
 }

@@ -63,12 +63,13 @@ export class PowerSwitch {
   private async serve(line: string): Promise<void> {
     const [requestId = "", action = "", plug = "", ...rest] = line.split(" ");
     if (!/^[A-Za-z0-9._-]+$/.test(requestId)) return; // no valid reply FIFO
-    const answer = rest.length > 0 ? "error a request is: UNIQUE ACTION PLUG" : await this.perform(action, plug);
+    const answer =
+      rest.length > 0 ? "error malformed request; expected: ID ACTION PLUG" : await this.perform(action, plug);
     await this.reply(requestId, answer);
   }
 
   private async perform(action: string, plug: string): Promise<string> {
-    if (!isAction(action)) return `error unknown action ${action}, known are ${ACTIONS.join(", ")}`;
+    if (!isAction(action)) return `error unknown action ${action}; use one of: ${ACTIONS.join(", ")}`;
     if (action === "monitor") return "ok";
     if (action === "list") return ["ok", ...[...this.settings.plugs.keys()].map((name) => `${name},`)].join("\n");
     const outlet = this.settings.plugs.get(plug);

@@ -66,7 +66,11 @@ export class HeartbeatLink {
         this.receive(datagram, source);
     });
     socket.on("error", (error) =>
-      this.limitedLog.warn("socket", { error: error.message }, "the heartbeat socket failed"),
+      this.limitedLog.warn(
+        "socket",
+        { error: error.message },
+        `link ${this.link}: heartbeat socket error: ${error.message}`,
+      ),
     );
     return socket;
   }
@@ -87,7 +91,8 @@ export class HeartbeatLink {
       socket.send(datagram, port, address, (error) => {
         if (!error) return;
         const fields = { peer, link: this.link, address, error: error.message };
-        this.limitedLog.warn(`send ${peer}`, fields, `cannot send a heartbeat to ${peer} over link ${this.link}`);
+        const text = `cannot send a heartbeat to ${peer} over link ${this.link}: ${error.message}`;
+        this.limitedLog.warn(`send ${peer}`, fields, text);
       });
     }
   }

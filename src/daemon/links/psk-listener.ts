@@ -62,7 +62,7 @@ export class PskListener {
     const listener = new PskListener(host, logger);
     await once(listener.server.listen(port, address), "listening");
     listener.server.on("error", (error) =>
-      listener.limitedLog.warn("server", { error: error.message }, "cannot accept a connection"),
+      listener.limitedLog.warn("server", { error: error.message }, `cannot accept a connection: ${error.message}`),
     );
     return listener;
   }

@@ -16,6 +16,6 @@ export function rebootMachine(command: string, logger: Logger): void {
   }
   shell.once("error", (error) => failed(error.message));
   shell.once("exit", (code, signal) => {
-    if (code !== 0) failed(`the command failed with ${signal ?? `exit code ${code}`}`);
+    if (code !== 0) failed(`the reboot command in quorate.yaml failed with ${signal ?? `exit code ${code}`}`);
   });
 }

@@ -64,7 +64,7 @@ export class WitnessKeyStore {
       const entry = this.currentEntry(cluster);
       const hex = Buffer.from(key).toString("hex");
       if (!entry || !this.find(cluster, provedId)) throw new Error("the connection's key has been retired");
-      if (key.length !== KEY_BYTES) throw new Error(`a key must have ${KEY_BYTES} bytes`);
+      if (key.length !== KEY_BYTES) throw new Error(`the key has ${key.length} bytes instead of ${KEY_BYTES}`);
       if (hex === entry.current) return;
       const { next, ...rest } = entry;
       if (action === "commit-key" && hex !== next) throw new Error("the key was not staged");

@@ -40,7 +40,7 @@ export function membershipProblems<State>(world: World<State>): readonly string[
   const [state] = dcs;
   const members = memberNames(state?.view);
   const missing = world.options.nodes.filter((node) => !members.includes(node));
-  if (missing.length > 0) return [`${missing.join(" ")} not in the view of the DC`];
+  if (missing.length > 0) return [`missing from the DC's view: ${missing.join(" ")}`];
   return state?.quorate ? [] : ["the view of all nodes is not quorate"];
 }
 
@@ -52,7 +52,7 @@ export function differingHistories<State>(world: World<State>): readonly string[
   const [first] = histories;
   return histories
     .filter(({ versions }) => versions !== first?.versions)
-    .map(({ name, versions }) => `${name} has the revisions ${versions}, ${first?.name} ${first?.versions}`);
+    .map(({ name, versions }) => `${name} has revisions ${versions}, but ${first?.name} has ${first?.versions}`);
 }
 
 function versionsIn(revisions: readonly Revision[]): string {
@@ -114,9 +114,9 @@ function placementMismatches<State>(
 ): readonly string[] {
   const [resource = instance, cloneIndex] = instance.split(":");
   const holders = world.holders(resource).filter((holder) => members.includes(holder));
-  if (node !== undefined && !holders.includes(node)) return [`${instance} should run on ${node} and does not`];
+  if (node !== undefined && !holders.includes(node)) return [`${instance} should be running on ${node}, but is not`];
   if (node === undefined && cloneIndex === undefined && holders.length > 0) {
-    return [`${instance} should not run, and does on ${holders.join(" ")}`];
+    return [`${instance} should be stopped, but is running on ${holders.join(" ")}`];
   }
   return [];
 }
@@ -144,7 +144,7 @@ export function differingJournals<State>(world: World<State>): readonly string[]
       if (at < 0 && other.length === own.length) return [];
       const position = at < 0 ? own.length : at;
       const [dcEntry, memberEntry] = [own[position], other[position]].map((entry) => JSON.stringify(entry));
-      return [`the journals of ${self} and ${node} differ at ${position}: ${dcEntry} and ${memberEntry}`];
+      return [`the journals of ${self} and ${node} differ at entry ${position}: ${dcEntry} and ${memberEntry}`];
     });
   });
 }

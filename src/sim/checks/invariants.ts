@@ -192,7 +192,7 @@ export class Invariants {
           this.#multiInstance.has(resource) || this.#unmanaged.has(resource);
         const active = [...this.truth.active(node)].filter((resource) => !mayKeepRunning(resource));
         if (active.length === 0 || this.#maintenance) return;
-        throw new Violation("a node leaves only with nothing running", { node, active });
+        throw new Violation("a node left with resources still active", { node, active });
       }
       default: {
         const promised = this.#promised.get(node) ?? 0;
@@ -204,11 +204,12 @@ export class Invariants {
   }
 
   fences(node: NodeName, target: NodeName | undefined, memberStates: readonly ClusterState[]): void {
-    if (node === target) throw new Violation("a node never fences itself", { node });
+    if (node === target) throw new Violation("a node fenced itself", { node });
     const known = ({ status }: ClusterState) =>
       status.fencing.some((record) => record.target === target && record.state === "pending");
     const unaware = memberStates.filter((state) => !known(state)).map(({ self }) => self);
-    if (unaware.length > 0) throw new Violation("intent before action", { node, target, unaware });
+    if (unaware.length > 0)
+      throw new Violation("acted before all members had recorded the intent", { node, target, unaware });
   }
 
   /**
@@ -225,7 +226,8 @@ export class Invariants {
     if (operation === "start" && isActiveOnNode(own?.status.nodes[node], resource)) return;
     const isKnown = ({ status }: ClusterState) => status.nodes[node]?.operations[key]?.outcome === "pending";
     const unaware = memberStates.filter((state) => !isKnown(state)).map(({ self }) => self);
-    if (unaware.length > 0) throw new Violation("intent before action", { node, operation: key, unaware });
+    if (unaware.length > 0)
+      throw new Violation("acted before all members had recorded the intent", { node, operation: key, unaware });
   }
 
   persists(node: NodeName, revision: Revision): void {

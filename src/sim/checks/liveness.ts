@@ -24,7 +24,7 @@ export function checkLiveness<State>(world: World<State>): void {
   const victim = random.pick(nodes);
   const fault = partialFailure(victim, nodes, world.network.linkCount, random);
   const check = (holds: boolean, problem: string) => {
-    if (!holds) throw new Violation("the majority makes progress during a partial failure", { fault, problem });
+    if (!holds) throw new Violation("the majority made no progress during a partial failure", { fault, problem });
   };
   const view = () => dcStates(world).find(({ quorate }) => quorate)?.view;
   world.runFor(random.between(8000, 9000));
@@ -49,9 +49,9 @@ export function checkLiveness<State>(world: World<State>): void {
   for (const node of evicted.length > 0 ? survivors : []) {
     check(
       world.journalOf(node).some(({ event }) => event.kind === "fault"),
-      `the journal of ${node} names no cause`,
+      `the journal of ${node} does not report the fault`,
     );
-    check(world.reportOf(node)?.faults !== undefined, `the status of ${node} names no cause`);
+    check(world.reportOf(node)?.faults !== undefined, `the status of ${node} does not report the fault`);
   }
   world.mark(random.pick(survivors), "during");
   world.runFor(OBSERVATION_MS);

@@ -161,8 +161,7 @@ function checkConvergence<State>(world: World<State>, faults: FaultInjector<Stat
       ...differingJournals(world),
     ];
   } while (problems.length > 0 && world.now < bound);
-  if (problems.length > 0)
-    throw new Violation("S5: the healed cluster settles where its scheduler wants it", { problems });
+  if (problems.length > 0) throw new Violation("S5: the healed cluster did not converge", { problems });
   for (const { self, revision } of dcStates(world)) {
     world.invariants.checkWrites(self, revision.configuration);
   }

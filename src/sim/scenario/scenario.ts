@@ -67,10 +67,10 @@ export class Scenario<State> {
     this.begin();
     return this.#runAndPrint(() => {
       if (!this.world.runUntilIdle(bound)) {
-        throw new Violation("S5: the cluster settles", { within: formatDuration(bound) });
+        throw new Violation("S5: the cluster did not become idle", { within: formatDuration(bound) });
       }
       const problems = convergenceProblems(this.world);
-      if (problems.length > 0) throw new Violation("S5: the cluster is where its scheduler wants it", { problems });
+      if (problems.length > 0) throw new Violation("S5: the idle cluster has not converged", { problems });
     });
   }
 

@@ -59,7 +59,7 @@ export class Clients<State> {
       return;
     }
     const onResult = daemon.requests.get(id);
-    if (!onResult) throw new Violation("a request is answered once", { node: daemon.node, id });
+    if (!onResult) throw new Violation("a request was answered twice or was never sent", { node: daemon.node, id });
     daemon.requests.delete(id);
     onResult(transmitResponse(response));
   }

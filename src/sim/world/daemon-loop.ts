@@ -127,5 +127,5 @@ export class DaemonLoop<State> {
 function toViolation(node: NodeName, error: unknown): Violation {
   if (error instanceof Violation) return error;
   const stack = error instanceof Error ? error.stack : undefined;
-  return new Violation("a core never throws", { node, error: String(error), stack });
+  return new Violation("the core threw an exception", { node, error: String(error), stack });
 }

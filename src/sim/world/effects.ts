@@ -63,7 +63,7 @@ export class Effects<State> {
         this.world.queue.after(this.world.options.schedulerMs ?? 0, () => {
           const result = runSchedulerJob(effect.job);
           const error = result.kind === "decided" ? result.decision.error : undefined;
-          if (error) throw new Violation("every transition passes verification", { node: daemon.node, error });
+          if (error) throw new Violation("a transition failed verification", { node: daemon.node, error });
           this.loop.deliver(daemon, { kind: "scheduler-finished", correlationId: effect.correlationId, result });
         });
         return;

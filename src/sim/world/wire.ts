@@ -6,7 +6,7 @@ import { Violation } from "../checks/violation.js";
 /** Encodes and decodes a value. Throws a Violation if the receiver would reject it. */
 export function transmit<T>(codec: MessageCodec<T>, value: T): T {
   const decoded = codec.decode(codec.encode(value));
-  if (!decoded.ok) throw new Violation("every message can be decoded", { reason: decoded.reason, value });
+  if (!decoded.ok) throw new Violation("a message could not be decoded", { reason: decoded.reason, value });
   return decoded.value;
 }
 

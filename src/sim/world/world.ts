@@ -241,7 +241,7 @@ export class World<State> extends WorldState<State> {
     this.queue.runNext();
     this.#simultaneousEvents = this.queue.now === before ? this.#simultaneousEvents + 1 : 0;
     if (this.#simultaneousEvents > MAX_SIMULTANEOUS_EVENTS)
-      throw new Violation("virtual time advances", { at: before });
+      throw new Violation("livelock: virtual time does not advance", { at: before });
   }
 
   #isBusy(): boolean {

@@ -88,7 +88,7 @@ test("an unreachable address is logged and does not affect the other link", asyn
   const unreachable = { ...nodes, lb2: { id: 2, addresses: ["198.18.0.1", "127.0.1.2"] } };
   const lb1 = await node(context, { ...settings("lb1", port), nodes: unreachable });
   lb1.links.send(["lb2"], heartbeat(1));
-  assert.equal((await lb1.lines.take()).msg, "cannot send a heartbeat to lb2 over link 0");
+  assert.match((await lb1.lines.take()).msg, /^cannot send a heartbeat to lb2 over link 0: send E[A-Z]+ /);
   assert.equal(await lb2.heard.take(), "lb1 1 on 1");
   lb1.links.close();
   lb1.links.send(["lb2"], heartbeat(2));

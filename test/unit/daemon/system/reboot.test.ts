@@ -11,6 +11,9 @@ test("the reboot command runs in a shell, and its failure is logged", async (con
   const { logger, lines } = logLines();
   rebootMachine(`echo now >'${file}'; exit 3`, logger);
   assert.equal((await lines.take()).msg, "rebooting this machine");
-  assert.equal((await lines.take()).msg, "cannot reboot this machine: the command failed with exit code 3");
+  assert.equal(
+    (await lines.take()).msg,
+    "cannot reboot this machine: the reboot command in quorate.yaml failed with exit code 3",
+  );
   assert.equal(readFileSync(file, "utf8"), "now\n");
 });

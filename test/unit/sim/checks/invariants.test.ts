@@ -185,5 +185,5 @@ it("a node leaves only with nothing running", () => {
   const world = new World();
   world.invariants.sends("a", { kind: "leave" });
   world.start("a");
-  assert.throws(() => world.invariants.sends("a", { kind: "leave" }), rule(/^a node leaves/));
+  assert.throws(() => world.invariants.sends("a", { kind: "leave" }), rule(/^a node left with resources/));
 });

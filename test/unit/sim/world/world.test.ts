@@ -186,7 +186,7 @@ describe("time", () => {
       stub.deadline = 0;
       return [];
     });
-    assert.throws(() => world.runFor(1), { name: "Violation", rule: "virtual time advances" });
+    assert.throws(() => world.runFor(1), { name: "Violation", rule: "livelock: virtual time does not advance" });
   });
 
   it("a core that throws fails the run", () => {
@@ -197,7 +197,7 @@ describe("time", () => {
     });
     assert.throws(
       () => world.runFor(100),
-      (error: unknown) => error instanceof Violation && error.rule === "a core never throws",
+      (error: unknown) => error instanceof Violation && error.rule === "the core threw an exception",
     );
   });
 });
@@ -455,7 +455,7 @@ describe("fence devices", () => {
   it("must not be used by a node against itself", () => {
     const world = stubWorld(fencesA);
     world.shutdown("a");
-    assert.throws(() => world.runFor(0), { rule: "a node never fences itself" });
+    assert.throws(() => world.runFor(0), { rule: "a node fenced itself" });
   });
 });
 
