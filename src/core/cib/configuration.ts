@@ -42,6 +42,7 @@ export interface Configuration {
  */
 export interface XmlNote {
   readonly path: string;
+  /** Attributes that differ: `ours` is the generated value, `written` the original one. Either may be absent. */
   readonly attributes?: readonly { readonly name: string; readonly ours?: string; readonly written?: string }[];
   /** All children in their original order. Children that the model cannot represent include their XML. */
   readonly children?: readonly { readonly key: string; readonly xml?: string }[];

@@ -31,6 +31,7 @@ export interface ClusterStatus {
 
 /** Whether leased addresses may be reassigned to another node (core/lease/lease.ts). */
 export interface LeaseStatus {
+  /** True once the address leases of all absent nodes have expired. */
   readonly over: boolean;
   /** The time by which all leases have certainly expired, on the DC's wall clock. */
   readonly until: number;
@@ -45,6 +46,7 @@ export interface QuorumStatus {
   readonly quorate: boolean;
   readonly votes: number;
   readonly expected: number;
+  /** The number of votes required for quorum. */
   readonly need: number;
   /** For display, such as `2 of 3 votes`. */
   readonly note: string;

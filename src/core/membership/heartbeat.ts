@@ -11,11 +11,11 @@ export interface Heartbeat {
   readonly incarnation: number;
   /** The sequence number within the incarnation, the same on every link. Reordered heartbeats are ignored. */
   readonly number: number;
-  /** The peers that the sender has received within the last token. */
+  /** The peers from which the sender has received a heartbeat within the last token timeout. */
   readonly reachable: readonly Member[];
   /** The reachable peers whose heartbeats are late at the time of sending. Normally empty. */
   readonly overdue: readonly Overdue[];
-  /** Known peers that the sender no longer receives. Lets a node detect a stale incarnation (own-incarnation.ts). */
+  /** Known peers whose heartbeats no longer arrive. Lets a node detect a stale incarnation (own-incarnation.ts). */
   readonly unreachable: readonly Member[];
   /** The last view that the sender installed. */
   readonly view?: ViewId;
@@ -27,7 +27,7 @@ export interface Heartbeat {
   readonly epoch: number;
   /** The newest revision in force at the sender. */
   readonly revision: RevisionVersion;
-  /** The links on which the sender does not receive a peer that it receives on others. Empty while all links work. */
+  /** The links on which heartbeats of a peer are missing, although they arrive on others. Normally empty. */
   readonly downLinks: readonly DownLinks[];
   /** The sender's longest stall in the last few minutes. */
   readonly stall?: Stall;

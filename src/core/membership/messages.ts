@@ -5,6 +5,7 @@ import type { Member } from "./view.js";
 export type MembershipMessage =
   | { readonly kind: "propose"; readonly view: ViewId; readonly members: readonly Member[] }
   | { readonly kind: "promise"; readonly view: ViewId; readonly allSeen: boolean }
+  /** `promised` is the highest epoch that the sender has promised. */
   | { readonly kind: "refuse"; readonly view: ViewId; readonly promised: number }
   | {
       readonly kind: "install";

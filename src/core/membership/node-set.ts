@@ -6,6 +6,7 @@ export type NodeSet = readonly number[];
 
 const WORD_BITS = 32;
 
+/** An empty set with room for ranks below `size`. */
 export function emptySet(size: number): number[] {
   return new Array<number>(Math.ceil(size / WORD_BITS)).fill(0);
 }

@@ -193,6 +193,7 @@ export interface ClusterState {
   readonly self: NodeName;
   /** The Quorate version of this node. */
   readonly version: string;
+  /** The membership configuration: nodes, addresses, votes and quorum options. */
   readonly layout: MembershipConfig;
   readonly view?: View;
   readonly dc?: NodeName;

@@ -89,7 +89,7 @@ export type NodeEffect =
   | { readonly kind: "generate-key" }
   /** Completed once, by `witness-key-updated`. */
   | { readonly kind: "update-witness-key"; readonly correlationId: number; readonly update: WitnessKeyUpdate }
-  /** Reconfigures the links for these nodes and addresses. */
+  /** Reconfigures the links for the nodes and addresses in `layout`, the new membership configuration. */
   | { readonly kind: "membership-config"; readonly layout: MembershipConfig }
   /** Selects the links for messages to `peer`, best first. All links are used initially, and while none works. */
   | { readonly kind: "route"; readonly peer: NodeName; readonly links: readonly number[] }

@@ -115,6 +115,7 @@ export function votersOf({ nodes, standing }: MembershipConfig): readonly NodeNa
   return standing?.voters ?? Object.keys(nodes);
 }
 
+/** The total votes of `nodes`. Nodes that are not currently voters count as 0. */
 export function sumVotes(nodes: readonly NodeName[], { nodes: listed, standing }: MembershipConfig): number {
   const voters = standing?.voters;
   const votesOfOne = (node: NodeName) => (!voters || voters.includes(node) ? (listed[node]?.votes ?? 0) : 0);

@@ -31,6 +31,7 @@ export function currentView(snapshot: ClusterSnapshot): ClusterView {
   return inputView(snapshotToInput(snapshot), snapshot.status.nodes);
 }
 
+/** The view of a scheduler input, such as a saved or simulated one. */
 export function inputView(input: ScheduleInput, statuses: NodeStatuses = {}): ClusterView {
   const settings = resolve(input);
   return observedView({ settings, observation: observe(input, settings) }, statuses);

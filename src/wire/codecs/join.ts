@@ -32,6 +32,7 @@ export interface JoinWelcome {
   readonly tokenMs: Millis;
   readonly port: number;
   readonly linkMode: "passive" | "active";
+  /** The membership configuration: nodes, addresses, votes and quorum options. */
   readonly layout: MembershipConfig;
 }
 

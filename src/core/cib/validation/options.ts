@@ -26,6 +26,7 @@ export function checkName(issues: Issues, path: Path, name: string): boolean {
   return false;
 }
 
+/** Reports an error if the text is too long or contains control characters. Returns true if it is valid. */
 export function checkText(issues: Issues, path: Path, label: string, text: string): boolean {
   if (utf8Length(text) > LIMITS.valueBytes) issues.error(path, `${label} is longer than ${LIMITS.valueBytes} bytes`);
   // biome-ignore lint/suspicious/noControlCharactersInRegex: this check rejects them

@@ -47,7 +47,9 @@ export interface RevisionDraft {
   readonly secrets?: SecretValues;
   /** Defaults to the current credentials. */
   readonly credentials?: Credentials | undefined;
+  /** The new membership configuration, if the revision changes it. */
   readonly layout?: MembershipConfig | undefined;
+  /** The previous membership configuration, in the joint revision of a change (see `Revision`). */
   readonly layoutBefore?: MembershipConfig | undefined;
 }
 

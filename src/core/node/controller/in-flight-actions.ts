@@ -27,6 +27,7 @@ export function startAbortTimer(context: StepContext): void {
   setControllerState(context, { abortDeadline: context.now.mono + ABORT_WAIT_MS });
 }
 
+/** The monotonic time at which an aborted transition stops waiting for its actions, or Infinity. */
 export function abortTimerDeadline({ transition, abortDeadline }: DcState, steppedAt: number): number {
   return transition?.aborted !== undefined && abortDeadline > steppedAt ? abortDeadline : Number.POSITIVE_INFINITY;
 }

@@ -243,6 +243,7 @@ function clearOneShotRequests(context: StepContext): boolean {
   return true;
 }
 
+/** The monotonic time at which the controller's next timer expires, or Infinity. */
 export function controllerDeadline(dc: DcState, fencer: FencerState, steppedAt: number): number {
   if (dc.phase !== "ready") return Number.POSITIVE_INFINITY;
   const abortDeadline = abortTimerDeadline(dc, steppedAt);

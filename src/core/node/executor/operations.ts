@@ -83,6 +83,7 @@ export function stopMonitors(context: StepContext, resource: ResourceId): void {
   setCalls(context, Object.fromEntries(calls));
 }
 
+/** Cancels a recurring operation. `interval` is in milliseconds. */
 export function cancelOperation(context: StepContext, resource: ResourceId, operation: string, interval: number): void {
   stopRecurring(context, operationKey(resource, operation, interval));
 }

@@ -141,6 +141,7 @@ export function updateGracePeriods(context: StepContext): void {
   for (const { node } of changes) abortForGraceChange(context, node, graces);
 }
 
+/** The monotonic time at which the next restart grace period ends, or Infinity. */
 export function graceDeadline(dc: DcState): number {
   return dc.phase === "ready" ? dc.graceEndsAt : Number.POSITIVE_INFINITY;
 }

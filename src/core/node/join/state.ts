@@ -13,7 +13,7 @@ export interface JoinDcSlice {
   readonly installedAt: number;
   /** The join reports as received. They are never updated. */
   readonly reports: Readonly<Record<NodeName, MemberReport>>;
-  /** For each earlier view, the status replica of the member that followed its DC furthest. */
+  /** By member name. For each earlier view, the DC fetches the most up-to-date replica of that view's status. */
   readonly statusReplicas: Readonly<Record<NodeName, ClusterStatus>>;
   /** True once the DC has requested the revision and the status replicas that it lacks. */
   readonly fetchesSent: boolean;

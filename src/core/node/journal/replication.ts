@@ -146,7 +146,7 @@ function dropRecordedNotes(context: StepContext, added: readonly JournalEntry[])
   updateSync(context, { sentNotes: Math.max(0, sync.sentNotes - (notes.length - remaining.length)) });
 }
 
-/** Returns a timestamp that no queued note has. The timestamp identifies the entry that is later made of the note. */
+/** Returns a timestamp that no queued note has. The timestamp identifies the entry that is created from the note. */
 function uniqueTimestamp(notes: readonly JournalNote[], wall: number): number {
   let time = wall;
   while (notes.some((queued) => queued.time === time)) time += 1;
@@ -238,7 +238,7 @@ export function handleJournalMessage(context: StepContext, from: NodeName, messa
   }
 }
 
-/** Skips duplicates: a node resends a note until it has seen the entry made of it. */
+/** Skips duplicates: a node resends a note until it has seen the corresponding entry. */
 function createEntriesFromNotes(context: StepContext, notes: readonly JournalNote[], from: NodeName): void {
   for (const each of notes) {
     const known = [...context.entries, ...context.state.journal.entries].some((entry) => isSameEvent(entry, each));

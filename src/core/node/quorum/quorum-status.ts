@@ -82,7 +82,7 @@ export function updateQuorum(context: StepContext): void {
     );
 }
 
-/** Restarts at the first evaluation of a view: quorum was not tracked during the join, and may have lapsed. */
+/** When quorum began (monotonic). Reset at a view's first evaluation, because quorum may have lapsed in the join. */
 function quorateSince({ dc, now }: StepContext, quorate: boolean): number | undefined {
   if (!quorate) return undefined;
   return dc.quorumInputs ? (dc.quorateSince ?? now.mono) : now.mono;
@@ -138,7 +138,7 @@ function logQuorum(
   );
 }
 
-/** For a view that is quorate as soon as the join has gathered its members. */
+/** Records that the view is quorate from now on. Used if it has quorum as soon as the join has gathered its members. */
 export function markQuorate(context: StepContext): void {
   setQuorumDcState(context, { quorateSince: context.now.mono });
 }

@@ -71,6 +71,7 @@ export function multipleActivePolicy(
   return counted.length > 1 ? resource.multipleActive : undefined;
 }
 
+/** Why the instance must restart even if it stays where it is: `multiple-active=stop_start`, or a restart request. */
 export function findRestartReason(context: Context, instance: ObservedInstance): InstancePolicy["restart"] {
   if (multipleActivePolicy(context, instance) === "stop_start") return "multiple-active";
   for (const request of context.input.oneShotRequests) {
@@ -83,6 +84,7 @@ export function findRestartReason(context: Context, instance: ObservedInstance):
   return undefined;
 }
 
+/** Whether `id` names the instance's primitive, group or clone. */
 export function belongsTo({ resource }: ObservedInstance, id: ResourceId): boolean {
   return resource.id === id || resource.group?.id === id || resource.clone?.id === id;
 }

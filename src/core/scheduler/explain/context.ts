@@ -15,7 +15,7 @@ export interface ExplainedRun {
   readonly graph: TransitionGraph;
 }
 
-/** One cause of a decision. */
+/** One reason in the explanation of a placement or an action. */
 export interface ExplanationPoint {
   /** A clause that names its subject and can follow "because". */
   readonly text: string;

@@ -2,7 +2,7 @@
 import type { Context, ExplanationPoint } from "./context.js";
 import { describeFailure, describeNode, describeRestriction } from "./sources.js";
 
-/** Whether an active instance is left alone for a reason that the operator should hear about without asking. */
+/** Whether an active instance is blocked for a reason that the transition summary should report. */
 export function isStuck(context: Context, instance: number): boolean {
   const fixed = context.model.instances[instance]?.fixed;
   if (!fixed) return false;

@@ -59,6 +59,7 @@ export function recordExpiry(
   return expiryAfter(resource, Math.max(record.lastRcChange ?? 0, counted ? latestFailure(counters) : 0));
 }
 
+/** The time of the latest failure in seconds since the epoch; 0 if unknown. */
 export function latestFailure(counters: readonly FailCounter[]): number {
   return Math.max(0, ...counters.map(({ lastFailure }) => lastFailure));
 }

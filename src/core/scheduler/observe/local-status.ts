@@ -45,6 +45,7 @@ interface Penalties {
   readonly expiresAt: number;
 }
 
+/** `now` is wall-clock time in milliseconds. It decides which failures have expired. */
 export function computeLocalStatus(resource: PrimitiveSettings, report: InstanceReport, now: number): LocalStatus {
   const { node, nodeSettings, history, counters } = report;
   const isExpired = (record: OperationHistory) =>

@@ -9,7 +9,7 @@ import { type Constraint, matches, type Network, type Option, STOPPED, type Vert
 
 export type Domain = readonly Option[];
 
-/** Counts the work done. One step is roughly one look at one option. */
+/** Counts the work done. One step is roughly the evaluation of one option. */
 export interface StepCounter {
   steps: number;
 }
