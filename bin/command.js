@@ -46,10 +46,10 @@ const COMMANDS = {
 };
 
 /** The exit code of Node.js for a program that exits while a promise is still pending. */
-const NEVER_SETTLED = 13;
+const EXIT_UNSETTLED_PROMISE = 13;
 
 async function runCommand(command, args = process.argv.slice(2)) {
-  process.exitCode = NEVER_SETTLED;
+  process.exitCode = EXIT_UNSETTLED_PROMISE;
   const { module, name } = COMMANDS[command];
   const bundle = currentBundle(command);
   const exports = bundle ? require(bundle) : await import(join(ROOT, module));
@@ -62,10 +62,10 @@ function currentBundle(command) {
   const bundle = join(BUNDLES, `${command}.cjs`);
   if (!existsSync(manifest) || !existsSync(bundle)) return undefined;
   const { made, inputs } = JSON.parse(readFileSync(manifest, "utf8"));
-  return inputs.every((input) => modified(`${ROOT}/${input}`) <= made) ? bundle : undefined;
+  return inputs.every((input) => modificationTime(`${ROOT}/${input}`) <= made) ? bundle : undefined;
 }
 
-function modified(file) {
+function modificationTime(file) {
   return statSync(file, { throwIfNoEntry: false })?.mtimeMs;
 }
 

@@ -15,15 +15,15 @@ export function filterBans(model: StatusModel, { banPrefix }: DisplayOptions): L
 
 /** Returns the unexpired location constraints created by `move` and `ban`. */
 export function activeCliConstraints(model: StatusModel): LocationConstraint[] {
-  return locations(model).filter((location) => isCliConstraint(location) && !hasExpired(location, model.now));
+  return locationConstraints(model).filter((location) => isCliConstraint(location) && !hasExpired(location, model.now));
 }
 
-function locations({ state }: StatusModel): LocationConstraint[] {
+function locationConstraints({ state }: StatusModel): LocationConstraint[] {
   return state.revision.configuration.constraints.flatMap((constraint) =>
     constraint.kind === "location" ? [constraint] : [],
   );
 }
 
 export function negativeConstraints(model: StatusModel): LocationConstraint[] {
-  return locations(model).filter(({ score }) => score < 0);
+  return locationConstraints(model).filter(({ score }) => score < 0);
 }

@@ -43,7 +43,7 @@ export function checkHealth(model: StatusModel): Health {
 
 /** Returns all problems, critical ones first. */
 export function findProblems(model: StatusModel): Problem[] {
-  return [...criticalProblems(model), ...warnings(model)];
+  return [...criticalProblems(model), ...findWarnings(model)];
 }
 
 function criticalProblems(model: StatusModel): Problem[] {
@@ -70,7 +70,7 @@ function criticalProblems(model: StatusModel): Problem[] {
   ];
 }
 
-function warnings(model: StatusModel): Problem[] {
+function findWarnings(model: StatusModel): Problem[] {
   const { state, view } = model;
   const offline = view.nodes.filter((node) => !node.online && node.unclean === undefined);
   return [

@@ -69,7 +69,7 @@ function withoutFolded(lines: readonly Line[], folded: ReadonlySet<string>): rea
   const kept: Line[] = [];
   let hiddenBelow = Number.POSITIVE_INFINITY;
   for (const line of lines) {
-    const depth = depthOf(line);
+    const depth = indentDepth(line);
     if (depth > hiddenBelow) continue;
     const title = line.find(({ subject }) => subject !== undefined)?.subject;
     const isFolded = title !== undefined && folded.has(subjectKey(title)) && plainText(line).endsWith(":");
@@ -79,6 +79,6 @@ function withoutFolded(lines: readonly Line[], folded: ReadonlySet<string>): rea
   return kept;
 }
 
-function depthOf(line: Line): number {
+function indentDepth(line: Line): number {
   return /^ */.exec(plainText(line))?.[0].length ?? 0;
 }

@@ -40,11 +40,11 @@ export function pressKey(before: LiveModel, key: string, now: number): KeyResult
       return { model: { ...browsing, notice: `crm ${action.join(" ")} ...` }, crm: ["--yes", ...action] };
     }
     default:
-      return key === "q" ? "quit" : browse(model, key, now);
+      return key === "q" ? "quit" : handleBrowseKey(model, key, now);
   }
 }
 
-function browse(model: LiveModel, key: string, now: number): KeyResult {
+function handleBrowseKey(model: LiveModel, key: string, now: number): KeyResult {
   const display = toggleDisplay(model.display, key);
   if (display) return { model: rebuildBody({ ...model, display, mode: { kind: "browse" } }) };
   const subject = model.body.selectables[model.selected]?.subject;
@@ -162,10 +162,10 @@ function navigate(model: LiveModel, key: string, now: number): LiveModel {
 }
 
 function select(model: LiveModel, selected: number, now: number): LiveModel {
-  const at = model.body.selectables[selected]?.line ?? 0;
+  const selectedLine = model.body.selectables[selected]?.line ?? 0;
   const rows = bodyRows(model, now);
-  const isFirst = selected === 0 || at < rows - 1;
-  const top = isFirst && at < rows ? 0 : Math.min(Math.max(model.top, at - rows + 2), at);
+  const isFirst = selected === 0 || selectedLine < rows - 1;
+  const top = isFirst && selectedLine < rows ? 0 : Math.min(Math.max(model.top, selectedLine - rows + 2), selectedLine);
   return { ...model, selected, top };
 }
 

@@ -1,7 +1,7 @@
 /** The tools that agents call: their output, their requests and their exit codes. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { clusterState, member } from "../unit/tui/cluster-states.js";
+import { clusterState, member } from "../unit/status/cluster-states.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
 

@@ -27,12 +27,12 @@ function formatRequest(request: Request): string {
   return [request.comment, ...diffConfigurations(BEFORE, request.configuration)].join("\n");
 }
 
-function play(transcript: string): Promise<void> {
+function expectTranscript(transcript: string): Promise<void> {
   return checkTranscript({ daemon, formatRequest, environment: { CIB_shadow_dir: directory } }, transcript);
 }
 
 test("changes to a shadow CIB reach the cluster only on commit", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm cib new t
 ! INFO: t shadow CIB created
 $ crm cib commit t
@@ -54,7 +54,7 @@ $ crm cib commit t
 });
 
 test("invalid, duplicate and unknown shadow names are rejected", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm cib new t
 ! ERROR: cib.new: shadow CIB t already exists; add --force to overwrite it
 exit 108

@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { EMPTY_CONFIGURATION } from "../../src/core/cib/configuration.js";
 import type { Revision, RevisionVersion } from "../../src/core/cib/revision.js";
 import type { Response } from "../../src/core/protocol/client-api.js";
-import { clusterState } from "../unit/tui/cluster-states.js";
+import { clusterState } from "../unit/status/cluster-states.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
 

@@ -14,7 +14,11 @@ before(async () => {
 
 after(() => daemon.close());
 
-function play(transcript: string, input?: string, environment?: Readonly<Record<string, string>>): Promise<void> {
+function expectTranscript(
+  transcript: string,
+  input?: string,
+  environment?: Readonly<Record<string, string>>,
+): Promise<void> {
   return checkTranscript({ daemon, formatRequest, ...(environment ? { environment } : {}) }, transcript, input);
 }
 
@@ -25,7 +29,7 @@ function formatRequest(request: Request): string {
 }
 
 test("primitives, groups, constraints and nodes can be defined", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm configure primitive e ocf:quorate:Dummy params state='/run/a b' op monitor interval=5s timeout=20s meta priority=3
 > crm configure primitive e ocf:quorate:Dummy params state=/run/a b op monitor interval=5s timeout=20s meta priority=3
 > + primitive e (ocf:quorate:Dummy)
@@ -45,7 +49,7 @@ $ crm configure node lb1 attributes rack=r2
 });
 
 test("alerts", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm configure alert log /srv/alert.sh select nodes attributes { standby } to /var/log/cluster-alerts.log
 > crm configure alert log /srv/alert.sh select nodes attributes { standby } to /var/log/cluster-alerts.log
 > + alert log: /srv/alert.sh
@@ -58,7 +62,7 @@ exit 78
 });
 
 test("cluster properties and defaults can be set and removed", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm configure property no-quorum-policy=freeze stonith-enabled=
 > crm configure property no-quorum-policy=freeze stonith-enabled=
 > - property stonith-enabled: true
@@ -71,7 +75,7 @@ $ crm configure rsc_defaults night: rule date spec hours=0-6 resource-stickiness
 });
 
 test("modgroup, set, monitor and default-timeouts change existing objects", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm configure modgroup g-web add d before haproxy
 > crm configure modgroup g-web add d before haproxy
 > ~ g-web: members: vip haproxy -> vip d haproxy
@@ -90,7 +94,7 @@ $ crm configure default-timeouts d
 });
 
 test("delete reports the objects that refer to its target", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm configure delete g-web
 ! ERROR: configure.delete: g-web: still used by location l-web, colocation c-web; delete those as well, or add --force
 exit 107
@@ -111,7 +115,7 @@ $ crm configure delete haproxy web
 });
 
 test("renaming a running resource requires --force", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm configure rename d dummy
 > crm configure rename d dummy
 > - primitive d (ocf:quorate:Dummy)
@@ -123,7 +127,7 @@ exit 107
 });
 
 test("show filters by id, type, tag and relation", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm configure show type:group or l-web
 group g-web vip haproxy
 location l-web g-web 100: lb1
@@ -149,7 +153,7 @@ $ crm configure show changed
 });
 
 test("errors name the invalid argument and suggest a correction", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm configure primitive vip ocf:quorate:Dummy
 ! ERROR: configure.primitive: vip already exists; change it with \`crm configure edit vip\` or \`crm configure set\`, or add --force to replace it
 exit 108
@@ -189,8 +193,8 @@ $ crm configure edit type:location d
 > ~ d: op monitor every 10s: (defaults) -> timeout=7s
 > - constraint l-web: location g-web 100 on lb1
 `;
-  await play(changed, "", sed("/^location/d; s/interval=10s/interval=10s timeout=7s/"));
-  await play("$ crm configure edit d\n! INFO: nothing was changed\n", "", sed("s/x/x/"));
+  await expectTranscript(changed, "", sed("/^location/d; s/interval=10s/interval=10s timeout=7s/"));
+  await expectTranscript("$ crm configure edit d\n! INFO: nothing was changed\n", "", sed("s/x/x/"));
 });
 
 const DOCUMENT = `
@@ -209,7 +213,7 @@ property stonith-enabled=true
 `;
 
 test("plan shows the differences, actions and downtime, and apply checks the base version", async () => {
-  await play(
+  await expectTranscript(
     `
 $ crm -F configure plan -
 Changes to the configuration (1.4):

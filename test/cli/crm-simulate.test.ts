@@ -45,7 +45,7 @@ async function runBlock({ name, command }: Block): Promise<string> {
   const { tool, argv, from } = readCommand(command);
   const input = from === undefined ? "" : readFileSync(join(directory, from), "utf8");
   const { stdout, stderr, exitCode } = await runTool(tool, argv, join(directory, "no.sock"), input, directory);
-  const errors = stderr.replaceAll(directory, "PLACE").replace(/^/gm, "! ").replace(/! $/, "");
+  const errors = stderr.replaceAll(directory, "TMPDIR").replace(/^/gm, "! ").replace(/! $/, "");
   const code = exitCode === 0 ? "" : `[${exitCode}]\n`;
   return `# ${name}\n${command}\n${maskTimings(stdout)}${errors}${code}\n`;
 }

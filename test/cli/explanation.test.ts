@@ -15,7 +15,7 @@ import {
   running,
   stopped,
   VIP,
-} from "../unit/tui/cluster-states.js";
+} from "../unit/status/cluster-states.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
 
@@ -130,12 +130,12 @@ exit 64
   ],
 ];
 
-for (const [command, answer] of TRANSCRIPTS) {
+for (const [command, expected] of TRANSCRIPTS) {
   test(command, async () => {
     const [, ...argv] = command.split(" ");
     const { stdout, stderr, exitCode } = await runTool("crm", argv, daemon.socket);
     const errors = stderr && `! ${stderr}`;
-    assert.equal(`\n${stdout}${errors}${exitCode === 0 ? "" : `exit ${exitCode}\n`}`, answer);
+    assert.equal(`\n${stdout}${errors}${exitCode === 0 ? "" : `exit ${exitCode}\n`}`, expected);
     assert.deepEqual(daemon.requests, [], "the command only reads the state");
   });
 }

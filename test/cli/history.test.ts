@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import type { EntryId, JournalEntry } from "../../src/core/journal/entry.js";
 import type { JournalEvent } from "../../src/core/journal/event.js";
-import { clusterState } from "../unit/tui/cluster-states.js";
+import { clusterState } from "../unit/status/cluster-states.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
 
@@ -190,7 +190,7 @@ test("transition shows the trigger, the planned changes with reasons, the action
 
 test("latest includes the aborted transitions that precede the last one", async () => {
   const moves = (from: string, to: string) => [{ change: "move", subject: "vip", from, to, because: [] }] as const;
-  const decided = (number: number, ms: number, why: string, summary: ReturnType<typeof moves>) =>
+  const transitionStarted = (number: number, ms: number, why: string, summary: ReturnType<typeof moves>) =>
     entry(id("7@lb2", number), ms, { kind: "decided", transition: number, why, summary, more: 0 });
   const ended = (number: number, ms: number, how: "complete" | "stopped", of: number) => {
     const event = { kind: "transition-ended", transition: of, how, why: "", uneventfulMonitors: 0 } as const;
@@ -198,9 +198,9 @@ test("latest includes the aborted transitions that precede the last one", async 
   };
   const entries = [
     ...JOURNAL,
-    decided(12, 70_000, "vip moves to lb3", moves("lb2", "lb3")),
+    transitionStarted(12, 70_000, "vip moves to lb3", moves("lb2", "lb3")),
     ended(13, 70_100, "stopped", 12),
-    decided(14, 70_100, "configuration 7.2", moves("lb2", "lb1")),
+    transitionStarted(14, 70_100, "configuration 7.2", moves("lb2", "lb1")),
     ended(15, 70_200, "complete", 14),
   ];
   const other = await cannedDaemon(clusterState(), () => ({ kind: "journal" as const, entries }));

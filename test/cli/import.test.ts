@@ -3,17 +3,17 @@
  * --apply.
  */
 import { after, before, test } from "node:test";
-import { clusterState } from "../unit/tui/cluster-states.js";
-import { type CannedDaemon, cannedDaemon, done } from "./support/canned-daemon.js";
+import { clusterState } from "../unit/status/cluster-states.js";
+import { type CannedDaemon, cannedDaemon, doneResponse } from "./support/canned-daemon.js";
 import { checkTranscript } from "./support/transcript.js";
 
 let daemon: CannedDaemon;
 before(async () => {
-  daemon = await cannedDaemon(clusterState(), () => done(""));
+  daemon = await cannedDaemon(clusterState(), () => doneResponse(""));
 });
 after(() => daemon.close());
 
-function play(transcript: string, input: string): Promise<void> {
+function expectTranscript(transcript: string, input: string): Promise<void> {
   return checkTranscript({ daemon, formatRequest: ({ kind }) => kind }, transcript, input);
 }
 
@@ -25,7 +25,7 @@ test("keepalived.conf", async () => {
   }
 }
 `;
-  await play(
+  await expectTranscript(
     `
 $ crm configure import lb1=-
 properties:
@@ -54,7 +54,7 @@ $ crm configure import lb1=- --apply
 `,
     text,
   );
-  await play(
+  await expectTranscript(
     `
 $ crm configure import lb1=-
 ! ERROR: configure.import: stdin:1:1: the block of vrrp_instance is never closed: a } is missing
@@ -86,7 +86,7 @@ quorum {
 loging {
 }
 `;
-  await play(
+  await expectTranscript(
     `
 $ crm configure import -
 # quorated keeps \`nodes\` and \`quorum\` in sync with the cluster. Change them with \`crm cluster\`.
@@ -109,8 +109,8 @@ $ crm configure import -
 ! ERROR: configure.import: stdin:${error}
 exit 78
 `;
-  await play(refused('3:3: token is "soon", but must be a whole number'), text.replace("3000", "soon"));
-  await play(
+  await expectTranscript(refused('3:3: token is "soon", but must be a whole number'), text.replace("3000", "soon"));
+  await expectTranscript(
     refused("13:3: address 198.18.0.11 is already used on line 7"),
     text.replace("198.18.0.12", "198.18.0.11"),
   );

@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { clusterState } from "../unit/tui/cluster-states.js";
-import { type CannedDaemon, cannedDaemon, done } from "./support/canned-daemon.js";
+import { clusterState } from "../unit/status/cluster-states.js";
+import { type CannedDaemon, cannedDaemon, doneResponse } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
 
 let daemon: CannedDaemon;
@@ -13,7 +13,7 @@ let daemon: CannedDaemon;
 before(async () => {
   daemon = await cannedDaemon(clusterState(), ({ kind }) => {
     if (kind === "get-journal") return { kind: "journal", entries: [] };
-    return kind === "get-history" ? { kind: "history", revisions: [] } : done("");
+    return kind === "get-history" ? { kind: "history", revisions: [] } : doneResponse("");
   });
 });
 

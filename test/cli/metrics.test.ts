@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { freePort } from "../unit/daemon/loopback.js";
-import { clusterState, member, running, VIP } from "../unit/tui/cluster-states.js";
+import { clusterState, member, running, VIP } from "../unit/status/cluster-states.js";
 import { cannedDaemon } from "./support/canned-daemon.js";
 
 const LAUNCHER = join(process.env.QUORATE_ROOT ?? process.cwd(), "bin/quorate-metrics.js");

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { type CannedDaemon, cannedDaemon, done } from "./support/canned-daemon.js";
+import { type CannedDaemon, cannedDaemon, doneResponse } from "./support/canned-daemon.js";
 import { WEB_CLUSTER } from "./support/loaded-cluster.js";
 import { runTool } from "./support/run-tool.js";
 import { checkTranscript } from "./support/transcript.js";
@@ -13,7 +13,7 @@ let daemon: CannedDaemon;
 
 before(async () => {
   daemon = await cannedDaemon(WEB_CLUSTER, (request) =>
-    done(request.kind === "cleanup" ? `Cleaned up ${request.resource} on ${request.node}` : ""),
+    doneResponse(request.kind === "cleanup" ? `Cleaned up ${request.resource} on ${request.node}` : ""),
   );
 });
 

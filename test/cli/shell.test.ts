@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { clusterState } from "../unit/tui/cluster-states.js";
+import { clusterState } from "../unit/status/cluster-states.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { PseudoTerminal } from "./support/pseudo-terminal.js";
 import { runTool } from "./support/run-tool.js";

@@ -288,9 +288,9 @@ test("cibadmin prints a parsable CIB and erases the configuration", async () => 
 });
 
 test("corosync-quorumtool exits with 2 without quorum", async () => {
-  const alone = await cannedDaemon({ ...WEB_CLUSTER, quorate: false });
-  const { stdout, exitCode } = await runTool("corosync-quorumtool", ["-s"], alone.socket);
-  await alone.close();
+  const inquorateDaemon = await cannedDaemon({ ...WEB_CLUSTER, quorate: false });
+  const { stdout, exitCode } = await runTool("corosync-quorumtool", ["-s"], inquorateDaemon.socket);
+  await inquorateDaemon.close();
   assert.match(stdout, /^Quorate: +No$/m);
   assert.equal(exitCode, 2);
 });

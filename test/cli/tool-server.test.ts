@@ -12,7 +12,7 @@ import { AGENT_TOOLS } from "../../src/agents/agent-files.js";
 import { ToolProcess } from "../../src/daemon/executor/tool-process.js";
 import { eventually } from "../lab/support/eventually.js";
 import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";
-import { clusterState } from "../unit/tui/cluster-states.js";
+import { clusterState } from "../unit/status/cluster-states.js";
 import { cannedDaemon } from "./support/canned-daemon.js";
 
 async function setUp(context: TestContext) {

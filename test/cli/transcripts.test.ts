@@ -9,61 +9,61 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import type { Request, Response } from "../../src/core/protocol/client-api.js";
 import { readCib } from "../../src/formats/cib-xml/reader.js";
-import { clusterState } from "../unit/tui/cluster-states.js";
-import { type CannedDaemon, cannedDaemon, done } from "./support/canned-daemon.js";
+import { clusterState } from "../unit/status/cluster-states.js";
+import { type CannedDaemon, cannedDaemon, doneResponse } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
 import { checkTranscript } from "./support/transcript.js";
 
 let daemon: CannedDaemon;
 
 before(async () => {
-  daemon = await cannedDaemon(clusterState(), answer);
+  daemon = await cannedDaemon(clusterState(), cannedResponse);
 });
 
 after(() => daemon.close());
 
-function answer(request: Request): Response {
+function cannedResponse(request: Request): Response {
   switch (request.kind) {
     case "move":
-      if (request.to === "lb1") return refused("already-exists", `${request.resource} is already on lb1`);
-      return done(`${request.resource} moves to ${request.to}`);
+      if (request.to === "lb1") return refusedResponse("already-exists", `${request.resource} is already on lb1`);
+      return doneResponse(`${request.resource} moves to ${request.to}`);
     case "fence":
-      return done(`${request.node} will be fenced`);
+      return doneResponse(`${request.node} will be fenced`);
     case "replace-configuration":
-      return refused(
+      return refusedResponse(
         "conflict",
         "the configuration has changed since it was read (revision 1.4, now 1.5): reload it and try again",
       );
     case "edit":
-      return done(request.edit.kind === "add-location" ? "Move constraint created for g-web to lb2" : "");
+      return doneResponse(request.edit.kind === "add-location" ? "Move constraint created for g-web to lb2" : "");
     case "change-membership":
       if (request.edits[0]?.kind === "remove-node" && !request.force)
-        return refused("unsafe", "lb3 is a member of the cluster: stop its daemon first");
-      return done("");
+        return refusedResponse("unsafe", "lb3 is a member of the cluster: stop its daemon first");
+      return doneResponse("");
     case "cancel-wait-for-all":
-      return refused("already-exists", "wait_for_all is off");
+      return refusedResponse("already-exists", "wait_for_all is off");
     default:
-      return done("Cleaned up all resources on all nodes");
+      return doneResponse("Cleaned up all resources on all nodes");
   }
 }
 
-function refused(code: Extract<Response, { kind: "refused" }>["code"], message: string): Response {
+function refusedResponse(code: Extract<Response, { kind: "refused" }>["code"], message: string): Response {
   return { kind: "refused", code, message };
 }
 
-function play(transcript: string, input?: string): Promise<void> {
-  return checkTranscript({ daemon, formatRequest: shown }, transcript, input);
+function expectTranscript(transcript: string, input?: string): Promise<void> {
+  return checkTranscript({ daemon, formatRequest }, transcript, input);
 }
 
 /** Abbreviates a whole configuration to its number of resources. */
-function shown(request: Request): string {
+function formatRequest(request: Request): string {
   if (request.kind !== "replace-configuration") return JSON.stringify(request);
   const { kind, comment, configuration } = request;
   return JSON.stringify({ kind, comment, resources: configuration.resources.length });
 }
 
 test("status and query commands", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm status
 Cluster Summary:
   * Stack: quorate
@@ -110,7 +110,7 @@ stop
 });
 
 test("node standby and fence", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm node standby lb2
 ! INFO: standby node lb2
 > {"kind":"edit","edit":{"kind":"node-attribute","node":"lb2","set":{"standby":"on"},"remove":[]},"comment":"crm node standby lb2"}
@@ -133,7 +133,7 @@ exit 1
 });
 
 test("resource stop, move and cleanup", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm resource stop vip
 > {"kind":"edit","edit":{"kind":"resource-meta","resource":"vip","set":{"target-role":"Stopped"},"remove":[]},"comment":"crm resource stop vip"}
 $ crm resource move g-web lb2
@@ -160,7 +160,7 @@ exit 64
 });
 
 test("resource trace and untrace", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm resource trace g-web start /tmp/t
 ! INFO: Trace for vip:start is written to /tmp/t on each node that runs it
 ! INFO: Trace for haproxy:start is written to /tmp/t on each node that runs it
@@ -185,7 +185,7 @@ exit 108
 });
 
 test("configure reports conflicts and invalid arguments", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm configure property no-quorum-policy=freeze
 ! ERROR: configure.property: the configuration has changed since it was read (revision 1.4, now 1.5): reload it and try again
 > {"kind":"replace-configuration","comment":"crm configure property no-quorum-policy=freeze","resources":3}
@@ -203,7 +203,7 @@ exit 64
 });
 
 test("load rejects an invalid file and reports the position of the error", async () => {
-  await play(
+  await expectTranscript(
     `
 $ crm configure load replace -
 ! ERROR: configure.load: stdin:2:3: unknown property "stonith-enbled" (did you mean "stonith-enabled"?)
@@ -214,7 +214,7 @@ exit 78
 });
 
 test("load asks for confirmation before deleting all resources", async () => {
-  await play(
+  await expectTranscript(
     `
 $ crm configure load replace -
 ! ERROR: configure.load: confirmation required: "Do you want to delete all resources?"; run the command again with --yes
@@ -225,7 +225,7 @@ exit 107
 });
 
 test("load checks parameters against the agent's metadata unless forced", async () => {
-  await play(
+  await expectTranscript(
     `
 $ crm configure load update -
 ! ERROR: configure.load: stdin:1:38: unknown parameter of ocf:quorate:Dummy "stat" (did you mean "state"?)
@@ -240,7 +240,7 @@ exit 103
 });
 
 test("load sends its base version and reports a concurrent change", async () => {
-  const asked = daemon.requests.length;
+  const earlierRequestCount = daemon.requests.length;
   const document = "properties: { stonith-enabled: true }\nnodes: { lb1: { attributes: { rack: r1 } } }\n";
   const result = await runTool("crm", ["configure", "load", "update", "-"], daemon.socket, document);
   assert.equal(
@@ -248,7 +248,7 @@ test("load sends its base version and reports a concurrent change", async () => 
     "ERROR: configure.load: the configuration has changed since it was read (revision 1.4, now 1.5): reload it and try again",
   );
   assert.equal(result.exitCode, 103);
-  const [request] = daemon.requests.slice(asked);
+  const [request] = daemon.requests.slice(earlierRequestCount);
   assert.ok(request?.kind === "replace-configuration");
   assert.deepEqual(request.base, { epoch: 1, number: 4 });
   assert.deepEqual(request.configuration.nodes, { lb1: { attributes: { rack: "r1" } } });
@@ -256,17 +256,17 @@ test("load sends its base version and reports a concurrent change", async () => 
 });
 
 test("crm syntax can be loaded and shown", async () => {
-  const asked = daemon.requests.length;
+  const earlierRequestCount = daemon.requests.length;
   const text = "location l-web g-web 100: lb2\nproperty no-quorum-policy=freeze\n";
   await runTool("crm", ["configure", "load", "update", "-"], daemon.socket, text);
-  const [request] = daemon.requests.slice(asked);
+  const [request] = daemon.requests.slice(earlierRequestCount);
   assert.ok(request?.kind === "replace-configuration");
   assert.deepEqual(request.configuration.constraints, [
     { kind: "location", id: "l-web", resource: "g-web", node: "lb2", score: 100 },
   ]);
   assert.deepEqual(request.configuration.properties, { "stonith-enabled": "true", "no-quorum-policy": "freeze" });
   assert.equal(request.configuration.resources.length, 3);
-  await play(`
+  await expectTranscript(`
 $ crm configure show g-web vip lb2
 node 2: lb2
 primitive vip IPaddr2 \\
@@ -276,7 +276,7 @@ $ crm configure show vpi
 ! ERROR: configure.show: object vpi does not exist (did you mean "vip"?)
 exit 105
 `);
-  await play(
+  await expectTranscript(
     `
 $ crm configure load replace -
 ! ERROR: configure.load: stdin:1:16: unknown resource "g-web"
@@ -307,7 +307,7 @@ const FOREIGN = `<cib validate-with="pacemaker-3.9"><configuration>
 `;
 
 test("import converts a Pacemaker CIB and reports the unsupported parts", async () => {
-  await play(
+  await expectTranscript(
     `
 $ crm configure import -
 ! ERROR: configure.import: stdin:4:3: shutdown-lock is not supported yet
@@ -327,7 +327,7 @@ exit 103
 `,
     FOREIGN,
   );
-  await play(
+  await expectTranscript(
     `
 $ crm configure import -
 ! ERROR: configure.import: stdin:1:1: not a CIB: the root element is <html>, not <cib>
@@ -335,7 +335,7 @@ exit 65
 `,
     "<html/>",
   );
-  await play(
+  await expectTranscript(
     `
 $ crm configure load xml replace -
 ! ERROR: configure.load: stdin:2:6: expected </a> but found </b>
@@ -343,7 +343,7 @@ exit 65
 `,
     "<a>\n     </b>",
   );
-  await play(
+  await expectTranscript(
     `
 $ crm configure load xml -
 ! ERROR: configure.load: expected: load [xml] replace | update | push FILE
@@ -365,7 +365,7 @@ test("show xml prints the configuration as a CIB", async () => {
 });
 
 test("unknown and unsupported commands are rejected", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm cluster geo_init
 ! ERROR: cluster.geo_init: \`crm cluster geo_init\` is not supported: stretch one cluster across the sites, with a witness at a third site, and place resources with node attribute rules
 exit 3
@@ -382,7 +382,7 @@ exit 64
 });
 
 test("cluster setup commands validate their tokens, names and options", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm cluster rotate-key
 ! INFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid
 > {"kind":"change-credentials","change":{"kind":"rotate-key","excludeOffline":false},"comment":"crm cluster rotate-key"}
@@ -441,7 +441,7 @@ test("crm_mon supports JSON output", async () => {
 test("crm_mon writes its output to a file", async () => {
   const directory = await mkdtemp(join(tmpdir(), "quorate-mon-"));
   const file = join(directory, "status.txt");
-  await play(`
+  await expectTranscript(`
 $ crm_mon -1 --output-to=${file}
 $ crm_mon -1 --output-to=/nonexistent/status.txt
 ! crm_mon: cannot write /nonexistent/status.txt: ENOENT: no such file or directory, open '/nonexistent/status.txt'
@@ -452,7 +452,7 @@ exit 73
 });
 
 test("crm_mon rejects an unknown node or resource", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm_mon -1 --node=lb9
 ! crm_mon: no node or tag named 'lb9' (did you mean "lb1"?)
 exit 105
@@ -463,7 +463,7 @@ exit 105
 });
 
 test("quorum options and the node list can be shown and changed", async () => {
-  await play(`
+  await expectTranscript(`
 $ crm cluster quorum
 quorum: yes, 3 of 3 votes, 2 needed
 options:

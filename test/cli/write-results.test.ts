@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { RefusalCode } from "../../src/core/model/refusal.js";
-import { cannedDaemon, done } from "./support/canned-daemon.js";
+import { cannedDaemon, doneResponse } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
 import { STATE } from "./support/web-cluster.js";
 
@@ -37,7 +37,7 @@ for (const [title, line, answers, exitCode, input = ""] of ROWS) {
   test(`${title}: exit code ${exitCode}`, async (context) => {
     const daemon = await cannedDaemon(STATE, () => {
       const code = answers.shift() ?? "done";
-      return code === "done" ? done("") : { kind: "refused", code, message: code };
+      return code === "done" ? doneResponse("") : { kind: "refused", code, message: code };
     });
     context.after(() => daemon.close());
     const result = await runTool("crm", line.split(" "), daemon.socket, input);

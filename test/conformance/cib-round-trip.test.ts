@@ -33,7 +33,7 @@ test("every CIB of the corpus survives a round trip through XML", { skip }, () =
 });
 
 /** Sorts objects by id, which is the order in which crm syntax is printed. */
-function sorted({ xmlNotes: _, ...configured }: Configuration): Configuration {
+function sortObjects({ xmlNotes: _, ...configured }: Configuration): Configuration {
   const byId = <T extends { readonly id?: string }>(list: readonly T[]) =>
     [...list].sort((a, b) => compareNames(a.id ?? "", b.id ?? ""));
   const { resources, constraints, fencingTopology, templates = [], tags = [] } = configured;
@@ -53,7 +53,11 @@ test("every configuration of the corpus survives a round trip through YAML and c
     const yaml = readClusterYaml(printClusterYaml(configured), file);
     assert.deepEqual([yaml.problems, yaml.configuration], [[], configured], file);
     const crm = readCrmText(printCrmText(configured, {}, { secrets: true }), file);
-    assert.deepEqual([crm.problems, sorted(restoreIds(crm.configuration, configured))], [[], sorted(configured)], file);
+    assert.deepEqual(
+      [crm.problems, sortObjects(restoreIds(crm.configuration, configured))],
+      [[], sortObjects(configured)],
+      file,
+    );
   }
 });
 

@@ -11,20 +11,20 @@ import {
   haproxyWithoutFailback,
   mysqlProxy,
   nginxWithWeights,
-  noArticles,
   severalInstances,
+  skipWithoutArticles,
 } from "../unit/formats/keepalived/classic-setups.js";
-import { holders } from "../unit/formats/keepalived/holders.js";
+import { simulateHolders } from "../unit/formats/keepalived/holders.js";
 import { runImport } from "../unit/formats/keepalived/run-import.js";
 
-function configurationOf({ files, scripts }: ClassicSetup): Configuration {
+function importSetup({ files, scripts }: ClassicSetup): Configuration {
   return runImport(files, { scripts }).configuration;
 }
 
-describe("imported keepalived setups fail over as keepalived does", { skip: noArticles }, () => {
+describe("imported keepalived setups fail over as keepalived does", { skip: skipWithoutArticles }, () => {
   test("haproxy without failback: the first failure restarts the proxy, the second moves the address for good", () => {
-    const configuration = configurationOf(haproxyWithoutFailback());
-    const holdersAfter = (...steps: string[]) => holders(configuration, "haproxy_ha", ...steps);
+    const configuration = importSetup(haproxyWithoutFailback());
+    const holdersAfter = (...steps: string[]) => simulateHolders(configuration, "haproxy_ha", ...steps);
     assert.equal(holdersAfter("kill-resource haproxy on lb1", "kill-resource haproxy on lb1"), "lb1 lb1 lb2");
     const broken = "op-fail haproxy start rc=1 on lb1 times=1\nkill-resource haproxy on lb1";
     assert.equal(holdersAfter(broken, "crm resource cleanup haproxy"), "lb1 lb2 lb2");
@@ -32,34 +32,34 @@ describe("imported keepalived setups fail over as keepalived does", { skip: noAr
   });
 
   test("MySQL proxy: haproxy follows the address, and neither fails back when a node returns", () => {
-    const configuration = configurationOf(mysqlProxy());
+    const configuration = importSetup(mysqlProxy());
     assert.equal(
-      holders(configuration, "VI_1-ip", "crash lb2", "boot lb2", "crash lb1", "boot lb1"),
+      simulateHolders(configuration, "VI_1-ip", "crash lb2", "boot lb2", "crash lb1", "boot lb1"),
       "lb2 lb1 lb1 lb2 lb2",
     );
-    assert.equal(holders(configuration, "haproxy", "crash lb2", "boot lb2"), "lb2 lb1 lb1");
+    assert.equal(simulateHolders(configuration, "haproxy", "crash lb2", "boot lb2"), "lb2 lb1 lb1");
     const alone = ["crash lb2", "kill-resource haproxy on lb1"];
-    assert.equal(holders(configuration, "VI_1-ip", ...alone), "lb2 lb1 lb1");
-    assert.equal(holders(configuration, "haproxy", ...alone), "lb2 lb1 none");
+    assert.equal(simulateHolders(configuration, "VI_1-ip", ...alone), "lb2 lb1 lb1");
+    assert.equal(simulateHolders(configuration, "haproxy", ...alone), "lb2 lb1 none");
   });
 
   test("nginx: the address fails back; one failed check has too little weight to move it, but two have enough", () => {
-    const configuration = configurationOf(nginxWithWeights());
+    const configuration = importSetup(nginxWithWeights());
     const allHealthy = "attribute lb1 chk_down 1\nattribute lb2 chk_down 1";
-    const holdersAfter = (...steps: string[]) => holders(configuration, "myr", allHealthy, ...steps);
+    const holdersAfter = (...steps: string[]) => simulateHolders(configuration, "myr", allHealthy, ...steps);
     assert.equal(holdersAfter("crash lb1", `boot lb1\nrun for=5s\n${allHealthy}`), "lb1 lb1 lb2 lb1");
     const [down, up] = ["attribute lb1 chk_down 0", "attribute lb1 chk_down 1"];
-    const dies = "kill-resource nginx on lb1";
-    assert.equal(holdersAfter(down, dies, up, "crm resource cleanup nginx"), "lb1 lb1 lb1 lb2 lb2 lb1");
+    const killNginx = "kill-resource nginx on lb1";
+    assert.equal(holdersAfter(down, killNginx, up, "crm resource cleanup nginx"), "lb1 lb1 lb1 lb2 lb2 lb1");
   });
 
   test("haproxy with several VRRP instances: each address moves to a healthy proxy, and fails back", () => {
     const { files, scripts, second } = severalInstances();
     const asBackup = second.replace("MASTER", "BACKUP").replace("priority 101", "priority 100");
     const both = files.map((file) => ({ ...file, text: `${file.text}\n${file.node === "lb2" ? second : asBackup}` }));
-    const configuration = configurationOf({ files: both, scripts });
+    const configuration = importSetup({ files: both, scripts });
     const holdersAfter = (resource: string) =>
-      holders(
+      simulateHolders(
         configuration,
         resource,
         "kill-resource haproxy on lb1",
@@ -68,6 +68,6 @@ describe("imported keepalived setups fail over as keepalived does", { skip: noAr
         "boot lb1",
       );
     assert.equal(holdersAfter("VI_1"), "lb1 lb2 lb1 lb2 lb1");
-    assert.equal(holders(configuration, "VI_2", "crash lb2", "boot lb2"), "lb2 lb1 lb2");
+    assert.equal(simulateHolders(configuration, "VI_2", "crash lb2", "boot lb2"), "lb2 lb1 lb2");
   });
 });

@@ -20,7 +20,7 @@ import {
   API,
   CONFIGURATION,
   clusterState,
-  FAILED,
+  FAILED_AT,
   FENCE,
   HAPROXY,
   member,
@@ -30,7 +30,7 @@ import {
   running,
   stopped,
   VIP,
-} from "../unit/tui/cluster-states.js";
+} from "../unit/status/cluster-states.js";
 
 const DB = primitive("db-p", "ocf:pacemaker:Stateful");
 
@@ -42,12 +42,12 @@ const CLUSTERS: Readonly<Record<string, ClusterState>> = {
         [
           ...running(FENCE, VIP, API),
           record(HAPROXY, "start"),
-          record(HAPROXY, "monitor", { interval: 10_000, rc: 7, exitReason: "gone", lastRcChange: FAILED }),
+          record(HAPROXY, "monitor", { interval: 10_000, rc: 7, exitReason: "gone", lastRcChange: FAILED_AT }),
         ],
         {
           attributes: {
             "fail-count-haproxy#monitor_10000": "1",
-            "last-failure-haproxy#monitor_10000": String(FAILED / 1000),
+            "last-failure-haproxy#monitor_10000": String(FAILED_AT / 1000),
             pingd: "1000",
           },
         },
@@ -148,8 +148,8 @@ for (const [name, state] of Object.entries(CLUSTERS)) {
     for (const option of OPTIONS) {
       const argv = ["-1", ...option.split(" ").filter(Boolean)];
       assert.equal(
-        comparable(quorateOutput(state, argv)),
-        comparable(pacemakerOutput(cib, argv)),
+        withoutKnownDifferences(quorateOutput(state, argv)),
+        withoutKnownDifferences(pacemakerOutput(cib, argv)),
         `crm_mon ${argv.join(" ")}`,
       );
     }
@@ -175,6 +175,6 @@ function quorateOutput(state: ClusterState, argv: readonly string[]): string {
   return `${renderStatus(state, NOW, { display, form, colour: false }).lines.join("\n")}\n`;
 }
 
-function comparable(text: string): string {
+function withoutKnownDifferences(text: string): string {
   return KNOWN_DIFFERENCES.reduce((rest, [, pattern]) => rest.replace(pattern, ""), text);
 }

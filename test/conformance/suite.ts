@@ -7,7 +7,7 @@ import path from "node:path";
 
 export const SUITE = process.env.SCHEDULER_SUITE ?? path.resolve("..", "shared", "scheduler-suite");
 
-export interface Case {
+export interface SuiteCase {
   readonly name: string;
   /** Extra arguments of `crm_simulate`. */
   readonly args: readonly string[];
@@ -18,15 +18,15 @@ export interface Case {
 const UNSUPPORTED_TAGS = ["bundle", "remote-node", "guest-node", "container-meta"];
 
 /** False if the case uses a feature that Quorate refuses. */
-export function isSupported({ tags }: Case): boolean {
+export function isSupported({ tags }: SuiteCase): boolean {
   return !tags.some((tag) => UNSUPPORTED_TAGS.includes(tag));
 }
 
 /** Returns undefined if the corpus is not installed. */
-export function suiteCases(): readonly Case[] | undefined {
+export function suiteCases(): readonly SuiteCase[] | undefined {
   const list = path.join(SUITE, "cases.json");
   if (!existsSync(list)) return undefined;
-  const { cases } = JSON.parse(readFileSync(list, "utf8")) as { cases: readonly Case[] };
+  const { cases } = JSON.parse(readFileSync(list, "utf8")) as { cases: readonly SuiteCase[] };
   const only = process.env.SCHEDULER_CASE;
   return only === undefined ? cases : cases.filter(({ name }) => name === only);
 }

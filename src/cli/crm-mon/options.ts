@@ -23,7 +23,7 @@ import {
 } from "../common/command-line.js";
 import type { StatusForm } from "../operations/render-status.js";
 import type { AgentOptions } from "./external-agent.js";
-import { exclude, include } from "./sections.js";
+import { excludeSections, includeSections } from "./sections.js";
 
 export interface MonOptions {
   readonly action: "once" | "live" | "follow" | "version" | "help";
@@ -193,8 +193,8 @@ function readDisplay(options: ParsedOptions, format: Format): DisplayOptions {
 function applySections(options: ParsedOptions, initial: DisplayOptions): DisplayOptions {
   let display = initial;
   for (const [name, sections] of options.entries) {
-    if (name === "include") display = include(display, sections);
-    if (name === "exclude") display = exclude(display, sections);
+    if (name === "include") display = includeSections(display, sections);
+    if (name === "exclude") display = excludeSections(display, sections);
   }
   return display;
 }

@@ -11,7 +11,7 @@ import {
 } from "../../status/display-options.js";
 import { MULTI_SITE_ADVICE, notSupported, usageError } from "../common/command-error.js";
 
-export function include(options: DisplayOptions, list: string): DisplayOptions {
+export function includeSections(options: DisplayOptions, list: string): DisplayOptions {
   let shown = options;
   for (const item of splitList(list)) {
     const [name = "", prefix = ""] = item.split(":", 2);
@@ -22,7 +22,7 @@ export function include(options: DisplayOptions, list: string): DisplayOptions {
   return shown;
 }
 
-export function exclude(options: DisplayOptions, list: string): DisplayOptions {
+export function excludeSections(options: DisplayOptions, list: string): DisplayOptions {
   let shown = options;
   for (const item of splitList(list)) {
     shown = item === "none" ? withSections(shown, SECTIONS) : withoutSections(shown, parseSection(item));

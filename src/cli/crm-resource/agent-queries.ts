@@ -15,13 +15,13 @@ export function listStandards(): CommandOutput {
 }
 
 export function listProviders(type?: string): CommandOutput {
-  const providers = type === undefined ? ocfProviders() : providersOf(type);
+  const providers = type === undefined ? ocfProviders() : findProviders(type);
   const attributes: Values = type === undefined ? { standard: "ocf" } : { for: type };
   const items = providers.map((provider) => textElement("provider", provider));
   return { lines: providers, xml: [element("providers", attributes, items)] };
 }
 
-function providersOf(type: string): string[] {
+function findProviders(type: string): string[] {
   const found = installedAgents().flatMap((agent) => (agent.type === type && agent.provider ? [agent.provider] : []));
   if (found.length === 0) throw noSuchObject(`No OCF providers found for ${type}`);
   return found;

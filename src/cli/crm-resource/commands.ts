@@ -15,8 +15,8 @@ type Handler = (invocation: ResourceInvocation) => Promise<CommandOutput | numbe
 export const COMMANDS: Readonly<Record<CommandName, Handler>> = {
   list: async ({ session }) => queries.listResources(await session.state()),
   "list-raw": async ({ session }) => queries.listInstances(await session.state()),
-  "list-operations": (invocation) => operations(invocation, false),
-  "list-all-operations": (invocation) => operations(invocation, true),
+  "list-operations": (invocation) => showOperations(invocation, false),
+  "list-all-operations": (invocation) => showOperations(invocation, true),
   "list-standards": async () => (await import("./agent-queries.js")).listStandards(),
   "list-ocf-providers": async () => (await import("./agent-queries.js")).listProviders(),
   "list-agents": async (invocation) =>
@@ -40,8 +40,8 @@ export const COMMANDS: Readonly<Record<CommandName, Handler>> = {
   },
   locate: async (invocation) =>
     queries.locateResource(await invocation.session.state(), invocation.resource, invocation.options.has("quiet")),
-  constraints: (invocation) => constraints(invocation, invocation.options.has("recursive")),
-  stack: (invocation) => constraints(invocation, true),
+  constraints: (invocation) => showConstraints(invocation, invocation.options.has("recursive")),
+  stack: (invocation) => showConstraints(invocation, true),
   why: async (invocation) => {
     const { explainResources } = await import("../operations/explanation.js");
     return explainResources(await invocation.session.state(), invocation.text("resource"), invocation.text("node"));
@@ -51,9 +51,9 @@ export const COMMANDS: Readonly<Record<CommandName, Handler>> = {
   "set-parameter": (invocation) => {
     const value = invocation.text("parameter-value");
     if (value === undefined) throw usageError("no value given: add --parameter-value VALUE");
-    return change(invocation, invocation.text("set-parameter") ?? "", value);
+    return changeParameter(invocation, invocation.text("set-parameter") ?? "", value);
   },
-  "delete-parameter": (invocation) => change(invocation, invocation.text("delete-parameter") ?? ""),
+  "delete-parameter": (invocation) => changeParameter(invocation, invocation.text("delete-parameter") ?? ""),
   // As in Pacemaker, the constraint stays until --clear. Plain `crm resource move` creates none.
   move: (invocation) =>
     invocation.runCrm("move", placementArguments(invocation, true), { ...constraintOptions(invocation), pin: true }),
@@ -99,7 +99,7 @@ async function forceOperation(
   });
 }
 
-async function operations(invocation: ResourceInvocation, all: boolean): Promise<CommandOutput> {
+async function showOperations(invocation: ResourceInvocation, all: boolean): Promise<CommandOutput> {
   const { listOperations } = await import("../operations/resource-operations.js");
   return listOperations(await invocation.session.state(), {
     resource: invocation.text("resource"),
@@ -108,7 +108,7 @@ async function operations(invocation: ResourceInvocation, all: boolean): Promise
   });
 }
 
-async function constraints(invocation: ResourceInvocation, recursive: boolean): Promise<CommandOutput> {
+async function showConstraints(invocation: ResourceInvocation, recursive: boolean): Promise<CommandOutput> {
   const { listConstraints } = await import("../operations/resource-constraints.js");
   return listConstraints(await invocation.session.state(), invocation.resource, recursive);
 }
@@ -120,7 +120,7 @@ async function clearHistory({ options, session }: ResourceInvocation, kind: "cle
   return ExitCode.ok;
 }
 
-async function change(invocation: ResourceInvocation, name: string, value?: string): Promise<CommandOutput> {
+async function changeParameter(invocation: ResourceInvocation, name: string, value?: string): Promise<CommandOutput> {
   const { changeValue } = await import("../operations/resource-values.js");
   const valueChange = {
     kind: valueKind(invocation),

@@ -28,7 +28,7 @@ export function listResources(state: ClusterState): CommandOutput {
 export function listInstances(state: ClusterState): CommandOutput {
   return nameList(
     "resource names",
-    instancesOf(state).map(({ id }) => id),
+    allInstanceViews(state).map(({ id }) => id),
     { name: "resource" },
   );
 }
@@ -42,7 +42,7 @@ export function nameList(
   return { lines: names, xml: [element("list", { name, count: String(names.length) }, items)] };
 }
 
-function instancesOf(state: ClusterState): readonly InstanceView[] {
+function allInstanceViews(state: ClusterState): readonly InstanceView[] {
   return buildStatusModel(state, Date.now()).view.resources.flatMap(instanceViews);
 }
 

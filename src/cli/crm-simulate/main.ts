@@ -31,8 +31,8 @@ async function run(options: SimulateOptions): Promise<number> {
     return ExitCode.ok;
   }
   if (options.profile !== undefined) {
-    const { profile } = await import("./profile.js");
-    return profile(options.profile, options.repeat, (line) => write(1, `${line}\n`));
+    const { profileDirectory } = await import("./profile.js");
+    return profileDirectory(options.profile, options.repeat, (line) => write(1, `${line}\n`));
   }
   const { simulateCluster } = await import("../operations/simulation/simulation.js");
   const { errorLines: complaints, lines, exitCode } = await simulateCluster(options);

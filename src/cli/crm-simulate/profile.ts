@@ -7,7 +7,11 @@ import { ExitCode } from "../common/exit-codes.js";
 import { readSource } from "../operations/simulation/source.js";
 
 /** Prints one line per file and continues after a file that fails. Returns the exit code of the first failure. */
-export async function profile(directory: string, repeat: number, print: (line: string) => void): Promise<number> {
+export async function profileDirectory(
+  directory: string,
+  repeat: number,
+  print: (line: string) => void,
+): Promise<number> {
   let exitCode: number = ExitCode.ok;
   print("Timings:");
   for (const name of xmlFiles(directory)) {

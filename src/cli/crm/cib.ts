@@ -19,17 +19,17 @@ export const CIB: Commands = {
   new: {
     arguments: "<name> [keywords...]",
     summary: "Create a shadow CIB from the live configuration. Syntax: NAME [empty] [withstatus] [force]",
-    run: create,
+    run: createShadow,
   },
   use: {
     arguments: "[name]",
     summary: "Switch the shell to a shadow CIB or, without a name, back to the live cluster.",
-    run: use,
+    run: useShadow,
   },
   diff: { arguments: "[name]", summary: "Compare a shadow CIB with the live configuration.", run: diff },
   commit: { arguments: "[name]", summary: "Apply a shadow CIB to the cluster.", run: commit },
   reset: { arguments: "<name>", summary: "Overwrite a shadow CIB with the live configuration.", run: reset },
-  delete: { arguments: "<name>", summary: "Delete a shadow CIB.", run: remove },
+  delete: { arguments: "<name>", summary: "Delete a shadow CIB.", run: deleteShadow },
   list: {
     arguments: "",
     summary: "List the shadow CIBs.",
@@ -45,7 +45,7 @@ export const CIB: Commands = {
   },
 };
 
-async function create({ args, session }: Invocation): Promise<number> {
+async function createShadow({ args, session }: Invocation): Promise<number> {
   const [name = "", ...flags] = args;
   const unknown = flags.find((word) => !["empty", "force", "withstatus"].includes(word));
   if (unknown !== undefined) throw usageError(`unknown argument '${unknown}': use empty, withstatus or force`);
@@ -67,8 +67,9 @@ async function checkNameIsFree(name: string, { options }: Session, force: boolea
   throw new CommandError(ExitCode.alreadySo, `shadow CIB ${name} already exists; add --force to overwrite it`);
 }
 
-async function use({ args, session }: Invocation): Promise<number> {
+async function useShadow({ args, session }: Invocation): Promise<number> {
   const [name] = args;
+  // Reading the shadow throws if it does not exist.
   if (name !== undefined && name !== "live") await new ShadowCib(name).overlay(await session.liveState());
   switchTo(name === "live" ? undefined : name, session);
   return ExitCode.ok;
@@ -121,13 +122,14 @@ async function commit(call: Invocation): Promise<number> {
 async function reset(call: Invocation): Promise<number> {
   const shadow = selectedShadow(call);
   const live = await call.session.liveState();
+  // Reading the shadow throws if it does not exist.
   await shadow.overlay(live);
   await shadow.write(live.revision.configuration, live.revision.version, live);
   call.session.info(`copied live CIB to '${shadow.name}'`);
   return ExitCode.ok;
 }
 
-async function remove(call: Invocation): Promise<number> {
+async function deleteShadow(call: Invocation): Promise<number> {
   const shadow = selectedShadow(call);
   await shadow.delete();
   if (call.session.shadow === shadow.name) switchTo(undefined, call.session);

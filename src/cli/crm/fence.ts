@@ -47,12 +47,12 @@ export const FENCE: Commands = {
  */
 function formatNodeFencing(node: NodeName, state: ClusterState): string {
   const { status, revision } = state;
-  const { levels, dynamic: asked } = fencingPlan(revision.configuration, node);
+  const { levels, dynamic } = fencingPlan(revision.configuration, node);
   const levelNames = levels.map((devices) => devices.join(" and "));
   const watchdog = describeWatchdog(node, state);
   const all = [
     ...levelNames,
-    ...asked.map((device) => `${device} (if it lists the node)`),
+    ...dynamic.map((device) => `${device} (if it lists the node)`),
     ...(watchdog ? [watchdog] : []),
   ];
   const devices = all.join(", then ");
@@ -86,8 +86,8 @@ async function test({ args, options, session }: Invocation): Promise<number> {
 
 /** Runs the monitor action of the node's fence devices from the local node. Returns whether all succeeded. */
 async function monitorDevices(session: Session, node: NodeName, state: ClusterState): Promise<boolean> {
-  const { levels, dynamic: asked } = fencingPlan(state.revision.configuration, node);
-  const devices = [...new Set([...levels.flat(), ...asked])];
+  const { levels, dynamic } = fencingPlan(state.revision.configuration, node);
+  const devices = [...new Set([...levels.flat(), ...dynamic])];
   const watchdog = describeWatchdog(node, state);
   if (devices.length === 0 && !watchdog) {
     throw new CommandError(ExitCode.error, `no fence device is configured for ${node}`);

@@ -6,7 +6,7 @@ import { Session } from "../operations/session.js";
 import type { Invocation } from "./command.js";
 import { reportError, runLine } from "./command-line/dispatch.js";
 import { loadCommand } from "./command-line/levels.js";
-import { effectiveOptions, type ParsedOptions, parseGlobalLine } from "./command-line/parser.js";
+import { type CommonFlags, effectiveOptions, parseGlobalLine } from "./command-line/parser.js";
 import type { ShellOptions } from "./shell/shell.js";
 
 /** Returns the exit code of the process. */
@@ -40,7 +40,7 @@ export async function runCrmLine(words: readonly string[], session: Session): Pr
   return outcome.kind === "done" ? outcome.exitCode : ExitCode.ok;
 }
 
-async function runOnce(words: readonly string[], options: ParsedOptions, terminal: Terminal): Promise<number> {
+async function runOnce(words: readonly string[], options: CommonFlags, terminal: Terminal): Promise<number> {
   const session = new Session(terminal, effectiveOptions(options));
   try {
     const outcome = await runLine(words, { options }, session);

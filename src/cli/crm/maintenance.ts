@@ -6,19 +6,19 @@ import type { Session } from "../operations/session.js";
 import type { Command, Commands, Invocation } from "./command.js";
 
 export const MAINTENANCE: Commands = {
-  on: maintenance("on", "Put the cluster or one resource in maintenance mode: no starts, stops or monitors."),
-  off: maintenance("off", "Take the cluster or one resource out of maintenance mode."),
+  on: maintenanceCommand("on", "Put the cluster or one resource in maintenance mode: no starts, stops or monitors."),
+  off: maintenanceCommand("off", "Take the cluster or one resource out of maintenance mode."),
   action: {
     arguments: "<rsc> <action> [ssh]",
     summary:
       "Run an agent action such as monitor or start on this node, bypassing the scheduler. With `ssh`, run it on all nodes.",
-    run: action,
+    run: actionCommand,
   },
 };
 
 const ACTIONS = ["monitor", "start", "stop", "promote", "demote", "reload", "reload-agent", "notify", "validate-all"];
 
-async function action({ args, session }: Invocation): Promise<number> {
+async function actionCommand({ args, session }: Invocation): Promise<number> {
   const [resource = "", operation = "", transport] = args;
   if (transport !== undefined && transport !== "ssh")
     throw usageError(`unexpected argument '${transport}': only ssh may follow the action`);
@@ -50,7 +50,7 @@ async function runActionOnOtherNodes(resource: string, operation: string, sessio
   });
 }
 
-function maintenance(state: "on" | "off", summary: string): Command {
+function maintenanceCommand(state: "on" | "off", summary: string): Command {
   return { arguments: "[rsc]", summary, run: (call) => setMaintenance(call, state) };
 }
 

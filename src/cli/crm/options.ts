@@ -18,9 +18,9 @@ export const OPTIONS: Commands = {
   set: {
     arguments: `<${PREFERENCES.map(({ name }) => name).join("|")}> <value>`,
     summary: "Set a preference.",
-    run: async ({ args }) => set(args[0] ?? "", args[1] ?? ""),
+    run: async ({ args }) => setPreference(args[0] ?? "", args[1] ?? ""),
   },
-  ...Object.fromEntries(PREFERENCES.map(({ name, description }) => [name, setter(name, description)])),
+  ...Object.fromEntries(PREFERENCES.map(({ name, description }) => [name, preferenceCommand(name, description)])),
   reset: {
     arguments: "",
     summary: "Restore the default preferences.",
@@ -39,11 +39,11 @@ export const OPTIONS: Commands = {
   },
 };
 
-function setter(name: string, about: string): Command {
-  return { arguments: "<value>", summary: about, run: async ({ args }) => set(name, args[0] ?? "") };
+function preferenceCommand(name: string, summary: string): Command {
+  return { arguments: "<value>", summary: summary, run: async ({ args }) => setPreference(name, args[0] ?? "") };
 }
 
-function set(name: string, value: string): number {
+function setPreference(name: string, value: string): number {
   savePreference(`${name}=${value}`);
   return ExitCode.ok;
 }

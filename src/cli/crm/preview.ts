@@ -41,14 +41,12 @@ export async function simulate({ options, session }: Invocation): Promise<number
   if (Object.values(nodes).every(({ length }) => length === 0)) {
     throw usageError("specify an event with --down NODE, --fail NODE or --up NODE; crm_simulate supports more events");
   }
-  const [{ applyModifications: modify }, { runScheduler }, { buildSchedulerInput: schedulerInput }] = await Promise.all(
-    [
-      import("../operations/simulation/modifications.js"),
-      import("../../core/scheduler/pipeline.js"),
-      import("../../client/scheduler-input.js"),
-    ],
-  );
-  const { input, lines } = modify(schedulerInput(state, Date.now()), nodes);
+  const [{ applyModifications }, { runScheduler }, { buildSchedulerInput }] = await Promise.all([
+    import("../operations/simulation/modifications.js"),
+    import("../../core/scheduler/pipeline.js"),
+    import("../../client/scheduler-input.js"),
+  ]);
+  const { input, lines } = applyModifications(buildSchedulerInput(state, Date.now()), nodes);
   session.print([...lines, ...(await formatPlannedActions(runScheduler(input)))]);
   return ExitCode.ok;
 }

@@ -24,7 +24,7 @@ const KEYWORDS: ReadonlyMap<string, DisplayChange> = new Map<string, DisplayChan
   ["noheaders", (options) => withoutSections(options, SUMMARY)],
   ["detail", (options) => ({ ...options, detail: true })],
   ["brief", (options) => ({ ...options, brief: true })],
-  ["full", full],
+  ["full", withFullDetail],
   ["verbose", (options) => ({ ...options, detail: true })],
   ["quiet", (options) => withoutSections(options, SUMMARY)],
 ]);
@@ -37,7 +37,7 @@ const FORMATS: ReadonlyMap<string, StatusForm> = new Map<string, StatusForm>([
 ]);
 
 /** Equivalent to `crm_mon -nrft`. crmsh also adds tickets, which are not supported. */
-function full(options: DisplayOptions): DisplayOptions {
+function withFullDetail(options: DisplayOptions): DisplayOptions {
   const shown = withSections(options, ["failcounts", "operations"]);
   return { ...shown, groupByNode: true, inactive: true, timing: true };
 }

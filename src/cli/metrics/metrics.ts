@@ -162,7 +162,7 @@ const METRICS: readonly Metric[] = [
 /** Renders the metrics. `status` is undefined if the daemon is unreachable; only `quorate_up 0` is reported then. */
 export async function renderMetrics(status: StatusModel | undefined): Promise<string> {
   const registry = new Registry();
-  const up = gauge(registry, "up", "Whether the local cluster daemon responds", []);
+  const up = createGauge(registry, "up", "Whether the local cluster daemon responds", []);
   up.set(status ? 1 : 0);
   if (status) for (const metric of METRICS) addMetric(registry, metric, status);
   return registry.metrics();
@@ -173,17 +173,17 @@ function addMetric(registry: Registry, { name, help, samples }: Metric, status: 
   const [first] = all;
   // prom-client would report 0 for a gauge without samples.
   if (!first) return;
-  const one = gauge(registry, name, help, Object.keys(first[0]));
+  const one = createGauge(registry, name, help, Object.keys(first[0]));
   for (const [labels, value] of all) one.set(labels, Number(value));
 }
 
-function gauge(registry: Registry, name: string, help: string, labelNames: string[]): Gauge {
+function createGauge(registry: Registry, name: string, help: string, labelNames: string[]): Gauge {
   return new Gauge({ name: `quorate_${name}`, help, labelNames, registers: [registry] });
 }
 
-type Activity = InstanceView["on"][number];
+type InstanceOnNode = InstanceView["on"][number];
 
-function countPerNode(status: StatusModel, counts: (activity: Activity) => boolean): Sample[] {
+function countPerNode(status: StatusModel, counts: (activity: InstanceOnNode) => boolean): Sample[] {
   const instances = new Map(byResource(status));
   return resourceNodePairs(status).map(([resource, node]) => {
     const activities =

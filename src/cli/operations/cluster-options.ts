@@ -37,6 +37,7 @@ function applyPropertyChanges(configuration: Configuration, { set, remove }: Val
   return edited.kind === "changed" ? edited.configuration : configuration;
 }
 
+/** Returns `name`. Throws CommandError if it is not a cluster property. */
 export function requireProperty(name: string): string {
   if (findOption(CLUSTER_PROPERTIES, canonicalProperty(name))) return name;
   const nearest = nearestName(

@@ -8,10 +8,10 @@ import type { CommandOutput } from "../common/command-output.js";
 import { requireNode, requireResourceOrHistory } from "./object-names.js";
 
 /** Explains one resource, or all of them if `id` is omitted. With a node name, says why it is or is not there. */
-export async function explainResources(state: ClusterState, id?: string, name?: string): Promise<CommandOutput> {
+export async function explainResources(state: ClusterState, id?: string, nodeName?: string): Promise<CommandOutput> {
   const { explainState, explainNode } = await import("../../core/scheduler/explain/explain.js");
   const run = await scheduleCurrentState(state);
-  const node = name === undefined ? undefined : requireNode(state, name);
+  const node = nodeName === undefined ? undefined : requireNode(state, nodeName);
   const resources =
     id === undefined ? run.settings.resources.map((each) => each.id) : [requireResourceOrHistory(state, id)];
   const explanations = resources.map((resource) => {
@@ -23,11 +23,11 @@ export async function explainResources(state: ClusterState, id?: string, name?: 
 
 /** Runs the scheduler on the current state. It is loaded on demand, so that other commands start faster. */
 export async function scheduleCurrentState(state: ClusterState): Promise<SchedulerRun> {
-  const [{ runScheduler }, { buildSchedulerInput: schedulerInput }] = await Promise.all([
+  const [{ runScheduler }, { buildSchedulerInput }] = await Promise.all([
     import("../../core/scheduler/pipeline.js"),
     import("../../client/scheduler-input.js"),
   ]);
-  return runScheduler(schedulerInput(state, Date.now()));
+  return runScheduler(buildSchedulerInput(state, Date.now()));
 }
 
 export function explanationLines(paragraphs: readonly Paragraph[]): string[] {

@@ -12,7 +12,7 @@ import { CommandError, usageError } from "../common/command-error.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { requireResource } from "./object-names.js";
-import { activeNodesOf } from "./resource-location.js";
+import { findActiveNodes } from "./resource-location.js";
 import type { Session } from "./session.js";
 
 const ACTIVATING = ["start", "promote"];
@@ -48,6 +48,7 @@ export async function runForcedOperation(session: Session, forced: ForcedOperati
   return { lines: [text], xml: [xml], exitCode: timedOut ? ExitCode.timeout : rc };
 }
 
+/** Throws CommandError if the resource does not exist, or is a group or clone. */
 export function requirePrimitive(state: ClusterState, name: string): Primitive {
   const id = requireResource(state, name);
   const found = allResources(state.revision.configuration).find((each) => each.id === id);
@@ -57,7 +58,7 @@ export function requirePrimitive(state: ClusterState, name: string): Primitive {
 
 /** Throws if the resource is active: on the local node for a clone, on any node otherwise. */
 function refuseIfActive(state: ClusterState, id: string): void {
-  const activeNodes = activeNodesOf(id, state, Date.now());
+  const activeNodes = findActiveNodes(id, state, Date.now());
   const isCloned = state.revision.configuration.resources.some(
     (top) =>
       top.kind === "clone" &&

@@ -4,6 +4,7 @@ import type { Values } from "../../core/cib/configuration.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 
+/** With `reboot`, the standby attribute is transient. Otherwise it is stored in the configuration. */
 export function standbyRequest(node: NodeName, reboot: boolean, comment: string): Request {
   const set = { standby: "on" };
   return reboot

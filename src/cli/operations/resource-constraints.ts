@@ -18,22 +18,25 @@ import { requireResource } from "./object-names.js";
 
 /** The attributes of a constraint's XML element. */
 type Location = Readonly<Record<"node" | "rsc" | "id" | "score", string>>;
-type Colocation = Readonly<Record<"id" | Side | "score", string> & Partial<Record<`${Side}-role`, string>>>;
-type Side = "rsc" | "with-rsc";
+type Colocation = Readonly<
+  Record<"id" | ColocationSide | "score", string> & Partial<Record<`${ColocationSide}-role`, string>>
+>;
+type ColocationSide = "rsc" | "with-rsc";
 
-interface Listing {
+interface ConstraintListing {
   readonly model: Model;
   readonly colocations: readonly Colocation[];
   /** Whether to list the colocations of the other resources too. */
   readonly recursive: boolean;
 }
 
+/** With `recursive`, also lists the colocations of colocated resources. Throws CommandError for an unknown `id`. */
 export function listConstraints(state: ClusterState, id: string, recursive: boolean): CommandOutput {
   const input = buildSchedulerInput(state, Date.now());
   const settings = resolve(input);
   const model = compile(input, settings, observe(input, settings));
   const resource = topLevelId(model, model.instancesOf(requireResource(state, id))) ?? id;
-  const listing = { model, colocations: colocationsOf(model), recursive };
+  const listing = { model, colocations: listColocations(model), recursive };
   const { lines, xml } = concat([
     colocationSection(listing, resource, "rsc", new Set()),
     locationSection(model, resource),
@@ -49,7 +52,7 @@ function topLevelId({ observation }: Model, [first]: readonly number[]): string 
 
 const ROLES = { promoted: "Promoted", unpromoted: "Unpromoted" } as const;
 
-function colocationsOf(model: Model): Colocation[] {
+function listColocations(model: Model): Colocation[] {
   const found = new Map<string, Colocation>();
   for (const relation of model.problem.relations) {
     if (relation.kind !== "colocation" || relation.source.kind !== "constraint") continue;
@@ -86,15 +89,20 @@ function locationSection(model: Model, rsc: string): CommandOutput {
 }
 
 /** Lists the resources on `side` of the colocations that have `resource` on the other side. */
-function colocationSection(listing: Listing, resource: string, side: Side, visited: Set<string>): CommandOutput {
+function colocationSection(
+  listing: ConstraintListing,
+  resource: string,
+  side: ColocationSide,
+  visited: Set<string>,
+): CommandOutput {
   visited.add(resource);
   const own = listing.colocations.filter((each) => each[side === "rsc" ? "with-rsc" : "rsc"] === resource);
   const items = own.map((colocation) => {
     const other = colocation[side];
     const role = colocation[`${side}-role`];
     const line = `${other} (score=${colocation.score}, ${role ? `role=${role}, ` : ""}id=${colocation.id})`;
-    const further = listing.recursive && !visited.has(other) ? [colocationSection(listing, other, side, visited)] : [];
-    const details = [locationSection(listing.model, other), ...further].map(asItem);
+    const nested = listing.recursive && !visited.has(other) ? [colocationSection(listing, other, side, visited)] : [];
+    const details = [locationSection(listing.model, other), ...nested].map(asItem);
     return concat([{ lines: [line], xml: [element("rsc_colocation", colocation)] }, ...details]);
   });
   return section(

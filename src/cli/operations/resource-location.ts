@@ -17,7 +17,7 @@ export function locationLines(id: string, resource: ResourceView): string[] {
 }
 
 /** The nodes on which the resource is, or may be, active. */
-export function activeNodesOf(resource: string, state: ClusterState, now: number): NodeName[] {
+export function findActiveNodes(resource: string, state: ClusterState, now: number): NodeName[] {
   const found = findResource(buildStatusModel(state, now).view.resources, resource);
   const nodes = found ? instanceViews(found).flatMap((instance) => instance.on.map((on) => on.node)) : [];
   return [...new Set(nodes)];

@@ -54,7 +54,7 @@ export async function changeValue(session: Session, change: ValueChange, comment
   const { kind, name, value } = change;
   const state = await session.state();
   const requestedId = requireResource(state, change.id);
-  const id = kind === "meta" ? (cloneOf(state, requestedId) ?? requestedId) : requestedId;
+  const id = kind === "meta" ? (findParentCloneId(state, requestedId) ?? requestedId) : requestedId;
   if (id !== requestedId) session.info(`using ${name} of ${id}, the clone that contains ${requestedId}`);
   if (value === undefined && !isConfigured(state, { kind, id, name })) {
     await session.request(confirmationRequest(state));
@@ -72,7 +72,7 @@ function withoutSecret(comment: string, { name, value }: ValueChange): string {
   return value && isSecretName(name) ? comment.replaceAll(value, OBSCURED) : comment;
 }
 
-function cloneOf({ revision }: ClusterState, id: string): string | undefined {
+function findParentCloneId({ revision }: ClusterState, id: string): string | undefined {
   return revision.configuration.resources.find((top) => top.kind === "clone" && top.child.id === id)?.id;
 }
 

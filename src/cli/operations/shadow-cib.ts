@@ -65,9 +65,9 @@ export class ShadowCib {
   /** Creates or overwrites the shadow CIB. With `status`, also saves the current status. */
   async create(configuration: Configuration, live: ClusterState, status = false): Promise<void> {
     await this.write(configuration, live.revision.version, live);
-    const { status: table, quorate, quorumNote, view, dc } = live;
-    const standing = { status: table, quorate, quorumNote, view, dc };
-    if (status) await writePrivate(this.statusPath, JSON.stringify(standing));
+    const { status: clusterStatus, quorate, quorumNote, view, dc } = live;
+    const savedStatus = { status: clusterStatus, quorate, quorumNote, view, dc };
+    if (status) await writePrivate(this.statusPath, JSON.stringify(savedStatus));
     else await rm(this.statusPath, { force: true });
   }
 

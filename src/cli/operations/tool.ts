@@ -1,5 +1,5 @@
 /**
- * The common frame of the Pacemaker-compatible tools (crm_attribute, crm_resource, crm_node and others): shared
+ * Runs the Pacemaker-compatible tools (crm_attribute, crm_resource, crm_node and others). Handles their shared
  * options, text or XML output, and error reporting.
  *
  * Agents run these tools many times a minute, so rarely used modules are imported on demand.

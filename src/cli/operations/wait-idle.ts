@@ -20,8 +20,8 @@ const TIMEOUT_MS = 300_000;
 export function describeActivity(state: ClusterState): string | undefined {
   if (state.dc === undefined) return "the cluster has no DC";
   if (state.status.schedulerError !== undefined) return describeSchedulerError(state.status.schedulerError);
-  const [wish] = state.status.oneShotRequests;
-  if (wish) return describeRequest(wish);
+  const [request] = state.status.oneShotRequests;
+  if (request) return describeRequest(request);
   const fencing = state.status.fencing.find((record) => record.state === "pending");
   if (fencing) return `${fencing.action} of ${fencing.target}`;
   return state.activity || pendingOperation(state);

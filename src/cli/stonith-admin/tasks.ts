@@ -33,22 +33,22 @@ export async function runTask(session: Session, { task, timeoutMs, quiet }: Admi
       session.print(task.text.split("\n"));
       return ExitCode.ok;
     case "installed":
-      return list(session, agentNames(), "fence device", quiet);
+      return printCountedList(session, agentNames(), "fence device", quiet);
     case "registered":
-      return list(session, deviceIds(await session.state()), "fence device", quiet);
+      return printCountedList(session, deviceIds(await session.state()), "fence device", quiet);
     case "devices-for":
       return devicesFor(session, task.node, quiet);
     case "targets-of":
-      return list(session, await targetsOf(session, task.device), "fence target", quiet);
+      return printCountedList(session, await listDeviceTargets(session, task.device), "fence target", quiet);
     case "metadata":
-      return metadata(session, task.agent);
+      return printMetadata(session, task.agent);
     case "query":
       await session.request({ kind: "query-device", device: task.device, query: "monitor" });
       return ExitCode.ok;
     case "history":
-      return history(session, task.node, task.all, quiet);
+      return printHistory(session, task.node, task.all, quiet);
     case "last":
-      return last(session, task.node, quiet);
+      return printLastFencing(session, task.node, quiet);
     case "validate":
       return validate(session, task.agent, task.params, quiet);
     case "fence":
@@ -76,7 +76,7 @@ export async function runTask(session: Session, { task, timeoutMs, quiet }: Admi
 
 // ---- lists ----
 
-function list(session: Session, names: readonly string[], noun: string, quiet: boolean): number {
+function printCountedList(session: Session, names: readonly string[], noun: string, quiet: boolean): number {
   session.print(names);
   if (!quiet) session.print([`${names.length} ${noun}${names.length === 1 ? "" : "s"} found`]);
   return ExitCode.ok;
@@ -98,10 +98,10 @@ async function devicesFor(session: Session, name: string, quiet: boolean): Promi
   const devices: string[] = [];
   for (const { id } of fenceDevices(state.revision.configuration))
     if (await canFence(session, state, id, node)) devices.push(id);
-  return list(session, devices, "fence device", quiet);
+  return printCountedList(session, devices, "fence device", quiet);
 }
 
-async function targetsOf(session: Session, device: string): Promise<string[]> {
+async function listDeviceTargets(session: Session, device: string): Promise<string[]> {
   const state = await session.state();
   const targets: string[] = [];
   for (const node of sortedKeys(state.layout.nodes))
@@ -114,8 +114,8 @@ async function canFence(session: Session, state: ClusterState, id: string, node:
   const device = requireDevice(state, id);
   const reach = checkTarget(device, node);
   if (reach.kind !== "ask") return reach.kind === "yes";
-  const question = { kind: "query-device", device: id, query: reach.action, node } as const;
-  const output = await session.request(question).catch((error: unknown) => {
+  const request = { kind: "query-device", device: id, query: reach.action, node } as const;
+  const output = await session.request(request).catch((error: unknown) => {
     if (error instanceof CommandError && error.exitCode === ExitCode.error) return undefined;
     throw error;
   });
@@ -127,7 +127,7 @@ async function canFence(session: Session, state: ClusterState, id: string, node:
 
 // ---- agents ----
 
-async function metadata(session: Session, agent: string): Promise<number> {
+async function printMetadata(session: Session, agent: string): Promise<number> {
   const text = await readMetadataText({ class: "stonith", type: agent });
   if (typeof text !== "string") throw new CommandError(ExitCode.error, `${agent}: ${text.reason}`);
   session.print([text.trimEnd()]);
@@ -159,7 +159,7 @@ async function validate(
 
 // ---- history ----
 
-async function history(session: Session, name: string, all: boolean, quiet: boolean): Promise<number> {
+async function printHistory(session: Session, name: string, all: boolean, quiet: boolean): Promise<number> {
   const state = await session.state();
   const onlyNode = name === "*" ? undefined : requireNode(state, name);
   if (quiet) {
@@ -169,10 +169,10 @@ async function history(session: Session, name: string, all: boolean, quiet: bool
   }
   const options = { ...withFencingLevel(DEFAULT_DISPLAY, all ? 3 : 2), ...(onlyNode && { onlyNode }) };
   const [, ...lines] = fencingLines(buildStatusModel(state, Date.now()), options).map(plainText);
-  return list(session, lines, "event", false);
+  return printCountedList(session, lines, "event", false);
 }
 
-async function last(session: Session, name: string, quiet: boolean): Promise<number> {
+async function printLastFencing(session: Session, name: string, quiet: boolean): Promise<number> {
   const state = await session.state();
   const node = requireNode(state, name);
   const record = lastConfirmedFencing(state.status.fencing, node);

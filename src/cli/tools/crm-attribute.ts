@@ -76,7 +76,7 @@ export function crmMaster(argv: readonly string[], caller?: Caller): Promise<num
 }
 
 /** The value to query or change. */
-type Target =
+type AttributeTarget =
   | { readonly kind: "node"; readonly name: string; readonly lifetime: Lifetime }
   /** All node attributes whose names match. */
   | { readonly kind: "pattern"; readonly name: string; readonly pattern: Pattern; readonly lifetime: Lifetime }
@@ -88,11 +88,11 @@ async function run(options: ParsedOptions, session: Session): Promise<CommandOut
   const target = readTarget(options, session.environment);
   const command = selectCommand(options, COMMANDS) ?? "query";
   if (command === "query") return query(options, target, session);
-  await change(options, target, command === "update" ? options.get("update") : undefined, session);
+  await changeTarget(options, target, command === "update" ? options.get("update") : undefined, session);
   return ExitCode.ok;
 }
 
-function readTarget(options: ParsedOptions, environment: Environment): Target {
+function readTarget(options: ParsedOptions, environment: Environment): AttributeTarget {
   const lifetime = options.get("lifetime");
   const resource = options.get("promotion");
   if (resource !== undefined) {
@@ -124,7 +124,7 @@ function scoreName(resource: string, environment: Environment): string {
 
 // ---- queries ----
 
-async function query(options: ParsedOptions, target: Target, session: Session): Promise<CommandOutput> {
+async function query(options: ParsedOptions, target: AttributeTarget, session: Session): Promise<CommandOutput> {
   const state = await session.state();
   const node = options.get("node") ?? session.environment.OCF_RESKEY_CRM_meta_on_node ?? state.self;
   const names = target.kind === "pattern" ? namesMatching(state, node, target) : [target.name];
@@ -133,7 +133,7 @@ async function query(options: ParsedOptions, target: Target, session: Session): 
     return value === undefined ? [] : [{ name, value }];
   });
   if (found.length === 0) throw noSuchObject(`attribute ${target.name} not found`);
-  const scope = scopeOf(target);
+  const scope = scopeName(target);
   return {
     lines: found.map(({ name, value }) =>
       options.has("quiet") ? value : `scope=${scope}  name=${name} value=${value}`,
@@ -142,7 +142,7 @@ async function query(options: ParsedOptions, target: Target, session: Session): 
   };
 }
 
-function scopeOf(target: Target): string {
+function scopeName(target: AttributeTarget): string {
   switch (target.kind) {
     case "option":
       return "crm_config";
@@ -155,7 +155,7 @@ function scopeOf(target: Target): string {
   }
 }
 
-function currentValue(state: ClusterState, node: string, target: Target, name: string): string | undefined {
+function currentValue(state: ClusterState, node: string, target: AttributeTarget, name: string): string | undefined {
   const { configuration } = state.revision;
   switch (target.kind) {
     case "option":
@@ -186,7 +186,7 @@ function propertyValue({ revision }: ClusterState, name: string): string | undef
 function namesMatching(
   { revision, status }: ClusterState,
   node: string,
-  { pattern, lifetime }: Extract<Target, { kind: "pattern" }>,
+  { pattern, lifetime }: Extract<AttributeTarget, { kind: "pattern" }>,
 ): readonly string[] {
   const config = revision.configuration.nodes[node];
   const values =
@@ -197,9 +197,9 @@ function namesMatching(
 // ---- changes ----
 
 /** An undefined `value` deletes the attribute. */
-async function change(
+async function changeTarget(
   options: ParsedOptions,
-  target: Target,
+  target: AttributeTarget,
   value: string | undefined,
   session: Session,
 ): Promise<void> {

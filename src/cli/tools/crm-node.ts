@@ -48,11 +48,11 @@ async function run(options: ParsedOptions, session: Session): Promise<number> {
     const name = options.get("remove") ?? "";
     return removeNode({ session, line: `crm_node --remove ${name}` }, name);
   }
-  session.print(lines(command, options, await session.state()));
+  session.print(queryLines(command, options, await session.state()));
   return ExitCode.ok;
 }
 
-function lines(
+function queryLines(
   command: Exclude<Command, "remove">,
   options: ParsedOptions,
   { self, layout, view, quorate }: ClusterState,

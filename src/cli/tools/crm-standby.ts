@@ -36,7 +36,7 @@ export function crmStandby(argv: readonly string[]): Promise<number> {
 
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
   const command = selectCommand(options, ["query", "update", "delete"]) ?? "query";
-  const lifetimes = lifetimesOf(options);
+  const lifetimes = selectedLifetimes(options);
   const state = await session.state();
   const node = requireNode(state, await targetNode(options, session));
   if (command === "query") {
@@ -58,7 +58,7 @@ async function run(options: ParsedOptions, session: Session): Promise<CommandOut
 }
 
 /** The lifetimes to query. A transient value overrides a permanent one, so it comes first. */
-function lifetimesOf(options: ParsedOptions): readonly Lifetime[] {
+function selectedLifetimes(options: ParsedOptions): readonly Lifetime[] {
   const lifetime = options.get("lifetime");
   return lifetime === undefined ? ["reboot", "forever"] : [readLifetime(lifetime)];
 }

@@ -77,11 +77,11 @@ async function checkLive(session: Session): Promise<Verification> {
   const issues = findIssues(state.revision.configuration, state);
   const ofKind = (kind: "error" | "warning") => issues.filter(({ severity }) => severity === kind).map(formatIssue);
   const text = async () => {
-    const [{ printCib }, { nodeIdsByName: nodeIdsOf }] = await Promise.all([
+    const [{ printCib }, { nodeIdsByName }] = await Promise.all([
       import("../../formats/cib-xml/printer.js"),
       import("../../core/cib/membership-config.js"),
     ]);
-    return printCib(state.revision.configuration, { nodeIds: nodeIdsOf(state.layout) });
+    return printCib(state.revision.configuration, { nodeIds: nodeIdsByName(state.layout) });
   };
   return { errors: ofKind("error"), warnings: ofKind("warning"), text };
 }

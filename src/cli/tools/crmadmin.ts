@@ -46,7 +46,7 @@ function query(options: ParsedOptions, state: ClusterState): CommandOutput {
       return listNodes(options, state);
     case "status": {
       const node = requireNode(state, options.get("status") ?? "");
-      const controllerState = controllerStateOf(node, state);
+      const controllerState = requireControllerState(node, state);
       return {
         lines: [quiet ? controllerState : `Controller on ${node} in state ${controllerState}: ok`],
         xml: [element("crmd", { node_name: node, state: controllerState, result: "ok" })],
@@ -77,7 +77,7 @@ function listNodes(options: ParsedOptions, { layout }: ClusterState): CommandOut
   return { lines: nodes.map(formatNode), xml: [element("nodes", {}, xml)] };
 }
 
-function controllerStateOf(node: string, state: ClusterState): string {
+function requireControllerState(node: string, state: ClusterState): string {
   if (state.status.nodes[node]?.state !== "member")
     throw new CommandError(ExitCode.disconnected, `${node} is not currently a member of the cluster`);
   if (node !== state.dc) return "S_NOT_DC";

@@ -37,6 +37,7 @@ export async function changeAttribute(
   await session.request(request);
 }
 
+/** Ignores inherited properties, so that a name such as `constructor` is not found. */
 export function ownValue(values: Readonly<Record<string, string>> | undefined, name: string): string | undefined {
   return values && Object.hasOwn(values, name) ? values[name] : undefined;
 }

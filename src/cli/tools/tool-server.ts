@@ -17,9 +17,9 @@ import { crmAttribute, crmMaster } from "./crm-attribute.js";
 import { crmFailcount } from "./crm-failcount.js";
 import { crmNode } from "./crm-node.js";
 
-type Run = (argv: readonly string[], caller: Caller) => Promise<number>;
+type ToolEntryPoint = (argv: readonly string[], caller: Caller) => Promise<number>;
 
-const TOOLS: ReadonlyMap<string, Run> = new Map([
+const TOOLS: ReadonlyMap<string, ToolEntryPoint> = new Map([
   ["attrd_updater", attrdUpdater],
   ["crm_attribute", crmAttribute],
   ["crm_failcount", crmFailcount],

@@ -9,6 +9,7 @@ import { quoted } from "../common/problem.js";
 import type { XmlElement } from "../xml/element.js";
 import type { CibProblems } from "./problems.js";
 
+/** Returns undefined if the text is absent or not an integer. */
 export function optionalInteger(text: string | undefined): number | undefined {
   return text !== undefined && /^\s*[+-]?\d{1,15}\s*$/.test(text) ? Number(text) : undefined;
 }

@@ -1,6 +1,6 @@
 /** Parses and validates a CIB for `crm configure load` and `crm configure import`. */
 import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
-import { problemList, type Report, sortedProblems } from "../common/problem.js";
+import { problemList, type ReportProblem, sortedProblems } from "../common/problem.js";
 import { SourceMap } from "../common/source-map.js";
 import { readCib } from "./reader.js";
 
@@ -8,7 +8,7 @@ export function parseCibXml(text: string, file: string, context: ConfigurationCo
   const sourceMap = new SourceMap();
   const { problems, report } = problemList(file);
   const skipped = problemList(file);
-  const reportBundle: Report = context.dropInvalid
+  const reportBundle: ReportProblem = context.dropInvalid
     ? (at, message) => skipped.report(at, `skipped: ${message}`)
     : report;
   const { configuration, problems: errors, problemKind, warnings } = readCib(text, file, { sourceMap, reportBundle });

@@ -6,7 +6,10 @@ import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { makeXmlId } from "./ids.js";
 
-/** Plain values become one set, or none if there are no values. */
+/**
+ * Prints `sets` if given, and otherwise the `plain` values as one set (or none, if empty). `tag` is the element name,
+ * such as `meta_attributes`. Generated ids are derived from `id`.
+ */
 export function printSets(
   tag: string,
   id: string,

@@ -11,7 +11,7 @@ import { parseBoolean } from "../../core/model/boolean.js";
 import { parseTime } from "../../core/model/iso8601.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { NodeStateInput, ScheduleInput, TicketState } from "../../core/scheduler/input.js";
-import type { Problem, Report } from "../common/problem.js";
+import type { Problem, ReportProblem } from "../common/problem.js";
 import type { SourceMap } from "../common/source-map.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import { readXml } from "../xml/reader.js";
@@ -22,7 +22,7 @@ import { configurationElement } from "./printer.js";
 import { CibProblems } from "./problems.js";
 import { checkStructure } from "./schema.js";
 import { recordPositions } from "./source-positions.js";
-import { type Histories, historyCollector, readNodeStates, readTickets } from "./status.js";
+import { type HistoriesByElement, historyCollector, readNodeStates, readTickets } from "./status.js";
 import { upgradeCib } from "./upgrade.js";
 import { computeNotes } from "./xml-notes.js";
 
@@ -52,7 +52,7 @@ export interface ReadCibOptions {
   /** Whether to record XML notes (default: true). They are needed only to print the configuration as XML again. */
   readonly notes?: boolean;
   /** If given, bundles are reported here and skipped. Otherwise a CIB that contains one is refused. */
-  readonly reportBundle?: Report;
+  readonly reportBundle?: ReportProblem;
 }
 
 export function readCib(
@@ -61,7 +61,7 @@ export function readCib(
   { sourceMap, notes = true, reportBundle }: ReadCibOptions = {},
 ): CibDocument {
   const problems = new CibProblems(text, fileName);
-  const histories: Histories = new Map();
+  const histories: HistoriesByElement = new Map();
   const root = readRoot(text, histories, problems);
   if (!root) return { ...EMPTY_DOCUMENT, problems: problems.errors, problemKind: "data" };
   const cib = upgradeCib(root);
@@ -117,7 +117,7 @@ const EMPTY_DOCUMENT: CibDocument = {
   haveWatchdog: false,
 };
 
-function readRoot(text: string, histories: Histories, problems: CibProblems): XmlElement | undefined {
+function readRoot(text: string, histories: HistoriesByElement, problems: CibProblems): XmlElement | undefined {
   const result = readXml(text, { consume: historyCollector(histories) });
   if (result.kind === "error") {
     problems.errorAt(result.offset, result.message);
@@ -140,7 +140,12 @@ function readSection(section: XmlElement | undefined, problems: CibProblems) {
   return { byId, configuration: new ConfigurationReader(problems, read, sets, byId).readConfiguration(section) };
 }
 
-function readDocument(cib: XmlElement, histories: Histories, problems: CibProblems, notes: boolean): CibDocument {
+function readDocument(
+  cib: XmlElement,
+  histories: HistoriesByElement,
+  problems: CibProblems,
+  notes: boolean,
+): CibDocument {
   const section = childOf(cib, "configuration");
   if (!section) problems.error(cib, "the CIB has no <configuration>");
   const { byId, configuration } = readSection(section, problems);

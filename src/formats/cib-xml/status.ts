@@ -10,10 +10,10 @@ import type { ElementConsumer } from "../xml/reader.js";
 import { optionalInteger } from "./attribute-values.js";
 
 /** Resource histories by the `<lrm_resources>` element that contained them. */
-export type Histories = Map<XmlElement | undefined, ResourceHistory[]>;
+export type HistoriesByElement = Map<XmlElement | undefined, ResourceHistory[]>;
 
 /** Converts histories during parsing. They are most of a CIB, and their elements are not needed again. */
-export function historyCollector(histories: Histories): ElementConsumer {
+export function historyCollector(histories: HistoriesByElement): ElementConsumer {
   return (element, ancestors) => {
     if (element.tag !== "lrm_resource" || ancestors[1]?.tag !== "status") return false;
     append(histories, ancestors.at(-1), readResourceHistory(element));
@@ -24,7 +24,7 @@ export function historyCollector(histories: Histories): ElementConsumer {
 export function readNodeStates(
   status: XmlElement | undefined,
   nameById: ReadonlyMap<string, NodeName>,
-  histories: Histories,
+  histories: HistoriesByElement,
 ): readonly NodeStateInput[] {
   return childrenOf(status, "node_state").map((state) => readNodeState(state, nameById, histories));
 }
@@ -32,7 +32,7 @@ export function readNodeStates(
 function readNodeState(
   element: XmlElement,
   nameById: ReadonlyMap<string, NodeName>,
-  histories: Histories,
+  histories: HistoriesByElement,
 ): NodeStateInput {
   const { id = "", uname, in_ccm, crmd, join, expected } = element.attributes;
   return {

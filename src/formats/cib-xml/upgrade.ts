@@ -44,7 +44,7 @@ function upgradeMaster(from: XmlElement): XmlElement {
   const renamed = from.children.map((child) =>
     child.tag === "meta_attributes" ? renamePairs(child, PROMOTION_OPTIONS) : child,
   );
-  const promotable = pair(`${id}-meta_attributes-promotable`, "promotable", "true");
+  const promotable = nvpairElement(`${id}-meta_attributes-promotable`, "promotable", "true");
   return {
     ...from,
     tag: "clone",
@@ -168,7 +168,7 @@ function moveRequires(resource: XmlElement): XmlElement {
     child.tag === "operations" ? mapChildren(child, removeRequires) : child,
   );
   if (requires === undefined) return changed;
-  const requirement = pair(`${id}-meta_attributes-requires`, "requires", requires);
+  const requirement = nvpairElement(`${id}-meta_attributes-requires`, "requires", requires);
   return {
     ...changed,
     children: addPairs(changed.children, "meta_attributes", `${id}-meta_attributes`, [requirement]),
@@ -182,7 +182,7 @@ function removeRequires(operation: XmlElement): XmlElement {
 
 // ---- attribute sets ----
 
-function pair(id: string, name: string, value: string): XmlElement {
+function nvpairElement(id: string, name: string, value: string): XmlElement {
   return element("nvpair", { id, name, value });
 }
 

@@ -23,8 +23,8 @@ import type { Path } from "../../core/cib/path.js";
 import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
 import { defined } from "../common/defined.js";
 import { parseFencingTarget } from "../common/fencing-target.js";
-import { type Problem, problemList, quoted, type Report } from "../common/problem.js";
-import { addSourceComments, type Source } from "../common/source-comments.js";
+import { type Problem, problemList, quoted, type ReportProblem } from "../common/problem.js";
+import { addSourceComments, type ImportSource } from "../common/source-comments.js";
 import { YamlFields } from "../common/yaml-fields.js";
 import { readYaml, type YamlEntry, type YamlItem } from "../common/yaml-item.js";
 import { readAlert } from "./alerts.js";
@@ -68,13 +68,16 @@ export function readClusterYaml(
 }
 
 /** Prints the configuration with a comment on each line that names its source. `findSource` takes validation paths. */
-export function printWithSources(configuration: Configuration, findSource: (path: Path) => Source | undefined): string {
+export function printWithSources(
+  configuration: Configuration,
+  findSource: (path: Path) => ImportSource | undefined,
+): string {
   const text = printClusterYaml(configuration);
   const read = readDocument(text, () => undefined);
   return read ? addSourceComments(text, read.sourceMap.keys(), findSource) : text;
 }
 
-function readDocument(text: string, report: Report) {
+function readDocument(text: string, report: ReportProblem) {
   const root = readYaml(text, report);
   if (!root) return undefined;
   const fields = new YamlFields(report);

@@ -39,7 +39,7 @@ function configurationTree(configuration: Configuration): YamlTree {
     rsc_defaults: optionsTree(rscDefaults, configuration.rscDefaultSets),
     op_defaults: optionsTree(opDefaults, configuration.opDefaultSets),
     nodes: new Map(nodeTrees),
-    templates: new Map(templates.map((template) => [template.id, bodyTree(template)])),
+    templates: new Map(templates.map((template) => [template.id, primitiveTree(template)])),
     resources: new Map(configuration.resources.map((resource) => [resource.id, resourceTree(resource)])),
     constraints: new Map(configuration.constraints.map((constraint) => [constraint.id, constraintTree(constraint)])),
     fencing_topology: topologyTree(configuration.fencingTopology),
@@ -65,9 +65,9 @@ function resourceTree(resource: Resource): YamlTree {
   const meta = optionsTree(resource.meta, resource.metaSets);
   switch (resource.kind) {
     case "primitive":
-      return bodyTree(resource);
+      return primitiveTree(resource);
     case "group": {
-      const members = new Map(resource.members.map((member) => [member.id, bodyTree(member)]));
+      const members = new Map(resource.members.map((member) => [member.id, primitiveTree(member)]));
       const params = optionsTree(resource.params, resource.paramSets);
       return new Map<string, YamlTree>([["group", members], ...mappingTree({ params, meta, description })]);
     }
@@ -80,7 +80,7 @@ function resourceTree(resource: Resource): YamlTree {
   }
 }
 
-function bodyTree(body: Primitive | Template): YamlTree {
+function primitiveTree(body: Primitive | Template): YamlTree {
   const template = body.kind === "primitive" ? body.template : undefined;
   return mappingTree({
     agent: template === undefined ? formatAgent(body.agent) : undefined,
@@ -130,7 +130,7 @@ function topologyTree(levels: readonly FencingLevel[]): YamlTree {
   return new Map(targets.map((target) => [target, byTarget.get(target) ?? []]));
 }
 
-function levelTree({ id, index, devices }: FencingLevel, expected: number): YamlTree {
-  if (id === undefined && index === expected) return devices;
-  return mappingTree({ id, index: index === expected ? undefined : String(index), devices });
+function levelTree({ id, index, devices }: FencingLevel, defaultIndex: number): YamlTree {
+  if (id === undefined && index === defaultIndex) return devices;
+  return mappingTree({ id, index: index === defaultIndex ? undefined : String(index), devices });
 }

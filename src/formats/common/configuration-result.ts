@@ -11,7 +11,7 @@ import type { Issue } from "../../core/cib/validation/issue.js";
 import { pruneInvalid } from "../../core/cib/validation/prune-invalid.js";
 import { validateChange } from "../../core/cib/validation/validate.js";
 import type { NodeName } from "../../core/model/names.js";
-import { type Position, type Problem, problemList, type Report, sortedProblems } from "./problem.js";
+import { type Position, type Problem, problemList, type ReportProblem, sortedProblems } from "./problem.js";
 import type { SourceMap } from "./source-map.js";
 
 export interface ConfigurationContext {
@@ -50,7 +50,7 @@ export function validateParsed(
     readonly file: string;
     readonly sourceMap: SourceMap;
     readonly problems: readonly Problem[];
-    readonly report: Report;
+    readonly report: ReportProblem;
   },
 ): ConfigurationResult {
   const merged = context.merge ? context.merge(parsed) : parsed;

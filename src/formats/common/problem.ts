@@ -19,15 +19,15 @@ export interface Problem extends Position {
 }
 
 /** Records a problem and returns, so that parsing continues. */
-export type Report = (at: Position, message: string, hint?: string) => void;
+export type ReportProblem = (at: Position, message: string, hint?: string) => void;
 
 export const START: Position = { line: 1, column: 1 };
 
 const MAX_PROBLEMS = 100;
 
-export function problemList(file: string): { readonly problems: Problem[]; readonly report: Report } {
+export function problemList(file: string): { readonly problems: Problem[]; readonly report: ReportProblem } {
   const problems: Problem[] = [];
-  const report: Report = ({ line, column }, message, hint) => {
+  const report: ReportProblem = ({ line, column }, message, hint) => {
     if (problems.length >= MAX_PROBLEMS) return;
     problems.push({ file, line, column, message, ...(hint === undefined ? {} : { hint }) });
   };

@@ -6,7 +6,7 @@
 import type { Path } from "../../core/cib/path.js";
 import type { Position } from "./problem.js";
 
-export interface Source {
+export interface ImportSource {
   /** `FILE:LINE`, or empty for a setting that the import added. */
   readonly at: string;
   /** The original statement, or the reason for an added setting. */
@@ -14,14 +14,14 @@ export interface Source {
 }
 
 /** The source of each configuration path. A path without an entry inherits the source of its parent. */
-export class Sources {
-  private readonly byPath = new Map<string, Source>();
+export class ImportSources {
+  private readonly byPath = new Map<string, ImportSource>();
 
-  record(path: Path, source: Source): void {
+  record(path: Path, source: ImportSource): void {
     this.byPath.set(path.join("\n"), source);
   }
 
-  find(path: Path): Source | undefined {
+  find(path: Path): ImportSource | undefined {
     return path.length === 0 ? undefined : (this.byPath.get(path.join("\n")) ?? this.find(path.slice(0, -1)));
   }
 }
@@ -35,9 +35,9 @@ const MAX_COMMENT_COLUMN = 70;
 export function addSourceComments(
   text: string,
   keys: Iterable<readonly [Path, Position]>,
-  findSource: (path: Path) => Source | undefined,
+  findSource: (path: Path) => ImportSource | undefined,
 ): string {
-  const byLine = new Map<number, Source[]>();
+  const byLine = new Map<number, ImportSource[]>();
   for (const [path, { line }] of keys) {
     const source = findSource(path);
     const known = byLine.get(line) ?? [];
@@ -45,7 +45,7 @@ export function addSourceComments(
   }
   const lines = text.split("\n");
   const margin = Math.max(0, ...lines.map(({ length }) => length).filter((length) => length <= MAX_COMMENT_COLUMN));
-  let previous: readonly Source[] = [];
+  let previous: readonly ImportSource[] = [];
   return lines
     .map((line, index) => {
       const sources = byLine.get(index + 1) ?? [];
@@ -57,6 +57,6 @@ export function addSourceComments(
 }
 
 /** Omits the statement if the previous comment has already quoted it. */
-function formatSource({ at, text: statement = "" }: Source, isRepeated: boolean): string {
+function formatSource({ at, text: statement = "" }: ImportSource, isRepeated: boolean): string {
   return isRepeated ? at : `${at} ${statement}`.trim();
 }

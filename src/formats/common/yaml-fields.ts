@@ -1,6 +1,7 @@
 /**
  * Typed access to the fields of a cluster YAML document. Each method reports invalid values, and the methods for
- * mappings and lists record source positions.
+ * mappings and lists record source positions. `label` and `key` name the value in error messages. `path` is its
+ * configuration path in the source map.
  */
 import type { Values } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
@@ -9,7 +10,7 @@ import { type Millis, parseDuration } from "../../core/model/duration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { parseRole, type Role } from "../../core/model/role.js";
 import { parseScore, type Score } from "../../core/model/score.js";
-import { quoted, type Report } from "./problem.js";
+import { quoted, type ReportProblem } from "./problem.js";
 import { SourceMap } from "./source-map.js";
 import { readList, readMapping, readRecord, readText, type YamlEntry, type YamlItem } from "./yaml-item.js";
 
@@ -18,7 +19,7 @@ const ROLES = ["Started", "Stopped", "Promoted", "Unpromoted"];
 export class YamlFields {
   readonly sourceMap = new SourceMap();
 
-  constructor(readonly report: Report) {}
+  constructor(readonly report: ReportProblem) {}
 
   record<Key extends string>(item: YamlItem, label: string, path: Path, keys: readonly Key[]) {
     this.recordPositions(item, path);

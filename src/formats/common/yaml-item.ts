@@ -7,7 +7,7 @@
  */
 import { type Document, isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseAllDocuments } from "yaml";
 import { nearestName } from "../../core/model/nearest-name.js";
-import { type Position, quoted, type Report, START } from "./problem.js";
+import { type Position, quoted, type ReportProblem, START } from "./problem.js";
 
 export type YamlItem = YamlScalar | YamlList | YamlMapping;
 
@@ -43,7 +43,7 @@ const MAX_DEPTH = 40;
 const TOO_DEEP = "the YAML is nested too deeply";
 
 /** Returns undefined, after reporting the reason, if the text is not a single valid YAML document. */
-export function readYaml(text: string, report: Report): YamlItem | undefined {
+export function readYaml(text: string, report: ReportProblem): YamlItem | undefined {
   if (text.length > MAX_FILE_LENGTH) {
     report(START, `the file is larger than ${MAX_FILE_LENGTH / 1024 / 1024} MiB`);
     return undefined;
@@ -70,7 +70,7 @@ export function readYaml(text: string, report: Report): YamlItem | undefined {
   return new ItemConverter(positionAt, report).convert(document.contents, 0);
 }
 
-function parseSingleDocument(text: string, lines: LineCounter, report: Report): Document.Parsed | undefined {
+function parseSingleDocument(text: string, lines: LineCounter, report: ReportProblem): Document.Parsed | undefined {
   try {
     const options = { schema: "failsafe", prettyErrors: false, uniqueKeys: false, lineCounter: lines } as const;
     const documents = parseAllDocuments(text, options);
@@ -100,7 +100,7 @@ class ItemConverter {
 
   constructor(
     private readonly positionAt: (offset: number) => Position,
-    private readonly report: Report,
+    private readonly report: ReportProblem,
   ) {}
 
   convert(node: unknown, depth: number, alias?: Position): YamlItem | undefined {
@@ -172,13 +172,13 @@ function scalar(node: { value: unknown; type?: string }, at: Position): YamlScal
 
 const KINDS = { scalar: "a single value", list: "a list", mapping: "a mapping" } as const;
 
-export function reportWrongKind(item: YamlItem, label: string, kind: keyof typeof KINDS, report: Report): void {
+export function reportWrongKind(item: YamlItem, label: string, kind: keyof typeof KINDS, report: ReportProblem): void {
   const found = item.kind === "scalar" && item.absent ? "it is empty" : `it is ${KINDS[item.kind]}`;
   report(item.at, `${label} must be ${KINDS[kind]}, but ${found}`);
 }
 
 /** Treats a missing value as an empty mapping. Reports any other non-mapping and returns no entries. */
-export function readMapping(item: YamlItem, label: string, report: Report): readonly YamlEntry[] {
+export function readMapping(item: YamlItem, label: string, report: ReportProblem): readonly YamlEntry[] {
   if (item.kind === "mapping") return item.entries;
   if (!(item.kind === "scalar" && item.absent)) reportWrongKind(item, label, "mapping", report);
   return [];
@@ -189,7 +189,7 @@ export function readRecord<Key extends string>(
   item: YamlItem,
   label: string,
   keys: readonly Key[],
-  report: Report,
+  report: ReportProblem,
 ): Partial<Record<Key, YamlItem>> {
   const known: Partial<Record<Key, YamlItem>> = {};
   for (const entry of readMapping(item, label, report)) {
@@ -200,14 +200,14 @@ export function readRecord<Key extends string>(
   return known;
 }
 
-export function readList(item: YamlItem, label: string, report: Report): readonly YamlItem[] {
+export function readList(item: YamlItem, label: string, report: ReportProblem): readonly YamlItem[] {
   if (item.kind === "list") return item.items;
   reportWrongKind(item, label, "list", report);
   return [];
 }
 
 /** Reports anything but a scalar with a value, and returns undefined for it. */
-export function readText(item: YamlItem, label: string, report: Report): string | undefined {
+export function readText(item: YamlItem, label: string, report: ReportProblem): string | undefined {
   if (item.kind === "scalar" && !item.absent) return item.text;
   reportWrongKind(item, label, "scalar", report);
   return undefined;

@@ -16,7 +16,7 @@ import {
   type Problem,
   problemList,
   quoted,
-  type Report,
+  type ReportProblem,
   START,
   sortedProblems,
 } from "../common/problem.js";
@@ -75,7 +75,7 @@ function recordKeys(item: YamlItem, path: Path, names: SourceMap): void {
 
 // ---- parsing ----
 
-interface Entry {
+interface CorosyncEntry {
   readonly key: string;
   readonly value: string;
   readonly at: Position;
@@ -84,11 +84,11 @@ interface Entry {
 interface Section {
   readonly name: string;
   readonly at: Position;
-  readonly entries: Entry[];
+  readonly entries: CorosyncEntry[];
   readonly sections: Section[];
 }
 
-function readSections(text: string, report: Report): Section {
+function readSections(text: string, report: ReportProblem): Section {
   const root: Section = { name: "", at: START, entries: [], sections: [] };
   const open = [root];
   for (const [index, line] of text.split(/\r?\n/).entries()) {
@@ -165,7 +165,7 @@ class Translation {
 
   constructor(
     private readonly file: string,
-    private readonly report: Report,
+    private readonly report: ReportProblem,
     private readonly resolveHost: (name: string) => string | undefined,
   ) {}
 
@@ -219,7 +219,7 @@ class Translation {
     return [name, { id, addresses, votes: Number(found.get("quorum_votes")?.value ?? 1) }];
   }
 
-  private resolveAddress(entry: Entry | undefined): string | undefined {
+  private resolveAddress(entry: CorosyncEntry | undefined): string | undefined {
     if (!entry || parseIpAddress(entry.value)) return entry?.value;
     const address = this.resolveHost(entry.value);
     if (address === undefined)
@@ -243,7 +243,7 @@ class Translation {
     return read;
   }
 
-  private readWitness(root: Section): ReadonlyMap<string, Entry> {
+  private readWitness(root: Section): ReadonlyMap<string, CorosyncEntry> {
     this.readEntries(findSections(root, "quorum", "device"), "device");
     const net = this.readEntries(findSections(root, "quorum", "device", "net"), "net");
     const host = net.get("host");
@@ -264,7 +264,11 @@ class Translation {
   // ---- entries ----
 
   /** Returns the sections' entries by key, and adds a note for each one that is not imported. */
-  private readEntries(sections: readonly Section[], name: string, pattern?: RegExp): ReadonlyMap<string, Entry> {
+  private readEntries(
+    sections: readonly Section[],
+    name: string,
+    pattern?: RegExp,
+  ): ReadonlyMap<string, CorosyncEntry> {
     const used = IMPORTED_KEYS[name] ?? [];
     const unneeded = UNNEEDED_KEYS[name] ?? [];
     const entries = sections.flatMap((section) => section.entries);
@@ -277,12 +281,12 @@ class Translation {
     return new Map(entries.map((entry) => [entry.key, entry]));
   }
 
-  private useValue(path: Path, entry: Entry | undefined): string | undefined {
+  private useValue(path: Path, entry: CorosyncEntry | undefined): string | undefined {
     if (entry) this.sourceMap.record(path, entry.at);
     return entry?.value;
   }
 
-  private readNumber(path: Path, entry: Entry | undefined): number | undefined {
+  private readNumber(path: Path, entry: CorosyncEntry | undefined): number | undefined {
     const text = this.useValue(path, entry);
     if (entry === undefined || text === undefined) return undefined;
     if (/^\d{1,9}$/.test(text)) return Number(text);

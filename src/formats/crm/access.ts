@@ -6,7 +6,7 @@
  */
 import { PERMISSION_KINDS } from "../../core/cib/acl/permission.js";
 import type { AclRole, AclTarget } from "../../core/cib/configuration.js";
-import type { Position, Report } from "../common/problem.js";
+import type { Position, ReportProblem } from "../common/problem.js";
 import { quoteValue, type Word } from "./lexer.js";
 import { expectWord, isWord } from "./pairs.js";
 
@@ -14,7 +14,7 @@ import { expectWord, isWord } from "./pairs.js";
 export function readRole(
   first: Word,
   words: readonly Word[],
-  report: Report,
+  report: ReportProblem,
 ): { readonly role: AclRole; readonly positions: readonly Position[] } | undefined {
   const [id, ...rest] = words;
   if (!expectWord(id, first, "an id", report) || !expectWord(rest[0], id, "read, write or deny", report))
@@ -29,13 +29,14 @@ export function readRole(
   return { role, positions: permissions.map(({ at }) => at) };
 }
 
-export function readTarget(first: Word, [id, ...roles]: readonly Word[], report: Report): AclTarget | undefined {
+/** Parses `USER ROLE...` after the keyword `first`. Reports a problem and returns undefined if USER is missing. */
+export function readTarget(first: Word, [id, ...roles]: readonly Word[], report: ReportProblem): AclTarget | undefined {
   if (!expectWord(id, first, "the name of a user", report)) return undefined;
   return { id: id.text, roles: roles.map(({ text }) => text) };
 }
 
 export function roleLines({ id, permissions }: AclRole): readonly string[] {
-  return [`role ${id}`, ...permissions.map(permissionWords)];
+  return [`role ${id}`, ...permissions.map(formatPermission)];
 }
 
 export function targetLines({ id, roles }: AclTarget): readonly string[] {
@@ -43,7 +44,7 @@ export function targetLines({ id, roles }: AclTarget): readonly string[] {
 }
 
 /** Quotes an XPath that contains special characters. */
-function permissionWords(text: string): string {
+function formatPermission(text: string): string {
   const [, before = "", xpath] = /^(.*? xpath:)(.*)$/s.exec(text) ?? [];
   return xpath === undefined ? text : `${before}${quoteValue(xpath)}`;
 }

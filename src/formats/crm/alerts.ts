@@ -11,7 +11,7 @@ import { ALERT_SUBJECTS, type Alert, type AlertRecipient, type AlertSubject } fr
 import type { Path } from "../../core/cib/path.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
-import { quoted, type Report } from "../common/problem.js";
+import { quoted, type ReportProblem } from "../common/problem.js";
 import type { RelativePosition } from "./builder.js";
 import { quoteValue, type Word } from "./lexer.js";
 import { pairPositions } from "./options.js";
@@ -24,7 +24,8 @@ export interface ParsedAlert {
   readonly positions: readonly RelativePosition[];
 }
 
-export function readAlert(first: Word, words: readonly Word[], report: Report): ParsedAlert | undefined {
+/** Parses the words after the keyword `first`. Reports a problem and returns undefined if the id or path is missing. */
+export function readAlert(first: Word, words: readonly Word[], report: ReportProblem): ParsedAlert | undefined {
   const [id, program, ...rest] = words;
   if (!expectWord(id, first, "an id", report) || !expectWord(program, id, "the path of a program", report))
     return undefined;
@@ -53,7 +54,7 @@ function splitAt(words: readonly Word[], keyword: string): readonly Word[][] {
   return parts;
 }
 
-function readRecipient(first: Word, words: readonly Word[], path: Path, report: Report) {
+function readRecipient(first: Word, words: readonly Word[], path: Path, report: ReportProblem) {
   const braced = isWord(words[0], "{");
   const closed = braced && isWord(words.at(-1), "}");
   const [value, ...rest] = braced ? words.slice(1, closed ? -1 : undefined) : words;
@@ -64,7 +65,7 @@ function readRecipient(first: Word, words: readonly Word[], path: Path, report: 
   return { recipient, positions: [{ path, key: value.at, value: value.at }, ...positions] };
 }
 
-function readSelection(words: readonly Word[], report: Report) {
+function readSelection(words: readonly Word[], report: ReportProblem) {
   const start = words.findIndex((word) => isWord(word, "select"));
   if (start < 0) return { parts: {}, others: words };
   const select: AlertSubject[] = [];
@@ -91,7 +92,7 @@ function readSelection(words: readonly Word[], report: Report) {
   return { parts, others: before };
 }
 
-function readAlertOptions(words: readonly Word[], path: Path, report: Report) {
+function readAlertOptions(words: readonly Word[], path: Path, report: ReportProblem) {
   const sections = readSections(words, "description", ["attributes", "meta"]);
   const pairs = (keyword: string): readonly Pair[] =>
     findSections(sections, keyword).flatMap((section) => readPairs(section.words, report));
@@ -111,7 +112,7 @@ function readAlertOptions(words: readonly Word[], path: Path, report: Report) {
 // ---- printing ----
 
 export function alertLines(alert: Alert): readonly string[] {
-  const [description, ...options] = optionWords(alert);
+  const [description, ...options] = printAlertOptions(alert);
   return [
     ["alert", alert.id, quoteValue(alert.path), ...(description ?? [])].join(" "),
     ...options.map((words) => words.join(" ")).filter((line) => line !== ""),
@@ -130,11 +131,11 @@ function selectionLines({ select, selectAttributes }: Alert): string[] {
 function recipientLine(recipient: AlertRecipient): string {
   const { value } = recipient;
   const name = ["to", "attributes", "meta"].includes(value) ? `"${value}"` : quoteValue(value);
-  const options = optionWords(recipient).flat();
+  const options = printAlertOptions(recipient).flat();
   return ["to", ...(options.length > 0 ? ["{", name, ...options, "}"] : [name])].join(" ");
 }
 
-function optionWords({ description, attributes, meta }: Alert | AlertRecipient): readonly (readonly string[])[] {
+function printAlertOptions({ description, attributes, meta }: Alert | AlertRecipient): readonly (readonly string[])[] {
   const section = (keyword: string, words: readonly string[]) => (words.length > 0 ? [keyword, ...words] : []);
   return [
     description === undefined ? [] : printPairs({ description }),

@@ -8,7 +8,7 @@
 import type { Clone, Configuration, Constraint, Group, Primitive, Resource } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
 import { nearestName } from "../../core/model/nearest-name.js";
-import { type Position, quoted, type Report, START } from "../common/problem.js";
+import { type Position, quoted, type ReportProblem, START } from "../common/problem.js";
 import type { SourceMap } from "../common/source-map.js";
 
 export interface Reference {
@@ -28,14 +28,14 @@ export type UnresolvedResource =
   | (Omit<Group, "members"> & { readonly members: readonly Reference[] })
   | (Omit<Clone, "child"> & { readonly child: Reference });
 
-interface Definition {
+interface ResourceDefinition {
   readonly resource: UnresolvedResource;
   readonly at: Position;
   readonly positions: readonly RelativePosition[];
 }
 
 export class CrmBuilder {
-  private readonly definitions = new Map<string, Definition>();
+  private readonly definitions = new Map<string, ResourceDefinition>();
   private readonly constraints = new Map<string, Constraint>();
   /** The ids that the text defines, for detecting duplicates. */
   private readonly defined = new Map<string, Position>();
@@ -43,7 +43,7 @@ export class CrmBuilder {
   constructor(
     base: Configuration,
     private readonly sourceMap: SourceMap,
-    private readonly report: Report,
+    private readonly report: ReportProblem,
   ) {
     for (const resource of base.resources) this.addExisting(resource);
     for (const constraint of base.constraints) this.constraints.set(constraint.id, constraint);
@@ -123,7 +123,7 @@ export class CrmBuilder {
     return undefined;
   }
 
-  private assemble(definition: Definition, parentPath: Path, parents: ReadonlyMap<string, string>): Resource {
+  private assemble(definition: ResourceDefinition, parentPath: Path, parents: ReadonlyMap<string, string>): Resource {
     const { resource: unresolved } = definition;
     const path = [...parentPath, unresolved.id];
     this.sourceMap.record(path, definition.at);

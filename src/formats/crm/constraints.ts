@@ -18,7 +18,7 @@ import { parseScore, type Score } from "../../core/model/score.js";
 import { DISCOVERIES, LOSS_POLICIES, ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { toExpiringLocation } from "../common/expiring-location.js";
-import { type Position, quoted, type Report } from "../common/problem.js";
+import { type Position, quoted, type ReportProblem } from "../common/problem.js";
 import type { SourceMap } from "../common/source-map.js";
 import type { CrmBuilder } from "./builder.js";
 import type { Word } from "./lexer.js";
@@ -30,7 +30,7 @@ export class ConstraintReader {
   constructor(
     private readonly builder: CrmBuilder,
     private readonly sourceMap: SourceMap,
-    private readonly report: Report,
+    private readonly report: ReportProblem,
   ) {}
 
   /** `ID {RSC|/REGEX/|{ SET }} [role=ROLE] [resource-discovery=D] {SCORE: NODE | rule RULE...} [lifetime RULE]` */
@@ -215,10 +215,10 @@ export class ConstraintReader {
 
   /** Splits the rest of a constraint into its resources, its options and its lifetime rule. */
   private splitClauses(words: readonly Word[], { lifetimeOfPair = false } = {}) {
-    const cut = words.findIndex((word) => isWord(word, "lifetime"));
-    const before = (cut < 0 ? words : words.slice(0, cut)).flatMap(detachBrackets);
-    const keyword = words[cut];
-    const parsed = keyword && readRule(words, cut + 1, keyword, this.report);
+    const lifetimeIndex = words.findIndex((word) => isWord(word, "lifetime"));
+    const before = (lifetimeIndex < 0 ? words : words.slice(0, lifetimeIndex)).flatMap(detachBrackets);
+    const keyword = words[lifetimeIndex];
+    const parsed = keyword && readRule(words, lifetimeIndex + 1, keyword, this.report);
     const extra = parsed && words[parsed.next];
     if (extra) this.report(extra.at, `unexpected ${quoted(extra.text)} after the end of the rule`);
     const firstOption = firstOptionIndex(before);

@@ -6,7 +6,7 @@
  * '...' nothing is special. A quote must be closed on the same line, so that a missing one cannot swallow the rest of
  * the file.
  */
-import type { Position, Report } from "../common/problem.js";
+import type { Position, ReportProblem } from "../common/problem.js";
 import { START } from "../common/problem.js";
 
 export interface Word {
@@ -22,7 +22,7 @@ export type Statement = readonly [Word, ...Word[]];
 
 const MAX_FILE_LENGTH = 4 * 1024 * 1024;
 
-export function splitStatements(text: string, report: Report): readonly Statement[] {
+export function splitStatements(text: string, report: ReportProblem): readonly Statement[] {
   if (text.length > MAX_FILE_LENGTH) {
     report(START, `the file is larger than ${MAX_FILE_LENGTH / 1024 / 1024} MiB`);
     return [];
@@ -56,7 +56,7 @@ function isContinued(line: string): boolean {
   return backslashes % 2 === 1;
 }
 
-function scanLine(line: string, number: number, report: Report): { words: Word[]; continued: boolean } {
+function scanLine(line: string, number: number, report: ReportProblem): { words: Word[]; continued: boolean } {
   const continued = isContinued(line);
   const content = continued ? line.trimEnd().slice(0, -1) : line;
   const words: Word[] = [];
@@ -72,7 +72,7 @@ function scanLine(line: string, number: number, report: Report): { words: Word[]
   return { words, continued };
 }
 
-function scanWord(line: string, start: number, number: number, report: Report): { word: Word; next: number } {
+function scanWord(line: string, start: number, number: number, report: ReportProblem): { word: Word; next: number } {
   let text = "";
   let equals = -1;
   let quoted = false;

@@ -8,13 +8,13 @@ import type { AttributeSet, Rule, Values } from "../../core/cib/configuration.js
 import type { Path } from "../../core/cib/path.js";
 import { parseScore } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
-import type { Report } from "../common/problem.js";
+import type { ReportProblem } from "../common/problem.js";
 import type { RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
 import { findSections, isWord, type Pair, readPair, readValues, type Section } from "./pairs.js";
 import { readRule } from "./rules.js";
 
-export interface ParsedOptions {
+export interface ParsedAttributes {
   readonly plain: Values;
   readonly sets?: readonly AttributeSet[];
   readonly positions: readonly RelativePosition[];
@@ -28,9 +28,9 @@ interface ParsedSet {
 }
 
 /** `path` is relative to the object that owns the options, and prefixes the returned source positions. */
-export function readOptions(sections: readonly Section[], path: Path, report: Report): ParsedOptions {
+export function readOptions(sections: readonly Section[], path: Path, report: ReportProblem): ParsedAttributes {
   const parsedSets = sections.map(({ words }) => readSet(words, report));
-  if (!parsedSets.some(isSet)) {
+  if (!parsedSets.some(needsOwnSet)) {
     const pairs = parsedSets.flatMap((each) => each.pairs);
     return { plain: readValues(pairs, report), positions: pairPositions(path, pairs) };
   }
@@ -39,10 +39,11 @@ export function readOptions(sections: readonly Section[], path: Path, report: Re
     const at = sections[index]?.at;
     return [...(at ? [{ path: setPath, key: at, value: at }] : []), ...pairPositions(setPath, pairs)];
   });
-  return { plain: {}, sets: parsedSets.map((each) => attributeSet(each, report)), positions };
+  return { plain: {}, sets: parsedSets.map((each) => toAttributeSet(each, report)), positions };
 }
 
-export function readSet(words: readonly Word[], report: Report): ParsedSet {
+/** Parses the words of one section: `[$id=ID] [SCORE:] [rule ...] NAME=VALUE...`. */
+export function readSet(words: readonly Word[], report: ReportProblem): ParsedSet {
   const set: { id?: string; score?: number; rule?: Rule } = {};
   const pairs: Pair[] = [];
   for (let index = 0; index < words.length; index++) {
@@ -64,11 +65,11 @@ export function readSet(words: readonly Word[], report: Report): ParsedSet {
   return { ...set, pairs };
 }
 
-function isSet({ id, score, rule }: ParsedSet): boolean {
+function needsOwnSet({ id, score, rule }: ParsedSet): boolean {
   return id !== undefined || score !== undefined || rule !== undefined;
 }
 
-export function attributeSet({ id = "", score = 0, rule, pairs }: ParsedSet, report: Report): AttributeSet {
+export function toAttributeSet({ id = "", score = 0, rule, pairs }: ParsedSet, report: ReportProblem): AttributeSet {
   return { id, score, ...defined({ rule }), values: readValues(pairs, report) };
 }
 
@@ -107,7 +108,7 @@ export class OptionStatements {
 }
 
 /** Parses the capacity of a node or the requirements of a resource. */
-export function readUtilization(sections: readonly Section[], report: Report) {
+export function readUtilization(sections: readonly Section[], report: ReportProblem) {
   const matching = findSections(sections, "utilization");
   const { plain, sets, positions } = readOptions(matching, ["utilization"], report);
   return {

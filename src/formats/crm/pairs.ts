@@ -1,6 +1,6 @@
 /** NAME=VALUE pairs in crm syntax, and the sections that contain them: `params a=1 b=2 meta c=3`. */
 import type { Values } from "../../core/cib/configuration.js";
-import { type Position, quoted, type Report } from "../common/problem.js";
+import { type Position, quoted, type ReportProblem } from "../common/problem.js";
 import type { Word } from "./lexer.js";
 
 export interface Section {
@@ -28,18 +28,19 @@ export function isPair(word: Word): boolean {
   return word.equals > 0;
 }
 
-export function readPair(word: Word, report: Report): Pair | undefined {
+/** Reports a problem and returns undefined unless the word is NAME=VALUE. */
+export function readPair(word: Word, report: ReportProblem): Pair | undefined {
   if (word.equals > 0)
     return { name: word.text.slice(0, word.equals), value: word.text.slice(word.equals + 1), at: word.at };
   else report(word.at, `${quoted(word.text)} must be NAME=VALUE`);
   return undefined;
 }
 
-export function readPairs(words: readonly Word[], report: Report): readonly Pair[] {
+export function readPairs(words: readonly Word[], report: ReportProblem): readonly Pair[] {
   return words.flatMap((word) => readPair(word, report) ?? []);
 }
 
-export function readValues(pairs: readonly Pair[], report: Report): Values {
+export function readValues(pairs: readonly Pair[], report: ReportProblem): Values {
   const seen = new Set<string>();
   for (const { name, at } of pairs) {
     if (seen.has(name)) report(at, `${name} is set twice`);
@@ -49,7 +50,12 @@ export function readValues(pairs: readonly Pair[], report: Report): Values {
 }
 
 /** Reports that `description` is missing, at the word `before`, if `word` is undefined. */
-export function expectWord(word: Word | undefined, before: Word, description: string, report: Report): word is Word {
+export function expectWord(
+  word: Word | undefined,
+  before: Word,
+  description: string,
+  report: ReportProblem,
+): word is Word {
   if (word) return true;
   report(before.at, `${before.text}: ${description} is missing`);
   return false;

@@ -31,14 +31,14 @@ import { parseScore } from "../../core/model/score.js";
 import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
 import { defined } from "../common/defined.js";
 import { parseFencingTarget } from "../common/fencing-target.js";
-import { type Position, type Problem, problemList, quoted, type Report, START } from "../common/problem.js";
+import { type Position, type Problem, problemList, quoted, type ReportProblem, START } from "../common/problem.js";
 import { SourceMap } from "../common/source-map.js";
 import { readRole, readTarget } from "./access.js";
 import { readAlert } from "./alerts.js";
 import { CrmBuilder, type RelativePosition } from "./builder.js";
 import { ConstraintReader } from "./constraints.js";
 import { type Statement, splitStatements, type Word } from "./lexer.js";
-import { attributeSet, OptionStatements, readOptions, readSet, readUtilization } from "./options.js";
+import { OptionStatements, readOptions, readSet, readUtilization, toAttributeSet } from "./options.js";
 import { expectWord, findSections, isKeyword, readSections } from "./pairs.js";
 import { expandReferences } from "./references.js";
 import { CrmResources } from "./resources.js";
@@ -88,7 +88,7 @@ function readStatements(
   reader: CrmReader,
   mergeBase: Configuration,
   problems: readonly Problem[],
-  report: Report,
+  report: ReportProblem,
 ): Configuration {
   const statements = splitStatements(text, report);
   // A truncated file must not be taken for an empty configuration, which would stop every resource.
@@ -164,7 +164,7 @@ class CrmReader {
   constructor(
     base: Configuration,
     private readonly context: ConfigurationContext,
-    private readonly report: Report,
+    private readonly report: ReportProblem,
   ) {
     this.builder = new CrmBuilder(base, this.sourceMap, report);
     this.constraints = new ConstraintReader(this.builder, this.sourceMap, report);
@@ -323,7 +323,7 @@ class CrmReader {
     const named = name !== undefined && parseScore(name) === undefined;
     const parsedSet = readSet(named ? words.slice(1) : words, this.report);
     for (const { name: option, at } of parsedSet.pairs) this.sourceMap.record([section, option], at);
-    const set = attributeSet({ ...parsedSet, ...(named ? { id: name } : {}) }, this.report);
+    const set = toAttributeSet({ ...parsedSet, ...(named ? { id: name } : {}) }, this.report);
     this.optionStatements[kind].add(set, parsedSet.score !== undefined || parsedSet.rule !== undefined);
   }
 

@@ -11,35 +11,39 @@ import type {
 } from "../../core/cib/configuration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { quoteValue } from "./lexer.js";
-import { printScore, ruleWords } from "./print-options.js";
+import { printRule, printScore } from "./print-options.js";
 
 export function constraintLine(constraint: Constraint): string {
   switch (constraint.kind) {
     case "location":
-      return locationWords(constraint).join(" ");
+      return printLocation(constraint).join(" ");
     case "location-rule":
-      return locationRuleWords(constraint).join(" ");
+      return printRuleLocation(constraint).join(" ");
     case "colocation": {
       const { id, score, resource, role, withRole, lifetime } = constraint;
       const ends = [withSuffix(resource, role), withSuffix(constraint.with, withRole)];
-      const options = [...colocationOptions(constraint), ...lifetimeWords(lifetime)];
+      const options = [...colocationOptions(constraint), ...printLifetime(lifetime)];
       return ["colocation", id, `${printScore(score)}:`, ...ends, ...options].join(" ");
     }
     case "colocation-set": {
       const { id, score, sets } = constraint;
-      return ["colocation", id, `${printScore(score)}:`, ...setsWords(sets), ...colocationOptions(constraint)].join(
-        " ",
-      );
+      return [
+        "colocation",
+        id,
+        `${printScore(score)}:`,
+        ...printResourceSets(sets),
+        ...colocationOptions(constraint),
+      ].join(" ");
     }
     case "order":
-      return orderWords(constraint).join(" ");
+      return printOrder(constraint).join(" ");
     case "order-set": {
       const { id, orderKind, sets } = constraint;
-      return ["order", id, `${orderKind}:`, ...setsWords(sets), ...symmetricalWords(constraint)].join(" ");
+      return ["order", id, `${orderKind}:`, ...printResourceSets(sets), ...printSymmetrical(constraint)].join(" ");
     }
     case "ticket": {
       const { id, ticket, resource, role, sets, lossPolicy } = constraint;
-      const subject = sets ? setsWords(sets) : [withSuffix(resource ?? "", role)];
+      const subject = sets ? printResourceSets(sets) : [withSuffix(resource ?? "", role)];
       const policy = lossPolicy ? [`loss-policy=${lossPolicy}`] : [];
       return ["rsc_ticket", id, `${ticket}:`, ...subject, ...policy].join(" ");
     }
@@ -49,13 +53,13 @@ export function constraintLine(constraint: Constraint): string {
 }
 
 /** A constraint with an expiry time is printed as a date rule, as Pacemaker's tools do. */
-function locationWords({ id, resource, node, score, role, until, discovery }: LocationConstraint): string[] {
+function printLocation({ id, resource, node, score, role, until, discovery }: LocationConstraint): string[] {
   const head = ["location", id, resource, ...locationOptions(role, discovery)];
   if (until === undefined) return [...head, `${printScore(score)}:`, node];
   return [...head, "rule", `${printScore(score)}:`, "#uname", "eq", node, "and", "date", "lt", quoteValue(until)];
 }
 
-function locationRuleWords({
+function printRuleLocation({
   id,
   of,
   role,
@@ -66,21 +70,21 @@ function locationRuleWords({
   lifetime,
 }: LocationRuleConstraint): string[] {
   return [
-    ...["location", id, ...subjectWords(of), ...locationOptions(role, discovery)],
+    ...["location", id, ...printSubject(of), ...locationOptions(role, discovery)],
     ...(node === undefined ? [] : [`${printScore(score ?? 0)}:`, node]),
-    ...rules.flatMap((rule) => ["rule", ...ruleWords(rule)]),
-    ...lifetimeWords(lifetime),
+    ...rules.flatMap((rule) => ["rule", ...printRule(rule)]),
+    ...printLifetime(lifetime),
   ];
 }
 
-function subjectWords(of: LocationSubject): string[] {
+function printSubject(of: LocationSubject): string[] {
   switch (of.kind) {
     case "resource":
       return [of.id];
     case "pattern":
       return [/^[^\s"'\\=]*$/.test(of.pattern) ? `/${of.pattern}/` : quoteValue(`/${of.pattern}/`)];
     case "sets":
-      return of.sets.flatMap((set) => setWords(set, "{", "}"));
+      return of.sets.flatMap((set) => printResourceSet(set, "{", "}"));
   }
 }
 
@@ -88,8 +92,8 @@ function locationOptions(role: string | undefined, discovery: string | undefined
   return [...(role ? [`role=${role}`] : []), ...(discovery ? [`resource-discovery=${discovery}`] : [])];
 }
 
-function lifetimeWords(rule: Rule | undefined): string[] {
-  return rule ? ["lifetime", ...ruleWords(rule)] : [];
+function printLifetime(rule: Rule | undefined): string[] {
+  return rule ? ["lifetime", ...printRule(rule)] : [];
 }
 
 interface ColocationOptions {
@@ -104,7 +108,7 @@ function colocationOptions({ nodeAttribute, influence }: ColocationOptions): str
   ];
 }
 
-function orderWords(order: OrderConstraint): string[] {
+function printOrder(order: OrderConstraint): string[] {
   const { id, orderKind, first, firstAction, then, thenAction, requireAll } = order;
   const plain = firstAction === "start" && thenAction === "start";
   const end = (resource: string, action: OrderAction) => (plain ? resource : `${resource}:${action}`);
@@ -115,12 +119,12 @@ function orderWords(order: OrderConstraint): string[] {
     `${orderKind}:`,
     end(first, firstAction),
     end(then, thenAction),
-    ...symmetricalWords(order),
+    ...printSymmetrical(order),
     ...all,
   ];
 }
 
-function symmetricalWords({ orderKind, symmetrical }: Pick<OrderConstraint, "orderKind" | "symmetrical">): string[] {
+function printSymmetrical({ orderKind, symmetrical }: Pick<OrderConstraint, "orderKind" | "symmetrical">): string[] {
   const byDefault = orderKind !== "Serialize";
   return symmetrical === byDefault ? [] : [`symmetrical=${symmetrical}`];
 }
@@ -132,23 +136,23 @@ function withSuffix(id: string, suffix: string | undefined): string {
 // ---- sets ----
 
 /** Omits the brackets only for a single set without options that is too long to be mistaken for a pair. */
-function setsWords(sets: readonly ResourceSet[]): string[] {
+function printResourceSets(sets: readonly ResourceSet[]): string[] {
   const [only] = sets;
-  if (only && sets.length === 1 && only.members.length > 2 && optionWords(only, []).length === 0)
+  if (only && sets.length === 1 && only.members.length > 2 && printSetOptions(only, []).length === 0)
     return [...only.members];
   return sets.flatMap((set) => {
     const unordered = set.sequential === false;
-    if (unordered && set.requireAll === false) return setWords(set, "[", "]", ["sequential", "require-all"]);
-    return unordered ? setWords(set, "(", ")", ["sequential"]) : setWords(set, "{", "}");
+    if (unordered && set.requireAll === false) return printResourceSet(set, "[", "]", ["sequential", "require-all"]);
+    return unordered ? printResourceSet(set, "(", ")", ["sequential"]) : printResourceSet(set, "{", "}");
   });
 }
 
 /** `implied` lists the options that the bracket type already expresses. */
-function setWords(set: ResourceSet, open: string, close: string, implied: readonly string[] = []): string[] {
-  return [open, ...set.members, ...optionWords(set, implied), close];
+function printResourceSet(set: ResourceSet, open: string, close: string, implied: readonly string[] = []): string[] {
+  return [open, ...set.members, ...printSetOptions(set, implied), close];
 }
 
-function optionWords(set: ResourceSet, implied: readonly string[]): string[] {
+function printSetOptions(set: ResourceSet, implied: readonly string[]): string[] {
   const options = {
     sequential: set.sequential,
     "require-all": set.requireAll,

@@ -20,40 +20,40 @@ export function optionSections(
   plain: Values | undefined,
   sets: readonly AttributeSet[] | undefined,
 ): string[] {
-  if (sets) return sets.map((set) => [keyword, ...setWords(set)].join(" "));
+  if (sets) return sets.map((set) => [keyword, ...printAttributeSet(set)].join(" "));
   const words = printPairs(plain ?? {});
   return words.length === 0 ? [] : [[keyword, ...words].join(" ")];
 }
 
 /** `$id=ID SCORE: rule ... NAME=VALUE...`. At least one of id, score and rule is printed, to mark this as a set. */
-export function setWords({ id, score, rule, values }: AttributeSet): string[] {
+export function printAttributeSet({ id, score, rule, values }: AttributeSet): string[] {
   const named = id ? [`$id=${quoteValue(id)}`] : [];
   return [...named, ...setWordsWithoutId({ id, score, rule, values })];
 }
 
-/** Like `setWords`, but without the id. Pairs that could be parsed as part of the rule are printed before it. */
+/** Like `printAttributeSet`, but without the id. Pairs that could be parsed as part of the rule are printed before it. */
 export function setWordsWithoutId({ id, score, rule, values }: AttributeSet): string[] {
   const weight = score !== 0 || (!id && !rule) ? [`${printScore(score)}:`] : [];
-  const rules = rule ? ["rule", ...ruleWords(rule)] : [];
+  const rules = rule ? ["rule", ...printRule(rule)] : [];
   const isAmbiguous = Object.keys(values).some((name) => [...DATE_PARTS, "interval", "value-source"].includes(name));
   const pairs = printPairs(values);
   return isAmbiguous ? [...weight, ...pairs, ...rules] : [...weight, ...rules, ...pairs];
 }
 
 /** Omits the ids of rules and conditions. The parser restores them from the current configuration. */
-export function ruleWords({ role, score, scoreAttribute, boolean, conditions }: Rule): string[] {
+export function printRule({ role, score, scoreAttribute, boolean, conditions }: Rule): string[] {
   const weight = scoreAttribute ?? (score === undefined ? undefined : printScore(score));
   return [
     ...(role ? [`$role=${role}`] : []),
     ...(weight === undefined ? [] : [`${weight}:`]),
-    ...conditions.flatMap((condition, index) => [...(index > 0 ? [boolean] : []), ...conditionWords(condition)]),
+    ...conditions.flatMap((condition, index) => [...(index > 0 ? [boolean] : []), ...printCondition(condition)]),
   ];
 }
 
-function conditionWords(condition: Condition): string[] {
+function printCondition(condition: Condition): string[] {
   switch (condition.kind) {
     case "rule":
-      return ["(", ...ruleWords(condition), ")"];
+      return ["(", ...printRule(condition), ")"];
     case "attribute": {
       const { operation, type, value = "", valueSource } = condition;
       const attribute = printAttribute(condition.attribute);
@@ -62,7 +62,7 @@ function conditionWords(condition: Condition): string[] {
       return [attribute, comparison, quoteValue(value), ...(valueSource ? [`value-source=${valueSource}`] : [])];
     }
     case "date":
-      return dateWords(condition);
+      return printDateCondition(condition);
     case "resource": {
       const { class: standard, provider, type } = condition;
       return ["resource", quoteValue([standard, provider, type].map((part) => part ?? "*").join(":"))];
@@ -78,7 +78,7 @@ function conditionWords(condition: Condition): string[] {
   }
 }
 
-function dateWords({ operation, start, end, duration, spec }: DateCondition): string[] {
+function printDateCondition({ operation, start, end, duration, spec }: DateCondition): string[] {
   const pair = (name: string, value: string | undefined) =>
     value === undefined ? [] : [`${name}=${quoteValue(value)}`];
   const parts = printPairs(spec ?? duration ?? {});

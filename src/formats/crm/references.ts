@@ -8,10 +8,10 @@
  */
 import { type AttributeSet, allResources, type Configuration } from "../../core/cib/configuration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
-import { type Problem, quoted, type Report } from "../common/problem.js";
+import { type Problem, quoted, type ReportProblem } from "../common/problem.js";
 import { type Statement, splitStatements, type Word } from "./lexer.js";
 import { isKeyword, isPair } from "./pairs.js";
-import { setWords } from "./print-options.js";
+import { printAttributeSet } from "./print-options.js";
 
 /** The sections whose attribute sets can have an id. */
 const SET_KEYWORDS = ["params", "meta", "utilization", "attributes"];
@@ -26,7 +26,7 @@ const REFERENCE = /^@([\w.-]+)(?::(.+))?$/;
 export function expandReferences(
   statements: readonly Statement[],
   base: Configuration,
-  report: Report,
+  report: ReportProblem,
 ): readonly Statement[] {
   const known = new Map(namedSets(base).map((set) => [set.id, toWords(set)]));
   for (const statement of statements) for (const [name, words] of findDefinitions(statement)) known.set(name, words);
@@ -46,7 +46,7 @@ function namedSets(base: Configuration): readonly AttributeSet[] {
 
 function toWords(set: AttributeSet): readonly Word[] {
   const ignoreProblem = (_at: unknown, _message: string): Problem | undefined => undefined;
-  const [_id, ...words] = setWords(set);
+  const [_id, ...words] = printAttributeSet(set);
   return splitStatements(words.join(" "), ignoreProblem).flat();
 }
 
@@ -74,7 +74,7 @@ function renamePair(word: Word, key: string): Word {
 class Resolver {
   constructor(
     private readonly known: ReadonlyMap<string, readonly Word[]>,
-    private readonly report: Report,
+    private readonly report: ReportProblem,
   ) {}
 
   resolve(statement: Statement): Statement {

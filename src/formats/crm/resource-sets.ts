@@ -15,7 +15,7 @@ import { parseRole } from "../../core/model/role.js";
 import { parseScore } from "../../core/model/score.js";
 import { ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
 import { defined } from "../common/defined.js";
-import { type Position, quoted, type Report } from "../common/problem.js";
+import { type Position, quoted, type ReportProblem } from "../common/problem.js";
 import type { Word } from "./lexer.js";
 import { isPair, type Pair, readPair } from "./pairs.js";
 
@@ -29,7 +29,7 @@ export interface ParsedSets {
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
-type Options = Partial<Mutable<Omit<ResourceSet, "members">>>;
+type SetOptions = Partial<Mutable<Omit<ResourceSet, "members">>>;
 
 /** Splits `(a` and `b)` into two words each: crmsh does not require spaces inside brackets. */
 export function detachBrackets(word: Word): readonly Word[] {
@@ -49,7 +49,7 @@ export function detachBrackets(word: Word): readonly Word[] {
 type SuffixKind = "role" | "action";
 
 /** Reads all sets of one constraint. `suffixKind` says what may follow the colon of a member. */
-export function readSets(words: readonly Word[], suffixKind: SuffixKind, report: Report): ParsedSets {
+export function readSets(words: readonly Word[], suffixKind: SuffixKind, report: ReportProblem): ParsedSets {
   const partialSets = splitGroups(words, report).flatMap((group) => splitBySuffix(group, suffixKind, report));
   return {
     sets: partialSets.map(({ members, options, suffix }) => ({ id: "", members, ...options, ...suffix })),
@@ -66,11 +66,11 @@ interface Group {
 interface PartialSet {
   readonly members: string[];
   readonly positions: Position[];
-  readonly options: Options;
-  suffix: Pick<Options, SuffixKind>;
+  readonly options: SetOptions;
+  suffix: Pick<SetOptions, SuffixKind>;
 }
 
-function splitBySuffix({ bracket, words }: Group, kind: SuffixKind, report: Report): readonly PartialSet[] {
+function splitBySuffix({ bracket, words }: Group, kind: SuffixKind, report: ReportProblem): readonly PartialSet[] {
   let set: PartialSet = { members: [], positions: [], options: impliedOptions(bracket), suffix: {} };
   const sets = [set];
   for (const word of words) {
@@ -94,7 +94,7 @@ function splitBySuffix({ bracket, words }: Group, kind: SuffixKind, report: Repo
   return sets;
 }
 
-function splitGroups(words: readonly Word[], report: Report): readonly Group[] {
+function splitGroups(words: readonly Word[], report: ReportProblem): readonly Group[] {
   const groups: Group[] = [];
   let open: { readonly group: Group; readonly closing: string; readonly at: Position } | undefined;
   for (const word of words) {
@@ -119,12 +119,12 @@ function addWord(groups: Group[], open: Group | undefined, word: Word): void {
   into.words.push(word);
 }
 
-function impliedOptions(bracket: string): Options {
+function impliedOptions(bracket: string): SetOptions {
   if (bracket === "(") return { sequential: false };
   return bracket === "[" ? { sequential: false, requireAll: false } : {};
 }
 
-function readOption({ name, value, at }: Pair, into: Options, report: Report): void {
+function readOption({ name, value, at }: Pair, into: SetOptions, report: ReportProblem): void {
   const read = <T>(parsed: T | undefined, expected: string): T | undefined => {
     if (parsed === undefined) report(at, `${name} is ${quoted(value)}, but must be ${expected}`);
     return parsed;
@@ -135,24 +135,24 @@ function readOption({ name, value, at }: Pair, into: Options, report: Report): v
       `one of ${words.join(", ")}`,
     );
   const flag = () => read(parseBoolean(value), "true or false");
-  const option: Options = {};
+  const option: SetOptions = {};
   if (name === "$id") option.id = value;
-  else if (name === "sequential") assign(option, "sequential", flag());
-  else if (name === "require-all") assign(option, "requireAll", flag());
-  else if (name === "ordering") assign(option, "ordering", word(["group", "listed"]));
-  else if (name === "action") assign(option, "action", word(ORDER_ACTIONS));
-  else if (name === "role") assign(option, "role", read(parseRole(value), "a role"));
-  else if (name === "score") assign(option, "score", read(parseScore(value), "a score"));
-  else if (name === "kind") assign(option, "kind", word(ORDER_KINDS));
+  else if (name === "sequential") assignIfDefined(option, "sequential", flag());
+  else if (name === "require-all") assignIfDefined(option, "requireAll", flag());
+  else if (name === "ordering") assignIfDefined(option, "ordering", word(["group", "listed"]));
+  else if (name === "action") assignIfDefined(option, "action", word(ORDER_ACTIONS));
+  else if (name === "role") assignIfDefined(option, "role", read(parseRole(value), "a role"));
+  else if (name === "score") assignIfDefined(option, "score", read(parseScore(value), "a score"));
+  else if (name === "kind") assignIfDefined(option, "kind", word(ORDER_KINDS));
   else report(at, `unknown option ${quoted(name)} of a set`, nearestName(name, OPTIONS));
   Object.assign(into, option);
 }
 
-function assign<K extends keyof Options>(into: Options, key: K, value: Options[K] | undefined): void {
+function assignIfDefined<K extends keyof SetOptions>(into: SetOptions, key: K, value: SetOptions[K] | undefined): void {
   if (value !== undefined) into[key] = value;
 }
 
-function readMember(member: Word, kind: SuffixKind, report: Report): { id: string } & PartialSet["suffix"] {
+function readMember(member: Word, kind: SuffixKind, report: ReportProblem): { id: string } & PartialSet["suffix"] {
   const [id = "", word, ...more] = member.text.split(":");
   if (word === undefined) return { id };
   const role = kind === "role" ? parseRole(word) : undefined;

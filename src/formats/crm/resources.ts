@@ -12,7 +12,7 @@ import type { Path } from "../../core/cib/path.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { defined } from "../common/defined.js";
 import { INVALID_AGENT, invalidAgentMessage } from "../common/invalid-agent.js";
-import { quoted, type Report } from "../common/problem.js";
+import { quoted, type ReportProblem } from "../common/problem.js";
 import type { SourceMap } from "../common/source-map.js";
 import type { CrmBuilder, Reference, RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
@@ -27,7 +27,7 @@ export class CrmResources {
   constructor(
     private readonly builder: CrmBuilder,
     private readonly sourceMap: SourceMap,
-    private readonly report: Report,
+    private readonly report: ReportProblem,
     templates: readonly Template[],
   ) {
     this.byId = new Map(templates.map((template) => [template.id, template]));

@@ -22,7 +22,7 @@ import { parseRole, type Role } from "../../core/model/role.js";
 import { parseScore, type Score } from "../../core/model/score.js";
 import { VALUE_SOURCES, VALUE_TYPES } from "../common/choices.js";
 import { defined } from "../common/defined.js";
-import { type Position, quoted, type Report } from "../common/problem.js";
+import { type Position, quoted, type ReportProblem } from "../common/problem.js";
 import type { Word } from "./lexer.js";
 import { isKeyword, isPair, isWord } from "./pairs.js";
 
@@ -50,7 +50,12 @@ export interface ParsedRule {
 }
 
 /** Parses from index `start`, which follows the keyword `before`. Returns undefined after reporting a syntax error. */
-export function readRule(words: readonly Word[], start: number, before: Word, report: Report): ParsedRule | undefined {
+export function readRule(
+  words: readonly Word[],
+  start: number,
+  before: Word,
+  report: ReportProblem,
+): ParsedRule | undefined {
   return new RuleReader(words, start, before, report).read();
 }
 
@@ -61,7 +66,7 @@ class RuleReader {
     private readonly words: readonly Word[],
     private next: number,
     private last: Word,
-    private readonly report: Report,
+    private readonly report: ReportProblem,
   ) {}
 
   read(): ParsedRule | undefined {

@@ -4,7 +4,7 @@
 import type { Primitive } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
 import type { ImportBuilder, Member } from "./builder.js";
-import { monitor } from "./programs.js";
+import { monitorOperation } from "./programs.js";
 import type { Address, Instance } from "./settings.js";
 import type { Statement } from "./statements.js";
 
@@ -36,7 +36,7 @@ function addressMember(addresses: readonly Address[], instance: Instance, isLeas
     agent: VIP,
     params: defined({ ip, cidr_netmask: first.prefix, nic: first.nic ?? instance.interface?.values[0] }),
     meta: isLeased ? { requires: "lease" } : {},
-    operations: [monitor("1")],
+    operations: [monitorOperation("1")],
   };
   const sources = first.nic === undefined ? [[["params", "nic"], instance.interface] as const] : [];
   return [{ name: `${instance.name}-ip`, primitive, from: first.from, sources }];
@@ -53,11 +53,17 @@ function routeMember(from: Statement, instance: Instance, builder: ImportBuilder
     else if (/^(default|[\da-f.:]+(\/\d+)?)$/i.test(word) && params.destination === undefined)
       params.destination = word;
     else {
-      const instead = "add the route with a separate resource, such as ocf:quorate:process";
-      builder.addNote("unsupported", from, `ocf:heartbeat:Route does not support \`${word}\`: ${instead}`);
+      const advice = "add the route with a separate resource, such as ocf:quorate:process";
+      builder.addNote("unsupported", from, `ocf:heartbeat:Route does not support \`${word}\`: ${advice}`);
       return [];
     }
   }
-  const primitive = { kind: "primitive", agent: ROUTE, params, meta: {}, operations: [monitor("10")] } as const;
+  const primitive = {
+    kind: "primitive",
+    agent: ROUTE,
+    params,
+    meta: {},
+    operations: [monitorOperation("10")],
+  } as const;
   return [{ name: `${instance.name}-route`, primitive, from }];
 }

@@ -10,7 +10,7 @@ import {
 } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
 import type { ImportNote } from "../common/import-notes.js";
-import { Sources } from "../common/source-comments.js";
+import { ImportSources } from "../common/source-comments.js";
 import type { Statement } from "./statements.js";
 
 /** A member of the group that holds an address. */
@@ -25,7 +25,7 @@ export interface Member {
 export type PathSource = readonly [path: Path, from: Statement | undefined];
 
 export class ImportBuilder {
-  readonly sources = new Sources();
+  readonly sources = new ImportSources();
   readonly notes: ImportNote[] = [];
   private readonly ids = new Set<string>();
   private readonly resources: Resource[] = [];

@@ -9,16 +9,16 @@ import type { AttributeCondition, Constraint, Primitive, Rule } from "../../core
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
 import type { ImportBuilder, PathSource } from "./builder.js";
-import { checkSources, monitor, type Program, programPrimitive, type ReadScript } from "./programs.js";
+import { checkSources, monitorOperation, type Program, programPrimitive, type ReadScript } from "./programs.js";
 import { stopsProgram } from "./script-analysis.js";
-import type { Check, Tracked } from "./settings.js";
+import type { Check, TrackedCheck } from "./settings.js";
 import type { Statement } from "./statements.js";
 
 const CHECK = { class: "ocf", provider: "quorate", type: "check" } as const;
 /** The monitor interval of the check that implements `preempt_delay`. */
 const UPTIME_CHECK_SECONDS = 10;
 
-export class Checks {
+export class CheckResources {
   private readonly created = new Map<string, string>();
 
   constructor(
@@ -27,7 +27,7 @@ export class Checks {
   ) {}
 
   /** Colocates the address with the program. */
-  colocateWithProgram(address: ResourceId, program: Program, { check, from }: Tracked, score: Score): void {
+  colocateWithProgram(address: ResourceId, program: Program, { check, from }: TrackedCheck, score: Score): void {
     const { builder } = this;
     const clone = this.getOrCreate(`program ${program.name}`, () =>
       this.addClone(
@@ -41,13 +41,16 @@ export class Checks {
   }
 
   /** Makes the address prefer nodes where the check passes. A score of INFINITY bans all other nodes. */
-  addCheckRule(address: ResourceId, { check, reverse, from }: Tracked, score: Score): void {
+  addCheckRule(address: ResourceId, { check, reverse, from }: TrackedCheck, score: Score): void {
     const attribute = this.getOrCreate(`check ${check.name}`, () => this.addCheck(check));
     const [passing, failing] = reverse ? ["0", "1"] : ["1", "0"];
     const rule =
       score === INFINITY
-        ? anyOf(-INFINITY, [equals(attribute, failing), { ...attributeCondition(attribute), operation: "not_defined" }])
-        : allOf(score, [equals(attribute, passing)]);
+        ? anyOf(-INFINITY, [
+            equalsCondition(attribute, failing),
+            { ...attributeCondition(attribute), operation: "not_defined" },
+          ])
+        : allOf(score, [equalsCondition(attribute, passing)]);
     this.builder.addConstraint(ruleConstraint(this.builder.uniqueId(`${address}-${check.name}`), address, rule), from);
   }
 
@@ -62,12 +65,19 @@ export class Checks {
         init_fail: "true",
       };
       this.addClone(
-        { kind: "primitive", id, agent: CHECK, params, meta: {}, operations: [monitor(String(UPTIME_CHECK_SECONDS))] },
+        {
+          kind: "primitive",
+          id,
+          agent: CHECK,
+          params,
+          meta: {},
+          operations: [monitorOperation(String(UPTIME_CHECK_SECONDS))],
+        },
         from,
       );
       return id;
     });
-    const rule = allOf(score, [equals(attribute, "1"), equals("#uname", node)]);
+    const rule = allOf(score, [equalsCondition(attribute, "1"), equalsCondition("#uname", node)]);
     builder.addConstraint(ruleConstraint(builder.uniqueId(`${address}-back-to-${node}`), address, rule), from);
   }
 
@@ -90,11 +100,11 @@ export class Checks {
     const { probe, rise, fall, initFail, interval, timeout } = check;
     const script = this.readScript(probe.target, probe.from.at.file);
     if (script !== undefined && stopsProgram(script, "keepalived")) {
-      const instead = "make it `exit 1` instead";
+      const advice = "make it `exit 1` instead";
       this.builder.addNote(
         "ineffective",
         probe.from,
-        `the script stops keepalived on failure, which no longer moves the address: ${instead}`,
+        `the script stops keepalived on failure, which no longer moves the address: ${advice}`,
       );
     }
     if (script === undefined && /^\S*\//.test(probe.target) && probe.kind === "command") {
@@ -112,7 +122,14 @@ export class Checks {
       ...(timeout === undefined ? {} : { patience: timeout }),
     };
     const id = this.builder.uniqueId(check.name);
-    const child: Primitive = { kind: "primitive", id, agent: CHECK, params, meta: {}, operations: [monitor(interval)] };
+    const child: Primitive = {
+      kind: "primitive",
+      id,
+      agent: CHECK,
+      params,
+      meta: {},
+      operations: [monitorOperation(interval)],
+    };
     this.addClone(child, check.from, checkSources(check));
     return id;
   }
@@ -136,7 +153,7 @@ function attributeCondition(attribute: string) {
   return { kind: "attribute", id: "", attribute } as const;
 }
 
-function equals(attribute: string, value: string | undefined): AttributeCondition {
+function equalsCondition(attribute: string, value: string | undefined): AttributeCondition {
   return { ...attributeCondition(attribute), operation: "eq", value: value ?? "" };
 }
 

@@ -4,7 +4,7 @@
  *
  * Instances on different nodes are matched by name or, failing that, by `virtual_router_id`.
  */
-import type { Instance, NodeSettings, SyncGroup, Tracked } from "./settings.js";
+import type { Instance, NodeSettings, SyncGroup, TrackedCheck } from "./settings.js";
 import type { Statement } from "./statements.js";
 
 /** One node's definition of an instance. */
@@ -65,7 +65,7 @@ function sameInstance({ name, routerId }: Instance, others: readonly Instance[])
  * Returns each check once. Weights on the members of a sync group are ignored (keepalived.conf(5), "VRRP
  * synchronization group").
  */
-export function trackedChecks({ definitions, groups }: FailoverUnit, settings: NodeSettings): readonly Tracked[] {
+export function trackedChecks({ definitions, groups }: FailoverUnit, settings: NodeSettings): readonly TrackedCheck[] {
   const group = groups.find(([other]) => other === settings)?.[1];
   const own = definitions.flatMap((definition) =>
     definition.settings === settings ? definition.instance.tracked : [],

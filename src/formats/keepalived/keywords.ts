@@ -7,15 +7,17 @@ import { defined } from "../common/defined.js";
 import type { ImportNote } from "../common/import-notes.js";
 import type { Statement } from "./statements.js";
 
-type Handling = { readonly kind: "used" } | { readonly kind: "unsupported" | "unneeded"; readonly message: string };
+type KeywordHandling =
+  | { readonly kind: "used" }
+  | { readonly kind: "unsupported" | "unneeded"; readonly message: string };
 /** `block` names the table for the keyword's own block. It is absent if that block is a list of values. */
-type Entry = { readonly handling: Handling; readonly block?: Block };
+type KeywordSpec = { readonly handling: KeywordHandling; readonly block?: Block };
 type Block = "top" | "global" | "script" | "process" | "instance" | "group" | "lvs";
-type Entries = Readonly<Record<string, Entry>>;
+type KeywordTable = Readonly<Record<string, KeywordSpec>>;
 
-const USED: Handling = { kind: "used" };
-const unneeded = (message: string): Handling => ({ kind: "unneeded", message });
-const unsupported = (message: string): Handling => ({ kind: "unsupported", message });
+const USED: KeywordHandling = { kind: "used" };
+const unneeded = (message: string): KeywordHandling => ({ kind: "unneeded", message });
+const unsupported = (message: string): KeywordHandling => ({ kind: "unsupported", message });
 
 const VRRP = unneeded(
   "not needed: Quorate does not use VRRP; nodes are listed in quorate.yaml and authenticate with the cluster key",
@@ -39,20 +41,20 @@ const OTHER_TRACKING = unsupported(
   "not supported: test it with ocf:quorate:check and add a location rule on its attribute",
 );
 
-function keywords(names: string, handling: Handling, block?: Block): Entries {
+function keywords(names: string, handling: KeywordHandling, block?: Block): KeywordTable {
   return Object.fromEntries(names.split(" ").map((word) => [word, { handling, ...(block && { block }) }]));
 }
 
-const TRACKING: Entries = {
+const TRACKING: KeywordTable = {
   ...keywords("track_interface track_script track_process", USED),
   ...keywords("track_file track_bfd", OTHER_TRACKING),
 };
-const NOTIFYING: Entries = {
+const NOTIFYING: KeywordTable = {
   ...keywords("notify notify_master notify_backup notify_fault notify_stop smtp_alert", USED),
   ...keywords("notify_deleted notify_master_rx_lower_pri notify_priority_changes", MONITORING),
 };
 
-const BLOCKS: Readonly<Record<Block, Entries>> = {
+const BLOCKS: Readonly<Record<Block, KeywordTable>> = {
   top: {
     ...keywords("global_defs", USED, "global"),
     ...keywords("vrrp_script", USED, "script"),

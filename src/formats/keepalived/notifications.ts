@@ -77,8 +77,8 @@ function groupsAndInstances({ definitions, groups }: FailoverUnit) {
 }
 
 function isDoneByCluster(script: string, programs: readonly Program[]): boolean {
-  const manages = ({ name }: Program) => startsProgram(script, name) || stopsProgram(script, name);
-  return stopsProgram(script, "keepalived") || programs.some(manages);
+  const isManagedByScript = ({ name }: Program) => startsProgram(script, name) || stopsProgram(script, name);
+  return stopsProgram(script, "keepalived") || programs.some(isManagedByScript);
 }
 
 /** Alerts are cluster-wide, so the first node's command is used for all nodes. */

@@ -60,7 +60,7 @@ export function programPrimitive({ agent, restarts }: Program, { interval }: Che
     agent: { class: "ocf", provider: "quorate", type: agent },
     params: {},
     meta: { "migration-threshold": restarts ? "2" : "1" },
-    operations: [monitor(interval)],
+    operations: [monitorOperation(interval)],
   };
 }
 
@@ -74,6 +74,6 @@ export function checkSources({ probe, intervalFrom }: Check): readonly PathSourc
 }
 
 /** `seconds` may have a fraction. The default of 1 s is keepalived's. */
-export function monitor(seconds: string): OperationConfig {
+export function monitorOperation(seconds: string): OperationConfig {
   return { name: "monitor", interval: parseDuration(seconds) ?? 1000, options: {} };
 }

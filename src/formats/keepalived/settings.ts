@@ -37,14 +37,14 @@ export interface Instance extends Notifications {
   readonly interface?: Statement;
   readonly addresses: readonly Address[];
   readonly routes: readonly Statement[];
-  readonly tracked: readonly Tracked[];
+  readonly tracked: readonly TrackedCheck[];
 }
 
 export interface SyncGroup extends Notifications {
   readonly name: string;
   readonly from: Statement;
   readonly members: readonly string[];
-  readonly tracked: readonly Tracked[];
+  readonly tracked: readonly TrackedCheck[];
 }
 
 interface Notifications {
@@ -60,7 +60,7 @@ export interface Address {
 }
 
 /** A check that an instance tracks. With `weight` 0 it must pass; otherwise it adjusts the node's priority. */
-export interface Tracked {
+export interface TrackedCheck {
   readonly check: Check;
   readonly weight: number;
   /** Inverts the result of the check. */
@@ -230,7 +230,7 @@ class SettingsReader {
 
   // ---- checks ----
 
-  private readTrackedChecks(block: readonly Statement[]): readonly Tracked[] {
+  private readTrackedChecks(block: readonly Statement[]): readonly TrackedCheck[] {
     const named = [...listItems(block, "track_script"), ...listItems(block, "track_process")];
     return [
       ...named.flatMap((from) => {
@@ -242,7 +242,7 @@ class SettingsReader {
     ];
   }
 
-  private readTrackedCheck(check: Check, from: Statement): Tracked {
+  private readTrackedCheck(check: Check, from: Statement): TrackedCheck {
     const weightText = wordAfter(from, "weight");
     const weight =
       weightText === undefined

@@ -12,16 +12,16 @@ import { INFINITY, type Score } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
 import type { ImportNote } from "../common/import-notes.js";
 import type { Problem } from "../common/problem.js";
-import type { Sources } from "../common/source-comments.js";
+import type { ImportSources } from "../common/source-comments.js";
 import { instanceMembers } from "./addresses.js";
 import { ImportBuilder, type Member } from "./builder.js";
-import { Checks, otherNodesConstraint } from "./checks.js";
+import { CheckResources, otherNodesConstraint } from "./checks.js";
 import { type Candidate, computeScores, type Election } from "./election.js";
 import { type FailoverUnit, findFailoverUnits, trackedChecks } from "./failover-units.js";
 import { checkKeywords } from "./keywords.js";
 import { type AlertContext, addAlerts } from "./notifications.js";
 import { checkSources, detectProgram, isStartedByNotify, type Program, programPrimitive } from "./programs.js";
-import { type Instance, type NodeSettings, readSettings, type Tracked } from "./settings.js";
+import { type Instance, type NodeSettings, readSettings, type TrackedCheck } from "./settings.js";
 import { type ReadingContext, readStatements, type Statement, type TextFile } from "./statements.js";
 
 export interface NodeFile extends TextFile {
@@ -36,7 +36,7 @@ export interface ImportedCluster {
   readonly configuration: Configuration;
   /** Present if every file names its node's address. */
   readonly membership?: MembershipConfig;
-  readonly sources: Sources;
+  readonly sources: ImportSources;
   readonly notes: readonly ImportNote[];
   /** Syntax errors. If there are any, the configuration is incomplete. */
   readonly problems: readonly Problem[];
@@ -85,7 +85,7 @@ function baseName(file: string): string {
 }
 
 interface PlannedCheck {
-  readonly tracked: Tracked;
+  readonly tracked: TrackedCheck;
   readonly program?: Program;
   /** The program runs only where the address is. */
   readonly isGroupMember: boolean;
@@ -95,7 +95,7 @@ interface PlannedCheck {
 class Translation {
   /** Leases need a third vote. */
   readonly isLeased: boolean;
-  private readonly checks: Checks;
+  private readonly checks: CheckResources;
 
   constructor(
     private readonly nodes: readonly NodeSettings[],
@@ -103,7 +103,7 @@ class Translation {
     private readonly context: ImportContext,
   ) {
     this.isLeased = nodes.length > 2;
-    this.checks = new Checks(builder, context.readScript);
+    this.checks = new CheckResources(builder, context.readScript);
   }
 
   addUnit(unit: FailoverUnit): void {
@@ -140,8 +140,8 @@ class Translation {
       if (!definition) return [];
       const { priority, nopreempt, preemptDelay } = definition.instance;
       const weights = new Map(trackedChecks(unit, settings).map(({ check, weight }) => [check.name, weight]));
-      const stays = { nopreempt: nopreempt !== undefined, hasPreemptDelay: preemptDelay !== undefined };
-      return [{ node: settings.node, priority, ...stays, weights }];
+      const preemption = { nopreempt: nopreempt !== undefined, hasPreemptDelay: preemptDelay !== undefined };
+      return [{ node: settings.node, priority, ...preemption, weights }];
     });
     const [only] = all;
     return only && this.nodes.length === 1 ? [only, this.assumePeer(only, unit)] : all;

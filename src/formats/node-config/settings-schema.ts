@@ -13,7 +13,7 @@ import {
   type Problem,
   problemList,
   quoted,
-  type Report,
+  type ReportProblem,
   START,
   sortedProblems,
 } from "../common/problem.js";
@@ -88,7 +88,7 @@ export class SettingsDocument {
   constructor(
     private readonly root: YamlItem,
     private readonly name: string,
-    private readonly reportAt: Report,
+    private readonly reportAt: ReportProblem,
   ) {}
 
   /** Returns undefined, after reporting every issue, if the document does not match the schema. */

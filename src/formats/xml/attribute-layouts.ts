@@ -13,13 +13,13 @@ const MAX_COUNTED_LAYOUTS = 1000;
 /** A value in double quotes that needs no decoding. */
 const PLAIN_VALUE = '"([^"<&\\t\\r\\n]*)"';
 
-interface Layout {
+interface AttributeLayout {
   readonly names: readonly string[];
   readonly pattern: RegExp;
 }
 
 export class AttributeLayouts {
-  private readonly layouts = new Map<string, Layout[]>();
+  private readonly layouts = new Map<string, AttributeLayout[]>();
   private readonly occurrences = new Map<string, number>();
 
   /** Reads all attributes of a start tag from `offset`, or returns undefined if they match no known layout. */

@@ -56,6 +56,7 @@ interface XmlOptions {
   readonly lenient?: boolean;
 }
 
+/** Returns the root element, or the first syntax error with its character offset. */
 export function readXml(
   text: string,
   { limits = DEFAULT_LIMITS, consume, lenient = false }: XmlOptions = {},

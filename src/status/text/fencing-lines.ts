@@ -10,20 +10,21 @@ import { heading, item, type Line, styled } from "./lines.js";
 /** Failed actions get their own section unless the full history is shown. */
 export function failedFencingLines(model: StatusModel, options: DisplayOptions): Line[] {
   if (showsFullHistory(options) || !options.sections.has("fencing-failed")) return [];
-  return section("Failed Fencing Actions:", model, options, ["failed"]);
+  return fencingSection("Failed Fencing Actions:", model, options, ["failed"]);
 }
 
 export function fencingLines(model: StatusModel, options: DisplayOptions): Line[] {
-  if (showsFullHistory(options)) return section("Fencing History:", model, options, ["failed", "pending", "succeeded"]);
+  if (showsFullHistory(options))
+    return fencingSection("Fencing History:", model, options, ["failed", "pending", "succeeded"]);
   if (!options.sections.has("fencing-pending")) return [];
-  return section("Pending Fencing Actions:", model, options, ["pending"]);
+  return fencingSection("Pending Fencing Actions:", model, options, ["pending"]);
 }
 
 function showsFullHistory({ sections }: DisplayOptions): boolean {
   return sections.has("fencing-succeeded");
 }
 
-function section(
+function fencingSection(
   title: string,
   model: StatusModel,
   options: DisplayOptions,
@@ -37,6 +38,7 @@ function section(
   return records.length > 0 ? [heading(title), ...records.map((record) => fencingLine(record, options))] : [];
 }
 
+/** Keeps the newest record for each combination of target, action and state. */
 function lastOfEachKind(newestFirst: readonly FencingRecord[]): FencingRecord[] {
   const seen = new Set<string>();
   return newestFirst.filter((record) => {
@@ -46,9 +48,9 @@ function lastOfEachKind(newestFirst: readonly FencingRecord[]): FencingRecord[] 
 }
 
 function fencingLine(record: FencingRecord, options: DisplayOptions): Line {
-  const by = record.delegate ? ` by ${record.delegate}` : "";
+  const byDelegate = record.delegate ? ` by ${record.delegate}` : "";
   const last = options.fencingLevel === 3 ? "" : " last";
-  const start = `${fencingActionNoun(record.action)} of ${record.target}${by} for ${record.origin}${last} `;
+  const start = `${fencingActionNoun(record.action)} of ${record.target}${byDelegate} for ${record.origin}${last} `;
   const reason = record.reason ? ` (${record.reason})` : "";
   const at = ` at ${formatDate(record.time)}`;
   switch (record.state) {

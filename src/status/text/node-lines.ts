@@ -41,11 +41,13 @@ export function nodeLines(model: BaseStatusModel, options: DisplayOptions): Line
 }
 
 function nodeList(label: string, style: Style, nodes: readonly NodeView[]): Line[] {
-  return nodes.length > 0 ? [item(1, styled(label, style), ": ", ...bracketed(nodes.map((node) => node.name)))] : [];
+  return nodes.length > 0
+    ? [item(1, styled(label, style), ": ", ...bracketedNodeList(nodes.map((node) => node.name)))]
+    : [];
 }
 
 /** Formats node names as `[ lb1 lb2 ]`. */
-export function bracketed(names: readonly NodeName[]): Span[] {
+export function bracketedNodeList(names: readonly NodeName[]): Span[] {
   return [{ text: "[ " }, ...names.flatMap((name) => [subjectSpan("node", name), { text: " " }]), { text: "]" }];
 }
 

@@ -23,7 +23,7 @@ import { filterResources } from "../filter.js";
 import type { BaseStatusModel } from "../model.js";
 import { displayRole } from "../resources.js";
 import { heading, item, type Line, pluralize, type Span, type Style, styled, subjectSpan } from "./lines.js";
-import { bracketed } from "./node-lines.js";
+import { bracketedNodeList } from "./node-lines.js";
 
 export function resourceLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
   const title = options.inactive ? "Full List of Resources:" : "Active Resources:";
@@ -187,7 +187,7 @@ function roleLists(summarized: readonly (InstanceView | GroupView)[], clone: Clo
     });
   return (["Promoted", "Started", "Unpromoted"] as const).flatMap((role) => {
     const nodes = nodesIn(role);
-    return nodes.length > 0 ? [item(depth, styled(role, "good"), ": ", ...bracketed(nodes))] : [];
+    return nodes.length > 0 ? [item(depth, styled(role, "good"), ": ", ...bracketedNodeList(nodes))] : [];
   });
 }
 
@@ -202,7 +202,7 @@ function stoppedLines(
   const occupied = new Set(instanceViews(clone).flatMap((instance) => instance.on.map((on) => on.node)));
   const nodes = view.nodes.map((node) => node.name).filter((node) => !occupied.has(node));
   const label = clone.disabled ? "Stopped (disabled)" : "Stopped";
-  if (nodes.length > 0) return [item(depth, styled(label, "warning"), ": ", ...bracketed(nodes))];
+  if (nodes.length > 0) return [item(depth, styled(label, "warning"), ": ", ...bracketedNodeList(nodes))];
   return stopped.flatMap((instance) => cloneInstanceLines(instance, clone, depth, options));
 }
 
@@ -227,7 +227,14 @@ function instanceLine(instance: InstanceView, depth: number, layout: InstanceLay
   const state = instanceState(instance, locations, promotable);
   if (on === undefined || underNode !== undefined) return item(depth, ...start, state, ...flags);
   if (more.length > 0)
-    return item(depth, ...start, state, ...flags, " ", ...bracketed(locations.map((location) => location.node)));
+    return item(
+      depth,
+      ...start,
+      state,
+      ...flags,
+      " ",
+      ...bracketedNodeList(locations.map((location) => location.node)),
+    );
   return item(depth, ...start, state, ` ${on.node}`, ...flags);
 }
 

@@ -22,12 +22,12 @@ export function historyXml(model: StatusModel, options: DisplayOptions): XmlElem
   const nodes = filterNodes(model, options).filter(({ online }) => online);
   const histories = nodes.flatMap(({ name }) => {
     const resources = nodeHistory(name, model, options).filter(({ records }) => records.length > 0);
-    return resources.length > 0 ? [element("node", { name }, resources.map(resourceHistory))] : [];
+    return resources.length > 0 ? [element("node", { name }, resources.map(resourceHistoryXml))] : [];
   });
   return element("node_history", {}, histories);
 }
 
-function resourceHistory({ instance, failures, records }: ResourceHistory): XmlElement {
+function resourceHistoryXml({ instance, failures, records }: ResourceHistory): XmlElement {
   const { count, lastFailure } = failures;
   return element(
     "resource_history",
@@ -79,10 +79,10 @@ function failureXml({ node, record }: FailedAction): XmlElement {
 /** Lists fencing actions, newest first. */
 export function fencingXml(model: StatusModel, options: DisplayOptions): XmlElement {
   const records = visibleFencingHistory(model.state.status).filter(({ target }) => isNodeShown(target, model, options));
-  return element("fence_history", { status: 0 }, [...records].reverse().map(fenceEvent));
+  return element("fence_history", { status: 0 }, [...records].reverse().map(fenceEventXml));
 }
 
-function fenceEvent({ state, delegate, action, target, origin, time, reason }: FencingRecord): XmlElement {
+function fenceEventXml({ state, delegate, action, target, origin, time, reason }: FencingRecord): XmlElement {
   const at = origin.lastIndexOf("@");
   return element("fence_event", {
     status: state === "succeeded" ? "success" : state,

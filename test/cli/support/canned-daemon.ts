@@ -19,7 +19,10 @@ export interface CannedDaemon {
   close(): Promise<void>;
 }
 
-export async function cannedDaemon(state: ClusterState, answer: Responder = () => done("")): Promise<CannedDaemon> {
+export async function cannedDaemon(
+  state: ClusterState,
+  answer: Responder = () => doneResponse(""),
+): Promise<CannedDaemon> {
   const directory = await mkdtemp(join(tmpdir(), "quorate-cli-"));
   const socket = join(directory, "quorated.sock");
   const requests: Request[] = [];
@@ -37,7 +40,7 @@ export async function cannedDaemon(state: ClusterState, answer: Responder = () =
   return { socket, requests, close };
 }
 
-export function done(message: string): Response {
+export function doneResponse(message: string): Response {
   return { kind: "done", message };
 }
 
@@ -66,7 +69,7 @@ function respond(
     case "watch":
       return serverFrameCodec.encode({ kind: "state", id: frame.id, state });
     case "generate-token":
-      return serverFrameCodec.encode({ kind: "response", id: frame.id, response: done("a-token") });
+      return serverFrameCodec.encode({ kind: "response", id: frame.id, response: doneResponse("a-token") });
     case "request": {
       const { attempt: _, ...request } = frame.request;
       if (request.kind !== "get-state" && request.kind !== "confirm-configuration") requests.push(request);

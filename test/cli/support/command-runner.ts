@@ -38,7 +38,7 @@ export class CommandRunner {
    */
   async run(tool: string, argv: readonly string[], stopWhen?: (output: string) => boolean): Promise<ToolResult> {
     const { stdout, stderr } = this.child as { stdout: Readable; stderr: Readable };
-    const outputs = Promise.all([untilEnd(stdout), untilEnd(stderr)]);
+    const outputs = Promise.all([readToEnd(stdout), readToEnd(stderr)]);
     const end = new Promise<number | null>((resolve) => {
       this.onExit = resolve;
     });
@@ -67,7 +67,7 @@ export class CommandRunner {
   }
 }
 
-async function untilEnd(stream: Readable): Promise<string> {
+async function readToEnd(stream: Readable): Promise<string> {
   let text = "";
   return new Promise((resolve) => {
     const finish = () => {

@@ -6,7 +6,7 @@ import {
   API,
   CONFIGURATION,
   clusterState,
-  FAILED,
+  FAILED_AT,
   FENCE,
   HAPROXY,
   member,
@@ -14,8 +14,8 @@ import {
   stopped,
   VIP,
   WEB,
-} from "../../unit/tui/cluster-states.js";
-import { done } from "./canned-daemon.js";
+} from "../../unit/status/cluster-states.js";
+import { doneResponse } from "./canned-daemon.js";
 
 const ADDRESS = { ...VIP, params: { ip: "192.0.2.10" }, utilization: { cpu: "2" } };
 
@@ -45,7 +45,7 @@ export const WEB_CLUSTER = clusterState({
     view: VIEW,
     links: ["lb2", "lb3"].map((peer) => {
       const address = `198.18.0.${peer.slice(2)}`;
-      return { peer, link: 0, address, up: peer === "lb2", since: FAILED };
+      return { peer, link: 0, address, up: peer === "lb2", since: FAILED_AT };
     }),
   },
   status: { quorum: { view: VIEW.id, quorate: true, votes: 2, expected: 3, need: 2, note: "2 of 3 votes" } },
@@ -53,7 +53,7 @@ export const WEB_CLUSTER = clusterState({
     lb1: member(running(FENCE, VIP, HAPROXY, API), {
       attributes: {
         "fail-count-haproxy#monitor_10000": "1",
-        "last-failure-haproxy#monitor_10000": String(FAILED / 1000),
+        "last-failure-haproxy#monitor_10000": String(FAILED_AT / 1000),
       },
     }),
     lb2: member([...stopped(FENCE, VIP, HAPROXY), ...running(API)]),
@@ -65,12 +65,12 @@ export function acceptAll(request: Request): Response {
   switch (request.kind) {
     case "cleanup":
     case "refresh":
-      return done(`Cleaned up ${request.resource ?? "all resources"} on ${request.node ?? "all nodes"}`);
+      return doneResponse(`Cleaned up ${request.resource ?? "all resources"} on ${request.node ?? "all nodes"}`);
     case "force-operation":
       return { kind: "operation", timedOut: false, rc: request.operation === "monitor" ? 7 : 0, reason: "" };
     case "edit":
-      return done(`${request.edit.kind} done`);
+      return doneResponse(`${request.edit.kind} done`);
     default:
-      return done(`${request.kind} done`);
+      return doneResponse(`${request.kind} done`);
   }
 }

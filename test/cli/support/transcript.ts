@@ -31,9 +31,9 @@ async function runAndRecord(
   const requestCount = daemon.requests.length;
   const result = await runTool(tool, argv, daemon.socket, input, process.cwd(), environment);
   return [
-    ...rows(result.stdout).map(maskTimes),
-    ...rows(result.stderr).map((row) => `! ${row}`),
-    ...daemon.requests.slice(requestCount).flatMap((request) => rows(shown(request)).map((row) => `> ${row}`)),
+    ...splitLines(result.stdout).map(maskTimes),
+    ...splitLines(result.stderr).map((row) => `! ${row}`),
+    ...daemon.requests.slice(requestCount).flatMap((request) => splitLines(shown(request)).map((row) => `> ${row}`)),
     ...(result.exitCode === 0 ? [] : [`exit ${result.exitCode}`]),
   ].join("\n");
 }
@@ -43,6 +43,6 @@ function maskTimes(row: string): string {
   return row.replace(/(Last updated:) .*/, "$1 NOW").replace(/(tested) .* ago/, "$1 AGE ago");
 }
 
-function rows(text: string): string[] {
+function splitLines(text: string): string[] {
   return text === "" ? [] : text.replace(/\n$/, "").split("\n");
 }

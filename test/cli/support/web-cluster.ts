@@ -1,5 +1,5 @@
 /** A configuration with most kinds of object, for the tests of `crm configure`. */
-import { CONFIGURATION, clusterState, primitive } from "../../unit/tui/cluster-states.js";
+import { CONFIGURATION, clusterState, primitive } from "../../unit/status/cluster-states.js";
 
 export const BEFORE = {
   ...CONFIGURATION,

@@ -31,14 +31,16 @@ function parseSection(number: number, section: string): readonly ContractItem[] 
   const level = /`(crm [a-z]+)`/.exec(section.split("\n")[0] ?? "")?.[1] ?? "crm";
   switch (number) {
     case 1:
-      return options(
+      return parseOptionItems(
         "crm",
-        spans(section)
+        codeSpans(section)
           .filter((span) => /^(-\w\b|--)/.test(span))
           .join(" "),
       );
     case 2:
-      return spans(section).flatMap((span) => (span.startsWith("crm ") ? commands("crm", span.slice(4)) : []));
+      return codeSpans(section).flatMap((span) =>
+        span.startsWith("crm ") ? parseCommandItems("crm", span.slice(4)) : [],
+      );
     case 3:
     case 4:
       return [...section.matchAll(/^\| *(?:▲ )?(`.*?`(?:[^|]|\\\|)*)(?<!\\)\|/gm)].flatMap(([, cell = ""]) =>
@@ -47,13 +49,13 @@ function parseSection(number: number, section: string): readonly ContractItem[] 
     case 5:
     case 6:
       return [
-        ...fenced(section).flatMap((line) => parseUsageLine(level, line)),
+        ...codeBlockLines(section).flatMap((line) => parseUsageLine(level, line)),
         ...parseList(level, (/^- ▲ (.*)$/m.exec(section)?.[1] ?? "").replaceAll(`${level} `, "")),
       ];
     case 7:
       return section.split(/^- | · (?=`)|, (?=`[a-z]+ …`)/m).flatMap(parseLevel);
     case 8:
-      return options("crm_mon", fenced(section).join(" "));
+      return parseOptionItems("crm_mon", codeBlockLines(section).join(" "));
     case 9:
       return section
         .split(/\*\*(?=[a-z])/)
@@ -64,18 +66,18 @@ function parseSection(number: number, section: string): readonly ContractItem[] 
   }
 }
 
-function spans(text: string): readonly string[] {
+function codeSpans(text: string): readonly string[] {
   return [...text.matchAll(/`([^`]+)`/g)].map(([, span = ""]) => span.replaceAll("\\|", "|"));
 }
 
-function fenced(section: string): readonly string[] {
+function codeBlockLines(section: string): readonly string[] {
   return (/^```\n(.*?)^```/ms.exec(section)?.[1] ?? "").split("\n");
 }
 
 /** Parses a list such as `show [NODE]`, `start RSC / stop RSC`. Aliases follow in parentheses. */
 function parseList(command: string, text: string): readonly ContractItem[] {
-  const others = [...text.matchAll(/\((`[^)]*`)\)/g)].flatMap(([, list = ""]) => spans(list).join(" ").split(" "));
-  const named = spans(text.replace(/\(`[^)]*`\)/g, "")).flatMap((span) => commands(command, span));
+  const others = [...text.matchAll(/\((`[^)]*`)\)/g)].flatMap(([, list = ""]) => codeSpans(list).join(" ").split(" "));
+  const named = codeSpans(text.replace(/\(`[^)]*`\)/g, "")).flatMap((span) => parseCommandItems(command, span));
   return [...named, ...others.map((word) => ({ command, word }))];
 }
 
@@ -88,7 +90,7 @@ function parseUsageLine(command: string, text: string): readonly ContractItem[] 
   const parts = line.split(/ {3,}/);
   const usages = parts.slice(/^\s/.test(line) ? 2 : 0).filter((part) => !/ = |^[A-Z]/.test(part));
   const [, alias = ""] = /\((?:alias: )?([a-z]+)[;)]/.exec(line) ?? [];
-  return commands(command, [...usages, alias].join(" ").replace(/\([^)]*\)|\.\.\. as .*/g, ""));
+  return parseCommandItems(command, [...usages, alias].join(" ").replace(/\([^)]*\)|\.\.\. as .*/g, ""));
 }
 
 /** Parses a list such as `ra classes`, `list CLASS`, whose first word is the level. */
@@ -102,18 +104,18 @@ function parseLevel(text: string): readonly ContractItem[] {
  * Extracts the literal words of a usage string such as `standby [--all | NODE...] [reboot|forever]`, skipping `KEY=`
  * names.
  */
-function commands(command: string, usage: string): readonly ContractItem[] {
+function parseCommandItems(command: string, usage: string): readonly ContractItem[] {
   const words = usage.matchAll(/(?<![\w$:./<-])(?:--)?[a-z][\w-]*(?![\w=:./-])/g);
   return [...words].map(([word]) => ({ command, word }));
 }
 
 function parseTool(text: string): readonly ContractItem[] {
   const [command = ""] = /^[a-z][\w-]*/.exec(text) ?? [];
-  const found = options(command, spans(text).join(" "));
+  const found = parseOptionItems(command, codeSpans(text).join(" "));
   return found.length > 0 ? found : [{ command, word: "" }];
 }
 
-function options(command: string, text: string): readonly ContractItem[] {
+function parseOptionItems(command: string, text: string): readonly ContractItem[] {
   const found = text.replace(/\([^)]*\)/g, "").matchAll(/(?<![\w$*'-])(--[a-z][\w-]*|-[\w$?])(?![\w-])/g);
   return [...found].map(([, word = ""]) => ({ command, word }));
 }

@@ -31,13 +31,13 @@ interface CommandPart {
 /** Splits a line at its level. The words before the level belong to `crm` itself. */
 function splitByLevel(text: string, levels: ReadonlySet<string>): readonly CommandPart[] {
   const [tool = "", ...words] = splitWords(text.replace(/^\w+=\S* /, ""));
-  const at = words.findIndex((word) => levels.has(`${tool} ${word}`));
-  const part = (command: string, some: readonly string[]) => ({
+  const levelIndex = words.findIndex((word) => levels.has(`${tool} ${word}`));
+  const part = (command: string, partWords: readonly string[]) => ({
     command,
-    words: new Set(some.flatMap((word) => [word, ...word.split(/[=:]/)])),
+    words: new Set(partWords.flatMap((word) => [word, ...word.split(/[=:]/)])),
   });
-  if (at < 0) return [part(tool, words)];
-  return [part(tool, words.slice(0, at)), part(`${tool} ${words[at]}`, words.slice(at))];
+  if (levelIndex < 0) return [part(tool, words)];
+  return [part(tool, words.slice(0, levelIndex)), part(`${tool} ${words[levelIndex]}`, words.slice(levelIndex))];
 }
 
 function evaluate(lines: readonly LineResult[]): Pick<ItemCoverage, "verdict" | "reason"> {

@@ -16,8 +16,8 @@ import {
   haproxyWithoutFailback,
   mysqlProxy,
   nginxWithWeights,
-  noArticles,
   severalInstances,
+  skipWithoutArticles,
 } from "../../unit/formats/keepalived/classic-setups.js";
 import { alignedLines } from "../ocf/table.js";
 
@@ -47,7 +47,7 @@ function classifyLines(file: NodeFile): ReadonlyMap<number, LineClass> {
   return classes;
 }
 
-function row(name: string, file: NodeFile): readonly string[] {
+function countFileLines(name: string, file: NodeFile): readonly string[] {
   const classes = [...classifyLines(file).values()];
   const count = (lineClass: LineClass) => classes.filter((each) => each === lineClass).length;
   total.understood += classes.length - count("unknown");
@@ -61,17 +61,17 @@ function row(name: string, file: NodeFile): readonly string[] {
 
 const total = { understood: 0, lines: 0 };
 
-function read(file: string): TextFile {
+function readTextFile(file: string): TextFile {
   return { file, text: readFileSync(file, "utf8") };
 }
 
 function filesToRead(given: readonly string[]): readonly (readonly [string, NodeFile])[] {
-  if (given.length > 0) return given.map((file) => [file, { ...read(file), node: "lb1" }]);
+  if (given.length > 0) return given.map((file) => [file, { ...readTextFile(file), node: "lb1" }]);
   const samples = readdirSync(SAMPLES).filter((name) => name.startsWith("keepalived.conf"));
-  const setups = noArticles ? [] : [haproxyWithoutFailback, mysqlProxy, nginxWithWeights, severalInstances];
+  const setups = skipWithoutArticles ? [] : [haproxyWithoutFailback, mysqlProxy, nginxWithWeights, severalInstances];
   return [
     // One sample has conditional lines for two hosts; "high" is one of them.
-    ...samples.map((name) => [name, { ...read(join(SAMPLES, name)), node: "high" }] as const),
+    ...samples.map((name) => [name, { ...readTextFile(join(SAMPLES, name)), node: "high" }] as const),
     ...setups.flatMap((setup) => setup().files.map((file) => [`${setup.name} ${file.node}`, file] as const)),
   ];
 }
@@ -81,7 +81,7 @@ const command = createCommand(
   "Count the lines that the keepalived importer understands.",
 ).argument("[file...]", "keepalived.conf files (default: Debian's samples and the published setups)");
 const files = parseOrExit((args) => command.parse(args, { from: "user" })).args;
-const rows = filesToRead(files).map(([name, file]) => row(name, file));
+const rows = filesToRead(files).map(([name, file]) => countFileLines(name, file));
 for (const line of alignedLines([["file", "understood", "used", "not needed", "alternative"], ...rows]))
   console.log(line);
 console.log(`\n${total.understood} of ${total.lines} lines understood`);

@@ -41,11 +41,11 @@ class LifeCycle {
   async begin(runner: ScenarioRunner): Promise<void> {
     await runner.waitUntilWorking(this.scenario);
     const { foundMs, recoveredMs } = await runner.breakAndRecover(this.scenario);
-    this.steps.push(seconds(foundMs), seconds(recoveredMs));
+    this.steps.push(formatSeconds(foundMs), formatSeconds(recoveredMs));
   }
 
   async failOver(runner: ScenarioRunner): Promise<void> {
-    this.steps.push(seconds(await runner.waitUntilWorking(this.scenario)));
+    this.steps.push(formatSeconds(await runner.waitUntilWorking(this.scenario)));
   }
 
   async end(runner: ScenarioRunner): Promise<void> {
@@ -64,6 +64,6 @@ class LifeCycle {
   }
 }
 
-function seconds(ms: number): string {
+function formatSeconds(ms: number): string {
   return `${(ms / 1000).toFixed(1)} s`;
 }

@@ -16,31 +16,31 @@ import { Lab } from "../../../lab/lab.js";
 import { insideLab, onShutdownRequest, runIsolated, whyLabUnavailable } from "../../../lab/namespaces/isolation.js";
 import { overlaySystemDirectories } from "../../../lab/namespaces/system-overlay.js";
 import { runLifeCycles } from "./life-cycles.js";
-import { checkAgent, type Finding, privateExecutor, thirdPartyAgents } from "./survey.js";
+import { type AgentFinding, checkAgent, privateExecutor, thirdPartyAgents } from "./survey.js";
 import { formatSurvey } from "./table.js";
 
 const DIRECTORY_VARIABLE = "QUORATE_CONFORMANCE_DIRECTORY";
 const GRACE_MS = 5000;
 const EXIT_SIGTERM = 128 + 15;
 
-async function launch(life: boolean): Promise<number> {
-  const obstacle =
+async function launch(withLifeCycles: boolean): Promise<number> {
+  const unavailableReason =
     process.getuid?.() === 0 ? (labToolsMissing() ?? whyLabUnavailable()) : "root privileges are required";
-  if (obstacle) {
-    console.error(`cannot run the agents: ${obstacle}`);
+  if (unavailableReason) {
+    console.error(`cannot run the agents: ${unavailableReason}`);
     return 1;
   }
   const directory = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
   const env = { [DIRECTORY_VARIABLE]: directory };
   const code = await runIsolated(fileURLToPath(import.meta.url), process.argv.slice(2), { env, graceMs: GRACE_MS });
-  if (code === 0 || !life) rmSync(directory, { recursive: true, force: true });
+  if (code === 0 || !withLifeCycles) rmSync(directory, { recursive: true, force: true });
   else console.log(`logs: ${directory}`);
   return code;
 }
 
 async function survey(): Promise<number> {
   const executor = privateExecutor();
-  const findings: Finding[] = [];
+  const findings: AgentFinding[] = [];
   for (const agent of thirdPartyAgents()) findings.push(await checkAgent(agent, executor));
   executor.close();
   console.log(formatSurvey(findings).join("\n"));

@@ -20,7 +20,7 @@ const TIME_LIMIT_MS = 20_000;
 /** `valid`: the agent accepts the parameters. `rejected`: it rejects them with a standard exit code. */
 export type Verdict = "valid" | "rejected" | "failed";
 
-export interface Finding {
+export interface AgentFinding {
   /** `ocf:heartbeat:IPaddr2`. */
   readonly agent: string;
   readonly metadata: MetadataLookup;
@@ -48,7 +48,7 @@ export function privateExecutor(): Executor {
   return new Executor({ runDirectory, stateDirectory, socket: `${runDirectory}/quorated.sock` }, listeners);
 }
 
-export async function checkAgent(agent: AgentName, executor: Executor): Promise<Finding> {
+export async function checkAgent(agent: AgentName, executor: Executor): Promise<AgentFinding> {
   const metadata = await readAgentMetadata(agent);
   const name = formatAgent(agent);
   const result = await executor.runOperation({

@@ -1,7 +1,7 @@
 /** Formats the results of the agent survey as an aligned table with totals. */
-import { type Finding, formatMetadata, formatResult, type Verdict } from "./survey.js";
+import { type AgentFinding, formatMetadata, formatResult, type Verdict } from "./survey.js";
 
-export function formatSurvey(findings: readonly Finding[]): readonly string[] {
+export function formatSurvey(findings: readonly AgentFinding[]): readonly string[] {
   const rows = findings.map(({ agent, metadata, result, verdict }) => [
     agent.replace(/^ocf:/, ""),
     formatMetadata(metadata),

@@ -16,7 +16,7 @@ import { readXml } from "../../../src/formats/xml/reader.js";
 import { Random } from "../../../src/sim/random.js";
 import { readCase } from "../scheduler/compare.js";
 import { graphOutcome, outcomeDifference, printedOutcome } from "../scheduler/outcome.js";
-import { type Case, inputPath, isSupported, SUITE, suiteCases } from "../suite.js";
+import { inputPath, isSupported, SUITE, type SuiteCase, suiteCases } from "../suite.js";
 import { mutateCib } from "./mutations.js";
 
 interface Options {
@@ -48,7 +48,7 @@ console.log((await run([options.peer, "--version"])).stdout.split("\n")[0]);
 for (const one of cases) await compareMutants(one);
 console.log(`same: ${counts.same}, different: ${counts.different} (saved in ${out}), invalid: ${counts.invalid}`);
 
-async function compareMutants(one: Case): Promise<void> {
+async function compareMutants(one: SuiteCase): Promise<void> {
   const original = withLegacyNames(readFileSync(inputPath(one.name), "utf8"));
   const parsed = readXml(original);
   if (parsed.kind === "error" || (await compare(one, original))?.length !== 0) return;
@@ -64,7 +64,7 @@ async function compareMutants(one: Case): Promise<void> {
 }
 
 /** Returns violations and differences, or undefined if either program rejects the CIB. */
-async function compare(one: Case, text: string): Promise<string[] | undefined> {
+async function compare(one: SuiteCase, text: string): Promise<string[] | undefined> {
   if (readCib(text, one.name, { notes: false }).problems.length > 0) return undefined;
   const { stdout } = await run([options.peer, "-p", "-S", ...one.args], { input: text, env: { LC_ALL: "C" } });
   if (!stdout.includes("Revised Cluster Status")) return undefined;

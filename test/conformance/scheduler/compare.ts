@@ -5,13 +5,13 @@ import type { ScheduleInput } from "../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
 import { readCib, toSchedulerInput } from "../../../src/formats/cib-xml/reader.js";
 import { formatProblem } from "../../../src/formats/common/problem.js";
-import { type Case, inputPath, readExpected } from "../suite.js";
+import { inputPath, readExpected, type SuiteCase } from "../suite.js";
 import { ORDERING_EXCEPTIONS } from "./differences.js";
 import { compareOrderings } from "./orderings.js";
 import { graphOutcome, outcomeDifference, printedOutcome } from "./outcome.js";
 
 /** Reads the case's CIB, or `text` in its place. Throws if the CIB is invalid. */
-export function readCase({ name, args }: Case, text = readFileSync(inputPath(name), "utf8")): ScheduleInput {
+export function readCase({ name, args }: SuiteCase, text = readFileSync(inputPath(name), "utf8")): ScheduleInput {
   const document = readCib(text, name, { notes: false });
   if (document.problems.length > 0) throw new Error(document.problems.map(formatProblem).join("\n"));
   const { now } = chooseTime(args[0] === "-t" ? args[1] : undefined, document.executionDate);
@@ -19,7 +19,7 @@ export function readCase({ name, args }: Case, text = readFileSync(inputPath(nam
 }
 
 /** Orderings are compared only if the outcomes agree. */
-export function compareCase(one: Case) {
+export function compareCase(one: SuiteCase) {
   const { graph, violations } = runScheduler(readCase(one));
   const expected = printedOutcome(readExpected(one.name, "summary"));
   const difference = outcomeDifference(expected, graphOutcome(graph));

@@ -1,4 +1,4 @@
-/** Corpus cases in which Quorate deliberately differs from Pacemaker. docs/concepts/scheduler.md describes the classes. */
+/** Corpus cases in which Quorate deliberately differs from Pacemaker. docs/concepts/scheduler.md lists the classes. */
 
 /**
  * - `tie`: both placements are valid and have the same score.

@@ -3,7 +3,7 @@
  * Pacemaker, `+` only Quorate), verifier violations and totals.
  */
 import { createCommand, parseOrExit } from "../../../lab/common/command-line.js";
-import { type Case, isSupported, SUITE, suiteCases } from "../suite.js";
+import { isSupported, SUITE, type SuiteCase, suiteCases } from "../suite.js";
 import { compareCase } from "./compare.js";
 import { OUTCOME_DIFFERENCES } from "./differences.js";
 
@@ -33,7 +33,7 @@ const unexplained = agreeing.flatMap(({ unexplainedOrderings }) => unexplainedOr
 console.log(`outcome ${agreeing.length} of ${cases.length}, idle ${countIdle(agreeing)} of ${countIdle(results)}`);
 console.log(`orderings ${expected - missing} of ${expected}, ${unexplained} missing without an explanation`);
 
-function reportCase(one: Case) {
+function reportCase(one: SuiteCase) {
   try {
     const result = compareCase(one);
     const [kind] = OUTCOME_DIFFERENCES[one.name] ?? [];

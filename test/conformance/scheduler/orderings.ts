@@ -2,7 +2,7 @@
 import type { TransitionGraph } from "../../../src/core/scheduler/graph.js";
 import { childOf, childrenOf, type XmlElement } from "../../../src/formats/xml/element.js";
 import { readXml } from "../../../src/formats/xml/reader.js";
-import { actionLabel, label } from "./outcome.js";
+import { actionLabel, outcomeLabel } from "./outcome.js";
 
 interface Vertex {
   readonly id: number;
@@ -51,7 +51,7 @@ function readVertices(xml: string): Vertex[] {
 
 function elementLabel(action: XmlElement): string | undefined {
   const { operation, on_node: node } = action.attributes;
-  if (action.tag === "rsc_op") return label(operation, childOf(action, "primitive")?.attributes.id, node);
+  if (action.tag === "rsc_op") return outcomeLabel(operation, childOf(action, "primitive")?.attributes.id, node);
   if (action.tag !== "crm_event" || operation !== "stonith") return undefined;
-  return label("fence", childOf(action, "attributes")?.attributes.CRM_meta_stonith_action, node);
+  return outcomeLabel("fence", childOf(action, "attributes")?.attributes.CRM_meta_stonith_action, node);
 }

@@ -7,13 +7,13 @@ import type { Action, TransitionGraph } from "../../../src/core/scheduler/graph.
 const CHANGES = ["start", "stop", "promote", "demote", "migrate_to", "migrate_from", "reload", "reload-agent", "fence"];
 
 /** Returns undefined for operations that change no state, such as monitors and notifications. */
-export function label(operation = "", subject = "", node = ""): string | undefined {
+export function outcomeLabel(operation = "", subject = "", node = ""): string | undefined {
   return CHANGES.includes(operation) ? `${operation} ${subject.replace(/:\d+$/, "")} ${node}` : undefined;
 }
 
 export function actionLabel(action: Action): string | undefined {
-  if (action.kind === "fence") return label("fence", action.action, action.node);
-  return action.kind === "resource" ? label(action.operation, action.resource, action.node) : undefined;
+  if (action.kind === "fence") return outcomeLabel("fence", action.action, action.node);
+  return action.kind === "resource" ? outcomeLabel(action.operation, action.resource, action.node) : undefined;
 }
 
 export function graphOutcome(graph: TransitionGraph): string[] {
@@ -25,8 +25,8 @@ export function printedOutcome(output: string): string[] {
   const fencing = [...output.matchAll(/\* Fencing (\S+) \((\w+)\)/g)];
   const operations = [...output.matchAll(/\* Resource action: (\S+) +(\S+) on (\S+)/g)];
   return [
-    ...fencing.flatMap(([, node, action]) => label("fence", action, node) ?? []),
-    ...operations.flatMap(([, resource, operation, node]) => label(operation, resource, node) ?? []),
+    ...fencing.flatMap(([, node, action]) => outcomeLabel("fence", action, node) ?? []),
+    ...operations.flatMap(([, resource, operation, node]) => outcomeLabel(operation, resource, node) ?? []),
   ];
 }
 

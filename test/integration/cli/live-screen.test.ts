@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
-import { type CannedDaemon, cannedDaemon, done } from "../../cli/support/canned-daemon.js";
-import { clusterState } from "../../unit/tui/cluster-states.js";
+import { type CannedDaemon, cannedDaemon, doneResponse } from "../../cli/support/canned-daemon.js";
+import { clusterState } from "../../unit/status/cluster-states.js";
 
 const skip = spawnSync("tmux", ["-V"]).status === 0 ? false : "needs tmux";
 const LAUNCHER = join(process.env.QUORATE_ROOT ?? process.cwd(), "bin/crm_mon.js");
@@ -16,7 +16,7 @@ let daemon: CannedDaemon;
 
 before(async () => {
   daemon = await cannedDaemon(clusterState(), (request) =>
-    request.kind === "get-journal" ? { kind: "journal", entries: [] } : done(""),
+    request.kind === "get-journal" ? { kind: "journal", entries: [] } : doneResponse(""),
   );
 });
 

@@ -19,7 +19,7 @@ import {
   record,
   running,
   VIP,
-} from "../../unit/tui/cluster-states.js";
+} from "../../unit/status/cluster-states.js";
 
 const SCHEMA = "/usr/share/pacemaker/api/api-result.rng";
 

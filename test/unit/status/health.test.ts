@@ -18,7 +18,7 @@ import {
   stopped,
   VIP,
   WEB,
-} from "../tui/cluster-states.js";
+} from "./cluster-states.js";
 
 function health(state: ClusterState): string {
   const { exitCode, text } = checkHealth(buildStatusModel(state, NOW));

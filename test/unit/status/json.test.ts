@@ -18,7 +18,7 @@ import {
   record,
   running,
   VIP,
-} from "../tui/cluster-states.js";
+} from "./cluster-states.js";
 
 const path = join(process.env.QUORATE_ROOT ?? process.cwd(), "src/status/status.schema.json");
 const schema: object = JSON.parse(readFileSync(path, "utf8"), (_, value) => forbidExtraFields(value));

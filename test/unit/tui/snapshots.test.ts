@@ -1,6 +1,6 @@
 /**
- * Compares complete 80x24 frames of the live screen with the snapshots in snapshots.txt. `>word<` marks the selection. Run
- * with REWRITE=1 to update the snapshots, then review the diff.
+ * Compares complete 80x24 frames of the live screen with the snapshots in snapshots.txt. `>word<` marks the selection.
+ * Run with REWRITE=1 to update the snapshots, then review the diff.
  */
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -23,7 +23,7 @@ import {
   running,
   stopped,
   VIP,
-} from "./cluster-states.js";
+} from "../status/cluster-states.js";
 
 const FILE = join(process.env.QUORATE_ROOT ?? process.cwd(), "test/unit/tui/snapshots.txt");
 
@@ -51,7 +51,7 @@ const LEASED = clusterState({
 
 const VIEW = { epoch: 7, node: "lb2", incarnation: 1 };
 
-function live(state: ClusterState, ...keys: readonly string[]): LiveModel {
+function liveModel(state: ClusterState, ...keys: readonly string[]): LiveModel {
   const opened = applyState(newLiveModel(DEFAULT_DISPLAY, 24, 80), state, NOW);
   return keys.reduce((model, key) => {
     const pressed = pressKey(model, key, NOW);
@@ -61,9 +61,9 @@ function live(state: ClusterState, ...keys: readonly string[]): LiveModel {
 }
 
 const MODELS: Readonly<Record<string, LiveModel>> = {
-  "a healthy cluster": live(HEALTHY),
-  "problems and pending actions precede the status": live(FAILING_CLUSTER),
-  "failover of a leased address": applyJournal(live(LEASED), [
+  "a healthy cluster": liveModel(HEALTHY),
+  "problems and pending actions precede the status": liveModel(FAILING_CLUSTER),
+  "failover of a leased address": applyJournal(liveModel(LEASED), [
     {
       id: { view: VIEW, number: 1 },
       time: NOW - 50,
@@ -71,13 +71,13 @@ const MODELS: Readonly<Record<string, LiveModel>> = {
       event: { kind: "view", members: ["lb2", "lb3"], joined: [], lost: ["lb1"], left: [] },
     },
   ]),
-  "the action menu of a resource": live(HEALTHY, "/", "v", "i", "p", "enter", "a"),
-  "a node in detail": live(HEALTHY, "enter"),
-  "the connection is lost": markDisconnected(live(HEALTHY), "no cluster daemon answers", NOW - 4000),
-  "the help screen": live(HEALTHY, "?"),
+  "the action menu of a resource": liveModel(HEALTHY, "/", "v", "i", "p", "enter", "a"),
+  "a node in detail": liveModel(HEALTHY, "enter"),
+  "the connection is lost": markDisconnected(liveModel(HEALTHY), "no cluster daemon answers", NOW - 4000),
+  "the help screen": liveModel(HEALTHY, "?"),
 };
 
-function shown(model: LiveModel): string {
+function screenText(model: LiveModel): string {
   const lines = renderFrame(model, NOW).map((line) =>
     line.map(({ text, style }) => (style === "selected" ? `>${text}<` : text)).join(""),
   );
@@ -99,7 +99,7 @@ after(() => {
   writeFileSync(
     FILE,
     Object.entries(MODELS)
-      .map(([name, model]) => `# ${name}\n${shown(model)}`)
+      .map(([name, model]) => `# ${name}\n${screenText(model)}`)
       .join(""),
   );
 });
@@ -110,6 +110,6 @@ test("snapshots.txt has exactly one snapshot per case", () => {
 
 for (const [name, model] of Object.entries(MODELS)) {
   test(`live screen: ${name}`, () => {
-    if (!process.env.REWRITE) assert.equal(shown(model), expected.get(name));
+    if (!process.env.REWRITE) assert.equal(screenText(model), expected.get(name));
   });
 }

@@ -31,12 +31,12 @@ export const CLUSTER: Commands = {
   quorum: {
     arguments: "[show|set|unset|cancel-wait] [settings...]",
     summary: "Show or change the quorum options: set NAME VALUE..., unset NAME..., or cancel-wait to end wait_for_all.",
-    run: quorum,
+    run: quorumCommand,
   },
   add: {
     arguments: "<node> <addresses> [id] [votes]",
     summary: "Add a node, with one address per link (A,B). Its vote counts once it has joined.",
-    run: add,
+    run: addNode,
   },
   remove: {
     arguments: "[nodes...]",
@@ -63,7 +63,7 @@ async function removeNodes(call: Invocation): Promise<number> {
   return ExitCode.ok;
 }
 
-async function quorum({ args, session, line }: Invocation): Promise<number> {
+async function quorumCommand({ args, session, line }: Invocation): Promise<number> {
   const [action = "show", ...rest] = args;
   switch (action) {
     case "show":
@@ -98,7 +98,7 @@ async function quorum({ args, session, line }: Invocation): Promise<number> {
   }
 }
 
-async function add({ args, session, line }: Invocation): Promise<number> {
+async function addNode({ args, session, line }: Invocation): Promise<number> {
   const message = await session.request(membershipChangeRequest(addNodeEdit(args), line, session.options.force));
   if (message) session.info(message);
   session.info(

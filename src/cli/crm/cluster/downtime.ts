@@ -41,18 +41,18 @@ export class DowntimeTracker {
 /** The history ids of the primitives that are available on some node. One instance of a clone is enough. */
 export function availableServices(view: ClusterView): ReadonlySet<string> {
   return new Set(
-    services(view)
+    serviceInstances(view)
       .filter(isAvailable)
       .map(({ historyId }) => historyId),
   );
 }
 
 export function servicesOn(view: ClusterView, node: NodeName): readonly string[] {
-  const onNode = services(view).filter(({ on }) => on.some((place) => place.node === node));
+  const onNode = serviceInstances(view).filter(({ on }) => on.some((place) => place.node === node));
   return sortedNames(new Set(onNode.map(({ historyId }) => historyId)));
 }
 
-function services({ resources }: ClusterView): readonly InstanceView[] {
+function serviceInstances({ resources }: ClusterView): readonly InstanceView[] {
   return resources.flatMap(instanceViews).filter(({ agent }) => agent.class !== "stonith");
 }
 

@@ -108,10 +108,13 @@ function busiestNode(state: ClusterState): NodeName {
 function checkReady(state: ClusterState, node: NodeName, services: readonly string[]): void {
   if (services.length === 0)
     throw new CommandError(ExitCode.error, `no resources are running on ${node}; specify another node`);
-  const busy = describeActivity(state);
-  if (busy) throw new CommandError(ExitCode.temporary, `the cluster is busy (${busy}); try again when it is idle`);
-  const ready = clusterView(state).nodes.filter(({ name, online, standby }) => name !== node && online && !standby);
-  if (ready.length === 0)
+  const activity = describeActivity(state);
+  if (activity)
+    throw new CommandError(ExitCode.temporary, `the cluster is busy (${activity}); try again when it is idle`);
+  const takeoverNodes = clusterView(state).nodes.filter(
+    ({ name, online, standby }) => name !== node && online && !standby,
+  );
+  if (takeoverNodes.length === 0)
     throw new CommandError(ExitCode.unsafe, `no other node is available to take over the resources of ${node}`);
 }
 

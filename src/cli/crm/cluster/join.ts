@@ -1,8 +1,8 @@
 /**
  * `crm cluster join TOKEN`: makes this machine a node of the cluster that issued the token.
  *
- * Nothing is written locally until a member has accepted the request (client/join-client.ts). The member accepts repeated
- * requests until the node has first come online, so an interrupted join can be run again. The two-node quorum options
+ * Nothing is written locally until a member has accepted the request (client/join-client.ts). The member accepts
+ * repeated requests until the node has first come online, so an interrupted join can be run again. The two-node quorum options
  * are set once the second node has joined (core/joining/admission.ts).
  */
 import {
@@ -83,7 +83,7 @@ async function join(call: Invocation): Promise<number> {
   const log: ProgressLog = options.quiet === true ? () => undefined : (info) => session.info(info);
 
   let welcome: JoinWelcome | undefined;
-  const welcomed = () => welcome as JoinWelcome;
+  const receivedWelcome = () => welcome as JoinWelcome;
   const watchdog = options.watchdog === undefined ? {} : { watchdog: { device: String(options.watchdog) } };
   const requestAdmission = async () => {
     welcome = await requestWithRetry(token, joiner);
@@ -93,8 +93,8 @@ async function join(call: Invocation): Promise<number> {
   const description = `ask ${token.addresses[0]} to add ${joiner.node} (${addresses.join(", ")}) to the cluster ${token.cluster}`;
   const steps = [
     { description, isDone: () => hasJoined(session), run: requestAdmission },
-    keyStep(() => welcomed().key),
-    configStep(() => printQuorateYaml({ ...welcomed(), membership: welcomed().layout, ...watchdog })),
+    keyStep(() => receivedWelcome().key),
+    configStep(() => printQuorateYaml({ ...receivedWelcome(), membership: receivedWelcome().layout, ...watchdog })),
     startStep(),
   ];
   await runSteps(log, steps, dryRun);

@@ -16,6 +16,7 @@ interface OwnAddress {
   readonly address: string;
 }
 
+/** The host name without its domain. Throws CommandError if it is `localhost` or not a valid node name. */
 export function machineName(): NodeName {
   const name = hostname().split(".")[0] ?? "";
   if (isNodeName(name) && name !== "localhost") return name;
@@ -32,8 +33,8 @@ export async function chooseAddresses(interfaces: readonly string[]): Promise<re
   if (interfaces.length > 0) return interfaces.map((word) => resolveInterface(word, own));
   const [only, ...more] = own;
   if (only && more.length === 0) return [only.address];
-  const outside = await findSourceAddresses(EXTERNAL_TARGET).catch(() => []);
-  if (outside.length > 0) return outside;
+  const defaultRouteAddresses = await findSourceAddresses(EXTERNAL_TARGET).catch(() => []);
+  if (defaultRouteAddresses.length > 0) return defaultRouteAddresses;
   const found = own.map(({ device, address }) => `${device} (${address})`).join(", ") || "none";
   throw new CommandError(
     ExitCode.error,

@@ -24,6 +24,7 @@ export function addNodeEdit(args: readonly string[]): MembershipEdit {
   };
 }
 
+/** Throws a usage error that calls the value `label`. */
 export function parseWholeNumber(label: string, text: string): number {
   if (/^\d{1,10}$/.test(text)) return Number(text);
   throw usageError(`${label} must be a whole number, not '${text}'`);
@@ -46,6 +47,7 @@ export function parseQuorumSettings(args: readonly string[]): Values {
   return values;
 }
 
+/** Returns `name`. Throws CommandError if it is an unknown or unsupported quorum option. */
 export function checkQuorumOption(name: string): string {
   if (Object.hasOwn(QUORUM_OPTIONS, name)) return name;
   if (Object.hasOwn(UNSUPPORTED_OPTIONS, name)) throw notSupported(name, UNSUPPORTED_OPTIONS[name]);

@@ -1,4 +1,4 @@
-/** `crm cluster rotate-key`. The DC performs the rotation (core/node/config/key-rotation.ts); the command only waits. */
+/** `crm cluster rotate-key`. The DC performs the rotation (core/node/config/key-rotation.ts); the command waits. */
 
 import { ExitCode } from "../../common/exit-codes.js";
 import { waitForRotation } from "../../operations/key-rotation.js";

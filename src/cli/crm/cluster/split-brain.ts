@@ -11,11 +11,11 @@ const TABLE = "quorate_crash_test";
 
 /** Drops all traffic to and from `addresses` for `durationMs`. Returns a function that removes the rules early. */
 export async function isolateFrom(addresses: readonly string[], durationMs: Millis): Promise<() => Promise<void>> {
-  await nft(rules(addresses, durationMs));
-  return () => nft(`delete table inet ${TABLE}`);
+  await runNft(buildDropRules(addresses, durationMs));
+  return () => runNft(`delete table inet ${TABLE}`);
 }
 
-function rules(addresses: readonly string[], durationMs: Millis): string {
+function buildDropRules(addresses: readonly string[], durationMs: Millis): string {
   const families = [
     { type: "ipv4_addr", match: "ip", members: addresses.filter((address) => !address.includes(":")) },
     { type: "ipv6_addr", match: "ip6", members: addresses.filter((address) => address.includes(":")) },
@@ -33,7 +33,7 @@ function rules(addresses: readonly string[], durationMs: Millis): string {
   return [reset, `table inet ${TABLE} {`, ...sets, chain("input", "saddr"), chain("output", "daddr"), "}\n"].join("\n");
 }
 
-async function nft(script: string): Promise<void> {
+async function runNft(script: string): Promise<void> {
   const { code, stderr } = await runProcess("nft", ["-f", "-"], Buffer.from(script));
   if (code !== 0) throw new CommandError(ExitCode.error, `nft: ${stderr.trim()}`);
 }

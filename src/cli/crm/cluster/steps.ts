@@ -8,6 +8,7 @@ export interface SetupStep {
 
 export type ProgressLog = (text: string) => void;
 
+/** Runs the steps that are not done yet, in order. With `dryRun`, only logs them. */
 export async function runSteps(log: ProgressLog, steps: readonly SetupStep[], dryRun: boolean): Promise<void> {
   for (const { description, isDone, run } of steps) {
     if (await isDone()) log(`already done: ${description}`);

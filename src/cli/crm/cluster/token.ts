@@ -18,10 +18,10 @@ export const TOKEN: Command = {
     { flags: "--ttl <duration>", summary: "For create: lifetime of the token (default: 1h, maximum: 24h)." },
     { flags: "--all", summary: "For revoke: revoke all tokens." },
   ],
-  run: token,
+  run: tokenCommand,
 };
 
-async function token({ args: [action = "create", id], options, session }: Invocation): Promise<number> {
+async function tokenCommand({ args: [action = "create", id], options, session }: Invocation): Promise<number> {
   const { uses, ttl, all } = options;
   if (action !== "create" && (uses ?? ttl) !== undefined) throw usageError("--uses and --ttl apply only to create");
   if (action !== "revoke" && (id ?? all) !== undefined) throw usageError("an id and --all apply only to revoke");

@@ -14,7 +14,7 @@ import type { Invocation } from "../command.js";
 import { membershipChangeRequest } from "./membership-requests.js";
 
 /** Maps crmsh's options to quorum options. */
-const SETTINGS = {
+const QUORUM_OPTION_NAMES = {
   qdevicePort: "witness_port",
   qdeviceAlgo: "witness_algorithm",
   qdeviceTieBreaker: "witness_tie_breaker",
@@ -33,7 +33,7 @@ export async function addWitness({ options, session, line }: Invocation): Promis
     session.info("the witness was not added; run this command again once it is running");
     return ExitCode.error;
   }
-  const given = Object.entries(SETTINGS).filter(([option]) => options[option] !== undefined);
+  const given = Object.entries(QUORUM_OPTION_NAMES).filter(([option]) => options[option] !== undefined);
   const settings = Object.fromEntries(given.map(([option, name]) => [name, String(options[option])]));
   // two_node applies only to two nodes without a third vote.
   const set = { two_node: "false", wait_for_all: "false", witness: address, ...settings };

@@ -13,20 +13,20 @@ import { preference } from "../preferences.js";
 import { joinMasked } from "./join-arguments.js";
 import { loadCommand } from "./levels.js";
 import {
+  type CommonFlags,
   commandHelp,
   effectiveOptions,
   findTarget,
+  type LineTarget,
   mergeOptions,
-  type ParsedOptions,
   parseCommandLine,
-  type Target,
 } from "./parser.js";
 
 export interface LineContext {
   /** The current level, or undefined at the top. */
   readonly level?: string;
   /** The options that apply to every line. */
-  readonly options: ParsedOptions;
+  readonly options: CommonFlags;
 }
 
 export type LineOutcome =
@@ -37,24 +37,26 @@ export type LineOutcome =
 
 /** Never throws: an error is printed and becomes the exit code. */
 export async function runLine(words: readonly string[], context: LineContext, session: Session): Promise<LineOutcome> {
-  let at = context.level ?? "crm";
+  let source = context.level ?? "crm";
   try {
     const target = findTarget(words, context.level);
-    if (target.kind === "command") at = [target.level, target.name].filter(Boolean).join(".");
+    if (target.kind === "command") source = [target.level, target.name].filter(Boolean).join(".");
     return await runTarget(target, context, session);
   } catch (error) {
-    return { kind: "done", exitCode: reportError(error, at, session.terminal) };
+    return { kind: "done", exitCode: reportError(error, source, session.terminal) };
   }
 }
 
-/** Prints an error as `ERROR: AT: message` and returns its exit code. */
-export function reportError(error: unknown, at: string, terminal: Terminal): number {
+/**
+ * Prints an error as `ERROR: SOURCE: message` and returns its exit code. `source` is the command, as in `node.fence`.
+ */
+export function reportError(error: unknown, source: string, terminal: Terminal): number {
   const commandError = asCommandError(error);
-  for (const line of errorLines(commandError)) terminal.printError(`ERROR: ${at}: ${line}`);
+  for (const line of errorLines(commandError)) terminal.printError(`ERROR: ${source}: ${line}`);
   return commandError.exitCode;
 }
 
-async function runTarget(target: Target, context: LineContext, session: Session): Promise<LineOutcome> {
+async function runTarget(target: LineTarget, context: LineContext, session: Session): Promise<LineOutcome> {
   switch (target.kind) {
     case "go":
     case "leave":
@@ -71,7 +73,7 @@ async function runTarget(target: Target, context: LineContext, session: Session)
 }
 
 async function runCommand(
-  { level, name, rest }: Extract<Target, { kind: "command" }>,
+  { level, name, rest }: Extract<LineTarget, { kind: "command" }>,
   context: LineContext,
   session: Session,
 ): Promise<number> {

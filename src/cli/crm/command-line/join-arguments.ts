@@ -14,17 +14,19 @@ function quoteArgument(word: string): string {
 
 /** Masks passwords, because everyone who can read the configuration can read its history. */
 export function joinMasked(words: readonly string[]): string {
-  return words.map((word, index) => (isSecretValue(words[index - 1]) ? OBSCURED : maskSecret(word))).join(" ");
+  return words.map((word, index) => (namesSecret(words[index - 1]) ? OBSCURED : maskSecret(word))).join(" ");
 }
 
 /**
  * Whether the previous word names a secret, as in `param fence-lb1 set password XYZ` or `set fence-lb1.password XYZ`.
  */
-function isSecretValue(before = ""): boolean {
-  return isSecretName(before.split(".").at(-1) ?? "") && !before.includes("=");
+function namesSecret(previousWord = ""): boolean {
+  return isSecretName(previousWord.split(".").at(-1) ?? "") && !previousWord.includes("=");
 }
 
 function maskSecret(word: string): string {
-  const at = word.indexOf("=");
-  return at > 0 && isSecretName(word.slice(0, at)) ? `${word.slice(0, at)}=${OBSCURED}` : word;
+  const equalsIndex = word.indexOf("=");
+  return equalsIndex > 0 && isSecretName(word.slice(0, equalsIndex))
+    ? `${word.slice(0, equalsIndex)}=${OBSCURED}`
+    : word;
 }

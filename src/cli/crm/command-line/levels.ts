@@ -62,6 +62,7 @@ export async function loadLevel(level: string | undefined): Promise<Commands> {
   return (await SUPPORTED_LEVELS[level]?.load()) ?? {};
 }
 
+/** `level` is undefined for a top-level command. Throws CommandError if the command is not supported. */
 export async function loadCommand(level: string | undefined, name: string): Promise<Command> {
   const command = (await loadLevel(level))[name];
   if (!command) throw (await import("./unsupported.js")).unsupportedCommandError(level, name);

@@ -17,19 +17,19 @@ import { matchWord } from "./abbreviations.js";
 import { type AliasTable, LEVELS, SHELL_COMMANDS, spellings, TOP_COMMANDS } from "./command-table.js";
 
 /** The common options as given on the command line, before preferences are applied. */
-export interface ParsedOptions extends Omit<CommonOptions, "colour"> {
+export interface CommonFlags extends Omit<CommonOptions, "colour"> {
   readonly display?: string;
 }
 
 export interface GlobalLine {
-  readonly options: ParsedOptions;
+  readonly options: CommonFlags;
   readonly words: readonly string[];
   /** The script to read commands from. */
   readonly file?: string;
   readonly show?: "version" | "help";
 }
 
-export type Target =
+export type LineTarget =
   | { readonly kind: "command"; readonly level?: string; readonly name: string; readonly rest: readonly string[] }
   | { readonly kind: "help"; readonly words: readonly string[] }
   /** Enters a level, or the top level. On the command line, this opens the shell there. */
@@ -40,7 +40,7 @@ export type Target =
 export interface CommandLine {
   readonly args: readonly string[];
   readonly commandOptions: Readonly<Record<string, unknown>>;
-  readonly common: ParsedOptions;
+  readonly common: CommonFlags;
   readonly help: boolean;
 }
 
@@ -100,18 +100,18 @@ export function parseGlobalLine(argv: readonly string[]): GlobalLine {
 }
 
 /** Resolves `words` to a command or a shell action. `at` is the current level, or undefined at the top. */
-export function findTarget(words: readonly string[], at?: string): Target {
+export function findTarget(words: readonly string[], at?: string): LineTarget {
   const [first, ...rest] = words;
   if (first === undefined) return { kind: "go", ...(at && { level: at }) };
   const commands = at === undefined ? undefined : LEVELS[at];
-  if (at === undefined || !commands) return findAtTop(first, rest);
+  if (at === undefined || !commands) return findAtTopLevel(first, rest);
   const isGlobalWord = (word: string) => GLOBAL_WORDS.has(word) && !spellings(commands).has(word);
   if (!isGlobalWord(first)) return findInLevel(at, commands, words);
-  if (GLOBAL_WORDS.get(first) !== "help") return findAtTop(first, rest, at);
+  if (GLOBAL_WORDS.get(first) !== "help") return findAtTopLevel(first, rest, at);
   return { kind: "help", words: isGlobalWord(rest[0] ?? "") ? rest : [at, ...rest] };
 }
 
-function findAtTop(first: string, rest: readonly string[], at?: string): Target {
+function findAtTopLevel(first: string, rest: readonly string[], at?: string): LineTarget {
   const name = resolveWord("", first, GLOBAL_WORDS);
   switch (name) {
     case "help":
@@ -131,7 +131,7 @@ function findAtTop(first: string, rest: readonly string[], at?: string): Target 
 }
 
 /** Resolves a `cd` path such as `..`, `../node` or `/`. Levels do not nest, so only the last component matters. */
-function followPath(path: string, at?: string): Target {
+function followPath(path: string, at?: string): LineTarget {
   const last = path.split("/").at(-1) ?? "";
   if (last === "." && at !== undefined) return { kind: "go", level: at };
   if (["", ".", ".."].includes(last)) return { kind: "go" };
@@ -141,7 +141,7 @@ function followPath(path: string, at?: string): Target {
 export type HelpTopic =
   | { readonly kind: "everything" }
   | { readonly kind: "level"; readonly level: string }
-  | Extract<Target, { kind: "command" }>;
+  | Extract<LineTarget, { kind: "command" }>;
 
 export function findHelpTopic(words: readonly string[]): HelpTopic {
   const target = findTarget(words);
@@ -155,7 +155,7 @@ export function findHelpTopic(words: readonly string[]): HelpTopic {
   }
 }
 
-function findInLevel(level: string, words: AliasTable, input: readonly string[]): Target {
+function findInLevel(level: string, words: AliasTable, input: readonly string[]): LineTarget {
   const [first = "", ...rest] = input;
   if (["-h", "--help", "help"].includes(first)) return { kind: "help", words: [level, ...rest] };
   return { kind: "command", level, name: resolveWord(level, first, spellings(words)), rest };
@@ -168,8 +168,8 @@ function levelAliasTable(): AliasTable {
 /** The words accepted at the top level. They also work unabbreviated at any level that has no command of that name. */
 const GLOBAL_WORDS = spellings({ ...TOP_COMMANDS, ...levelAliasTable(), ...SHELL_COMMANDS });
 
-function resolveWord(level: string, word: string, all: ReadonlyMap<string, string>): string {
-  const match = matchWord(word, all);
+function resolveWord(level: string, word: string, knownWords: ReadonlyMap<string, string>): string {
+  const match = matchWord(word, knownWords);
   const where = level ? ` of \`crm ${level}\`` : "";
   switch (match.kind) {
     case "found":
@@ -183,7 +183,7 @@ function resolveWord(level: string, word: string, all: ReadonlyMap<string, strin
           ? `: use ${levels.map((each) => `\`crm ${each} ${word}\``).join(" or ")}`
           : match.nearest
             ? ` (did you mean "${match.nearest}"?)`
-            : `, known: ${[...new Set(all.values())].join(" ")}`;
+            : `, known: ${[...new Set(knownWords.values())].join(" ")}`;
       throw usageError(`unknown command '${word}'${where}${hint}`);
     }
   }
@@ -249,13 +249,13 @@ function commandParser(name: string, command: Command): Parser {
 
 function addOptions(parser: Parser, options: readonly CommandOption[]): void {
   for (const { flags, summary } of options) {
-    if (flags.endsWith("...>")) parser.option(flags.replace("...", ""), `${summary} May be repeated.`, collect);
+    if (flags.endsWith("...>")) parser.option(flags.replace("...", ""), `${summary} May be repeated.`, collectRepeated);
     else parser.option(flags, summary);
   }
 }
 
 /** Collects a repeated option. Each occurrence takes one value, because the next word may be an argument. */
-function collect(value: string, before: readonly string[] = []): readonly string[] {
+function collectRepeated(value: string, before: readonly string[] = []): readonly string[] {
   return [...before, value];
 }
 
@@ -268,7 +268,7 @@ function commonOptionsFor(own: readonly CommandOption[]): readonly CommandOption
   });
 }
 
-function readCommonOptions(parsed: Readonly<Record<string, unknown>>): ParsedOptions {
+function readCommonOptions(parsed: Readonly<Record<string, unknown>>): CommonFlags {
   return {
     force: parsed.force === true,
     yes: parsed.yes === true,
@@ -287,7 +287,7 @@ function parseDisplay(display: string): string {
 }
 
 /** Combines the options given before the level with those given after the command. */
-export function mergeOptions(before: ParsedOptions, after: ParsedOptions): ParsedOptions {
+export function mergeOptions(before: CommonFlags, after: CommonFlags): CommonFlags {
   return {
     ...before,
     ...after,
@@ -300,7 +300,7 @@ export function mergeOptions(before: ParsedOptions, after: ParsedOptions): Parse
 
 /** Fills in the user's preferences for options that were not given. */
 export function effectiveOptions(
-  { display, ...parsed }: ParsedOptions,
+  { display, ...parsed }: CommonFlags,
   stdoutIsTty = process.stdout.isTTY === true,
 ): CommonOptions {
   const style = display ?? preference("output");

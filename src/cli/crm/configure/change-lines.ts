@@ -2,11 +2,11 @@
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { diffConfigurations } from "../../../core/cib/editing/diff.js";
 import { constraintLine } from "../../../formats/crm/print-constraints.js";
-import { ruleWords } from "../../../formats/crm/print-options.js";
+import { printRule } from "../../../formats/crm/print-options.js";
 
 export function formatChanges(before: Configuration, after: Configuration): readonly string[] {
   return diffConfigurations(before, after, {
     constraint: (constraint) => constraintLine(constraint).replace(` ${constraint.id} `, " "),
-    rule: (rule) => ruleWords(rule).join(" "),
+    rule: (rule) => printRule(rule).join(" "),
   });
 }

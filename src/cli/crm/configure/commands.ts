@@ -12,7 +12,7 @@ import { modifyGroup } from "./group-members.js";
 import { history } from "./history.js";
 import { load } from "./load.js";
 import { addStatement, defineNode, definitionCommand } from "./objects.js";
-import { defaultTimeouts, monitor, validateAll } from "./operations.js";
+import { addMonitor, defaultTimeouts, validateAll } from "./operations.js";
 import { getProperty, type OptionKeyword, runOptionsCommand } from "./options.js";
 import { deleteObjects, erase, rename } from "./removal.js";
 import { diff, rollback } from "./revisions.js";
@@ -101,7 +101,7 @@ export const CONFIGURE: Commands = {
   monitor: {
     arguments: "<rsc> <interval>",
     summary: "Add a recurring monitor. Syntax: RSC[:ROLE] INTERVAL[:TIMEOUT]",
-    run: monitor,
+    run: addMonitor,
   },
   "default-timeouts": {
     arguments: "<rsc...>",

@@ -24,11 +24,11 @@ function expandGlob(pattern: string): readonly string[] {
 }
 
 function matchingEntries(folder: string, part: string): readonly string[] {
-  const plain = part.replace(/[.+^${}()|\\]/g, "\\$&");
-  const name = compilePattern(`^${plain.replace(/\[!/g, "[^").replace(/\*/g, ".*").replace(/\?/g, ".")}$`);
+  const escaped = part.replace(/[.+^${}()|\\]/g, "\\$&");
+  const namePattern = compilePattern(`^${escaped.replace(/\[!/g, "[^").replace(/\*/g, ".*").replace(/\?/g, ".")}$`);
   try {
     return readdirSync(folder || "/")
-      .filter((entry) => !entry.startsWith(".") && name?.test(entry))
+      .filter((entry) => !entry.startsWith(".") && namePattern?.test(entry))
       .sort()
       .map((entry) => `${folder}/${entry}`);
   } catch {
@@ -50,8 +50,8 @@ export function readScript(command: string, from: string): string | undefined {
 /** Returns undefined if the file is missing, too large or binary. */
 function readTextFile(file: string): string | undefined {
   try {
-    const found = statSync(file);
-    if (!found.isFile() || found.size > MAX_FILE_BYTES) return undefined;
+    const stats = statSync(file);
+    if (!stats.isFile() || stats.size > MAX_FILE_BYTES) return undefined;
     const text = readFileSync(file, "utf8");
     return text.includes("\0") ? undefined : text;
   } catch {

@@ -57,7 +57,7 @@ export function mergeConfiguration(base: Configuration, update: Configuration): 
   };
 }
 
-type Options = readonly [Values | undefined, readonly AttributeSet[] | undefined];
+type ValuesAndSets = readonly [Values | undefined, readonly AttributeSet[] | undefined];
 
 interface MergedOptions {
   readonly plain: Values;
@@ -65,7 +65,7 @@ interface MergedOptions {
 }
 
 /** Plain options are merged individually into the base, or into its sets. Sets replace those with the same id. */
-function mergeOptions([plain = {}, sets]: Options, [newPlain = {}, newSets]: Options): MergedOptions {
+function mergeOptions([plain = {}, sets]: ValuesAndSets, [newPlain = {}, newSets]: ValuesAndSets): MergedOptions {
   if (newSets) {
     const before = sets ?? (Object.keys(plain).length > 0 ? [{ id: "", score: 0, values: plain }] : []);
     return { plain: {}, sets: replaceById(before, newSets) };

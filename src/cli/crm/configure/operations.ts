@@ -11,7 +11,7 @@ import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 
 /** `RSC[:ROLE] INTERVAL[:TIMEOUT]` */
-export async function monitor(call: Invocation): Promise<number> {
+export async function addMonitor(call: Invocation): Promise<number> {
   const [target = "", timing = ""] = call.args;
   const [id = "", role] = target.split(":");
   const [interval = "", timeout] = timing.split(":");
@@ -74,6 +74,7 @@ function knownPrimitive(state: ClusterState, id: string): Primitive {
   throw usageError(`${id} is a ${found?.kind}; only a primitive has an agent`);
 }
 
+/** Returns milliseconds. Throws a usage error for an invalid duration. */
 export function requireDuration(text: string): number {
   const ms = parseDuration(text);
   if (ms === undefined) throw usageError(`'${text}' is not a valid duration; examples: 10s, 500ms`);

@@ -8,7 +8,7 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { objectIds, unknownObject } from "../../operations/object-names.js";
-import { activeNodesOf } from "../../operations/resource-location.js";
+import { findActiveNodes } from "../../operations/resource-location.js";
 import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 
@@ -30,15 +30,15 @@ export function planRemoval(ids: readonly string[], state: ClusterState, force: 
   const { configuration } = state.revision;
   const known = objectIds(configuration);
   for (const id of ids) checkDeletion(id, [...known, ...sectionIds(configuration)], state);
-  const { emptied, referring, configuration: without } = removeObjects(configuration, ids);
+  const { emptied, referring, configuration: afterRemoval } = removeObjects(configuration, ids);
   if (referring.length > 0 && !force) {
     const reason = `still used by ${referring.join(", ")}`;
     throw new CommandError(ExitCode.unsafe, `${ids.join(" ")}: ${reason}; delete those as well, or add --force`);
   }
-  const remaining = objectIds(without);
+  const remaining = objectIds(afterRemoval);
   const primitives = allResources(configuration).filter(({ kind }) => kind === "primitive");
   return {
-    configuration: without,
+    configuration: afterRemoval,
     notes: [
       ...emptied.map((id) => `also deleted ${id}, which became empty`),
       ...referring.map(
@@ -75,7 +75,7 @@ async function confirmStop(
 
 function findRunning(ids: readonly string[], state: ClusterState): readonly (readonly [string, readonly string[]])[] {
   return ids.flatMap((id) => {
-    const nodes = activeNodesOf(id, state, Date.now());
+    const nodes = findActiveNodes(id, state, Date.now());
     return nodes.length > 0 ? [[id, nodes] as const] : [];
   });
 }

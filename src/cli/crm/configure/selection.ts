@@ -28,12 +28,12 @@ export function selectObjects(
     objects: objectIds(revision.configuration),
   };
   const all = context.statements.map(({ id }) => id);
-  const found = alternatives(words).map((filters) => filters.map((word) => applyFilter(word, context)));
+  const found = splitAlternatives(words).map((filters) => filters.map((word) => applyFilter(word, context)));
   return all.filter((id) => found.some((lists) => lists.every((ids) => ids.includes(id))));
 }
 
 /** Splits the filters into alternatives. Filters joined by `and` form one alternative. */
-function alternatives(words: readonly string[]): readonly (readonly string[])[] {
+function splitAlternatives(words: readonly string[]): readonly (readonly string[])[] {
   const groups: string[][] = [];
   let joined = false;
   for (const [index, word] of words.entries()) {

@@ -71,7 +71,7 @@ function onlyObjects(configuration: Configuration, ids: readonly string[]): Conf
   const { templates = [], tags = [], alerts = [], aclRoles = [], aclTargets = [], nodes } = configuration;
   const isChosen = ({ id }: { readonly id: string }) => ids.includes(id);
   const resources = allResources(configuration).filter(isChosen);
-  const inside = new Set(resources.flatMap((resource) => descendants(resource).map(({ id }) => id)));
+  const containedIds = new Set(resources.flatMap((resource) => descendants(resource).map(({ id }) => id)));
   const options = (id: string, part: Partial<Configuration>) => (ids.includes(id) ? part : {});
   const { properties, rscDefaults, opDefaults, fencingTopology } = configuration;
   return {
@@ -81,7 +81,7 @@ function onlyObjects(configuration: Configuration, ids: readonly string[]): Conf
     ...options("op-options", { opDefaults }),
     ...options("fencing_topology", { fencingTopology }),
     nodes: Object.fromEntries(Object.entries(nodes).filter(([name]) => ids.includes(name))),
-    resources: resources.filter(({ id }) => !inside.has(id)),
+    resources: resources.filter(({ id }) => !containedIds.has(id)),
     constraints: configuration.constraints.filter(isChosen),
     templates: templates.filter(isChosen),
     tags: tags.filter(isChosen),

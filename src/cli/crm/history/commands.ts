@@ -14,7 +14,7 @@ import { type CommandOption, type Commands, type Invocation, wantsJson } from ".
 import { concernsNode, concernsResource, isNotable } from "./filters.js";
 import { formatIsoTime, formatJson } from "./format.js";
 import { readJournal, showEntries } from "./journal.js";
-import { latest, transition, transitionNames, transitions } from "./transitions.js";
+import { listTransitions, showLatestTransition, transitionCommand, transitionNames } from "./transitions.js";
 
 const OUTPUT_FORMAT: CommandOption = { flags: "--output-as <format>", summary: "Output format: text or json." };
 const DETAIL: CommandOption = { flags: "--detail", summary: "Include the scheduler's reasons." };
@@ -33,27 +33,32 @@ export const HISTORY: Commands = {
     arguments: "",
     summary: "Show the period that the journal covers and the number of entries.",
     options: [OUTPUT_FORMAT],
-    run: info,
+    run: infoCommand,
   },
   latest: {
     arguments: "",
     summary: "Show the latest transition with its trigger, actions and results.",
     options: [OUTPUT_FORMAT],
-    run: latest,
+    run: showLatestTransition,
   },
   limit: {
     arguments: "[from] [to]",
     summary:
       "Set the time range for later commands and show its entries. Without arguments, reset it to the last hour.",
     options: [DETAIL, OUTPUT_FORMAT],
-    run: limit,
+    run: limitCommand,
   },
-  transitions: { arguments: "", summary: "List the transitions, one per line.", options: TIME_RANGE, run: transitions },
+  transitions: {
+    arguments: "",
+    summary: "List the transitions, one per line.",
+    options: TIME_RANGE,
+    run: listTransitions,
+  },
   transition: {
     arguments: "[arguments...]",
     summary: "Show a transition: N, -N (Nth most recent) or VIEW#N. Syntax: [N] [scores], or log|tags|save|showdot [N]",
     options: [OUTPUT_FORMAT],
-    run: transition,
+    run: transitionCommand,
   },
   graph: {
     arguments: "[transition]",
@@ -98,23 +103,23 @@ export const HISTORY: Commands = {
     arguments: "<node...>",
     summary: "Show the entries that concern the given nodes.",
     options: TIME_RANGE,
-    run: node,
+    run: nodeCommand,
   },
   detail: {
     arguments: "[level]",
     summary: "Set the level of detail and show all entries: 1 includes the scheduler's reasons, 0 omits them.",
     options: TIME_RANGE,
-    run: detail,
+    run: detailCommand,
   },
   exclude: {
     arguments: "[pattern]",
     summary: "Hide lines that match a regular expression. `exclude clear` removes the filter.",
-    run: exclude,
+    run: excludeCommand,
   },
   source: {
     arguments: "[report]",
     summary: "Read the journal from an archive made by `crm report`, or from the cluster (`live`).",
-    run: source,
+    run: sourceCommand,
   },
   refresh: { arguments: "[force]", summary: "Has no effect: the journal is always up to date.", run: reportUpToDate },
   setnodes: { arguments: "[node...]", summary: "Has no effect: the journal covers all nodes.", run: reportUpToDate },
@@ -128,7 +133,7 @@ function diffCommand(summary: string) {
   };
 }
 
-async function info({ session, options }: Invocation): Promise<number> {
+async function infoCommand({ session, options }: Invocation): Promise<number> {
   const entries = await readJournal(session);
   const [first, last] = [entries[0], entries.at(-1)];
   const count = (kind: JournalEvent["kind"]) => entries.filter(({ event }) => event.kind === kind).length;
@@ -155,22 +160,22 @@ async function info({ session, options }: Invocation): Promise<number> {
   return ExitCode.ok;
 }
 
-async function limit(call: Invocation): Promise<number> {
+async function limitCommand(call: Invocation): Promise<number> {
   const { args, session } = call;
   const [from, to] = args;
   const { from: _from, to: _to, ...others } = session.historyFilter;
   session.historyFilter = { ...others, ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) };
-  return from === undefined ? info(call) : showEntries(call, () => true);
+  return from === undefined ? infoCommand(call) : showEntries(call, () => true);
 }
 
-async function detail(call: Invocation): Promise<number> {
+async function detailCommand(call: Invocation): Promise<number> {
   const [level = "1"] = call.args;
   if (level !== "0" && level !== "1") throw usageError(`invalid detail level '${level}': use 0 or 1`);
   call.session.historyFilter = { ...call.session.historyFilter, detail: level === "1" };
   return showEntries(call, () => true);
 }
 
-async function exclude(call: Invocation): Promise<number> {
+async function excludeCommand(call: Invocation): Promise<number> {
   const { args, session } = call;
   const [pattern] = args;
   const { exclude: before, ...others } = session.historyFilter;
@@ -189,7 +194,7 @@ function parsePattern(text: string): Pattern {
   return pattern;
 }
 
-async function source(call: Invocation): Promise<number> {
+async function sourceCommand(call: Invocation): Promise<number> {
   const { args, session } = call;
   const [name] = args;
   if (name === "live") session.report = undefined;
@@ -210,7 +215,7 @@ async function reportUpToDate({ session }: Invocation): Promise<number> {
   return ExitCode.ok;
 }
 
-async function node(call: Invocation): Promise<number> {
+async function nodeCommand(call: Invocation): Promise<number> {
   // A report may come from another cluster, so its node names cannot be checked.
   const state = call.session.report === undefined ? await call.session.state() : undefined;
   if (state) for (const name of call.args) requireNode(state, name);

@@ -12,7 +12,7 @@ import { findTransition, isTransitionEntry, type TransitionEntry } from "./find-
 import { entryJson, formatEntries, formatIsoTime, formatJson, formatTimestamp, printLines } from "./format.js";
 import { entryFinder, inTimeRange, readJournal, reportIfEmpty, showEntries } from "./journal.js";
 
-export async function transitions({ session, options }: Invocation): Promise<number> {
+export async function listTransitions({ session, options }: Invocation): Promise<number> {
   const all = await readJournal(session);
   const started = inTimeRange(all, options, session).filter(isTransitionEntry);
   if (wantsJson(options))
@@ -83,7 +83,7 @@ const SUBCOMMANDS: Readonly<Record<string, (reference: string, call: Invocation)
 const IGNORED_ARGUMENTS = /^(nograph|actions|v+)$/;
 
 /** `[N] [nograph] [v] [scores] [actions]`, `log|tags|save|showdot [N]`. */
-export async function transition(call: Invocation): Promise<number> {
+export async function transitionCommand(call: Invocation): Promise<number> {
   const args = call.args.filter((word) => !IGNORED_ARGUMENTS.test(word) && word !== "scores");
   const [subcommand] = args;
   const run = subcommand !== undefined && Object.hasOwn(SUBCOMMANDS, subcommand) ? SUBCOMMANDS[subcommand] : undefined;
@@ -96,7 +96,7 @@ export async function transition(call: Invocation): Promise<number> {
 }
 
 /** Shows the last transition, together with the aborted transitions directly before it, whose work it continues. */
-export async function latest(call: Invocation): Promise<number> {
+export async function showLatestTransition(call: Invocation): Promise<number> {
   const all = await readJournal(call.session);
   const last = findTransition("-1", all);
   const before = all.filter(isTransitionEntry).slice(0, -1);

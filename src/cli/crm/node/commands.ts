@@ -58,7 +58,11 @@ export const NODE: Commands = {
       return ExitCode.ok;
     },
   },
-  ready: { arguments: "[node]", summary: "Take a node (default: this node) out of maintenance mode.", run: ready },
+  ready: {
+    arguments: "[node]",
+    summary: "Take a node (default: this node) out of maintenance mode.",
+    run: endMaintenance,
+  },
   fence: { arguments: "<node>", summary: "Fence a node. Asks for confirmation.", run: fence },
   clearstate: {
     arguments: "[node]",
@@ -99,17 +103,17 @@ export const NODE: Commands = {
   attribute: {
     arguments: "<node> <set|delete|show> <attribute> [value]",
     summary: "Show, set or delete a permanent node attribute.",
-    run: (call) => attribute(call, "nodes"),
+    run: (call) => attributeCommand(call, "nodes"),
   },
   "status-attr": {
     arguments: "<node> <set|delete|show> <attribute> [value]",
     summary: "Show, set or delete a transient node attribute, which lasts until the node restarts.",
-    run: (call) => attribute(call, "status"),
+    run: (call) => attributeCommand(call, "status"),
   },
   utilization: {
     arguments: "<node> <set|delete|show> <capacity> [number]",
     summary: "Show, set or delete a utilization capacity of a node.",
-    run: (call) => attribute(call, "utilization"),
+    run: (call) => attributeCommand(call, "utilization"),
   },
   server: {
     arguments: "[nodes...]",
@@ -138,7 +142,7 @@ function nodeOrLocal(args: readonly string[], state: ClusterState): NodeName {
   return args[0] === undefined ? state.self : requireNode(state, args[0]);
 }
 
-async function ready({ args, session, line }: Invocation): Promise<number> {
+async function endMaintenance({ args, session, line }: Invocation): Promise<number> {
   const state = await session.state();
   const node = nodeOrLocal(args, state);
   for (const { id, name } of unmanagedFlags(state)) {
@@ -195,9 +199,9 @@ export function formatNode(node: NodeName, state: ClusterState): string[] {
   ];
 }
 
-type Scope = "nodes" | "status" | "utilization";
+type AttributeScope = "nodes" | "status" | "utilization";
 
-async function attribute({ args, session, line }: Invocation, scope: Scope): Promise<number> {
+async function attributeCommand({ args, session, line }: Invocation, scope: AttributeScope): Promise<number> {
   const [nodeName = "", action = "", name = "", value] = args;
   const state = await session.state();
   const node = requireNode(state, nodeName);
@@ -206,14 +210,15 @@ async function attribute({ args, session, line }: Invocation, scope: Scope): Pro
   return ExitCode.ok;
 }
 
-export function formatAttribute(state: ClusterState, node: NodeName, name: string, scope: Scope): string {
+/** Formats an attribute as `scope=nodes name=NAME value=VALUE`. Throws CommandError if it is not set. */
+export function formatAttribute(state: ClusterState, node: NodeName, name: string, scope: AttributeScope): string {
   const values = attributesInScope(state, node, scope);
   const value = Object.hasOwn(values, name) ? values[name] : undefined;
   if (value === undefined) throw noSuchObject(`Attribute '${name}' not found for '${node}'`);
   return `scope=${scope === "status" ? scope : "nodes"}  name=${name} value=${value}`;
 }
 
-function attributesInScope({ revision, status }: ClusterState, node: NodeName, scope: Scope): Values {
+function attributesInScope({ revision, status }: ClusterState, node: NodeName, scope: AttributeScope): Values {
   const config = revision.configuration.nodes[node];
   switch (scope) {
     case "nodes":
@@ -230,7 +235,7 @@ export function attributeRequest(
   action: string,
   name: string,
   value: string | undefined,
-  scope: Scope,
+  scope: AttributeScope,
   comment: string,
 ): Request {
   const { set, remove } = attributeChange(action, name, value);

@@ -50,24 +50,24 @@ export async function report({ args, options, session }: Invocation): Promise<nu
       throw notSupported(`the option --${option.replace("lookFor", "look-for")}`, alternative);
   }
   const range = parseTimeRange(options);
-  const mask = secretMask(list(options.secret));
+  const mask = secretMask(toStringList(options.secret));
   const folder = resolve(args[0] ?? `crm_report-${hostname()}-${localTime(Date.now()).replaceAll(":", "")}`);
   const archive = `${folder}.tar.gz`;
   for (const path of [folder, archive])
     if (existsSync(path)) throw usageError(`${path} already exists; specify another destination`);
-  const files = [...list(options.log), ...list(options.extra)];
+  const files = [...toStringList(options.log), ...toStringList(options.extra)];
   const projection = await projectionFor(session);
   const maskLog = projection === PUBLIC ? (text: string) => text : projection.output;
   const contents: ReportFiles = {
     ...(await collectCommandOutput(range, projection)),
     [JOURNAL_FILE]: await exportJournal(session, projection),
-    "versions.txt": await versions(),
+    "versions.txt": await collectVersions(),
     ...(options.ownLog === false ? {} : { "quorated.log": maskLog(daemonLog(range)) }),
     ...Object.fromEntries(files.map((file) => [basename(file), maskLog(readFileOrError(file))])),
   };
   mkdirSync(folder, { mode: 0o700 });
   for (const [name, text] of Object.entries(contents)) writeFileSync(join(folder, name), mask(text), { mode: 0o600 });
-  if (options.directory !== true) pack(folder, archive);
+  if (options.directory !== true) archiveDirectory(folder, archive);
   session.info(`saved the report to ${options.directory === true ? folder : archive}`);
   return ExitCode.ok;
 }
@@ -83,7 +83,7 @@ async function projectionFor(session: Session): Promise<Projection> {
   }
 }
 
-function list(option: unknown): readonly string[] {
+function toStringList(option: unknown): readonly string[] {
   return Array.isArray(option) ? option.map(String) : [];
 }
 
@@ -172,7 +172,7 @@ async function exportJournal(session: Session, projection: Projection): Promise<
 
 // ---- local information ----
 
-async function versions(): Promise<string> {
+async function collectVersions(): Promise<string> {
   return [
     `quorate ${await packageVersion()}`,
     `node ${process.version}`,
@@ -203,7 +203,7 @@ function readFileOrError(file: string): string {
 }
 
 /** Archives the directory and removes it. The archive is readable by its owner only. */
-function pack(folder: string, archive: string): void {
+function archiveDirectory(folder: string, archive: string): void {
   // Created exclusively, because tar would follow a link that another user has planted.
   const file = openSync(archive, "wx", 0o600);
   const args = ["-czf", "-", "-C", dirname(folder), "--", basename(folder)];

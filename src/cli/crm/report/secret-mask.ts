@@ -7,10 +7,10 @@ import { usageError } from "../../common/command-error.js";
 
 /** Returns a function that masks `passw*` and `names`. In a name, `*` or `.*` matches any characters. */
 export function secretMask(names: readonly string[]): (text: string) => string {
-  const name = ["passw*", ...names].map(expression).join("|");
+  const name = ["passw*", ...names].map(namePatternToRegex).join("|");
   const between = String.raw`"?\s*[=:]\s*|"\s+value=`;
   const secret = new RegExp(`(?<head>(?:${name})(?:${between}))(?:${QUOTED}|${BARE})`, "g");
-  return (text) => text.replace(secret, (...match) => masked(match.at(-1)));
+  return (text) => text.replace(secret, (...match) => maskMatch(match.at(-1)));
 }
 
 /** A quoted value, including one with escaped quotes inside a JSON string: `\"a b\"`. */
@@ -18,11 +18,11 @@ const QUOTED = String.raw`(?<quote>\\?["'])(?:(?!\k<quote>)(?:\\.|[^\\])){0,4096
 const BARE = String.raw`[^\s,;"'\\]+`;
 
 /** Keeps the quotes, so that JSON stays valid. */
-function masked({ head = "", quote = "" }: Readonly<Record<string, string | undefined>>): string {
+function maskMatch({ head = "", quote = "" }: Readonly<Record<string, string | undefined>>): string {
   return `${head}${quote}${OBSCURED}${quote}`;
 }
 
-function expression(name: string): string {
+function namePatternToRegex(name: string): string {
   if (!/^[\w-]+(?:\.?\*[\w-]*)*$/.test(name))
     throw usageError(`invalid name pattern '${name}': use letters, digits and *, as in usern*`);
   return name.replace(/\.?\*/g, String.raw`[\w-]*`);

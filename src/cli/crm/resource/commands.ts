@@ -35,12 +35,12 @@ export const RESOURCE: Commands = {
   start: {
     arguments: "<rsc...>",
     summary: "Start resources (sets target-role=Started).",
-    run: (call) => setOption(call, TARGET_ROLE, "Started"),
+    run: (call) => setMetaAttribute(call, TARGET_ROLE, "Started"),
   },
   stop: {
     arguments: "<rsc...>",
     summary: "Stop resources (sets target-role=Stopped).",
-    run: (call) => setOption(call, TARGET_ROLE, "Stopped"),
+    run: (call) => setMetaAttribute(call, TARGET_ROLE, "Stopped"),
   },
   promote: {
     arguments: "<rsc...>",
@@ -56,12 +56,12 @@ export const RESOURCE: Commands = {
   manage: {
     arguments: "<rsc...>",
     summary: "Let the cluster manage resources again (sets is-managed=true).",
-    run: (call) => setOption(call, IS_MANAGED, "true"),
+    run: (call) => setMetaAttribute(call, IS_MANAGED, "true"),
   },
   unmanage: {
     arguments: "<rsc...>",
     summary: "Keep monitoring resources, but never start or stop them (sets is-managed=false).",
-    run: (call) => setOption(call, IS_MANAGED, "false"),
+    run: (call) => setMetaAttribute(call, IS_MANAGED, "false"),
   },
   maintenance: {
     arguments: "<rsc> [on|off]",
@@ -139,7 +139,7 @@ export const RESOURCE: Commands = {
       return ExitCode.ok;
     },
   },
-  scores: { arguments: "", summary: "Show the score of every resource on every node.", run: scores },
+  scores: { arguments: "", summary: "Show the score of every resource on every node.", run: showScores },
   explain: EXPLAIN,
   why: WHY,
 };
@@ -152,7 +152,7 @@ function valueSubcommand(summary: string, kind: ValueKind): Command {
   };
 }
 
-async function scores({ session }: Invocation): Promise<number> {
+async function showScores({ session }: Invocation): Promise<number> {
   const { scoreLines } = await import("../../../core/scheduler/explain/scores.js");
   session.print(scoreLines(await scheduleCurrentState(await session.state())));
   return ExitCode.ok;
@@ -180,7 +180,7 @@ const IS_MANAGED = "is-managed";
 async function setRole(call: Invocation, role: "Promoted" | "Unpromoted"): Promise<number> {
   const state = await call.session.state();
   const args = call.args.map((word) => promotableClone(state, requireResource(state, word)));
-  return setOption({ ...call, args }, TARGET_ROLE, role);
+  return setMetaAttribute({ ...call, args }, TARGET_ROLE, role);
 }
 
 function promotableClone({ revision }: ClusterState, id: string): string {
@@ -192,7 +192,7 @@ function promotableClone({ revision }: ClusterState, id: string): string {
   throw new CommandError(ExitCode.error, `${id} is not a promotable resource`);
 }
 
-async function setOption({ args, session, line }: Invocation, option: string, value: string): Promise<number> {
+async function setMetaAttribute({ args, session, line }: Invocation, option: string, value: string): Promise<number> {
   const state = await session.state();
   const ids = args.map((word) => requireResource(state, word));
   for (const id of ids) {
@@ -210,7 +210,7 @@ export function maintenance(call: Invocation): Promise<number> {
   const [rsc = "", word = "on"] = call.args;
   const state = parseBoolean(word);
   if (state === undefined) throw usageError(`invalid state '${word}': use on or off`);
-  return setOption({ ...call, args: [rsc] }, "maintenance", String(state));
+  return setMetaAttribute({ ...call, args: [rsc] }, "maintenance", String(state));
 }
 
 export function optionRequest(resource: string, option: string, value: string, comment: string): Request {
@@ -227,7 +227,7 @@ export function conflictingChildren(state: ClusterState, id: string, option: str
   const resource = allResources(configuration).find((candidate) => candidate.id === id);
   if (!resource) return [];
   const conflicts = (own: string | undefined) => own !== undefined && !isSameValue(own, value);
-  return childrenOf(resource)
+  return childResources(resource)
     .filter(({ meta }) => conflicts(meta[option]))
     .map((child) => child.id);
 }
@@ -237,14 +237,14 @@ function isSameValue(a: string, b: string): boolean {
   return normalize(a) === normalize(b);
 }
 
-function childrenOf(resource: Resource): readonly Resource[] {
+function childResources(resource: Resource): readonly Resource[] {
   switch (resource.kind) {
     case "primitive":
       return [];
     case "group":
       return resource.members;
     case "clone":
-      return [resource.child, ...childrenOf(resource.child)];
+      return [resource.child, ...childResources(resource.child)];
   }
 }
 
@@ -303,6 +303,7 @@ async function ban({ args, options, session, line }: Invocation): Promise<number
   return ExitCode.ok;
 }
 
+/** Returns a -INFINITY location constraint. Without a node, the resource is banned from its current node. */
 export function parseBan(
   args: readonly string[],
   options: Readonly<Record<string, unknown>>,
@@ -355,6 +356,7 @@ async function clearHistory({ args, session }: Invocation, kind: "cleanup" | "re
   return ExitCode.ok;
 }
 
+/** `args` is `[RSC] [NODE] [force]`. `force` is accepted for crmsh compatibility and ignored. */
 export function clearHistoryRequest(
   kind: "cleanup" | "refresh",
   args: readonly string[],

@@ -12,16 +12,16 @@ import type { Command, Invocation } from "../command.js";
 export const EXPLAIN: Command = {
   arguments: "<rsc> [node]",
   summary: "Explain why a resource runs where it does and not on the other nodes, or on NODE.",
-  run: explain,
+  run: explainCommand,
 };
 
 export const WHY: Command = {
   arguments: "<rsc>",
   summary: "Summarize why a resource is running or stopped, and what will happen next.",
-  run: why,
+  run: whyCommand,
 };
 
-async function explain({ args, session }: Invocation): Promise<number> {
+async function explainCommand({ args, session }: Invocation): Promise<number> {
   const state = await session.state();
   const resource = requireResourceOrHistory(state, args[0] ?? "");
   const node = args[1] === undefined ? undefined : requireNode(state, args[1]);
@@ -31,7 +31,7 @@ async function explain({ args, session }: Invocation): Promise<number> {
   return ExitCode.ok;
 }
 
-async function why({ args, session }: Invocation): Promise<number> {
+async function whyCommand({ args, session }: Invocation): Promise<number> {
   session.print((await explainResources(await session.state(), args[0] ?? "")).lines);
   return ExitCode.ok;
 }

@@ -4,7 +4,7 @@ import type { NodeName } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { usageError } from "../../common/command-error.js";
 import { requireNode, requireResource } from "../../operations/object-names.js";
-import { activeNodesOf } from "../../operations/resource-location.js";
+import { findActiveNodes } from "../../operations/resource-location.js";
 import { isLifetime, lifetimeExpiry } from "./lifetime.js";
 
 export interface PlacementArguments {
@@ -15,6 +15,7 @@ export interface PlacementArguments {
   readonly force: boolean;
 }
 
+/** Parses `RSC [NODE] [LIFETIME] [force]`. The words after RSC may be in any order. Throws CommandError. */
 export function parsePlacement(args: readonly string[], state: ClusterState, now: number): PlacementArguments {
   const [id = "", ...rest] = args;
   const resource = requireResource(state, id);
@@ -28,6 +29,7 @@ export function parsePlacement(args: readonly string[], state: ClusterState, now
   return parsed;
 }
 
+/** Returns the time at which a lifetime ends, in ISO 8601. Throws a usage error if it is invalid or in the past. */
 export function parseExpiry(word: string, now: number): string {
   const until = lifetimeExpiry(word, now);
   if (until !== undefined) return until;
@@ -36,7 +38,7 @@ export function parseExpiry(word: string, now: number): string {
 
 /** The node on which the resource is active. Throws CommandError unless there is exactly one. */
 export function onlyActiveNode(resource: string, state: ClusterState, now: number): NodeName {
-  const [node, ...more] = activeNodesOf(resource, state, now);
+  const [node, ...more] = findActiveNodes(resource, state, now);
   if (node === undefined) throw usageError(`${resource} is not running; specify a node`);
   if (more.length > 0)
     throw usageError(`${resource} is running on ${[node, ...more].join(" ")}; specify one of these nodes`);

@@ -5,12 +5,13 @@ import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { activeNodesOf } from "../../operations/resource-location.js";
+import { findActiveNodes } from "../../operations/resource-location.js";
 import type { Session } from "../../operations/session.js";
 import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
 
+/** Throws CommandError if the resource is not running in `before`, or does not start again. */
 export async function restartResource(id: string, before: ClusterState, session: Session): Promise<void> {
-  if (activeNodesOf(id, before, Date.now()).length === 0) {
+  if (findActiveNodes(id, before, Date.now()).length === 0) {
     throw new CommandError(ExitCode.error, `${id} is not running; to start it, run: crm resource start ${id}`);
   }
   session.info(await session.request({ kind: "restart", resource: id }));
@@ -19,7 +20,7 @@ export async function restartResource(id: string, before: ClusterState, session:
     for (const step of progress.newSteps(state)) session.info(step);
     return pendingRestart(id, state) ?? describeActivity(state);
   });
-  const nodes = activeNodesOf(id, after, Date.now());
+  const nodes = findActiveNodes(id, after, Date.now());
   if (nodes.length === 0)
     throw new CommandError(ExitCode.error, `${id} did not start again; for the reason, run: crm why ${id}`);
   session.info(`${id} is running on ${nodes.join(" ")}`);
@@ -57,7 +58,7 @@ export class RestartProgress {
       Object.values(state.status.nodes[node]?.operations ?? {})
         .filter((record) => this.concerns(record))
         .sort((a, b) => a.callId - b.callId)
-        .map((record) => step(node, record)),
+        .map((record) => describeStep(node, record)),
     );
   }
 
@@ -66,7 +67,7 @@ export class RestartProgress {
   }
 }
 
-function step(node: NodeName, { resource, operation, callId }: OperationRecord) {
+function describeStep(node: NodeName, { resource, operation, callId }: OperationRecord) {
   const key = JSON.stringify([node, callId, resource, operation]);
   return { key, text: `${operation === "start" ? "starting" : "stopping"} ${resource} on ${node}` };
 }

@@ -61,14 +61,14 @@ async function untrace(call: Invocation): Promise<number> {
   for (const primitive of containedPrimitives(state, id)) {
     const run = parseRun(primitive, state, operation, more);
     const current = currentRuns(primitive, state);
-    if (run !== ALL_RUNS && !current.includes(run)) throw notTraced(primitive, run, current);
+    if (run !== ALL_RUNS && !current.includes(run)) throw notTracedError(primitive, run, current);
     await setRuns(call, primitive, run === ALL_RUNS ? [] : current.filter((each) => each !== run));
     call.session.info(`Stop tracing ${traceName(primitive, run)}`);
   }
   return ExitCode.ok;
 }
 
-function notTraced({ id }: Primitive, run: string, current: readonly string[]): CommandError {
+function notTracedError({ id }: Primitive, run: string, current: readonly string[]): CommandError {
   const hint = current.length > 0 ? `; traced operations: ${current.join(" ")}` : "";
   return new CommandError(ExitCode.alreadySo, `${run} of ${id} is not traced individually${hint}`);
 }

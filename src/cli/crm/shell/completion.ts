@@ -2,7 +2,7 @@
  * Tab completion of levels, commands, options and arguments. Arguments are completed by their names in the command's
  * synopsis (`<rsc>`, `[node]`, `<set|delete|show>`). `configure` statements are handled in configuration-completion.ts.
  *
- * All I/O goes through `names`. An invalid line has no candidates and never causes an error.
+ * All I/O goes through `CompletionSource`. An invalid line has no candidates and never causes an error.
  */
 
 import { allResources } from "../../../core/cib/configuration.js";
@@ -12,7 +12,7 @@ import { CommandError } from "../../common/command-error.js";
 import type { Command } from "../command.js";
 import { LEVELS, SHELL_COMMANDS, spellings, TOP_COMMANDS } from "../command-line/command-table.js";
 import { loadLevel, SUPPORTED_LEVELS } from "../command-line/levels.js";
-import { findTarget, optionNames, type Target } from "../command-line/parser.js";
+import { findTarget, type LineTarget, optionNames } from "../command-line/parser.js";
 import type { CompletionSource } from "./completion-source.js";
 import { configurationCandidates } from "./configuration-completion.js";
 
@@ -63,7 +63,7 @@ async function candidatesAfter(
   }
 }
 
-function tryFindTarget(words: readonly string[], level: string | undefined): Target | undefined {
+function tryFindTarget(words: readonly string[], level: string | undefined): LineTarget | undefined {
   try {
     return findTarget(words, level);
   } catch (error) {
@@ -87,7 +87,7 @@ function offeredSpellings(words: Readonly<Record<string, readonly string[]>>, pr
 // ---- arguments ----
 
 async function argumentCandidates(
-  { level, name, rest }: Extract<Target, { kind: "command" }>,
+  { level, name, rest }: Extract<LineTarget, { kind: "command" }>,
   prefix: string,
   source: CompletionSource,
 ): Promise<readonly string[]> {

@@ -36,41 +36,47 @@ export async function configurationCandidates(
 }
 
 const COMPLETERS: Readonly<Record<string, (statement: PartialStatement) => Candidates>> = {
-  primitive,
-  rsc_template: primitive,
+  primitive: completePrimitive,
+  rsc_template: completePrimitive,
   group: (statement) =>
-    statement.words.length === 0 ? [] : withOptions(statement, resources(statement.names), RESOURCE_META),
-  clone,
-  ms: clone,
+    statement.words.length === 0 ? [] : withOptions(statement, resourceIdCandidates(statement.names), RESOURCE_META),
+  clone: completeClone,
+  ms: completeClone,
   modgroup: ({ words, names }) =>
-    [resources(names), ["add", "remove"], resources(names), ["after", "before"], resources(names)][words.length] ?? [],
-  location,
-  colocation: ({ words, names }) => [[], ["inf:", "-inf:"]][words.length] ?? resources(names),
+    [
+      resourceIdCandidates(names),
+      ["add", "remove"],
+      resourceIdCandidates(names),
+      ["after", "before"],
+      resourceIdCandidates(names),
+    ][words.length] ?? [],
+  location: completeLocation,
+  colocation: ({ words, names }) => [[], ["inf:", "-inf:"]][words.length] ?? resourceIdCandidates(names),
   order: ({ words, word, names }) =>
-    [[], ["Mandatory:", "Optional:", "Serialize:", ...resources(names)]][words.length] ?? [
-      ...resources(names),
-      ...pairs([SYMMETRICAL], words, word),
+    [[], ["Mandatory:", "Optional:", "Serialize:", ...resourceIdCandidates(names)]][words.length] ?? [
+      ...resourceIdCandidates(names),
+      ...completePairs([SYMMETRICAL], words, word),
     ],
-  tag: ({ words, names }) => (words.length === 0 ? [] : resources(names)),
+  tag: ({ words, names }) => (words.length === 0 ? [] : resourceIdCandidates(names)),
   node: ({ words, word, names }) =>
-    words.length === 0 ? names.nodes : ["attributes", "utilization", ...pairs(NODE_ATTRIBUTES, words, word)],
-  property: ({ words, word }) => pairs(CLUSTER_PROPERTIES, words, word),
-  rsc_defaults: ({ words, word }) => pairs(RESOURCE_META, words, word),
-  op_defaults: ({ words, word }) => pairs(OPERATION_OPTIONS, words, word),
+    words.length === 0 ? names.nodes : ["attributes", "utilization", ...completePairs(NODE_ATTRIBUTES, words, word)],
+  property: ({ words, word }) => completePairs(CLUSTER_PROPERTIES, words, word),
+  rsc_defaults: ({ words, word }) => completePairs(RESOURCE_META, words, word),
+  op_defaults: ({ words, word }) => completePairs(OPERATION_OPTIONS, words, word),
   get_property: () => propertyNames(),
   fencing_topology: ({ names }) => [...names.nodes.map((node) => `${node}:`), ...fenceDevices(names)],
-  monitor: ({ words, names }) => (words.length === 0 ? resources(names) : []),
-  set: settings,
-  delete: ({ names }) => objects(names),
-  rename: ({ words, names }) => (words.length === 0 ? objects(names) : []),
+  monitor: ({ words, names }) => (words.length === 0 ? resourceIdCandidates(names) : []),
+  set: completeSetPath,
+  delete: ({ names }) => objectIdCandidates(names),
+  rename: ({ words, names }) => (words.length === 0 ? objectIdCandidates(names) : []),
   show: ({ words, names }) => [
     ...(words.length === 0 ? ["xml", "yaml", "changed"] : []),
-    ...objects(names),
+    ...objectIdCandidates(names),
     ...names.nodes,
   ],
-  edit: ({ names }) => objects(names),
-  "validate-all": ({ names }) => resources(names),
-  "default-timeouts": ({ names }) => resources(names),
+  edit: ({ names }) => objectIdCandidates(names),
+  "validate-all": ({ names }) => resourceIdCandidates(names),
+  "default-timeouts": ({ names }) => resourceIdCandidates(names),
   load: ({ words, word, names }) => (words.length === 0 ? ["update", "replace", "push", "xml"] : names.files(word)),
   save: ({ word, names }) => names.files(word),
   import: ({ word, names }) => names.files(word),
@@ -87,7 +93,7 @@ const SYMMETRICAL: OptionSpec = {
 
 const SECTIONS = ["params", "meta", "utilization", "op"];
 
-async function primitive({ words, word, names }: PartialStatement): Promise<readonly string[]> {
+async function completePrimitive({ words, word, names }: PartialStatement): Promise<readonly string[]> {
   const [id, agent] = words;
   if (id === undefined) return [];
   if (agent === undefined) return agentNames(names.agents(), word);
@@ -96,13 +102,15 @@ async function primitive({ words, word, names }: PartialStatement): Promise<read
   const inSection = words.slice(at + 1);
   switch (words[at]) {
     case "meta":
-      return [...SECTIONS, ...pairs(RESOURCE_META, inSection, word)];
+      return [...SECTIONS, ...completePairs(RESOURCE_META, inSection, word)];
     case "utilization":
       return SECTIONS;
     case "op":
-      return inSection.length === 0 ? operationNames(metadata) : [...SECTIONS, ...operation(inSection, word, metadata)];
+      return inSection.length === 0
+        ? operationNames(metadata)
+        : [...SECTIONS, ...completeOperation(inSection, word, metadata)];
     default:
-      return [...SECTIONS, ...pairs(parameters(agent, metadata), inSection.slice(at < 0 ? 2 : 0), word)];
+      return [...SECTIONS, ...completePairs(parameterSpecs(agent, metadata), inSection.slice(at < 0 ? 2 : 0), word)];
   }
 }
 
@@ -119,7 +127,7 @@ export function agentNames(all: readonly string[], prefix: string): readonly str
   return [...staged, ...(prefix.includes(":") ? [] : short)];
 }
 
-function parameters(agent: string, metadata: AgentMetadata | undefined): readonly OptionSpec[] {
+function parameterSpecs(agent: string, metadata: AgentMetadata | undefined): readonly OptionSpec[] {
   const own = (metadata?.parameters ?? []).map(parameterSpec);
   return agent.startsWith("stonith:") ? [...own, ...FENCE_DEVICE_PARAMS] : own;
 }
@@ -135,7 +143,11 @@ function operationNames(metadata: AgentMetadata | undefined): readonly string[] 
 }
 
 /** Completes the options of an operation, offering the interval and timeout that the agent recommends. */
-function operation([name = "", ...given]: readonly string[], word: string, metadata: AgentMetadata | undefined) {
+function completeOperation(
+  [name = "", ...given]: readonly string[],
+  word: string,
+  metadata: AgentMetadata | undefined,
+) {
   const recommended = metadata?.actions.find((action) => action.name === name);
   const interval: OptionSpec = {
     name: "interval",
@@ -146,39 +158,39 @@ function operation([name = "", ...given]: readonly string[], word: string, metad
   const options = OPERATION_OPTIONS.map((option) =>
     option.name === "timeout" && recommended?.timeout ? { ...option, defaultValue: recommended.timeout } : option,
   );
-  return pairs([interval, ...options], given, word);
+  return completePairs([interval, ...options], given, word);
 }
 
-function clone(statement: PartialStatement): readonly string[] {
+function completeClone(statement: PartialStatement): readonly string[] {
   const { words, names } = statement;
-  if (words.length < 2) return [[], resources(names)][words.length] ?? [];
+  if (words.length < 2) return [[], resourceIdCandidates(names)][words.length] ?? [];
   return withOptions(statement, [], [...CLONE_META, ...RESOURCE_META]);
 }
 
 function withOptions({ words, word }: PartialStatement, members: readonly string[], options: readonly OptionSpec[]) {
-  return words.includes("meta") ? pairs(options, words, word) : ["meta", ...members];
+  return words.includes("meta") ? completePairs(options, words, word) : ["meta", ...members];
 }
 
 // ---- constraints, options, objects ----
 
-function location({ words, names }: PartialStatement): readonly string[] {
-  if (words.length < 2) return [[], resources(names)][words.length] ?? [];
+function completeLocation({ words, names }: PartialStatement): readonly string[] {
+  if (words.length < 2) return [[], resourceIdCandidates(names)][words.length] ?? [];
   if (words.at(-1)?.endsWith(":")) return names.nodes;
   return ["inf:", "-inf:", "rule", "role=", "resource-discovery="];
 }
 
 /** Completes the path of `set`, such as `vip.ip`. */
-async function settings({ words, word, names }: PartialStatement): Promise<readonly string[]> {
+async function completeSetPath({ words, word, names }: PartialStatement): Promise<readonly string[]> {
   if (words.length > 0) return [];
   const [id = "", ...more] = word.split(".");
-  if (more.length === 0) return resources(names).map((resource) => `${resource}.`);
+  if (more.length === 0) return resourceIdCandidates(names).map((resource) => `${resource}.`);
   const resource = names.configuration.resources.flatMap(primitivesOf).find((each) => each.id === id);
   const agent = resource && formatAgent(resource.agent);
-  const own = agent ? parameters(agent, await names.metadata(agent)) : [];
+  const own = agent ? parameterSpecs(agent, await names.metadata(agent)) : [];
   return [...own, ...RESOURCE_META].map(({ name }) => `${id}.${name}`);
 }
 
-function resources({ configuration }: CompletionSource): readonly string[] {
+function resourceIdCandidates({ configuration }: CompletionSource): readonly string[] {
   return allResources(configuration).map(({ id }) => id);
 }
 
@@ -187,12 +199,12 @@ function fenceDevices({ configuration }: CompletionSource): readonly string[] {
   return all.filter(({ agent }) => agent.class === "stonith").map(({ id }) => id);
 }
 
-function objects(names: CompletionSource): readonly string[] {
-  return [...resources(names), ...names.configuration.constraints.map(({ id }) => id)];
+function objectIdCandidates(names: CompletionSource): readonly string[] {
+  return [...resourceIdCandidates(names), ...names.configuration.constraints.map(({ id }) => id)];
 }
 
 /** Offers `name=` for options not yet given. After `=`, offers the allowed values, or else the default. */
-function pairs(options: readonly OptionSpec[], given: readonly string[], word: string): readonly string[] {
+function completePairs(options: readonly OptionSpec[], given: readonly string[], word: string): readonly string[] {
   const at = word.indexOf("=");
   if (at < 0) {
     const rest = options.filter(({ name }) => !given.some((pair) => pair.startsWith(`${name}=`)));

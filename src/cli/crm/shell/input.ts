@@ -20,11 +20,11 @@ const CONTINUATION_PROMPT = "> ";
 /** Reads the next command. Returns no words for a blank or cancelled line, and undefined at the end of input. */
 export async function readCommand(lines: LineSource, prompt: string): Promise<readonly string[] | undefined> {
   let text = "";
-  for (let open = true; open; ) {
+  for (let isContinued = true; isContinued; ) {
     const line = await lines.next(text === "" ? prompt : CONTINUATION_PROMPT, text);
     if (line === CANCELLED) return [];
     if (line === undefined && text === "") return undefined;
-    open = line !== undefined && continuesStatement(line, text !== "");
+    isContinued = line !== undefined && continuesStatement(line, text !== "");
     text += `${line ?? ""}\n`;
   }
   return splitWords(text);
@@ -43,10 +43,10 @@ function splitWords(text: string): readonly string[] {
 export function fileInput(file: string): LineSource {
   const input = file === "-" ? process.stdin : createReadStream(file);
   const reader = createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY });
-  const each = reader[Symbol.asyncIterator]();
+  const lineIterator = reader[Symbol.asyncIterator]();
   return {
     next: async () => {
-      const line = await each.next().catch((error: Error) => {
+      const line = await lineIterator.next().catch((error: Error) => {
         throw new CommandError(ExitCode.noInput, `cannot read ${file}: ${error.message}`);
       });
       return line.done ? undefined : line.value;

@@ -9,11 +9,11 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { processTerminal } from "../../common/terminal.js";
 import { Session } from "../../operations/session.js";
 import { type LineOutcome, reportError, runLine, waitIfRequested } from "../command-line/dispatch.js";
-import { effectiveOptions, type ParsedOptions } from "../command-line/parser.js";
+import { type CommonFlags, effectiveOptions } from "../command-line/parser.js";
 import { fileInput, type LineSource, readCommand } from "./input.js";
 
 export interface ShellOptions {
-  readonly options: ParsedOptions;
+  readonly options: CommonFlags;
   readonly level?: string | undefined;
   /** The script to run. `-` is standard input, which is also the default when that is not a terminal. */
   readonly file?: string;
@@ -43,7 +43,7 @@ export async function runScript(shellOptions: ShellOptions): Promise<number> {
 }
 
 export class Shell {
-  private readonly options: ParsedOptions;
+  private readonly options: CommonFlags;
   private level: string | undefined;
 
   constructor(
@@ -82,8 +82,8 @@ export class Shell {
       if (words?.length === 0) return { kind: "done", exitCode: ExitCode.ok };
       const context = { options: this.options, ...(this.level === undefined ? {} : { level: this.level }) };
       const outcome = words ? await runLine(words, context, this.session) : ({ kind: "leave" } as const);
-      const stays = outcome.kind === "done" || (outcome.kind === "go" && outcome.level === this.level);
-      return stays || (await this.resolvePendingChanges()) ? outcome : { kind: "done", exitCode: ExitCode.ok };
+      const staysAtLevel = outcome.kind === "done" || (outcome.kind === "go" && outcome.level === this.level);
+      return staysAtLevel || (await this.resolvePendingChanges()) ? outcome : { kind: "done", exitCode: ExitCode.ok };
     } catch (error) {
       return { kind: "done", exitCode: reportError(error, this.level ?? "crm", this.session.terminal) };
     }

@@ -14,12 +14,12 @@ function actionElement(action: Action): XmlElement {
   const parameters = Object.entries(action.kind === "resource" ? action.params : {});
   return element(
     "action",
-    { id: String(id), kind, ...attributesOf(action), ...(after.length > 0 ? { after: after.join(" ") } : {}) },
+    { id: String(id), kind, ...actionAttributes(action), ...(after.length > 0 ? { after: after.join(" ") } : {}) },
     parameters.map(([name, value]) => element("parameter", { name, value })),
   );
 }
 
-function attributesOf(action: Action): Values {
+function actionAttributes(action: Action): Values {
   switch (action.kind) {
     case "resource": {
       const { operation, resource, node, agent, interval, expectedRc } = action;

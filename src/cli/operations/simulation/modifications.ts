@@ -9,16 +9,16 @@ import type { OperationSettings } from "../../../core/scheduler/resolve/settings
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import type { InjectedResult, Modifications } from "./options.js";
 
-export interface Modified {
+export interface ModifiedInput {
   readonly input: ScheduleInput;
   /** One sentence per modification. */
   readonly lines: readonly string[];
 }
 
-type Change = (input: ScheduleInput, value: string) => ScheduleInput;
+type InputModifier = (input: ScheduleInput, value: string) => ScheduleInput;
 
 /** The option, its description with `%` for the value, and its effect, in the order of application. */
-const CHANGES: readonly (readonly [Exclude<keyof Modifications, "inject">, string, Change])[] = [
+const CHANGES: readonly (readonly [Exclude<keyof Modifications, "inject">, string, InputModifier])[] = [
   ["quorum", "Setting quorum: %", (input, value) => ({ ...input, quorate: readBoolean("quorum", value) })],
   ["watchdog", "Setting watchdog: %", (input, value) => ({ ...input, haveWatchdog: readBoolean("watchdog", value) })],
   ["up", "Bringing node % online", (input, node) => withMembership(withNode(input, node), node, "up")],
@@ -35,7 +35,7 @@ const CHANGES: readonly (readonly [Exclude<keyof Modifications, "inject">, strin
 ];
 
 /** Throws CommandError for an unknown node or resource, or a malformed value. */
-export function applyModifications(original: ScheduleInput, modifications: Partial<Modifications>): Modified {
+export function applyModifications(original: ScheduleInput, modifications: Partial<Modifications>): ModifiedInput {
   let input = original;
   const lines: string[] = [];
   for (const [option, description, change] of CHANGES) {

@@ -48,19 +48,19 @@ function utilizationLines({ settings, observation, solution }: SchedulerRun): re
   const nodes = settings.nodes.map(({ name, capacity }) => ({ name, capacity, remaining: { ...capacity } }));
   const usage = observation.instances.flatMap(({ index, historyId, resource: { utilization } }) => {
     const node = nodes[solution.placement[index]?.node ?? -1];
-    const demands = Object.entries(utilization);
-    if (!node || demands.length === 0) return [];
-    for (const [name, amount] of demands) node.remaining[name] = (node.remaining[name] ?? 0) - amount;
-    return `${historyId} utilization on ${node.name}:${amounts(utilization)}`;
+    const requirements = Object.entries(utilization);
+    if (!node || requirements.length === 0) return [];
+    for (const [name, amount] of requirements) node.remaining[name] = (node.remaining[name] ?? 0) - amount;
+    return `${historyId} utilization on ${node.name}:${formatUtilization(utilization)}`;
   });
   return [
-    ...nodes.map(({ name, capacity }) => `Original: ${name} capacity:${amounts(capacity)}`),
+    ...nodes.map(({ name, capacity }) => `Original: ${name} capacity:${formatUtilization(capacity)}`),
     ...usage,
-    ...nodes.map(({ name, remaining }) => `Remaining: ${name} capacity:${amounts(remaining)}`),
+    ...nodes.map(({ name, remaining }) => `Remaining: ${name} capacity:${formatUtilization(remaining)}`),
   ];
 }
 
-function amounts(utilization: Utilization): string {
+function formatUtilization(utilization: Utilization): string {
   return Object.entries(utilization)
     .map(([name, amount]) => ` ${name}=${amount}`)
     .join("");

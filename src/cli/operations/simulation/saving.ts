@@ -38,11 +38,11 @@ function blockedSteps({ plan, observation: { instances, nodes } }: SchedulerRun)
 }
 
 export async function saveResult(options: SimulateOptions, source: LoadedCluster, input: ScheduleInput): Promise<void> {
-  const paths = [options.saveOutput, options.inPlace ? pathOf(options.source) : undefined];
+  const paths = [options.saveOutput, options.inPlace ? sourcePath(options.source) : undefined];
   for (const path of paths) if (path !== undefined) writeOutput(path, await cibText(source, input));
 }
 
-function pathOf(source: SimulationSource): string | undefined {
+function sourcePath(source: SimulationSource): string | undefined {
   return source.kind === "file" ? source.path : undefined;
 }
 

@@ -63,9 +63,9 @@ function execute({ input, graph }: SchedulerRun, failing: readonly InjectedResul
 
 function diagnostics(run: SchedulerRun | undefined): Omit<SimulationOutput, "lines"> {
   const { warnings = [], violations = [] } = run ?? {};
-  const complaints = [
+  const messages = [
     ...warnings.map((warning) => `warning: ${warning}`),
     ...violations.map(({ message }) => `error: the transition failed verification, please report this: ${message}`),
   ];
-  return { errorLines: complaints, exitCode: violations.length > 0 ? ExitCode.internal : ExitCode.ok };
+  return { errorLines: messages, exitCode: violations.length > 0 ? ExitCode.internal : ExitCode.ok };
 }

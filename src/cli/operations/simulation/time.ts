@@ -9,6 +9,7 @@ export interface SimulatedTime {
   readonly notice: readonly string[];
 }
 
+/** Prefers `requested` (ISO 8601) to the execution date saved in the CIB. Throws a usage error for an invalid time. */
 export function chooseTime(requested: string | undefined, executionDate: number | undefined): SimulatedTime {
   if (requested !== undefined) {
     const now = parseTime(requested);

@@ -34,11 +34,11 @@ export function readYamlCluster(text: string, file: string, now: number): YamlCl
   return { kind: "ok", input };
 }
 
-type Nodes =
+type NodeIdsResult =
   | { readonly kind: "ok"; readonly nodeIds: Readonly<Record<NodeName, number>> }
   | { readonly kind: "problems"; readonly problems: readonly Problem[] };
 
-function readNodes(text: string, file: string): Nodes {
+function readNodes(text: string, file: string): NodeIdsResult {
   const nodeConfigFile = join(dirname(file), "quorate.yaml");
   if (!existsSync(nodeConfigFile)) return { kind: "ok", nodeIds: assignNodeIds(namedNodes(text, file)) };
   const result = parseQuorateYaml(readFileSync(nodeConfigFile, "utf8"), nodeConfigFile);

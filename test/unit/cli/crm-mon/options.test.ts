@@ -3,24 +3,24 @@ import { test } from "node:test";
 import { formatHelp } from "../../../../src/cli/common/command-line.js";
 import { CRM_MON_PROGRAM, readMonOptions } from "../../../../src/cli/crm-mon/options.js";
 
-function mon(line: string) {
+function parseMonLine(line: string) {
   return readMonOptions(line.split(" ").filter(Boolean), true);
 }
 
 test("the options select the mode and the interval", () => {
-  assert.equal(mon("").action, "live");
+  assert.equal(parseMonLine("").action, "live");
   assert.equal(readMonOptions([], false).action, "follow");
-  assert.equal(mon("--output-as text").action, "follow");
-  assert.equal(mon("-1").action, "once");
-  assert.equal(mon("--output-as=xml").action, "once");
-  assert.equal(mon("--output-as=html").action, "once");
-  assert.equal(mon("--output-as=html --output-to=/srv/status.html").action, "follow");
-  assert.equal(mon("--output-to=status.txt").action, "follow");
-  assert.equal(mon("-s").action, "once");
-  assert.equal(mon("-$").action, "version");
-  assert.equal(mon("--help").action, "help");
-  assert.equal(mon("-i 2").intervalMs, 2000);
-  assert.equal(mon("").intervalMs, 5000);
+  assert.equal(parseMonLine("--output-as text").action, "follow");
+  assert.equal(parseMonLine("-1").action, "once");
+  assert.equal(parseMonLine("--output-as=xml").action, "once");
+  assert.equal(parseMonLine("--output-as=html").action, "once");
+  assert.equal(parseMonLine("--output-as=html --output-to=/srv/status.html").action, "follow");
+  assert.equal(parseMonLine("--output-to=status.txt").action, "follow");
+  assert.equal(parseMonLine("-s").action, "once");
+  assert.equal(parseMonLine("-$").action, "version");
+  assert.equal(parseMonLine("--help").action, "help");
+  assert.equal(parseMonLine("-i 2").intervalMs, 2000);
+  assert.equal(parseMonLine("").intervalMs, 5000);
 });
 
 test("deprecated options are equivalent to their replacements", () => {
@@ -29,25 +29,25 @@ test("deprecated options are equivalent to their replacements", () => {
     ["-X", "--output-as=xml"],
     ["-N", "--output-as=text"],
   ];
-  for (const [older, newer] of pairs) assert.deepEqual(mon(older), mon(newer), older);
+  for (const [older, newer] of pairs) assert.deepEqual(parseMonLine(older), parseMonLine(newer), older);
   assert.match(formatHelp(CRM_MON_PROGRAM), /--as-xml/);
 });
 
 test("fencing levels and bans", () => {
-  assert.equal(mon("-m").display.fencingLevel, 2);
-  assert.equal(mon("--fence-history").display.fencingLevel, 2);
-  assert.equal(mon("--fence-history=3").display.fencingLevel, 3);
-  assert.equal(mon("--fence-history=0").display.sections.has("fencing-failed"), false);
-  assert.equal(mon("-L").display.sections.has("bans"), true);
-  assert.equal(mon("--neg-locations=cli-").display.banPrefix, "cli-");
+  assert.equal(parseMonLine("-m").display.fencingLevel, 2);
+  assert.equal(parseMonLine("--fence-history").display.fencingLevel, 2);
+  assert.equal(parseMonLine("--fence-history=3").display.fencingLevel, 3);
+  assert.equal(parseMonLine("--fence-history=0").display.sections.has("fencing-failed"), false);
+  assert.equal(parseMonLine("-L").display.sections.has("bans"), true);
+  assert.equal(parseMonLine("--neg-locations=cli-").display.banPrefix, "cli-");
 });
 
 test("sections are read from left to right", () => {
-  const shown = (line: string) => [...mon(line).display.sections].sort().join(" ");
+  const shown = (line: string) => [...parseMonLine(line).display.sections].sort().join(" ");
   assert.equal(shown("-I none -I nodes,dc"), "dc nodes");
   assert.equal(shown("--include=none --include=summary --exclude=times"), "counts dc maint-mode stack");
   assert.equal(shown("-U all -I bans:cli-"), "bans");
-  assert.equal(mon("-U all -I bans:cli-").display.banPrefix, "cli-");
+  assert.equal(parseMonLine("-U all -I bans:cli-").display.banPrefix, "cli-");
 });
 
 test("invalid and unsupported options are refused", () => {
@@ -70,5 +70,5 @@ test("invalid and unsupported options are refused", () => {
     ["surplus", /unexpected argument 'surplus'/],
     ["--inactiv", /unknown option '--inactiv' \(Did you mean --inactive\?\)/],
   ];
-  for (const [line, refusal] of lines) assert.throws(() => mon(line), refusal, line);
+  for (const [line, refusal] of lines) assert.throws(() => parseMonLine(line), refusal, line);
 });

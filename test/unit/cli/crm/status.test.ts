@@ -5,11 +5,11 @@ import { readMonOptions } from "../../../../src/cli/crm-mon/options.js";
 import type { DisplayOptions } from "../../../../src/status/display-options.js";
 
 /** Sorts the sections, so that options can be compared. */
-function plain(options: DisplayOptions): object {
+function normalizeOptions(options: DisplayOptions): object {
   return { ...options, sections: [...options.sections].sort() };
 }
 
-function mon(line: string) {
+function parseMonLine(line: string) {
   return readMonOptions(line.split(" ").filter(Boolean), true);
 }
 
@@ -31,7 +31,7 @@ test("the arguments of `crm status` are equivalent to options of `crm_mon -1`", 
   ];
   for (const [words, options] of pairs) {
     const read = parseStatusArguments(words.split(" ").filter(Boolean));
-    assert.deepEqual(plain(read.display), plain(mon(`-1 ${options}`).display), words);
+    assert.deepEqual(normalizeOptions(read.display), normalizeOptions(parseMonLine(`-1 ${options}`).display), words);
     assert.equal(read.form, "text");
   }
   for (const form of ["simple", "html", "xml"]) assert.equal(parseStatusArguments([form]).form, form);

@@ -7,7 +7,7 @@ import { PendingChanges } from "../../../../src/cli/operations/pending-changes.j
 import type { Values } from "../../../../src/core/cib/configuration.js";
 import { compareVersions } from "../../../../src/core/cib/revision.js";
 import type { ClusterState, Request } from "../../../../src/core/protocol/client-api.js";
-import { CONFIGURATION, clusterState } from "../../tui/cluster-states.js";
+import { CONFIGURATION, clusterState } from "../../status/cluster-states.js";
 
 /** A fake cluster that accepts only changes based on its newest revision. */
 class Cluster {

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { renderStatus } from "../../../../src/cli/operations/render-status.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { DEFAULT_DISPLAY, withoutSections } from "../../../../src/status/display-options.js";
-import { clusterState, member, NOW, record, VIP } from "../../tui/cluster-states.js";
+import { clusterState, member, NOW, record, VIP } from "../../status/cluster-states.js";
 
 function page(state: ClusterState, more: Partial<Parameters<typeof renderStatus>[2]> = {}): string {
   const request = { display: DEFAULT_DISPLAY, form: "html" as const, colour: false, ...more };
@@ -34,9 +34,9 @@ test("the refresh interval, title and stylesheet are configurable", () => {
 });
 
 test("an agent's exit reason is escaped", () => {
-  const evil = record(VIP, "start", { rc: 1, callId: 95, exitReason: `<script>alert("x")</script>` });
+  const maliciousRecord = record(VIP, "start", { rc: 1, callId: 95, exitReason: `<script>alert("x")</script>` });
   const display = withoutSections(DEFAULT_DISPLAY, ["nodes"]);
-  const html = page(clusterState({ nodes: { lb2: member([evil]) } }), { display });
+  const html = page(clusterState({ nodes: { lb2: member([maliciousRecord]) } }), { display });
   assert.match(html, /\(&lt;script&gt;alert\(&quot;x&quot;\)&lt;\/script&gt;\)/);
   assert.doesNotMatch(html, /<script/);
 });

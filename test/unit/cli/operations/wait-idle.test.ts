@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { describeActivity } from "../../../../src/cli/operations/wait-idle.js";
-import { clusterState, member, NOW, record, running, VIP } from "../../tui/cluster-states.js";
+import { clusterState, member, NOW, record, running, VIP } from "../../status/cluster-states.js";
 
 test("work in flight is described", () => {
   assert.equal(describeActivity(clusterState()), undefined);
   assert.equal(describeActivity(clusterState({ state: { dc: undefined } })), "the cluster has no DC");
   assert.equal(describeActivity(clusterState({ state: { activity: "transition 7" } })), "transition 7");
-  const wish = { kind: "move" as const, resource: "vip", from: "lb1" };
-  assert.equal(describeActivity(clusterState({ status: { oneShotRequests: [wish] } })), "move vip away from lb1");
+  const request = { kind: "move" as const, resource: "vip", from: "lb1" };
+  assert.equal(describeActivity(clusterState({ status: { oneShotRequests: [request] } })), "move vip away from lb1");
   const starting = member([record(VIP, "start", { outcome: "pending" })]);
   assert.equal(describeActivity(clusterState({ nodes: { lb2: starting } })), "start of vip on lb2");
   const fencing = {

@@ -17,7 +17,7 @@ import {
   NOW,
   primitive,
   record,
-} from "../../tui/cluster-states.js";
+} from "../../status/cluster-states.js";
 
 const values = { anything: "LEAK" };
 const sets = [{ id: "set", score: 0, values }];

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { allResources, type Configuration } from "../../../../src/core/cib/configuration.js";
 import type { ClusterState, Request } from "../../../../src/core/protocol/client-api.js";
 import { AccessControl } from "../../../../src/daemon/ipc/access-control.js";
-import { CONFIGURATION, clusterState, HAPROXY, VIP, WEB } from "../../tui/cluster-states.js";
+import { CONFIGURATION, clusterState, HAPROXY, VIP, WEB } from "../../status/cluster-states.js";
 
 const SECRET = { ...VIP, params: { ip: "192.0.2.1", password: "secret" } };
 const WITH_ACLS: Configuration = {

@@ -6,7 +6,7 @@ import type { Edit } from "../../../../src/core/cib/editing/edits.js";
 import { validateConfiguration } from "../../../../src/core/cib/validation/validate.js";
 import type { Request } from "../../../../src/core/protocol/client-api.js";
 import { AccessControl } from "../../../../src/daemon/ipc/access-control.js";
-import { CONFIGURATION, clusterState, member, primitive, record } from "../../tui/cluster-states.js";
+import { CONFIGURATION, clusterState, member, primitive, record } from "../../status/cluster-states.js";
 
 const DB = primitive("db", "ocf:quorate:Dummy", { params: { pin: "hidden-pin", key: "lrm://" } });
 const JOB = primitive("job", "ocf:quorate:Dummy", { template: "base" });

@@ -6,7 +6,7 @@ import { IpcClient } from "../../../../src/daemon/ipc/ipc-client.js";
 import { PROTOCOL } from "../../../../src/wire/frames.js";
 import { FrameReader, frame } from "../../../../src/wire/framing.js";
 import { clientFrameCodec, serverFrameCodec } from "../../../../src/wire/message-codecs.js";
-import { clusterState } from "../../tui/cluster-states.js";
+import { clusterState } from "../../status/cluster-states.js";
 
 test("a state update that was delayed by a pending response is sent afterwards", async () => {
   const written: (() => void)[] = [];

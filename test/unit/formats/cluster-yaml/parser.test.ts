@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { parseClusterYaml, printClusterYaml } from "../../../../src/formats/cluster-yaml/parser.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
-import { configuration, mutated, NODE_IDS } from "../common/arbitrary-configuration.js";
+import { configuration, corruptedText, NODE_IDS } from "../common/arbitrary-configuration.js";
 
 const CONTEXT = { nodeIds: { lb1: 1, lb2: 2, lb3: 3 } };
 
@@ -223,8 +223,8 @@ constraints:
   it("never throws, and gives every error a position", () => {
     const anything = fc.oneof(
       fc.string({ unit: "binary" }),
-      mutated(fc.constant(EXAMPLE)),
-      mutated(configuration.map(printClusterYaml)),
+      corruptedText(fc.constant(EXAMPLE)),
+      corruptedText(configuration.map(printClusterYaml)),
     );
     fc.assert(
       fc.property(anything, (text) => {

@@ -146,7 +146,7 @@ function arbitraryRule(condition: fc.Arbitrary<Condition>, weight: fc.Arbitrary<
 }
 
 const weight = fc.oneof(
-  score.map((points) => ({ score: points })),
+  score.map((scoreValue) => ({ score: scoreValue })),
   fc.constant({ scoreAttribute: "pingd" }),
 );
 const plainRule = arbitraryRule(fc.oneof(leaf, arbitraryRule(leaf, fc.constant({}))), fc.constant({}));
@@ -155,9 +155,9 @@ const scoredRule = arbitraryRule(leaf, weight);
 /** Two or more sets, or one with a rule. Anything else would be parsed as plain values. */
 function sets(values: fc.Arbitrary<Values>, rule: fc.Arbitrary<Rule> = plainRule): fc.Arbitrary<AttributeSet[]> {
   const body = fc.record({ score: fc.constantFrom(0, 5, 1_000_000), values });
-  const ruled = fc.tuple(body, rule).map(([one, when]) => [{ ...one, rule: when }]);
+  const singleWithRule = fc.tuple(body, rule).map(([one, when]) => [{ ...one, rule: when }]);
   const several = fc.array(body, { minLength: 2, maxLength: 3 });
-  return fc.oneof(ruled, several).map((list) => list.map((each, index) => ({ id: `s${index}`, ...each })));
+  return fc.oneof(singleWithRule, several).map((list) => list.map((each, index) => ({ id: `s${index}`, ...each })));
 }
 
 const utilization = fc.constantFrom<Values>({ cpu: "2" }, { memory: "1024", cpu: "1" });
@@ -271,28 +271,30 @@ function resource(id: string): fc.Arbitrary<Resource> {
 
 /** Pair constraints follow the order of the resources. Constraints that would form a cycle are dropped. */
 function constraints(resources: readonly Resource[]): fc.Arbitrary<Constraint[]> {
-  const tops = resources.map(({ id }) => id);
-  const anywhere = allResources({ resources } as Configuration).map(({ id }) => id);
-  if (tops.length < 2) return fc.constant([]);
-  const pair = fc.tuple(fc.integer({ min: 1, max: tops.length - 1 }), fc.nat(tops.length)).map(([later, earlier]) => ({
-    later: tops[later] ?? "",
-    earlier: tops[earlier % later] ?? "",
-  }));
+  const topLevelIds = resources.map(({ id }) => id);
+  const allIds = allResources({ resources } as Configuration).map(({ id }) => id);
+  if (topLevelIds.length < 2) return fc.constant([]);
+  const pair = fc
+    .tuple(fc.integer({ min: 1, max: topLevelIds.length - 1 }), fc.nat(topLevelIds.length))
+    .map(([later, earlier]) => ({
+      later: topLevelIds[later] ?? "",
+      earlier: topLevelIds[earlier % later] ?? "",
+    }));
   const location = fc
-    .tuple(fc.constantFrom(...anywhere), node, score, fc.boolean(), fc.boolean())
-    .map(([rsc, on, points, expires, hasRole]) => ({
+    .tuple(fc.constantFrom(...allIds), node, score, fc.boolean(), fc.boolean())
+    .map(([rsc, on, scoreValue, expires, hasRole]) => ({
       kind: "location" as const,
       resource: rsc,
       node: on,
-      score: points,
+      score: scoreValue,
       ...(hasRole ? { role: "Started" as const } : {}),
       ...(expires ? { until: "2030-01-01T00:00:00Z" } : {}),
     }));
   const colocation = fc
     .tuple(pair, score, fc.boolean(), fc.boolean())
-    .map(([{ later, earlier }, points, role, withRole]) => ({
+    .map(([{ later, earlier }, scoreValue, role, withRole]) => ({
       kind: "colocation" as const,
-      score: points,
+      score: scoreValue,
       resource: later,
       with: earlier,
       ...(role ? { role: "Started" as const } : {}),
@@ -307,7 +309,7 @@ function constraints(resources: readonly Resource[]): fc.Arbitrary<Constraint[]>
     });
   const resourceSets = fc.array(
     fc.tuple(
-      fc.uniqueArray(fc.constantFrom(...tops), { minLength: 1, maxLength: 3 }),
+      fc.uniqueArray(fc.constantFrom(...topLevelIds), { minLength: 1, maxLength: 3 }),
       optional({
         sequential: fc.boolean(),
         requireAll: fc.boolean(),
@@ -322,7 +324,7 @@ function constraints(resources: readonly Resource[]): fc.Arbitrary<Constraint[]>
   const locationRule = fc
     .tuple(
       fc.oneof(
-        fc.constantFrom(...anywhere).map((id) => ({ kind: "resource" as const, id })),
+        fc.constantFrom(...allIds).map((id) => ({ kind: "resource" as const, id })),
         fc.constantFrom("^a(.*)$", "!b c", "x=1").map((pattern) => ({ kind: "pattern" as const, pattern })),
         asSets.map((list) => ({ kind: "sets" as const, sets: list })),
       ),
@@ -332,7 +334,7 @@ function constraints(resources: readonly Resource[]): fc.Arbitrary<Constraint[]>
     .map(([of, rules, more]) => ({ kind: "location-rule" as const, of, rules, ...more }));
   const colocationSet = fc
     .tuple(asSets, score, optional({ nodeAttribute: name, influence: fc.boolean() }))
-    .map(([list, points, more]) => ({ kind: "colocation-set" as const, score: points, sets: list, ...more }));
+    .map(([list, scoreValue, more]) => ({ kind: "colocation-set" as const, score: scoreValue, sets: list, ...more }));
   const orderSet = fc.tuple(asSets, fc.boolean()).map(([list, symmetrical]) => ({
     kind: "order-set" as const,
     orderKind: "Mandatory" as const,
@@ -341,7 +343,7 @@ function constraints(resources: readonly Resource[]): fc.Arbitrary<Constraint[]>
   }));
   const ticket = fc
     .tuple(
-      fc.oneof(fc.constantFrom(...anywhere), asSets),
+      fc.oneof(fc.constantFrom(...allIds), asSets),
       optional({ lossPolicy: fc.constantFrom("stop" as const, "fence" as const) }),
     )
     .map(([subject, more]) => ({
@@ -485,7 +487,7 @@ export const configuration: fc.Arbitrary<Configuration> = fc
   .map((value) => structuredClone(value));
 
 /** Corrupts a text with random insertions and deletions. */
-export function mutated(base: fc.Arbitrary<string>): fc.Arbitrary<string> {
+export function corruptedText(base: fc.Arbitrary<string>): fc.Arbitrary<string> {
   const piece = fc.oneof(
     fc.constantFrom(
       "\n",
@@ -512,17 +514,19 @@ export function mutated(base: fc.Arbitrary<string>): fc.Arbitrary<string> {
   );
   const edits = fc.array(fc.tuple(fc.nat(), fc.nat(12), piece), { minLength: 1, maxLength: 4 });
   return fc.tuple(base, edits).map(([value, list]) =>
-    list.reduce((current, [where, cut, put]) => {
-      const at = where % (current.length + 1);
-      return current.slice(0, at) + put + current.slice(at + cut);
+    list.reduce((current, [position, deletedLength, inserted]) => {
+      const at = position % (current.length + 1);
+      return current.slice(0, at) + inserted + current.slice(at + deletedLength);
     }, value),
   );
 }
 
 /** Makes the first OCF primitive use the template. */
-function withTemplate(resources: readonly Resource[], of: Template): readonly Resource[] {
+function withTemplate(resources: readonly Resource[], baseTemplate: Template): readonly Resource[] {
   const index = resources.findIndex((each) => each.kind === "primitive" && each.agent.class === "ocf");
   return resources.map((each, at) =>
-    at === index && each.kind === "primitive" ? { ...each, template: of.id, agent: of.agent } : each,
+    at === index && each.kind === "primitive"
+      ? { ...each, template: baseTemplate.id, agent: baseTemplate.agent }
+      : each,
   );
 }

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 import { parseCrmText, printCrmText } from "../../../../src/formats/crm/parser.js";
-import { configuration, mutated, NODE_IDS } from "../common/arbitrary-configuration.js";
+import { configuration, corruptedText, NODE_IDS } from "../common/arbitrary-configuration.js";
 
 const CONTEXT = { nodeIds: { lb1: 1, lb2: 2, lb3: 3 } };
 
@@ -381,8 +381,8 @@ op_defaults op-options: \\
   it("never throws, and gives every error a position", () => {
     const anything = fc.oneof(
       fc.string({ unit: "binary" }),
-      mutated(fc.constant(EXAMPLE)),
-      mutated(configuration.map((config) => printCrmText(config, NODE_IDS))),
+      corruptedText(fc.constant(EXAMPLE)),
+      corruptedText(configuration.map((config) => printCrmText(config, NODE_IDS))),
     );
     const base = fc.option(configuration, { nil: EMPTY_CONFIGURATION });
     fc.assert(

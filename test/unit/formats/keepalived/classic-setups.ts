@@ -11,7 +11,7 @@ import type { NodeFile } from "../../../../src/formats/keepalived/translation.js
 
 const ARTICLES = process.env.CLASSIC_SETUPS ?? path.resolve("..", "shared", "classic-setups");
 
-export const noArticles = existsSync(ARTICLES) ? false : `${ARTICLES} is not there`;
+export const skipWithoutArticles = existsSync(ARTICLES) ? false : `${ARTICLES} is not there`;
 
 export interface ClassicSetup {
   readonly files: readonly NodeFile[];
@@ -21,15 +21,15 @@ export interface ClassicSetup {
 
 /** An HTTP proxy without failback, with a check script that restarts the proxy once. */
 export function haproxyWithoutFailback(): ClassicSetup {
-  const article = read("000_9498c85bebec1f67.txt");
+  const article = readArticle("000_9498c85bebec1f67.txt");
   const [active = "", backup = ""] = blocksAfter(article, /^# cat (?:\/etc\/keepalived\/)?keepalived\.conf$/);
   const [check = ""] = blocksAfter(article, /^# cat check_haproxy\.sh$/);
-  return { files: pair(active, backup), scripts: { "/etc/keepalived/check_haproxy.sh": check } };
+  return { files: nodeFiles(active, backup), scripts: { "/etc/keepalived/check_haproxy.sh": check } };
 }
 
 /** A MySQL proxy. HAProxy runs only on the node that holds the address. */
 export function mysqlProxy(): ClassicSetup {
-  const article = read("001_4e09ad8710065734.txt");
+  const article = readArticle("001_4e09ad8710065734.txt");
   const catOutput = (file: string) =>
     [...article.matchAll(new RegExp(`# cat ${file} +(\\S.*?)(?=  root@|$)`, "gm"))].map(([, text = ""]) => text);
   const [active = "", backup = ""] = catOutput("/etc/keepalived/keepalived.conf");
@@ -37,37 +37,37 @@ export function mysqlProxy(): ClassicSetup {
     return [`/etc/keepalived/scripts/${name}`, (catOutput(name)[0] ?? "").replace(/ {2,}/g, "\n")];
   });
   return {
-    files: pair(restoreLineBreaks(active, "  +"), restoreLineBreaks(backup, "  +")),
+    files: nodeFiles(restoreLineBreaks(active, "  +"), restoreLineBreaks(backup, "  +")),
     scripts: Object.fromEntries(scripts),
   };
 }
 
 /** nginx with weighted checks, a maintenance file and e-mail notifications. */
 export function nginxWithWeights(): ClassicSetup {
-  const article = read("002_15b3d38fa7bfbeb1.txt");
+  const article = readArticle("002_15b3d38fa7bfbeb1.txt");
   const [active = "", backup = ""] = article.split("\n").filter((line) => line.startsWith("! Configuration File"));
-  return { files: pair(restoreLineBreaks(active, " +"), restoreLineBreaks(backup, " +")), scripts: {} };
+  return { files: nodeFiles(restoreLineBreaks(active, " +"), restoreLineBreaks(backup, " +")), scripts: {} };
 }
 
 /** A tutorial with one instance, and snippets that add a second instance and a delay. */
 export function severalInstances(): ClassicSetup & { readonly second: string; readonly delay: string } {
-  const article = read("004_c719a5d880f9ffee.txt");
+  const article = readArticle("004_c719a5d880f9ffee.txt");
   const between = (from: string, to: string) => article.split(`${from}\n`)[1]?.split(`\n${to}`)[0] ?? "";
   const active = between("主节点配置(/etc/keepalived/keepalived.conf):", "备用节点配置:");
   const backup = between("备用节点配置:", "通用配置");
   return {
-    files: pair(active, backup),
+    files: nodeFiles(active, backup),
     scripts: {},
     second: between("Keepalived多实例配置:", "HAProxy统计页面"),
     delay: between("Keepalived参数优化:", "场景特点"),
   };
 }
 
-function read(name: string): string {
+function readArticle(name: string): string {
   return readFileSync(path.join(ARTICLES, name), "utf8");
 }
 
-function pair(active: string, backup: string): readonly NodeFile[] {
+function nodeFiles(active: string, backup: string): readonly NodeFile[] {
   return [
     { node: "lb1", file: "lb1/keepalived.conf", text: active },
     { node: "lb2", file: "lb2/keepalived.conf", text: backup },

@@ -1,7 +1,7 @@
 /** Failback of imported keepalived configurations, in the simulator. The expectations come from keepalived 2.2.7. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { holders } from "./holders.js";
+import { simulateHolders } from "./holders.js";
 import { runImport } from "./run-import.js";
 
 describe("failback", () => {
@@ -25,16 +25,16 @@ describe("failback", () => {
   test("preempt_delay postpones failback", () => {
     const delayed = pair("priority 100\npreempt_delay 60", "priority 90\npreempt_delay 60");
     const steps = ["crash lb1", "boot lb1", "attribute lb1 back-for-60s 1"];
-    assert.equal(holders(delayed, "VI", ...steps), "lb1 lb2 lb2 lb1");
-    assert.equal(holders(delayed, "VI", "attribute lb2 back-for-60s 1"), "lb1 lb1");
+    assert.equal(simulateHolders(delayed, "VI", ...steps), "lb1 lb2 lb2 lb1");
+    assert.equal(simulateHolders(delayed, "VI", "attribute lb2 back-for-60s 1"), "lb1 lb1");
   });
 
   test("with nopreempt on all nodes, only a check without a weight moves the address", () => {
     const killHaproxy = ["kill-resource haproxy on lb1", "crm resource cleanup haproxy"];
     const withoutPreemption = (check: string) => pair("priority 100\nnopreempt", "priority 90\nnopreempt", check);
-    assert.equal(holders(withoutPreemption("weight -20"), "VI", ...killHaproxy), "lb1 lb1 lb1");
-    assert.equal(holders(withoutPreemption(""), "VI", ...killHaproxy), "lb1 lb2 lb2");
+    assert.equal(simulateHolders(withoutPreemption("weight -20"), "VI", ...killHaproxy), "lb1 lb1 lb1");
+    assert.equal(simulateHolders(withoutPreemption(""), "VI", ...killHaproxy), "lb1 lb2 lb2");
     const backupPreempts = pair("priority 100\nnopreempt", "priority 90", "weight -20");
-    assert.equal(holders(backupPreempts, "VI", ...killHaproxy), "lb1 lb2 lb2");
+    assert.equal(simulateHolders(backupPreempts, "VI", ...killHaproxy), "lb1 lb2 lb2");
   });
 });

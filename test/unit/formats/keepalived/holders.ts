@@ -3,7 +3,7 @@ import { productionCore } from "../../../../src/sim/node-core.js";
 import { runScenario } from "../../../../src/sim/scenario/run.js";
 
 /** Simulates the steps, given in scenario syntax. Returns the resource's node at the start and after each step. */
-export function holders(configuration: Configuration, resource: string, ...steps: readonly string[]): string {
+export function simulateHolders(configuration: Configuration, resource: string, ...steps: readonly string[]): string {
   const phases = ["config\n  the imported one\nrun until=idle", ...steps.map((step) => `${step}\nrun for=25s`)];
   const scenario = [
     "cluster lb1 lb2 token=1s boot=never two_node",

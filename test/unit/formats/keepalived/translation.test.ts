@@ -6,7 +6,7 @@ import { parseClusterYaml, printWithSources } from "../../../../src/formats/clus
 import { formatImportNotes } from "../../../../src/formats/common/import-notes.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 import type { ImportedCluster } from "../../../../src/formats/keepalived/translation.js";
-import { mutated } from "../common/arbitrary-configuration.js";
+import { corruptedText } from "../common/arbitrary-configuration.js";
 import { type ImportFixtures, runImport } from "./run-import.js";
 
 /** Uses every feature that the import translates. */
@@ -120,7 +120,7 @@ describe("the imported configuration", () => {
   test("is valid even if the input is corrupted", () => {
     const scripts = { "/srv/notify.sh": "#!/bin/sh\nkillall keepalived" };
     fc.assert(
-      fc.property(mutated(fc.constant(EXAMPLE)), (text) => {
+      fc.property(corruptedText(fc.constant(EXAMPLE)), (text) => {
         const result = parseClusterYaml(printImported(importTwoNodes(text, EXAMPLE, { scripts })), "made.yaml", {
           nodeIds: { lb1: 1, lb2: 2 },
         });

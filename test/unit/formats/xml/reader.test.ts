@@ -64,9 +64,9 @@ test("reports syntax errors with their position", () => {
 });
 
 test("rejects document types and CDATA by default", () => {
-  const laughs =
+  const entityExpansionAttack =
     '<?xml version="1.0"?>\n<!DOCTYPE lolz [<!ENTITY lol "lol"><!ENTITY lol2 "&lol;&lol;">]>\n<cib x="&lol2;"/>';
-  assert.equal(parseError(laughs), "2:1 <!DOCTYPE> is not allowed");
+  assert.equal(parseError(entityExpansionAttack), "2:1 <!DOCTYPE> is not allowed");
   assert.equal(parseError("<a><![CDATA[x]]></a>"), "1:4 only elements and comments are allowed");
 });
 

@@ -7,7 +7,7 @@ import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { voteCounts } from "../../../../src/status/membership.js";
 import { quorumLines, quorumToolLines } from "../../../../src/status/text/quorum-lines.js";
 import { membershipConfig } from "../../core/quorum/membership-configs.js";
-import { clusterState, NOW } from "../../tui/cluster-states.js";
+import { clusterState, NOW } from "../cluster-states.js";
 
 function quorumState(
   layout: MembershipConfig,

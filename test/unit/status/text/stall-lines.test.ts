@@ -7,9 +7,9 @@ import { statusJson } from "../../../../src/status/json.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
 import { plainText } from "../../../../src/status/text/lines.js";
 import { statusText } from "../../../../src/status/text/status-text.js";
-import { clusterState, FAILED, NOW } from "../../tui/cluster-states.js";
+import { clusterState, FAILED_AT, NOW } from "../cluster-states.js";
 
-const STALL = { node: "lb2", lateMs: 700, time: FAILED, tokenMs: 1000, suggestedTokenMs: 3500 };
+const STALL = { node: "lb2", lateMs: 700, time: FAILED_AT, tokenMs: 1000, suggestedTokenMs: 3500 };
 const MODEL = buildStatusModel(clusterState({ state: { stalls: [STALL] } }), NOW);
 
 test("the summary warns of a stall and suggests a token timeout", () => {

@@ -20,7 +20,7 @@ import {
   API,
   CONFIGURATION,
   clusterState,
-  FAILED,
+  FAILED_AT,
   FENCE,
   HAPROXY,
   member,
@@ -30,7 +30,7 @@ import {
   stopped,
   VIP,
   WEB,
-} from "../../tui/cluster-states.js";
+} from "../cluster-states.js";
 
 function screen(state: ClusterState, options: Partial<DisplayOptions> = {}): string {
   return statusText(buildStatusModel(state, NOW), { ...DEFAULT_DISPLAY, ...options })
@@ -44,11 +44,11 @@ function withoutSummary(state: ClusterState, options: Partial<DisplayOptions> = 
   return text.slice(text.indexOf("\n\n") + 2);
 }
 
-function only(...sections: readonly (typeof SECTIONS)[number][]): Partial<DisplayOptions> {
+function onlySections(...sections: readonly (typeof SECTIONS)[number][]): Partial<DisplayOptions> {
   return { sections: new Set(sections) };
 }
 
-function configured(change: Partial<Configuration>): Configuration {
+function configurationWith(change: Partial<Configuration>): Configuration {
   return { ...CONFIGURATION, ...change };
 }
 
@@ -125,7 +125,7 @@ test("a node whose daemon exited shows its restart grace period and the conseque
   assert.match(unfenced, /vip.*Started lb1 \(UNCLEAN\)/);
 });
 
-function fencing(change: Partial<FencingRecord>): FencingRecord {
+function fencingRecord(change: Partial<FencingRecord>): FencingRecord {
   return {
     id: "1",
     target: "lb1",
@@ -136,34 +136,34 @@ function fencing(change: Partial<FencingRecord>): FencingRecord {
     state: "pending",
     reason: "",
     progress: "",
-    time: FAILED,
+    time: FAILED_AT,
     ...change,
   };
 }
 
 test("the detailed node list shows watchdog states and the remaining watchdog timeout", () => {
-  const configuration = configured({ properties: { "stonith-watchdog-timeout": "25s" } });
+  const configuration = configurationWith({ properties: { "stonith-watchdog-timeout": "25s" } });
   const lost = { ...member([]), state: "lost" as const, watchdogMs: 10_000 };
   const nodes = { lb1: lost, lb2: { ...member([]), watchdogMs: 10_000 } };
   const until = NOW + 17_300;
-  const record = fencing({ id: "1", delegate: "lb1", device: "watchdog", until });
+  const record = fencingRecord({ id: "1", delegate: "lb1", device: "watchdog", until });
   const state = clusterState({ nodes, configuration, status: { fencing: [record] }, state: { dc: "lb2" } });
-  const text = screen(state, { ...only("nodes"), detail: true });
+  const text = screen(state, { ...onlySections("nodes"), detail: true });
   assert.match(text, /\* waiting 18 s more for the watchdog to reset lb1$/m);
   assert.match(text, /Node lb2 \(2\): online, watchdog: armed$/m);
   assert.match(text, /Node lb3 \(3\): online, watchdog: not used$/m);
-  assert.doesNotMatch(screen(clusterState(), { ...only("nodes"), detail: true }), /watchdog/);
+  assert.doesNotMatch(screen(clusterState(), { ...onlySections("nodes"), detail: true }), /watchdog/);
 });
 
 test("pending, failed and successful fencing actions", () => {
   const lost = { ...member([]), state: "lost" as const };
   const records = [
-    fencing({ id: "1", state: "succeeded", target: "lb3" }),
-    fencing({ id: "2", state: "failed", reason: "no answer from the power switch" }),
-    fencing({ id: "3", delegate: "" }),
+    fencingRecord({ id: "1", state: "succeeded", target: "lb3" }),
+    fencingRecord({ id: "2", state: "failed", reason: "no answer from the power switch" }),
+    fencingRecord({ id: "3", delegate: "" }),
   ];
   const state = clusterState({ nodes: { lb1: lost }, status: { fencing: records }, state: { dc: "lb2" } });
-  const shown = only("nodes", "fencing-failed", "fencing-pending");
+  const shown = onlySections("nodes", "fencing-failed", "fencing-pending");
   assert.equal(
     screen(state, shown),
     `Node List:
@@ -191,8 +191,8 @@ Pending Fencing Actions:
 
 test("failed fencing suggests manual confirmation", () => {
   const lost = { ...member([]), state: "lost" as const };
-  const failed = fencing({ state: "failed", action: "off", reason: "exit code 1" });
-  const text = screen(clusterState({ nodes: { lb1: lost }, status: { fencing: [failed] } }), only("nodes"));
+  const failed = fencingRecord({ state: "failed", action: "off", reason: "exit code 1" });
+  const text = screen(clusterState({ nodes: { lb1: lost }, status: { fencing: [failed] } }), onlySections("nodes"));
   assert.match(
     text,
     /turning off of lb1 by lb2 with fence-lb1 failed at .* \(exit code 1\); if the node is powered off, confirm with: crm node clearstate lb1/,
@@ -201,9 +201,9 @@ test("failed fencing suggests manual confirmation", () => {
 
 test("a lost node without a fence device suggests manual confirmation", () => {
   const lost = { ...member([]), state: "lost" as const };
-  const state = clusterState({ nodes: { lb1: lost }, configuration: configured({ resources: [] }) });
+  const state = clusterState({ nodes: { lb1: lost }, configuration: configurationWith({ resources: [] }) });
   assert.match(
-    screen(state, only("nodes")),
+    screen(state, onlySections("nodes")),
     /no fence device is configured; if the node is powered off, confirm with: crm node clearstate lb1\n/,
   );
 });
@@ -217,9 +217,9 @@ test("without quorum and without a DC", () => {
 });
 
 test("disabled fencing and a missing fence device are reported in the summary", () => {
-  const state = clusterState({ configuration: configured({ properties: { "stonith-enabled": "false" } }) });
+  const state = clusterState({ configuration: configurationWith({ properties: { "stonith-enabled": "false" } }) });
   assert.match(screen(state), /\n {2}\* Fencing: off \(unsafe\)\n/);
-  const without = clusterState({ configuration: configured({ resources: [WEB] }) });
+  const without = clusterState({ configuration: configurationWith({ resources: [WEB] }) });
   assert.match(
     screen(without),
     /\n {2}\* Fencing: no device \(resources cannot be started or recovered\); add one: crm configure/,
@@ -228,7 +228,7 @@ test("disabled fencing and a missing fence device are reported in the summary", 
 
 test("nodes in standby and offline", () => {
   const state = clusterState({
-    configuration: configured({ nodes: { lb2: { attributes: { standby: "on" } } }, resources: [] }),
+    configuration: configurationWith({ nodes: { lb2: { attributes: { standby: "on" } } }, resources: [] }),
     nodes: {
       lb1: member([]),
       lb2: member([]),
@@ -236,7 +236,7 @@ test("nodes in standby and offline", () => {
     },
   });
   assert.equal(
-    screen(state, only("nodes")),
+    screen(state, onlySections("nodes")),
     `Node List:
   * Node lb2: standby
   * Online: [ lb1 ]
@@ -245,7 +245,7 @@ test("nodes in standby and offline", () => {
 });
 
 test("maintenance mode is announced", () => {
-  const state = clusterState({ configuration: configured({ properties: { "maintenance-mode": "true" } }) });
+  const state = clusterState({ configuration: configurationWith({ properties: { "maintenance-mode": "true" } }) });
   assert.match(
     screen(state),
     /\n\n {14}\*\*\* Resource management is DISABLED \*\*\*\n {2}The cluster will not attempt to start, stop or recover services\n\nNode List:/,
@@ -256,7 +256,7 @@ test("maintenance mode is announced", () => {
 test("disabled resources are counted and marked", () => {
   const disabled = { "target-role": "Stopped" };
   const state = clusterState({
-    configuration: configured({
+    configuration: configurationWith({
       resources: [
         { ...WEB, meta: disabled },
         { kind: "clone", id: "cl-api", child: API, meta: disabled },
@@ -267,7 +267,7 @@ test("disabled resources are counted and marked", () => {
   assert.match(screen(state), /\* 5 resource instances configured \(5 DISABLED\)/);
   assert.match(screen(state), /Active Resources:\n {2}\* No active resources$/);
   assert.equal(
-    screen(state, { ...only("resources"), inactive: true }),
+    screen(state, { ...onlySections("resources"), inactive: true }),
     `Full List of Resources:
   * Resource Group: g-web (disabled):
     * vip	(ocf:heartbeat:IPaddr2):	 Stopped (disabled)
@@ -282,13 +282,13 @@ const MONITOR_FAILED = record(HAPROXY, "monitor", {
   callId: 90,
   rc: 7,
   exitReason: "no process",
-  lastRcChange: FAILED,
+  lastRcChange: FAILED_AT,
 });
 
 function withFailure(failCount: string): ClusterState {
   const attributes = {
     "fail-count-haproxy#monitor_10000": failCount,
-    "last-failure-haproxy#monitor_10000": String(FAILED / 1000),
+    "last-failure-haproxy#monitor_10000": String(FAILED_AT / 1000),
   };
   return clusterState({
     nodes: { lb1: member([...running(FENCE, VIP, HAPROXY, API), MONITOR_FAILED], { attributes }) },
@@ -296,7 +296,7 @@ function withFailure(failCount: string): ClusterState {
 }
 
 test("a failed resource, its failure, and its fail count", () => {
-  const shown = { ...only("resources", "failcounts", "failures") };
+  const shown = { ...onlySections("resources", "failcounts", "failures") };
   assert.equal(
     screen(withFailure("1"), shown),
     `Active Resources:
@@ -318,7 +318,7 @@ Failed Resource Actions:
 
 test("a failure in detail", () => {
   assert.equal(
-    screen(withFailure("1"), { ...only("failures"), detail: true }),
+    screen(withFailure("1"), { ...onlySections("failures"), detail: true }),
     `Failed Resource Actions:
   * haproxy_monitor_10000 on lb1 'not running' (7): call=90, status='complete', exitreason='no process', last-rc-change='Sat Nov 21 09:20:30 2026', queued=0ms, exec=20ms`,
   );
@@ -329,25 +329,25 @@ test("a degraded resource is shown as started, with the reason among the failed 
     interval: 10_000,
     rc: 190,
     exitReason: "old configuration",
-    lastRcChange: FAILED,
+    lastRcChange: FAILED_AT,
   });
   const state = clusterState({ nodes: { lb1: member([...running(FENCE, VIP, HAPROXY, API), degraded]) } });
   assert.match(
-    screen(state, only("resources", "failures")),
+    screen(state, onlySections("resources", "failures")),
     /haproxy\t\(ocf:quorate:haproxy\):\t Started lb1\n(.*\n)*\nFailed Resource Actions:\n {2}\* haproxy 10s-interval monitor on lb1 returned 'degraded' \(old configuration\) at [^\n]*$/,
   );
 });
 
 test("a resource at its migration threshold is shown as banned, with the ban's expiry", () => {
   assert.match(
-    screen(withFailure("3"), only("failures")),
+    screen(withFailure("3"), onlySections("failures")),
     /Bans Caused by Failures:\n {2}\* haproxy is banned on lb1 until cleanup \(fail-count=3 migration-threshold=3\)$/,
   );
   const expiring = { ...HAPROXY, meta: { "migration-threshold": "3", "failure-timeout": "20min" } };
   const state = withFailure("3");
-  const configuration = configured({ resources: [{ ...WEB, members: [VIP, expiring] }] });
+  const configuration = configurationWith({ resources: [{ ...WEB, members: [VIP, expiring] }] });
   const timed = { ...state, revision: { ...state.revision, configuration } };
-  assert.match(screen(timed, only("failures")), /banned on lb1 until Sat Nov 21 09:40:30 2026 or cleanup/);
+  assert.match(screen(timed, onlySections("failures")), /banned on lb1 until Sat Nov 21 09:40:30 2026 or cleanup/);
 });
 
 test("operations that timed out or could not be executed", () => {
@@ -356,12 +356,12 @@ test("operations that timed out or could not be executed", () => {
     outcome: "timed-out",
     rc: 1,
     execMs: 20_000,
-    lastRcChange: FAILED,
+    lastRcChange: FAILED_AT,
   });
-  const notRun = record(API, "start", { callId: 92, outcome: "not-run", rc: 5, lastRcChange: FAILED });
+  const notRun = record(API, "start", { callId: 92, outcome: "not-run", rc: 5, lastRcChange: FAILED_AT });
   const state = clusterState({ nodes: { lb2: member([timedOut, notRun]) } });
   assert.equal(
-    screen(state, only("failures")),
+    screen(state, onlySections("failures")),
     `Failed Resource Actions:
   * api start on lb2 could not be executed (not installed) at Sat Nov 21 09:20:30 2026 after 20ms
   * vip start on lb2 could not be executed (Timed Out) at Sat Nov 21 09:20:30 2026 after 20s
@@ -372,9 +372,12 @@ Bans Caused by Failures:
 });
 
 test("a hard error bans the resource from the node", () => {
-  const missing = record(VIP, "start", { rc: 5, callId: 93, lastRcChange: FAILED });
+  const missing = record(VIP, "start", { rc: 5, callId: 93, lastRcChange: FAILED_AT });
   const state = clusterState({ nodes: { lb2: member([missing]) } });
-  assert.match(screen(state, only("failures")), /\* vip is banned on lb2 until cleanup \(start: not installed\)$/);
+  assert.match(
+    screen(state, onlySections("failures")),
+    /\* vip is banned on lb2 until cleanup \(start: not installed\)$/,
+  );
 });
 
 test("pending operations and requests", () => {
@@ -393,7 +396,7 @@ test("pending operations and requests", () => {
 test("grouping by node lists stopped and partly stopped resources separately", () => {
   const state = clusterState({ nodes: { lb1: member(stopped(FENCE, VIP, HAPROXY, API)) } });
   assert.equal(
-    screen(state, { ...only("nodes", "resources"), groupByNode: true, inactive: true }),
+    screen(state, { ...onlySections("nodes", "resources"), groupByNode: true, inactive: true }),
     `Node List:
   * Node lb1: online:
     * Resources:
@@ -416,7 +419,7 @@ Inactive Resources:
 
 test("the brief display counts resources per agent", () => {
   assert.equal(
-    screen(clusterState(), { ...only("resources"), brief: true }),
+    screen(clusterState(), { ...onlySections("resources"), brief: true }),
     `Active Resources:
   * 1/1	(stonith:fence_ipmilan):	Active lb1
   * Resource Group: g-web:
@@ -438,7 +441,7 @@ test("proxy backends are read from node attributes, ignoring invalid values", ()
   };
   const state = clusterState({ nodes: { lb1: member(running(FENCE), { attributes }) } });
   assert.equal(
-    screen(state, only("backends")),
+    screen(state, onlySections("backends")),
     `Proxy Backends:
   * Node: lb1:
     * haproxy.app: 2 of 3 servers up
@@ -449,10 +452,10 @@ test("proxy backends are read from node attributes, ignoring invalid values", ()
 
 test("internal node attributes are hidden", () => {
   const attributes = { pingd: "1000", "fail-count-vip#start_0": "1" };
-  const configuration = configured({ nodes: { lb1: { attributes: { standby: "off", rack: "r1" } } } });
+  const configuration = configurationWith({ nodes: { lb1: { attributes: { standby: "off", rack: "r1" } } } });
   const state = clusterState({ configuration, nodes: { lb1: member(running(FENCE), { attributes }) } });
   assert.equal(
-    screen(state, only("attributes")),
+    screen(state, onlySections("attributes")),
     `Node Attributes:
   * Node: lb1:
     * pingd                           	: 1000      
@@ -461,13 +464,13 @@ test("internal node attributes are hidden", () => {
 });
 
 test("operation history, with and without timing", () => {
-  const state = clusterState({ configuration: configured({ resources: [VIP] }) });
+  const state = clusterState({ configuration: configurationWith({ resources: [VIP] }) });
   const nodes = {
     lb1: member([record(VIP, "start", { callId: 2 }), record(VIP, "monitor", { callId: 3, interval: 10_000 })]),
   };
   const shown = { ...state, status: { ...state.status, nodes } };
   assert.equal(
-    screen(shown, only("operations")),
+    screen(shown, onlySections("operations")),
     `Operations:
   * Node: lb1:
     * vip: migration-threshold=1000000:
@@ -475,14 +478,14 @@ test("operation history, with and without timing", () => {
       * (3) monitor: interval="10000ms"`,
   );
   assert.match(
-    screen(shown, { ...only("operations"), timing: true }),
+    screen(shown, { ...onlySections("operations"), timing: true }),
     /\* \(3\) monitor: interval="10000ms" last-rc-change="Sat Nov 21 09:00:00 2026" exec-time="20ms" queue-time="0ms" rc=0 \(ok\)$/,
   );
 });
 
 test("negative location constraints, and constraints created by move and ban", () => {
   const location = { kind: "location" as const, node: "lb3", role: undefined };
-  const configuration = configured({
+  const configuration = configurationWith({
     constraints: [
       { ...location, id: "l-ban", resource: "cl-api", score: -1_000_000 },
       { ...location, id: "l-web", resource: "g-web", score: 100 },
@@ -497,32 +500,38 @@ test("negative location constraints, and constraints created by move and ban", (
     ],
   });
   assert.equal(
-    screen(clusterState({ configuration }), { ...only("bans"), banPrefix: "l-" }),
+    screen(clusterState({ configuration }), { ...onlySections("bans"), banPrefix: "l-" }),
     `Negative Location Constraints:
   * l-ban	prevents cl-api from running on lb3`,
   );
   assert.match(
-    screen(clusterState({ configuration }), only("resources")),
+    screen(clusterState({ configuration }), onlySections("resources")),
     /Move and Ban Constraints:\n {2}\* g-web is pinned to lb3 until Sat Nov 21 10:00:00 2026 \(to remove: crm resource clear g-web\)$/,
   );
 });
 
 test("a resource on two nodes", () => {
-  const state = clusterState({ configuration: configured({ resources: [VIP] }), nodes: { lb2: member(running(VIP)) } });
-  assert.match(screen(state, only("resources")), /\* vip\t\(ocf:heartbeat:IPaddr2\):\t Started \[ lb1 lb2 \]\n/);
+  const state = clusterState({
+    configuration: configurationWith({ resources: [VIP] }),
+    nodes: { lb2: member(running(VIP)) },
+  });
+  assert.match(
+    screen(state, onlySections("resources")),
+    /\* vip\t\(ocf:heartbeat:IPaddr2\):\t Started \[ lb1 lb2 \]\n/,
+  );
 });
 
 test("an active resource that is not configured is shown as orphaned", () => {
-  const configuration = configured({ resources: [FENCE, WEB] });
+  const configuration = configurationWith({ resources: [FENCE, WEB] });
   assert.match(
-    screen(clusterState({ configuration }), only("resources")),
+    screen(clusterState({ configuration }), onlySections("resources")),
     /\* api\t\(ocf:heartbeat:nginx\):\t ORPHANED Started \[ lb1 lb2 \]$/,
   );
 });
 
 test("the node filter shows one node and its resources", () => {
   assert.equal(
-    screen(clusterState(), { ...only("nodes", "resources"), onlyNode: "lb2" }),
+    screen(clusterState(), { ...onlySections("nodes", "resources"), onlyNode: "lb2" }),
     `Node List:
   * Online: [ lb2 ]
 
@@ -533,9 +542,9 @@ Active Resources:
 });
 
 test("the resource filter accepts a resource id or a tag", () => {
-  const configuration = configured({ tags: [{ id: "web", members: ["haproxy", "cl-api"] }] });
+  const configuration = configurationWith({ tags: [{ id: "web", members: ["haproxy", "cl-api"] }] });
   const shown = (onlyResource: string) =>
-    screen(clusterState({ configuration }), { ...only("resources", "operations"), onlyResource });
+    screen(clusterState({ configuration }), { ...onlySections("resources", "operations"), onlyResource });
   assert.match(
     shown("vip"),
     /^Active Resources:\n {2}\* Resource Group: g-web:\n {4}\* vip\t[^\n]* Started lb1\n\nOperations:/,
@@ -552,9 +561,9 @@ test("the detailed display shows node ids and every clone instance", () => {
 });
 
 test("an agent's exit reason cannot forge a line or move the cursor", () => {
-  const evil = record(VIP, "start", { rc: 1, callId: 95, exitReason: "a\n  * Online: [ x ]\u001b[2J" });
-  const options = { ...DEFAULT_DISPLAY, ...only("failures") };
-  const lines = statusText(buildStatusModel(clusterState({ nodes: { lb2: member([evil]) } }), NOW), options);
+  const maliciousRecord = record(VIP, "start", { rc: 1, callId: 95, exitReason: "a\n  * Online: [ x ]\u001b[2J" });
+  const options = { ...DEFAULT_DISPLAY, ...onlySections("failures") };
+  const lines = statusText(buildStatusModel(clusterState({ nodes: { lb2: member([maliciousRecord]) } }), NOW), options);
   assert.equal(lines.length, 2);
   for (const line of lines) {
     assert.doesNotMatch(plainText(line), /\p{Cc}/u);
@@ -564,7 +573,7 @@ test("an agent's exit reason cannot forge a line or move the cursor", () => {
 
 test("a new cluster without resources", () => {
   const state = clusterState({
-    configuration: configured({ resources: [], properties: {} }),
+    configuration: configurationWith({ resources: [], properties: {} }),
     nodes: { lb1: member([]), lb2: member([]), lb3: member([]) },
   });
   const fresh = { ...state, revision: { ...state.revision, time: 0, author: "quorated", comment: "" } };
@@ -577,7 +586,7 @@ test("a new cluster without resources", () => {
 
 test("every section can be left out", () => {
   const failing = withFailure("3");
-  const configuration = configured({
+  const configuration = configurationWith({
     properties: { "maintenance-mode": "true" },
     constraints: [{ kind: "location", id: "l-ban", resource: "cl-api", node: "lb3", score: -1 }],
     nodes: { lb1: { attributes: { rack: "r1", "servers-up.haproxy.app": "1", "servers-down.haproxy.app": "0" } } },
@@ -585,7 +594,7 @@ test("every section can be left out", () => {
   const state = {
     ...failing,
     revision: { ...failing.revision, configuration },
-    status: { ...failing.status, fencing: [fencing({ state: "succeeded" })] },
+    status: { ...failing.status, fencing: [fencingRecord({ state: "succeeded" })] },
     links: LINKS,
   };
   const all = withSections(DEFAULT_DISPLAY, SECTIONS);
@@ -597,14 +606,14 @@ test("every section can be left out", () => {
 });
 
 const LINKS = [
-  { peer: "lb2", link: 0, address: "198.18.0.2", up: false, since: FAILED },
-  { peer: "lb2", link: 1, address: "198.18.1.2", up: true, since: FAILED },
-  { peer: "lb3", link: 0, address: "198.18.0.3", up: false, since: FAILED },
-  { peer: "lb3", link: 1, address: "198.18.1.3", up: false, since: FAILED },
+  { peer: "lb2", link: 0, address: "198.18.0.2", up: false, since: FAILED_AT },
+  { peer: "lb2", link: 1, address: "198.18.1.2", up: true, since: FAILED_AT },
+  { peer: "lb3", link: 0, address: "198.18.0.3", up: false, since: FAILED_AT },
+  { peer: "lb3", link: 1, address: "198.18.1.3", up: false, since: FAILED_AT },
 ];
 
 test("a failed link is listed only if its peer is reachable on another link", () => {
-  const text = withoutSummary(clusterState({ state: { links: LINKS } }), only("dc", "links"));
+  const text = withoutSummary(clusterState({ state: { links: LINKS } }), onlySections("dc", "links"));
   assert.equal(
     text,
     `Failed Links:

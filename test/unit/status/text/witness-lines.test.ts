@@ -10,7 +10,7 @@ import { plainText } from "../../../../src/status/text/lines.js";
 import { statusText } from "../../../../src/status/text/status-text.js";
 import { qdeviceLines } from "../../../../src/status/text/witness-lines.js";
 import { membershipConfig } from "../../core/quorum/membership-configs.js";
-import { clusterState, NOW } from "../../tui/cluster-states.js";
+import { clusterState, NOW } from "../cluster-states.js";
 
 const OPTIONS = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
 const GRANTED: WitnessStatus = {
@@ -36,21 +36,21 @@ function stateWith(witness: WitnessStatus): ClusterState {
   return clusterState({ state: { layout: membershipConfig("lb1 lb2", { witness: OPTIONS }), witness } });
 }
 
-function summaryOf(witness: WitnessStatus, detail: boolean): string[] {
+function renderSummary(witness: WitnessStatus, detail: boolean): string[] {
   const screen = statusText(buildStatusModel(stateWith(witness), NOW), { ...DEFAULT_DISPLAY, detail });
   return screen.map(plainText).filter((text) => text.includes("Witness:"));
 }
 
 test("the summary shows an unreachable witness always, and a reachable one only in detail", () => {
-  assert.deepEqual(summaryOf(GRANTED, false), []);
-  assert.deepEqual(summaryOf(GRANTED, true), [
+  assert.deepEqual(renderSummary(GRANTED, false), []);
+  assert.deepEqual(renderSummary(GRANTED, true), [
     "  * Witness: 198.18.0.9:5403 (ffsplit) grants 1 of 1 votes, lease expires in 2.8 s",
   ]);
-  assert.deepEqual(summaryOf(REFUSED, true), [
+  assert.deepEqual(renderSummary(REFUSED, true), [
     "  * Witness: 198.18.0.9:5403 (ffsplit) grants 0 of 1 votes: view 2@lb3 (lb3 lb4) is preferred",
   ]);
   const silent = ["  * Witness: 198.18.0.9:5403 is unreachable from lb1 (connect ECONNREFUSED)"];
-  assert.deepEqual([summaryOf(UNREACHABLE, false), summaryOf(UNREACHABLE, true)], [silent, silent]);
+  assert.deepEqual([renderSummary(UNREACHABLE, false), renderSummary(UNREACHABLE, true)], [silent, silent]);
 });
 
 test("an unreachable witness is a warning in crm_mon -s", () => {

@@ -6,7 +6,7 @@ import { readXml } from "../../../../src/formats/xml/reader.js";
 import { FULL_DISPLAY } from "../../../../src/status/display-options.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
 import { statusXml } from "../../../../src/status/xml/status-xml.js";
-import { clusterState, member, NOW } from "../../tui/cluster-states.js";
+import { clusterState, member, NOW } from "../cluster-states.js";
 
 function read(...changes: Parameters<typeof clusterState>): XmlElement {
   const result = readXml(statusXml(buildStatusModel(clusterState(...changes), NOW), FULL_DISPLAY));

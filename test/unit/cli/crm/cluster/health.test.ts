@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkHealth, type LocalHealth } from "../../../../../src/cli/crm/cluster/health.js";
 import type { ClusterState } from "../../../../../src/core/protocol/client-api.js";
-import { clusterState } from "../../../tui/cluster-states.js";
+import { clusterState } from "../../../status/cluster-states.js";
 
 const HEALTHY: LocalHealth = { config: undefined, keyProblem: "", freeBytes: 1e9, clockSynchronized: true };
 

@@ -5,7 +5,7 @@ import { mergeConfiguration } from "../../../../../src/cli/crm/configure/merge.j
 import { parseSettings } from "../../../../../src/cli/crm/configure/options.js";
 import { detectFormat } from "../../../../../src/cli/operations/configuration-text.js";
 import { EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
-import { API, CONFIGURATION, FENCE, HAPROXY, VIP, WEB } from "../../../tui/cluster-states.js";
+import { API, CONFIGURATION, FENCE, HAPROXY, VIP, WEB } from "../../../status/cluster-states.js";
 
 test("YAML, crm syntax and XML are detected from the start of the text", () => {
   const texts: readonly (readonly [string, string])[] = [

@@ -10,7 +10,7 @@ import {
 } from "../../../../../src/cli/crm/node/commands.js";
 import { formatLastKnownState } from "../../../../../src/cli/crm/node/last-known-state.js";
 import { removeAttributeRequests, standbyRequest } from "../../../../../src/cli/operations/node-attributes.js";
-import { CONFIGURATION, clusterState, member, NOW, running, VIP } from "../../../tui/cluster-states.js";
+import { CONFIGURATION, clusterState, member, NOW, running, VIP } from "../../../status/cluster-states.js";
 
 const STATE = clusterState();
 

@@ -25,7 +25,7 @@ import {
   stopped,
   VIP,
   WEB,
-} from "../../../tui/cluster-states.js";
+} from "../../../status/cluster-states.js";
 
 const STATE = clusterState();
 
@@ -40,17 +40,17 @@ test("a plain move is a one-shot request, not a configuration change", () => {
 });
 
 test("--pin or a lifetime turns a move into a location constraint", () => {
-  const pin = { kind: "add-location", resource: "g-web", node: "lb2", score: 1_000_000 };
-  assert.deepEqual(move("g-web lb2", { pin: true }), pin);
+  const preferLb2 = { kind: "add-location", resource: "g-web", node: "lb2", score: 1_000_000 };
+  assert.deepEqual(move("g-web lb2", { pin: true }), preferLb2);
   const until = "2026-11-21T09:38:33Z";
-  assert.deepEqual(move("g-web lb2 PT10M"), { ...pin, until });
-  assert.deepEqual(move("g-web lb2", { for: "10min" }), { ...pin, until });
-  const away = { ...pin, node: "lb1", score: -1_000_000 };
-  assert.deepEqual(move("g-web force", { pin: true }), away);
+  assert.deepEqual(move("g-web lb2 PT10M"), { ...preferLb2, until });
+  assert.deepEqual(move("g-web lb2", { for: "10min" }), { ...preferLb2, until });
+  const banLb1 = { ...preferLb2, node: "lb1", score: -1_000_000 };
+  assert.deepEqual(move("g-web force", { pin: true }), banLb1);
 });
 
 test("invalid moves are rejected", () => {
-  const wrong: readonly (readonly [string, number, RegExp])[] = [
+  const invalidCases: readonly (readonly [string, number, RegExp])[] = [
     ["g-web", 64, /^Move requires either a target node or 'force'$/],
     ["g-wep lb2", 105, /^Resource 'g-wep' not found \(did you mean "g-web"\?\)$/],
     ["g-web lb9", 105, /^Node "lb9" is not a cluster node/],
@@ -58,7 +58,7 @@ test("invalid moves are rejected", () => {
     ["g-web lb2 P0D", 64, /lifetime 'P0D' is invalid or in the past/],
     ["cl-api force", 64, /is running on lb1 lb2; specify one of these nodes/],
   ];
-  for (const [words, exitCode, message] of wrong) assert.throws(() => move(words), { exitCode, message }, words);
+  for (const [words, exitCode, message] of invalidCases) assert.throws(() => move(words), { exitCode, message }, words);
 });
 
 test("a ban applies to the given node, or else to the current one", () => {

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { complete } from "../../../../../src/cli/crm/shell/completion.js";
 import type { CompletionSource } from "../../../../../src/cli/crm/shell/completion-source.js";
 import { agentNames, configurationCandidates } from "../../../../../src/cli/crm/shell/configuration-completion.js";
-import { clusterState } from "../../../tui/cluster-states.js";
+import { clusterState } from "../../../status/cluster-states.js";
 
 const { configuration } = clusterState().revision;
 
@@ -40,7 +40,7 @@ const NAMES: CompletionSource = {
   files: (prefix) => [`${prefix}web.yaml`],
 };
 
-async function offered(line: string, level?: string): Promise<string> {
+async function completions(line: string, level?: string): Promise<string> {
   const [candidates] = await complete(line, level, NAMES);
   return candidates.join(",");
 }
@@ -68,15 +68,15 @@ test("completes levels, commands, resources, nodes and options", async () => {
     ["bogus ", ""],
     ["node bogus ", ""],
   ];
-  for (const [line, candidates] of cases) assert.equal(await offered(line), candidates, line);
+  for (const [line, candidates] of cases) assert.equal(await completions(line), candidates, line);
 });
 
 test("completes a level's commands and the shell commands", async () => {
-  assert.match(await offered("", "node"), /^attribute,cd,.*,standby,/);
-  assert.equal(await offered("mig", "resource"), "migrate ");
-  assert.equal(await offered("standby ", "node"), "lb1,lb2,lb3");
-  assert.equal(await offered("qu", "node"), "quit ");
-  assert.equal(await offered("node sho"), "show ");
+  assert.match(await completions("", "node"), /^attribute,cd,.*,standby,/);
+  assert.equal(await completions("mig", "resource"), "migrate ");
+  assert.equal(await completions("standby ", "node"), "lb1,lb2,lb3");
+  assert.equal(await completions("qu", "node"), "quit ");
+  assert.equal(await completions("node sho"), "show ");
 });
 
 test("completes configure statements", async () => {
@@ -89,8 +89,8 @@ test("completes configure statements", async () => {
     ["delete g-web v", "vip "],
     ["load update ", "web.yaml "],
   ];
-  for (const [line, candidates] of cases) assert.equal(await offered(line, "configure"), candidates, line);
-  assert.equal(await offered("configure property no-q"), "no-quorum-policy=");
+  for (const [line, candidates] of cases) assert.equal(await completions(line, "configure"), candidates, line);
+  assert.equal(await completions("configure property no-q"), "no-quorum-policy=");
 });
 
 test("completes parameters and operations from the agent's metadata", async () => {

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { type Configuration, type Constraint, EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
 import { removeObjects, sectionIds } from "../../../../../src/core/cib/editing/removal.js";
 import { renameObject } from "../../../../../src/core/cib/editing/renaming.js";
-import { API, CONFIGURATION, FENCE, HAPROXY, VIP, WEB } from "../../../tui/cluster-states.js";
+import { API, CONFIGURATION, FENCE, HAPROXY, VIP, WEB } from "../../../status/cluster-states.js";
 
 const ORDER: Constraint = {
   kind: "order-set",

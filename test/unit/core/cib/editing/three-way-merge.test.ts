@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { Configuration, Constraint } from "../../../../../src/core/cib/configuration.js";
 import { removeObjects } from "../../../../../src/core/cib/editing/removal.js";
 import { threeWayMerge } from "../../../../../src/core/cib/editing/three-way-merge.js";
-import { CONFIGURATION, FENCE, HAPROXY, primitive, VIP, WEB } from "../../../tui/cluster-states.js";
+import { CONFIGURATION, FENCE, HAPROXY, primitive, VIP, WEB } from "../../../status/cluster-states.js";
 
 const [, , CLONE = FENCE] = CONFIGURATION.resources;
 const location = (id: string): Constraint => ({ kind: "location", id, resource: "vip", node: "lb1", score: 1 });

@@ -25,8 +25,8 @@ process.env.TZ = "UTC";
 
 /** Sat Nov 21 09:28:33 2026 */
 export const NOW = Date.UTC(2026, 10, 21, 9, 28, 33);
-const CHANGED = Date.UTC(2026, 10, 21, 9, 0, 0);
-export const FAILED = Date.UTC(2026, 10, 21, 9, 20, 30);
+const CHANGED_AT = Date.UTC(2026, 10, 21, 9, 0, 0);
+export const FAILED_AT = Date.UTC(2026, 10, 21, 9, 20, 30);
 
 export function primitive(id: string, agentText: string, extra: Partial<Primitive> = {}): Primitive {
   const agent = parseAgent(agentText);
@@ -51,21 +51,22 @@ export const CONFIGURATION: Configuration = {
   resources: [FENCE, WEB, { kind: "clone", id: "cl-api", child: API, meta: {} }],
 };
 
-let calls = 0;
+let lastCallId = 0;
 
+/** Returns the record of a successful operation, with the next call id. */
 export function record(resource: Primitive, operation: string, extra: Partial<OperationRecord> = {}): OperationRecord {
-  calls += 1;
+  lastCallId += 1;
   return {
     resource: resource.id,
     agent: resource.agent,
     operation,
     interval: 0,
-    callId: calls,
+    callId: lastCallId,
     outcome: "complete",
     rc: 0,
     expectedRc: 0,
     exitReason: "",
-    lastRcChange: CHANGED,
+    lastRcChange: CHANGED_AT,
     execMs: 20,
     queueMs: 0,
     digest: "",
@@ -86,6 +87,7 @@ export function stopped(...resources: readonly Primitive[]): OperationRecord[] {
   return resources.map((resource) => record(resource, "monitor", { rc: 7, expectedRc: 7 }));
 }
 
+/** Returns the status of an online node with this operation history. A failed record also becomes the last failure. */
 export function member(records: readonly OperationRecord[], extra: Partial<NodeStatus> = {}): NodeStatus {
   const operations: Record<string, OperationRecord> = {};
   for (const each of records) {
@@ -117,7 +119,7 @@ const MEMBERSHIP: MembershipConfig = {
 
 /** A successful fencing action against every node, three days ago. */
 export const FENCING_TESTS: readonly FencingRecord[] = ["lb1", "lb2", "lb3"].map((target) => ({
-  id: `proof-${target}`,
+  id: `fence-test-${target}`,
   target,
   action: "reboot",
   origin: "crm@lb1",
@@ -136,7 +138,7 @@ export function clusterState({
   state,
   status,
 }: StateOverrides = {}): ClusterState {
-  calls = 0;
+  lastCallId = 0;
   return {
     cluster: "web",
     self: "lb1",
@@ -151,7 +153,7 @@ export function clusterState({
     revision: {
       version: { epoch: 1, number: 4 },
       author: "root",
-      time: CHANGED,
+      time: CHANGED_AT,
       comment: "crm configure load replace web.yaml",
       configuration,
     },
@@ -177,7 +179,7 @@ export const FAILING_CLUSTER = clusterState({
     lb1: member([
       ...running(FENCE, VIP, API),
       record(HAPROXY, "start"),
-      record(HAPROXY, "monitor", { interval: 10_000, rc: 7, exitReason: "gone", lastRcChange: FAILED }),
+      record(HAPROXY, "monitor", { interval: 10_000, rc: 7, exitReason: "gone", lastRcChange: FAILED_AT }),
     ]),
     lb2: member([record(API, "start", { outcome: "pending", rc: -1, lastRcChange: NOW - 3000 })]),
     lb3: { ...member(running(API)), state: "lost" },
