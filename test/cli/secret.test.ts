@@ -30,7 +30,7 @@ $ crm resource secret d show key
 hidden
 $ crm resource secret d check key
 $ crm resource secret d show other
-! ERROR: resource.secret: parameter other of d is not a secret
+! ERROR: resource.secret: parameter other of d is not a secret; to show it, run: crm resource param d show other
 exit 105
 $ crm resource secret d stsh key
 ! ERROR: resource.secret: unknown action 'stsh' (did you mean "stash"?); known: set, stash, unstash, delete, show, check

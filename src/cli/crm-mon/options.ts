@@ -81,7 +81,7 @@ export const CRM_MON_PROGRAM: ProgramSpec = {
       ["-X, --as-xml", "Same as --output-as=xml."],
       ["-N, --disable-ncurses", "Same as --output-as=text."],
     ],
-    "Notifications (configured alerts do this on every node)": [
+    "Notifications (for cluster-wide notifications, configure an alert instead)": [
       ["-E, --external-agent <file>", "Run this program when a resource operation completes."],
       ["-e, --external-recipient <recipient>", "Pass this recipient to the program."],
       ["-W, --watch-fencing", "Also run the program for fencing events."],

@@ -90,7 +90,10 @@ async function monitorDevices(session: Session, node: NodeName, state: ClusterSt
   const devices = [...new Set([...levels.flat(), ...dynamic])];
   const watchdog = describeWatchdog(node, state);
   if (devices.length === 0 && !watchdog) {
-    throw new CommandError(ExitCode.error, `no fence device is configured for ${node}`);
+    throw new CommandError(
+      ExitCode.error,
+      `no fence device is configured for ${node}; to list the available agents, run: crm ra list stonith`,
+    );
   }
   let all = true;
   for (const device of devices) {
@@ -120,7 +123,10 @@ async function fenceAndVerify(
 ): Promise<number> {
   const nodeStatus = before.status.nodes[node];
   if (nodeStatus?.state !== "member")
-    throw new CommandError(ExitCode.unsafe, `${node} is not online, so fencing it cannot be verified`);
+    throw new CommandError(
+      ExitCode.unsafe,
+      `${node} is not online, so fencing it cannot be verified; start it, or add --ask-only to check only its devices`,
+    );
   if (node === before.self) {
     throw new CommandError(ExitCode.unsafe, `${node} is the local node; run the test from another node`);
   }

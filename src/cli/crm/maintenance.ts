@@ -24,7 +24,7 @@ async function actionCommand({ args, session }: Invocation): Promise<number> {
     throw usageError(`unexpected argument '${transport}': only ssh may follow the action`);
   if (!ACTIONS.includes(operation)) {
     const nearest = nearestName(operation, ACTIONS);
-    const hint = nearest === undefined ? `: ${ACTIONS.join(", ")}` : ` (did you mean "${nearest}"?)`;
+    const hint = nearest === undefined ? `: use one of ${ACTIONS.join(", ")}` : ` (did you mean "${nearest}"?)`;
     throw usageError(`unknown action '${operation}'${hint}`);
   }
   const { runForcedOperation } = await import("../operations/forced-operations.js");

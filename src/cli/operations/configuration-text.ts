@@ -19,7 +19,8 @@ export async function readText(file: string): Promise<string> {
   try {
     if (file === "-") return await readStandardInput();
     const { size } = await stat(file);
-    if (size > MAX_BYTES) throw new CommandError(ExitCode.noInput, `${file} is too large for a configuration`);
+    if (size > MAX_BYTES)
+      throw new CommandError(ExitCode.noInput, `${file} is too large for a configuration (the limit is 128 MiB)`);
     return await readFile(file, "utf8");
   } catch (error) {
     if (error instanceof CommandError) throw error;
@@ -34,7 +35,11 @@ async function readStandardInput(): Promise<string> {
   for await (const chunk of process.stdin) {
     const bytes = Buffer.from(chunk as Buffer);
     size += bytes.length;
-    if (size > MAX_BYTES) throw new CommandError(ExitCode.noInput, "standard input is too large for a configuration");
+    if (size > MAX_BYTES)
+      throw new CommandError(
+        ExitCode.noInput,
+        "standard input is too large for a configuration (the limit is 128 MiB)",
+      );
     chunks.push(bytes);
   }
   return Buffer.concat(chunks).toString("utf8");

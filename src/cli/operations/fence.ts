@@ -57,7 +57,11 @@ export async function waitForState<T>(
     const next = await withTimeout(iterator.next(), deadline - performance.now());
     if (next === "late")
       throw new CommandError(ExitCode.timeout, `timed out after ${timeoutMs / 1000}s: ${description}`);
-    if (next.done) throw new CommandError(ExitCode.disconnected, "lost the connection to the daemon while waiting");
+    if (next.done)
+      throw new CommandError(
+        ExitCode.disconnected,
+        "lost the connection to the daemon while waiting; check the result with `crm status`",
+      );
     const found = find(next.value);
     if (found !== undefined) return found;
   }

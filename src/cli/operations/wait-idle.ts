@@ -61,7 +61,11 @@ export async function waitUntilQuiet(
     if (result === "late" && last && quietSince !== undefined) return last;
     if (result === "late")
       throw new CommandError(ExitCode.timeout, `timed out after ${TIMEOUT_MS / 1000}s: ${activity}`);
-    if (result.done) throw new CommandError(ExitCode.disconnected, "lost the connection to the daemon while waiting");
+    if (result.done)
+      throw new CommandError(
+        ExitCode.disconnected,
+        "lost the connection to the daemon while waiting; check the result with `crm status`",
+      );
     last = result.value;
     activity = busy(last);
     quietSince = activity === undefined ? (quietSince ?? performance.now()) : undefined;

@@ -39,7 +39,9 @@ export async function changeLevel(session: Session, task: Extract<AdminTask, { k
     return other.index !== index || formatLevelTarget(other) !== formatLevelTarget(level);
   });
   if (devices.length === 0 && others.length === configuration.fencingTopology.length) {
-    throw noSuchObject(`there is no level ${index} for ${formatLevelTarget(level)}`);
+    throw noSuchObject(
+      `there is no fencing level ${index} for ${formatLevelTarget(level)}; to list the levels, run: crm configure show type:fencing_topology`,
+    );
   }
   const changed: Configuration = {
     ...configuration,

@@ -127,7 +127,7 @@ function findSection(cib: XmlElement, name: string | undefined): XmlElement {
   if (found && SECTIONS.includes(name)) return found;
   const nearest = nearestName(name, SECTIONS);
   throw usageError(
-    `unknown section '${name}'${nearest === undefined ? `: ${SECTIONS.join(", ")}` : ` (did you mean "${nearest}"?)`}`,
+    `unknown section '${name}'${nearest === undefined ? `: use one of ${SECTIONS.join(", ")}` : ` (did you mean "${nearest}"?)`}`,
   );
 }
 

@@ -74,7 +74,7 @@ function queryLines(
     case "name-for-id": {
       const id = options.get("name-for-id");
       const name = sortedKeys(layout.nodes).find((node) => String(layout.nodes[node]?.id) === id);
-      if (name === undefined) throw noSuchObject(`no node has the ID ${id}`);
+      if (name === undefined) throw noSuchObject(`no node has the ID ${id}; to list the nodes, run: crm_node --list`);
       return [name];
     }
   }

@@ -115,7 +115,10 @@ function checkReady(state: ClusterState, node: NodeName, services: readonly stri
     ({ name, online, standby }) => name !== node && online && !standby,
   );
   if (takeoverNodes.length === 0)
-    throw new CommandError(ExitCode.unsafe, `no other node is available to take over the resources of ${node}`);
+    throw new CommandError(
+      ExitCode.unsafe,
+      `no other node can take over the resources of ${node}; start one or take it out of standby`,
+    );
 }
 
 function clusterView(state: ClusterState) {

@@ -145,7 +145,7 @@ type NewKeys = "cluster" | "tokenMs" | "port" | "linkMode" | "membership" | "wat
 function parseHostAddress(text: string): string {
   const address = parseIpAddress(text);
   if (address && isHostAddress(address)) return text;
-  throw usageError(`'${text}' is not a valid host address`);
+  throw usageError(`'${text}' is not a valid host address; specify a unicast IP address such as 192.0.2.1`);
 }
 
 /** Writes the initial configuration, unless the cluster already has one. */

@@ -112,7 +112,7 @@ async function join(call: Invocation): Promise<number> {
 
 /** Creates a token on `host`, which is an ssh destination such as `root@lb1`. */
 async function fetchToken(host: string): Promise<string> {
-  if (host.startsWith("-")) throw usageError(`'${host}' is not a valid host name`);
+  if (host.startsWith("-")) throw usageError(`'${host}' is not a valid host name; specify HOST or USER@HOST`);
   const { code, stdout, stderr } = await runOverSsh([host], "crm cluster token");
   const token = code === 0 ? stdout.toString().trim().split(" ").at(-1) : undefined;
   if (token) return token;

@@ -75,7 +75,7 @@ const BACKGROUND: Service = {
     closeSync(log);
     const exited = once(daemon, "exit").then(([code]) => {
       const output = readFileSync(LOG).subarray(logOffset).toString().trim();
-      throw new CommandError(ExitCode.error, output || `quorated exited during startup with code ${code}`);
+      throw new CommandError(ExitCode.error, output || `quorated exited during startup with code ${code}; see ${LOG}`);
     });
     await Promise.race([exited, waitForDaemon(STARTUP_TIMEOUT_MS, LOG)]);
     daemon.unref();

@@ -24,7 +24,7 @@ export async function addWitness({ options, session, line }: Invocation): Promis
   const host = options.qnetdHostname;
   if (typeof host !== "string") throw usageError("specify the witness host with --qnetd-hostname HOST");
   const { address } = await lookup(host).catch(() => {
-    throw noSuchObject(`cannot resolve the host name ${host}`);
+    throw noSuchObject(`cannot resolve the host name ${host}; check its spelling, or specify an IP address`);
   });
   const { cluster } = await session.state();
   session.info(`run these commands on ${host} as root:`);

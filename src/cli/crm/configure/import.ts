@@ -45,7 +45,8 @@ interface NamedFile {
 async function readNamedFile(word: string): Promise<NamedFile> {
   const [, node, rest] = /^([^=/]+)=(.+)$/.exec(word) ?? [];
   const file = rest ?? word;
-  if (node !== undefined && !isNodeName(node)) throw usageError(`'${node}' in '${word}' is not a valid node name`);
+  if (node !== undefined && !isNodeName(node))
+    throw usageError(`'${node}' in '${word}' is not a valid node name; use a host name, as in lb1=FILE`);
   return { ...(node === undefined ? {} : { node }), file: file === "-" ? "stdin" : file, text: await readText(file) };
 }
 
@@ -85,7 +86,8 @@ async function membershipComment(membership: MembershipConfig): Promise<readonly
 /** A single file without a node name is assumed to belong to this machine. */
 function machineFiles(files: readonly NamedFile[]): readonly NodeFile[] {
   const names = files.flatMap(({ node }) => node ?? []);
-  if (new Set(names).size < names.length) throw usageError("the same node is specified for two files");
+  if (new Set(names).size < names.length)
+    throw usageError("the same node is specified for two files; specify one NODE=FILE per node");
   return files.map(({ node, ...file }) => {
     if (node === undefined && files.length > 1)
       throw usageError(`specify the node that each file belongs to, for example lb1=${file.file}`);

@@ -35,7 +35,10 @@ export async function defaultTimeouts(call: Invocation): Promise<number> {
   for (const id of call.args) {
     const { agent } = knownPrimitive(state, id);
     const result = await readAgentMetadata(agent);
-    if (result.kind !== "metadata") throw noSuchObject(`cannot read the recommended timeouts from the agent of ${id}`);
+    if (result.kind !== "metadata")
+      throw noSuchObject(
+        `cannot read the recommended timeouts from the agent of ${id}; check that it is installed on this node`,
+      );
     const recommended = result.metadata.actions;
     configuration = withPrimitive(configuration, id, (primitive) => withRecommendedTimeouts(primitive, recommended));
   }

@@ -88,7 +88,7 @@ export async function rename(call: Invocation): Promise<number> {
   const { configuration } = state.revision;
   const known = objectIds(configuration);
   if (!known.includes(from)) throw unknownObject(from, known);
-  if (known.includes(to)) throw new CommandError(ExitCode.alreadySo, `${to} already exists`);
+  if (known.includes(to)) throw new CommandError(ExitCode.alreadySo, `${to} already exists; choose another id`);
   const [running] = findRunning([from], state);
   if (running && !session.options.force) {
     const reason = `${from} is running on ${running[1].join(" ")} and would be restarted as ${to}`;

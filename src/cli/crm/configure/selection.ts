@@ -42,7 +42,8 @@ function splitAlternatives(words: readonly string[]): readonly (readonly string[
       if (joined) groups.at(-1)?.push(word);
       else groups.push([word]);
       joined = false;
-    } else if (groups.length === 0 || isLast || joined) throw usageError(`'${word}' must be between two filters`);
+    } else if (groups.length === 0 || isLast || joined)
+      throw usageError(`'${word}' must be between two filters, as in: type:group ${word} related:vip`);
     else joined = word === "and";
   }
   return groups;

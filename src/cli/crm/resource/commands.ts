@@ -189,7 +189,7 @@ function promotableClone({ revision }: ClusterState, id: string): string {
     (resource) => resource.id === id || (resource.kind === "clone" && resource.child.id === id),
   );
   if (top?.kind === "clone" && parseBoolean(top.meta.promotable ?? "")) return top.id;
-  throw new CommandError(ExitCode.error, `${id} is not a promotable resource`);
+  throw new CommandError(ExitCode.error, `${id} is not a promotable resource; specify a clone with promotable=true`);
 }
 
 async function setMetaAttribute({ args, session, line }: Invocation, option: string, value: string): Promise<number> {

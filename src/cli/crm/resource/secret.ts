@@ -46,7 +46,9 @@ function unknownAction(action: string): CommandError {
 
 function readSecret({ revision }: ClusterState, resource: string, name: string): string {
   if (!secretNames(revision.configuration, resource).includes(name)) {
-    throw noSuchObject(`parameter ${name} of ${resource} is not a secret`);
+    throw noSuchObject(
+      `parameter ${name} of ${resource} is not a secret; to show it, run: crm resource param ${resource} show ${name}`,
+    );
   }
   const value = lookUpSecret(revision.secrets, resource, name);
   if (value !== undefined) return value;
