@@ -9,8 +9,8 @@ import { globalHelp } from "../../src/cli/crm/command-line/parser.js";
 import { unsupportedCommandError } from "../../src/cli/crm/command-line/unsupported.js";
 import { code, codeBlock, headingLink, prose, table } from "./markdown.js";
 
-/** `crm` has its own page, `cibsecret` has no help of its own, and the other two are not supported. */
-const OMITTED_PROGRAMS = ["crm", "cibsecret", "crm_ticket", "crm_rule"];
+/** `crm` has its own page, and the other two are not supported. */
+const OMITTED_PROGRAMS = ["crm", "crm_ticket", "crm_rule"];
 
 export async function crmPage(): Promise<string[]> {
   const levels = Object.entries(SUPPORTED_LEVELS);
@@ -70,7 +70,6 @@ export function programsPage(): string[] {
   return [
     "# Programs",
     "The `--help` output of the daemons and of the Pacemaker-compatible tools. [crm](crm.md) has its own page.",
-    "`cibsecret ACTION RSC NAME [VALUE]` is an alias of [crm resource secret](crm.md#crm-resource-secret).",
     programs.map((name) => `- ${headingLink(name)}`).join("\n"),
     ...programs.flatMap((name) => [
       `## ${name}`,
