@@ -104,11 +104,20 @@ function projectNode(node: NodeStatus, configuration: Configuration, projection:
   };
 }
 
-const RESULT = ["resource", "operation", "interval", "outcome", "rc", "expectedRc", "execMs", "queueMs"] as const;
+const RESULT_FIELDS = [
+  "resource",
+  "operation",
+  "interval",
+  "outcome",
+  "rc",
+  "expectedRc",
+  "execMs",
+  "queueMs",
+] as const;
 
 function projectOperation(record: OperationRecord, { output }: Projection): OperationRecord {
   return {
-    ...pick(record, ...RESULT, "agent", "callId", "lastRcChange", "migrateSource", "migrateTarget"),
+    ...pick(record, ...RESULT_FIELDS, "agent", "callId", "lastRcChange", "migrateSource", "migrateTarget"),
     exitReason: output(record.exitReason),
     digest: "",
   };
@@ -135,7 +144,7 @@ function projectEvent(event: JournalEvent, projection: Projection): JournalEvent
     case "ordered":
       return pick(event, "kind", "actions");
     case "operation":
-      return { ...pick(event, "kind", "node", ...RESULT), exitReason: output(event.exitReason) };
+      return { ...pick(event, "kind", "node", ...RESULT_FIELDS), exitReason: output(event.exitReason) };
     case "transition-ended":
       return { ...pick(event, "kind", "transition", "how", "uneventfulMonitors"), why: output(event.why) };
     case "revision":

@@ -7,7 +7,10 @@ export function expiryTime(constraint: Pick<LocationConstraint, "until">): numbe
   return parseTime(constraint.until ?? "");
 }
 
-/** A constraint with an invalid expiry time never expires, which is safer than dropping it. */
+/**
+ * A constraint with an invalid expiry time never expires, which is safer than dropping it.
+ * `now` is in milliseconds since the epoch.
+ */
 export function hasExpired(constraint: LocationConstraint, now: number): boolean {
   const end = expiryTime(constraint);
   return end !== undefined && end <= now;

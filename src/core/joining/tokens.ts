@@ -10,7 +10,10 @@ export const NEW_TOKEN_HINT = "create a new token on a member with: crm cluster 
 
 const MAX_CLOCK_SKEW_MS: Millis = 60_000;
 
-/** Also drops tokens created in the future: a clock that was wrong must not extend their lifetime. */
+/**
+ * Also drops tokens created in the future: a clock that was wrong must not extend their lifetime.
+ * `now` is in milliseconds since the epoch.
+ */
 export function unexpiredTokens(tokens: readonly JoinTokenRecord[], now: number): readonly JoinTokenRecord[] {
   return tokens.filter(({ created, expires }) => created - MAX_CLOCK_SKEW_MS <= now && now < expires);
 }

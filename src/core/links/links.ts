@@ -67,7 +67,7 @@ interface PeerLinks {
   readonly receiving: readonly boolean[];
   /** For a link that is down: the round since which heartbeats have been arriving again without a gap. */
   readonly recoveringSince: readonly number[];
-  /** The numbers of the links on which the peer does not receive this node. */
+  /** The numbers of the links on which the peer does not receive this node's heartbeats. */
   readonly downAtPeer: readonly number[];
   readonly up: readonly boolean[];
   /** The wall-clock time at which `up` last changed. */

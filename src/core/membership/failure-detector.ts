@@ -5,7 +5,7 @@
  *
  * A peer is unreachable after one token without a heartbeat. Two mechanisms keep packet loss from looking like a node
  * failure. First, a node that misses a peer's heartbeats marks the peer as overdue, and both send extra heartbeats
- * until that clears. Second, a peer gets another half token while other nodes report that they have just received it,
+ * until that clears. Second, a peer gets another half token while other nodes report a recent heartbeat from it,
  * since the fault is then in the path. No node reports a dead peer, so a real failure is still detected within a token.
  *
  * A heartbeat with unchanged content only updates a timestamp.
@@ -32,7 +32,7 @@ import {
 } from "./state.js";
 import { type Member, memberNames } from "./view.js";
 
-/** The timeout for a peer that other nodes still receive. */
+/** The timeout for a peer whose heartbeats still reach other nodes. */
 const EXTENDED_TIMEOUT_TOKENS = 1.5;
 
 /** Limits extra heartbeats, so that they do not add to the load of a machine that is already overloaded. */
@@ -107,23 +107,31 @@ function isUnchanged(state: MembershipState, known: Peer, heartbeat: Heartbeat):
 
 function buildPeer(state: MembershipState, known: Peer | undefined, heartbeat: Heartbeat, now: number): Peer {
   const { incarnation, view, inView: acting, eligible, overdue } = heartbeat;
-  const same = known?.incarnation === incarnation ? known : undefined;
-  const reachable = same && sameMembers(same.reachable, heartbeat.reachable) ? same.reachable : heartbeat.reachable;
+  const sameIncarnation = known?.incarnation === incarnation ? known : undefined;
+  const reachable =
+    sameIncarnation && sameMembers(sameIncarnation.reachable, heartbeat.reachable)
+      ? sameIncarnation.reachable
+      : heartbeat.reachable;
   return {
     incarnation,
     reachable,
-    reachableRanks: same?.reachable === reachable ? same.reachableRanks : knownIncarnationRanks(state, reachable),
+    reachableRanks:
+      sameIncarnation?.reachable === reachable
+        ? sameIncarnation.reachableRanks
+        : knownIncarnationRanks(state, reachable),
     overdue,
     unreachable:
-      same && sameMembers(same.unreachable, heartbeat.unreachable) ? same.unreachable : heartbeat.unreachable,
+      sameIncarnation && sameMembers(sameIncarnation.unreachable, heartbeat.unreachable)
+        ? sameIncarnation.unreachable
+        : heartbeat.unreachable,
     ...(view ? { view } : {}),
     acting,
     eligible,
     epoch: heartbeat.epoch,
     outOfViewSince: isActiveInOwnView(state, heartbeat)
       ? Number.POSITIVE_INFINITY
-      : Math.min(same?.outOfViewSince ?? now, now),
-    gone: same?.gone ?? false,
+      : Math.min(sameIncarnation?.outOfViewSince ?? now, now),
+    gone: sameIncarnation?.gone ?? false,
   };
 }
 
@@ -222,7 +230,7 @@ function wouldDecline(state: MembershipState, node: NodeName, size: number): boo
 }
 
 /**
- * The peers that are unreachable from here but that other nodes still receive. The reports must be recent, to exclude a
+ * The peers that are unreachable from here but reachable from other nodes. The reports must be recent, to exclude a
  * peer that has just failed.
  */
 function indirectlyReachable(state: MembershipState, now: number): readonly Member[] {

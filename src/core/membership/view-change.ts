@@ -80,6 +80,7 @@ function propose(state: MembershipState, view: View, now: number): MembershipSte
   return then(sent, (next) => installIfAgreed(next, now));
 }
 
+/** On the coordinator: counts a promise, and installs the view once every member has promised. */
 export function handlePromise(
   state: MembershipState,
   from: NodeName,
@@ -99,8 +100,8 @@ function installIfAgreed(state: MembershipState, now: number): MembershipStep {
   if (attempt.kind !== "collecting") return { state, effects: [] };
   const { view, promised } = attempt;
   if (view.members.some((member) => !promised.includes(member.node))) return { state, effects: [] };
-  const everyone = view.members.length === Object.keys(state.settings.nodeIds).length;
-  const allSeen = attempt.allSeen || everyone;
+  const hasAllNodes = view.members.length === Object.keys(state.settings.nodeIds).length;
+  const allSeen = attempt.allSeen || hasAllNodes;
   const others = memberNames(view).filter((node) => node !== state.settings.self);
   const message: MembershipMessage = { kind: "install", view: view.id, members: view.members, allSeen };
   const installed = install(state, view, allSeen, now);
@@ -108,6 +109,7 @@ function installIfAgreed(state: MembershipState, now: number): MembershipStep {
   return { state: installed.state, effects: [{ kind: "send", to: others, message }, ...installed.effects] };
 }
 
+/** On the coordinator: drops the proposal and backs off. `promised` is the highest epoch that `from` has promised. */
 export function handleRejection(
   state: MembershipState,
   from: NodeName,
@@ -149,6 +151,7 @@ function selfMember({ settings }: MembershipState): Member {
   return { node: settings.self, incarnation: settings.incarnation };
 }
 
+/** On a member: refuses the proposal, or stops acting and persists its epoch. The promise is sent after the write. */
 export function handleProposal(state: MembershipState, from: NodeName, view: View, now: number): MembershipStep {
   const next = updateState(state, { highestEpoch: Math.max(state.highestEpoch, view.id.epoch) });
   if (
@@ -190,6 +193,7 @@ function wouldAbandonPeers(state: MembershipState, view: View, now: number): boo
   );
 }
 
+/** Sends the proposal or promise that was waiting for the epoch to reach the disk. */
 export function handleEpochPersisted(
   state: MembershipState,
   epoch: number,
@@ -302,6 +306,7 @@ function extendDeadline(
   return { state: updateState(state, { attempt: { ...attempt, deadline } }), effects: [] };
 }
 
+/** Abandons a view change that has timed out or lost a participant. */
 export function dropStaleAttempt(state: MembershipState, now: number): MembershipStep {
   const attempt = state.attempt;
   switch (attempt.kind) {

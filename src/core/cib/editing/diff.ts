@@ -77,11 +77,11 @@ function setEntries(
   plain: Values = {},
   sets: readonly AttributeSet[] = [],
 ): Entries {
-  const ofSets = sets.flatMap(({ id, rule, values }, index) => {
+  const fromSets = sets.flatMap(({ id, rule, values }, index) => {
     const set = `${label} (set ${id || index + 1})`;
     return [...(rule ? [[`${set} rule`, formatters.rule(rule)] as const] : []), ...valueEntries(set, values)];
   });
-  return new Map([...valueEntries(label, plain), ...ofSets]);
+  return new Map([...valueEntries(label, plain), ...fromSets]);
 }
 
 function optionEntries(configuration: Configuration, formatters: DiffFormatters): Entries {
@@ -115,8 +115,10 @@ function diffResources(before: Configuration, after: Configuration, formatters: 
     if (previous?.kind !== resource.kind) lines.push(`+ ${describeResource(resource)}`);
     else lines.push(...diffEntries(resourceEntries(previous, formatters), resourceEntries(resource, formatters)));
   }
-  const tops = [before, after].map(({ resources }) => resources.map(({ id }) => id));
-  const [order, newOrder] = tops.map((ids) => ids.filter((id) => tops.every((others) => others.includes(id))));
+  const topLevelIds = [before, after].map(({ resources }) => resources.map(({ id }) => id));
+  const [order, newOrder] = topLevelIds.map((ids) =>
+    ids.filter((id) => topLevelIds.every((others) => others.includes(id))),
+  );
   if (order?.join(" ") !== newOrder?.join(" "))
     lines.push(`~ order of resources: ${order?.join(" ")} -> ${newOrder?.join(" ")}`);
   return lines;

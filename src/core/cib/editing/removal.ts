@@ -8,7 +8,7 @@ import { type Configuration, formatLevelTarget, type Resource } from "../configu
 import { BOOTSTRAP_SET } from "../options/plain-values.js";
 import { constraintReferences, levelReferences, rewriteReferences } from "./references.js";
 
-const OPTIONS = [
+const OPTION_SECTIONS = [
   ["properties", "propertySets", BOOTSTRAP_SET],
   ["rscDefaults", "rscDefaultSets", "rsc-options"],
   ["opDefaults", "opDefaultSets", "op-options"],
@@ -17,7 +17,7 @@ const TOPOLOGY = "fencing_topology";
 
 /** The ids by which property sets, defaults and the fencing topology are shown and can be deleted. */
 export function sectionIds(configuration: Configuration): readonly string[] {
-  const sets = OPTIONS.flatMap(([plain, sets, defaultId]) => {
+  const sets = OPTION_SECTIONS.flatMap(([plain, sets, defaultId]) => {
     if (configuration[sets]) return configuration[sets].map(({ id }) => id || defaultId);
     return Object.keys(configuration[plain]).length > 0 ? [defaultId] : [];
   });
@@ -32,6 +32,7 @@ export interface Removal {
   readonly referring: readonly string[];
 }
 
+/** Removes the objects with these ids, and all references to them. Unknown ids are ignored. */
 export function removeObjects(configuration: Configuration, ids: readonly string[]): Removal {
   const removed = new Set(ids);
   const { templates, tags, alerts, aclRoles, aclTargets } = configuration;
@@ -57,7 +58,7 @@ export function removeObjects(configuration: Configuration, ids: readonly string
 
 function withoutSections(configuration: Configuration, removed: ReadonlySet<string>): Configuration {
   let rest = removed.has(TOPOLOGY) ? { ...configuration, fencingTopology: [] } : configuration;
-  for (const [plain, sets, defaultId] of OPTIONS) {
+  for (const [plain, sets, defaultId] of OPTION_SECTIONS) {
     const { [sets]: before, ...others } = rest;
     const kept = before?.filter(({ id }) => !removed.has(id || defaultId)) ?? [];
     if (kept.length > 0) rest = { ...others, [sets]: kept };

@@ -19,7 +19,7 @@ export function checkId(issues: Issues, path: Path, label: string, id: string): 
   issues.keyError(path, `${label} ${quoteInput(id)} is not a valid id: ${rule}`);
 }
 
-/** Validates a parameter or attribute name. `:` and `#` are allowed, as in `master-db:0` and `#health-disk`. */
+/** Returns true for a valid parameter or attribute name, which may contain `:` and `#`. Otherwise reports an error. */
 export function checkName(issues: Issues, path: Path, name: string): boolean {
   if (/^[A-Za-z_#][A-Za-z0-9_.:#-]*$/.test(name) && name.length <= LIMITS.nameLength && !(name in {})) return true;
   issues.keyError(path, `${quoteInput(name)} is not a valid name: use only letters, digits, ".", "_" and "-"`);

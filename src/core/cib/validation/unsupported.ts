@@ -7,7 +7,7 @@ import { parseBoolean } from "../../model/boolean.js";
 type OptionScope = "property" | "resource-meta" | "operation" | "fence-device";
 
 /** Each unsupported option, with the values that are still accepted because they equal the default behaviour. */
-const OPTIONS: Readonly<Record<OptionScope, Readonly<Record<string, readonly string[]>>>> = {
+const UNSUPPORTED_OPTIONS: Readonly<Record<OptionScope, Readonly<Record<string, readonly string[]>>>> = {
   property: {
     "shutdown-lock": ["false"],
     "shutdown-lock-limit": ["0", "0s"],
@@ -24,7 +24,7 @@ const OPTIONS: Readonly<Record<OptionScope, Readonly<Record<string, readonly str
 
 /** The error message for an unsupported option or value. Undefined if it is supported. */
 export function unsupportedReason(scope: OptionScope, name: string, value: string): string | undefined {
-  const table = OPTIONS[scope];
+  const table = UNSUPPORTED_OPTIONS[scope];
   const accepted = Object.hasOwn(table, name) ? table[name] : undefined;
   return accepted && !isAccepted(value, accepted) ? `${name} is not supported yet` : undefined;
 }

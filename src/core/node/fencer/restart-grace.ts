@@ -83,7 +83,10 @@ export function clearPeerExits(context: StepContext, view: View): void {
   filterPeerExits(context, (node, exit) => Object.hasOwn(context.state.nodeIds, node) && !hasRejoined(node, exit));
 }
 
-/** Returns the known exits for the join report. The new DC may have started too recently to have seen them. */
+/**
+ * Returns the known exits for the join report. The new DC may have started too recently to have seen them.
+ * `now` is monotonic time.
+ */
 export function peerExitReports({ peerExits }: NodeState, now: number): readonly PeerExitReport[] {
   return sortedKeys(peerExits).flatMap((node) => {
     const exit = peerExits[node];

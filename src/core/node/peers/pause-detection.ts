@@ -67,7 +67,7 @@ export function journalStall(context: StepContext): void {
   recordLocalEvent(context, { kind: "stall", lateMs: last.lateMs, tokenMs, suggestedTokenMs });
 }
 
-/** This node's longest stall within the window. */
+/** This node's longest stall within the window. `now` is monotonic time. */
 export function worstStall({ stalls }: Pick<NodeState, "stalls">, now: number): Stall | undefined {
   const worst = stalls.own.find((stall) => isRecent(stall, now));
   return worst && { lateMs: worst.lateMs, time: worst.time };

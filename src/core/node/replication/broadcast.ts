@@ -31,6 +31,7 @@ type BroadcastBody = {
   [K in BroadcastKind]: Omit<Extract<PeerMessage, { kind: K }>, "view" | "number">;
 }[BroadcastKind];
 
+/** Sends `body` to the members in `to`. `then` runs when each of them has acknowledged it or failed. */
 export function replicate(
   context: StepContext,
   to: readonly NodeName[],

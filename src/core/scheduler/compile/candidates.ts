@@ -103,19 +103,19 @@ export class Candidates {
     const terms = termsOn(preferences, node, true);
     const total = totalOn(preferences, node, true);
     if (total <= -INFINITY) return terms;
-    const rating = terms.find(({ source }) => source.kind === "promotion-score");
+    const agentScore = terms.find(({ source }) => source.kind === "promotion-score");
     const colocations = (this.#asDependent.get(observed.index) ?? []).filter(
       ({ dependent, score }) => dependent.role === "promoted" && score >= INFINITY,
     );
-    const eligible = rating ? total >= 0 : total > 0 || colocations.length > 0;
+    const eligible = agentScore ? total >= 0 : total > 0 || colocations.length > 0;
     if (!eligible) return [...terms, banTerm({ kind: "promotion-score" })];
-    // Quorate rule: a better rating does not move an uncloned resource that the promoted role must follow.
+    // Quorate rule: a better promotion score does not move an uncloned resource that the promoted role must follow.
     const follows = colocations.some(
       ({ primary, classes }) =>
         !classes && primary.variables.some((index) => this.instances[index]?.observed.kind === "primitive"),
     );
     const inherited = termsOn(preferences, node, false).filter(countsForPromotion);
-    return [...inherited, ...terms.filter((term) => !(follows && term === rating))];
+    return [...inherited, ...terms.filter((term) => !(follows && term === agentScore))];
   }
 }
 

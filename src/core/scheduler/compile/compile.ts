@@ -1,4 +1,4 @@
-/** The compile stage: lowers the configuration and the observed state to the model that the later stages work on. */
+/** The compile stage: turns the configuration and the observed state into the model that later stages work on. */
 import { append } from "../../model/collections.js";
 import type { ScheduleInput } from "../input.js";
 import type { Observation } from "../observe/observation.js";

@@ -1,5 +1,5 @@
 /**
- * The model: the configuration and the observed state, lowered to flat instances and a few kinds of relation.
+ * The model: the configuration and the observed state, reduced to flat instances and a few kinds of relation.
  *
  * Nodes and instances are array indexes. `observation.instances`, `instances` and `problem.variables` are parallel.
  */
@@ -65,7 +65,7 @@ export interface Order {
   readonly mandatory: boolean;
   /** 0 for a stop or demote: `then` is blocked only if a first instance needs that action and cannot perform it. */
   readonly needed: number;
-  /** When the first side is started or promoted again, `then` instances undo their action before and repeat it after. */
+  /** If `first` is started or promoted again, `then` undoes its action beforehand and repeats it afterwards. */
   readonly restarts: boolean;
   readonly source: Source;
 }

@@ -19,7 +19,7 @@ export function describeColocation(context: Context, relation: Colocation<Source
   const dependent = selectorName(context, relation.dependent);
   const primary = selectorName(context, relation.primary);
   if (relation.source.kind === "group") return `${dependent} follows ${primary} in group ${relation.source.id}`;
-  // An order between interleaved clones is lowered to a colocation.
+  // An order between interleaved clones is compiled to a colocation.
   if (context.constraint(relation.source)?.kind.startsWith("order"))
     return `${describeSource(relation.source)} makes ${dependent} depend on the local instance of ${primary}`;
   const bond = relation.score > 0 ? "with" : "away from";

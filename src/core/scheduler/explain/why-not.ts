@@ -111,7 +111,7 @@ export function describeTie(context: Context, winner: Assignment, losers: string
   };
 }
 
-/** The trial is valid and better, so something that outranks scores decided. */
+/** The trial is valid and better, so a criterion that outranks scores must have decided. */
 function whyPassedOver(context: Context, trial: Trial, candidate: Assignment): readonly ExplanationPoint[] {
   const name = context.name(candidate.instance);
   const anchored = trial.arrivals.find(({ replaces }) => context.variable(replaces).anchored);

@@ -19,7 +19,7 @@ const HARD_STATUSES: ReadonlySet<number> = new Set([
   ExecutionStatus.notInstalled,
 ]);
 
-/** Pacemaker Administration, "How Are OCF Return Codes Interpreted?" and "OCF Return Codes". */
+/** Follows Pacemaker Administration, "How Are OCF Return Codes Interpreted?" and "OCF Return Codes". */
 export function classifyResult(record: OperationHistory): Result {
   const { operation, interval, status } = record;
   if (operation === "notify" || status === ExecutionStatus.cancelled) return "irrelevant";

@@ -33,6 +33,7 @@ export function override(base: Values, values: Values): Values {
 /**
  * Evaluates instance attributes on demand. Each layer of sets overrides the layers before it, whatever their scores.
  * All nodes share one result unless a rule tests a node attribute.
+ * `now` is in milliseconds since the epoch.
  */
 export function evaluatePerNode(layers: readonly (readonly AttributeSet[])[], now: number): ValuesOnNode {
   const variesByNode = layers.some((sets) => sets.some(testsNodeAttribute));

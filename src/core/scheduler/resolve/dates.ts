@@ -18,14 +18,20 @@ import { memoize } from "../../model/records.js";
 
 const FOREVER = Number.POSITIVE_INFINITY;
 
-/** False if a date or range that the condition needs is missing or invalid. */
+/**
+ * False if a date or range that the condition needs is missing or invalid.
+ * `now` is in milliseconds since the epoch.
+ */
 export function dateHolds(condition: DateCondition, now: number): boolean {
   if (condition.operation === "date_spec") return condition.spec !== undefined && matchesSpec(condition.spec, now);
   const { from, until } = periodOf(condition);
   return from <= now && now < until;
 }
 
-/** A time after `now` before which the condition keeps its value; infinite if it never changes. */
+/**
+ * A time after `now` before which the condition keeps its value; infinite if it never changes.
+ * Times are in milliseconds since the epoch.
+ */
 export function nextDateChange(condition: DateCondition, now: number): number {
   if (condition.operation === "date_spec") return nextSpecChange(condition.spec ?? {}, now);
   const { from, until } = periodOf(condition);

@@ -16,6 +16,7 @@ import { leafConditions } from "./rules.js";
 /**
  * The first time after `now` at which a date condition can change or a timed constraint expires, or undefined if there
  * is none.
+ * Times are in milliseconds since the epoch.
  */
 export function nextRuleChange(configuration: Configuration, now: number): number | undefined {
   const next = [

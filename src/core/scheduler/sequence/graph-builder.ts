@@ -71,8 +71,8 @@ export class GraphBuilder {
     for (const { earlier, later } of this.preferences) at(all, later).push(earlier);
     const components = new Map(findCycles(all).flatMap((members, index) => members.map((vertex) => [vertex, index])));
     for (const { earlier, later } of this.preferences) {
-      const isSuspect = components.has(later) && components.get(later) === components.get(earlier);
-      if (!isSuspect || !shortestPath(this.inputs, earlier, later)) at(this.inputs, later).push(earlier);
+      const mayCloseCycle = components.has(later) && components.get(later) === components.get(earlier);
+      if (!mayCloseCycle || !shortestPath(this.inputs, earlier, later)) at(this.inputs, later).push(earlier);
     }
   }
 

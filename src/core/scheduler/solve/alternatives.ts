@@ -16,7 +16,7 @@ export function solveAssuming<S>(problem: Problem<S>, assumption: Assumption): A
   const placement = attempt(problem, assumption);
   if (placement === "unknown") return { kind: "unknown" };
   if (placement !== "impossible") return { kind: "possible", placement };
-  // Something else decides where a primary is held.
+  // The conflict involves a relation outside the upstream problem, which holds a primary on its node.
   const holds = (relations: readonly Relation<S>[]) => attempt({ ...problem, relations }, assumption) === "impossible";
   return { kind: "conflict", relations: minimize(problem.relations, holds) };
 }
@@ -26,7 +26,7 @@ function attempt(problem: Problem<unknown>, assumption: Assumption): Placement |
   if (problem.nodeCount === 0) return "impossible";
   const index = problem.variables.length;
   const value = { node: assumption.node ?? 0, promoted: false, score: 0 };
-  const witness: Variable = {
+  const sentinel: Variable = {
     resource: -1,
     candidates: [value],
     priority: Number.MAX_VALUE,
@@ -45,7 +45,7 @@ function attempt(problem: Problem<unknown>, assumption: Assumption): Placement |
   );
   const { placement, exhausted } = solve({
     ...problem,
-    variables: [...variables, witness],
+    variables: [...variables, sentinel],
     relations: [...problem.relations, relation],
   });
   if (placement[index]) return placement.slice(0, index);

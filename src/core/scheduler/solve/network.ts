@@ -1,5 +1,5 @@
 /**
- * The problem as a constraint network. Every relation is lowered to constraints of one form: count some variables per
+ * The problem as a constraint network. Every relation becomes constraints of one form: count some variables per
  * class of nodes, and test the options of the constraint's subjects against the count of their class.
  */
 import { at } from "../../model/collections.js";
@@ -178,7 +178,8 @@ class NetworkBuilder {
   ): void {
     // A capacity that nothing uses still breaks ties.
     if (subjects.variables.length === 0 && relation.kind !== "capacity") return;
-    const plain = kind !== "quota" && !classes && !subjects.role && !counted.role && counted.variables.length === 1;
+    const hasSinglePartner =
+      kind !== "quota" && !classes && !subjects.role && !counted.role && counted.variables.length === 1;
     const constraint: Constraint = {
       kind,
       relation,
@@ -194,7 +195,7 @@ class NetworkBuilder {
       heaviest,
       reward,
       attracts: kind === "need" || reward > 0n,
-      partner: plain ? at(this.vertices, at(counted.variables, 0)) : undefined,
+      partner: hasSinglePartner ? at(this.vertices, at(counted.variables, 0)) : undefined,
     };
     this.counterCount += classes === this.oneClass ? 1 : this.classPerNode.length + 1;
     this.constraints.push(constraint);

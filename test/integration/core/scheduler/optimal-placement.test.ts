@@ -16,7 +16,7 @@ import { type RunningResources, runTransition } from "../../../unit/core/schedul
 import * as small from "../../../unit/core/scheduler/small-cluster.js";
 import { createScorer, isValid, optimum } from "../../../unit/core/scheduler/solve/brute-force.js";
 import {
-  after,
+  nextProblem,
   on,
   ProblemBuilder,
   promoted,
@@ -171,7 +171,7 @@ test("5,000 small clusters are placed optimally, and every fifth also when a nod
     const phases = seed % 5 === 0 ? [false, true, false] : [false];
     for (const [phase, standby] of phases.entries()) {
       const label = `seed ${seed}, phase ${phase}`;
-      const problem = after(subject.reference, placement, standby ? node : undefined);
+      const problem = nextProblem(subject.reference, placement, standby ? node : undefined);
       subject.setStandby(node, standby);
       placement = subject.transition(label);
       assert.ok(isValid(problem, placement), `${label}: invalid`);

@@ -49,7 +49,7 @@ function permissions(...texts: readonly string[]): readonly Permission[] {
 }
 
 /** The subject of the permission that the change lacks, or undefined if it is allowed. */
-function missing(rules: readonly string[], before: CibVariant, after: CibVariant): string | undefined {
+function missingPermission(rules: readonly string[], before: CibVariant, after: CibVariant): string | undefined {
   const chain = findDeniedChange(permissions(...rules), cib(before), cib(after));
   return chain && suggestSubject(chain, cib(before));
 }
@@ -66,22 +66,22 @@ test("a change needs write access, and the refusal names the narrowest sufficien
     ["xpath://primitive[@id='db']", {}, { more: [element("primitive", { id: "db", type: "Dummy" })] }],
   ];
   for (const [needed, before, after] of cases) {
-    assert.equal(missing(["read cib"], before, after), needed);
-    assert.equal(missing([`write ${needed}`], before, after), undefined, needed);
-    assert.equal(missing(["write cib", `deny ${needed}`], before, after), needed);
+    assert.equal(missingPermission(["read cib"], before, after), needed);
+    assert.equal(missingPermission([`write ${needed}`], before, after), undefined, needed);
+    assert.equal(missingPermission(["write cib", `deny ${needed}`], before, after), needed);
   }
-  assert.equal(missing([], { role: "Stopped" }, { role: "Stopped" }), undefined);
+  assert.equal(missingPermission([], { role: "Stopped" }, { role: "Stopped" }), undefined);
 });
 
 test("the innermost permission wins; on one element deny overrides write, which overrides read", () => {
   const role = [{ role: "Started" }, { role: "Stopped" }] as const;
-  assert.equal(missing(["write ref:vip"], ...role), undefined);
-  assert.equal(missing(["write ref:web", "read ref:vip"], ...role), "meta:vip:target-role");
-  assert.equal(missing(["deny ref:web", "write ref:vip"], ...role), undefined);
-  assert.equal(missing(["read ref:vip", "write ref:vip"], ...role), undefined);
-  assert.equal(missing(["write ref:vip", "deny ref:vip"], ...role), "meta:vip:target-role");
-  assert.equal(missing(["write type:nvpair attribute:value"], ...role), undefined);
-  assert.equal(missing(["write type:nvpair attribute:score"], ...role), "meta:vip:target-role");
+  assert.equal(missingPermission(["write ref:vip"], ...role), undefined);
+  assert.equal(missingPermission(["write ref:web", "read ref:vip"], ...role), "meta:vip:target-role");
+  assert.equal(missingPermission(["deny ref:web", "write ref:vip"], ...role), undefined);
+  assert.equal(missingPermission(["read ref:vip", "write ref:vip"], ...role), undefined);
+  assert.equal(missingPermission(["write ref:vip", "deny ref:vip"], ...role), "meta:vip:target-role");
+  assert.equal(missingPermission(["write type:nvpair attribute:value"], ...role), undefined);
+  assert.equal(missingPermission(["write type:nvpair attribute:score"], ...role), "meta:vip:target-role");
 });
 
 test("unreadable elements are hidden, and ancestors of readable ones keep only their identity", () => {

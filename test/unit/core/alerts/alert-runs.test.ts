@@ -12,7 +12,7 @@ function alert(parts: Partial<Alert> = {}): Alert {
   return { id: "a", path: "/a", attributes: {}, meta: {}, recipients: [], ...parts };
 }
 
-function to(value: string, parts: Partial<Alert["recipients"][number]> = {}) {
+function buildRecipient(value: string, parts: Partial<Alert["recipients"][number]> = {}) {
   return { value, attributes: {}, meta: {}, ...parts };
 }
 
@@ -30,7 +30,7 @@ function variables(event: AlertEvent): object {
 
 test("each recipient of each matching alert gets one run, with consecutive sequence numbers", () => {
   const alerts = [
-    alert({ recipients: [to("x"), to("y")] }),
+    alert({ recipients: [buildRecipient("x"), buildRecipient("y")] }),
     alert({ id: "b" }),
     alert({ id: "c", select: ["fencing"] }),
   ];
@@ -57,8 +57,8 @@ test("attribute events are sent only to alerts that select them", () => {
 
 test("recipient options override alert options, and attributes cannot override event variables", () => {
   const recipients = [
-    to("x", { attributes: { lang: "de" }, meta: { timeout: "2s" } }),
-    to("y", { meta: { enabled: "false" } }),
+    buildRecipient("x", { attributes: { lang: "de" }, meta: { timeout: "2s" } }),
+    buildRecipient("y", { meta: { enabled: "false" } }),
   ];
   const attributes = { lang: "en", mode: "short", CRM_alert_kind: "joke" };
   const [run, ...others] = alertRuns([alert({ attributes, meta: { timeout: "9s" }, recipients })], LOST, CONTEXT);

@@ -19,7 +19,7 @@ function paramsOf({ resources: [db] }: Configuration): Values | undefined {
 }
 
 /** Returns the stored parameters, the agent's parameters and the secrets after a change, or the refusal. */
-function after(params: Values, kept: Values, change: Omit<SecretChange, "resource">) {
+function applySecretChange(params: Values, kept: Values, change: Omit<SecretChange, "resource">) {
   const revision = { configuration: withDbParams(params), secrets: { db: kept } };
   const changed = changeSecret(revision, { resource: "db", ...change });
   if (changed.kind === "refused") return changed.message;
@@ -32,14 +32,18 @@ const SECRET = { user: "u", key: "lrm://" };
 
 test("a secret can be set, stashed, unstashed and deleted", () => {
   const given = { user: "u", key: "new" };
-  assert.deepEqual(after({ user: "u" }, {}, { name: "key", change: "set", value: "new" }), [
+  assert.deepEqual(applySecretChange({ user: "u" }, {}, { name: "key", change: "set", value: "new" }), [
     SECRET,
     given,
     { db: { key: "new" } },
   ]);
-  assert.deepEqual(after(given, {}, { name: "key", change: "stash" }), [SECRET, given, { db: { key: "new" } }]);
-  assert.deepEqual(after(SECRET, { key: "new" }, { name: "key", change: "unstash" }), [given, given, {}]);
-  assert.deepEqual(after(SECRET, { key: "new" }, { name: "key", change: "delete" }), [
+  assert.deepEqual(applySecretChange(given, {}, { name: "key", change: "stash" }), [
+    SECRET,
+    given,
+    { db: { key: "new" } },
+  ]);
+  assert.deepEqual(applySecretChange(SECRET, { key: "new" }, { name: "key", change: "unstash" }), [given, given, {}]);
+  assert.deepEqual(applySecretChange(SECRET, { key: "new" }, { name: "key", change: "delete" }), [
     { user: "u" },
     { user: "u" },
     {},
@@ -47,11 +51,14 @@ test("a secret can be set, stashed, unstashed and deleted", () => {
 });
 
 test("invalid secret changes are refused", () => {
-  assert.equal(after(SECRET, { key: "x" }, { name: "key", change: "stash" }), "key of db is already a secret");
-  assert.equal(after({}, {}, { name: "key", change: "stash" }), "db has no parameter key");
-  assert.equal(after({ key: "x" }, {}, { name: "key", change: "unstash" }), "key of db is not a secret");
-  assert.equal(after({ key: "x" }, {}, { name: "key", change: "delete" }), "key of db is not a secret");
-  assert.equal(after({}, {}, { name: "key", change: "set" }), "the value of key is missing");
+  assert.equal(
+    applySecretChange(SECRET, { key: "x" }, { name: "key", change: "stash" }),
+    "key of db is already a secret",
+  );
+  assert.equal(applySecretChange({}, {}, { name: "key", change: "stash" }), "db has no parameter key");
+  assert.equal(applySecretChange({ key: "x" }, {}, { name: "key", change: "unstash" }), "key of db is not a secret");
+  assert.equal(applySecretChange({ key: "x" }, {}, { name: "key", change: "delete" }), "key of db is not a secret");
+  assert.equal(applySecretChange({}, {}, { name: "key", change: "set" }), "the value of key is missing");
   const other = changeSecret(
     { configuration: withDbParams({}) },
     { resource: "dv", name: "key", change: "set", value: "x" },

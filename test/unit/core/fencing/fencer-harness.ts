@@ -60,8 +60,8 @@ export class FencerHarness {
       this.lines.push(`${effect.request.target} ${effect.succeeded ? "fenced" : `not fenced: ${effect.reason}`}`);
   }
 
-  fence(target: string, more: Partial<FenceRequest> = {}): this {
-    const request = { target, incarnation: 1, action: "reboot" as const, reason: "test", origin: "t@a", ...more };
+  fence(target: string, overrides: Partial<FenceRequest> = {}): this {
+    const request = { target, incarnation: 1, action: "reboot" as const, reason: "test", origin: "t@a", ...overrides };
     return this.step({ kind: "request", request });
   }
 

@@ -26,7 +26,7 @@ function settings(incarnation: number): NodeSettings {
 }
 
 /** A heartbeat from view 7, which had all three nodes, including the previous incarnation of lb2. */
-function recorded(incarnation: number, number: number): Heartbeat {
+function recordedHeartbeat(incarnation: number, number: number): Heartbeat {
   const members = ["lb1", "lb2", "lb3"].map((node, index) => ({ node, incarnation: 101 + index }));
   return {
     incarnation,
@@ -46,7 +46,7 @@ function recorded(incarnation: number, number: number): Heartbeat {
 /** Runs lb2 for ten token timeouts. Returns the views that it installed, with their times. */
 function runNode(replay: (heartbeatIndex: number) => readonly NodeInput[]): readonly string[] {
   const installed: string[] = [];
-  let { state, effects } = createNode(settings(200), { epoch: 7, revisions: [] }, at(0));
+  let { state, effects } = createNode(settings(200), { epoch: 7, revisions: [] }, clocksAt(0));
   const inputs: NodeInput[] = [];
   const collect = (now: number, emitted: readonly NodeEffect[]) => {
     for (const effect of emitted) {
@@ -60,7 +60,7 @@ function runNode(replay: (heartbeatIndex: number) => readonly NodeInput[]): read
     if (now % (TOKEN / 5) === 0) inputs.push(...replay(heartbeatIndex++));
     if (nextDeadline(state) <= now) inputs.push({ kind: "time" });
     for (let input = inputs.shift(); input; input = inputs.shift()) {
-      ({ state, effects } = stepNode(state, input, at(now)));
+      ({ state, effects } = stepNode(state, input, clocksAt(now)));
       collect(now, effects);
     }
   }
@@ -69,15 +69,15 @@ function runNode(replay: (heartbeatIndex: number) => readonly NodeInput[]): read
   return installed;
 }
 
-function at(mono: number) {
+function clocksAt(mono: number) {
   return { mono, wall: mono };
 }
 
 test("replayed heartbeats neither add members nor delay a daemon's first view", () => {
   const alone = runNode(() => []);
   const withReplay = runNode((heartbeatIndex) => [
-    { kind: "heartbeat", from: "lb1", link: 0, heartbeat: recorded(101, heartbeatIndex) },
-    { kind: "heartbeat", from: "lb3", link: 0, heartbeat: recorded(103, heartbeatIndex) },
+    { kind: "heartbeat", from: "lb1", link: 0, heartbeat: recordedHeartbeat(101, heartbeatIndex) },
+    { kind: "heartbeat", from: "lb3", link: 0, heartbeat: recordedHeartbeat(103, heartbeatIndex) },
   ]);
   assert.equal(alone.length, 1);
   assert.deepEqual(

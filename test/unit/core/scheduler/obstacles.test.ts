@@ -59,12 +59,12 @@ test("a warning names only the colocations that contradict each other", () => {
 });
 
 test("the summary says why no surviving replica is promoted", () => {
-  const unrated = cluster(NODES, {
+  const unscored = cluster(NODES, {
     properties,
     resources: [clone("cl", primitive("db"), { promotable: "true" }), primitive("vip")],
     constraints: [order("cl", "vip", { firstAction: "promote", thenAction: "start" })],
   });
-  const running = converged(withStatusAttributes(unrated, "lb1", { "master-db": "10" }));
+  const running = converged(withStatusAttributes(unscored, "lb1", { "master-db": "10" }));
   const run = runOf(withNodeAttribute(running, "lb1", { standby: "on" }));
   assert.match(transitionSummary(run, { why: true }).join("\n"), /promotion score of db on lb2 is missing/);
 });

@@ -91,17 +91,17 @@ test("a primitive never runs twice, in whatever order the graph is executed", ()
       fc.infiniteStream(fc.nat(50)),
       (fresh, events, picks) => {
         const running: RunningResources = new Set();
-        let now = converged(fresh, running);
+        let state = converged(fresh, running);
         for (const { apply } of events) {
-          now = apply(now);
+          state = apply(state);
           const before = new Set(running);
-          now = runTransition(
-            now,
+          state = runTransition(
+            state,
             running,
             (count) => (picks.next().value ?? 0) % count,
             (action) => {
               if (action.kind === "resource" && action.operation === "start" && action.agent.class !== "stonith")
-                assertOnlyOne(now, running, before, action.resource);
+                assertOnlyOne(state, running, before, action.resource);
             },
           );
         }
@@ -111,8 +111,8 @@ test("a primitive never runs twice, in whatever order the graph is executed", ()
   );
 });
 
-function assertOnlyOne(now: Cluster, running: RunningResources, before: RunningResources, resource: string): void {
-  const clones = now.configuration.resources.filter((other) => other.kind === "clone");
+function assertOnlyOne(state: Cluster, running: RunningResources, before: RunningResources, resource: string): void {
+  const clones = state.configuration.resources.filter((other) => other.kind === "clone");
   if (clones.some((other) => other.child.id === resource)) return;
   const holders = [...running].filter((entry) => entry.startsWith(`${resource}@`));
   assert.ok(holders.length <= 1, `${holders.join(" and ")}; before: ${[...before].join(" ")}`);

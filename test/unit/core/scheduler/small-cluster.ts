@@ -1,8 +1,8 @@
 /**
  * Builders for small test clusters, and helpers that format the scheduler's result as short lines.
  *
- * Tests get realistic operation histories from `converged` (run-transitions.ts), which runs transitions until the cluster
- * is idle. They then change one thing and check the next transition.
+ * Tests get realistic operation histories from `converged` (run-transitions.ts), which runs transitions until the
+ * cluster is idle. They then change one thing and check the next transition.
  */
 import type {
   Clone,

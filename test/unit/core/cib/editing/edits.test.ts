@@ -22,7 +22,7 @@ const BASE: Configuration = {
   ],
 };
 
-function after(edit: Edit, base = BASE): Configuration {
+function withEdit(edit: Edit, base = BASE): Configuration {
   const result = applyEdit(base, edit, NODES);
   assert.ok(result.kind === "changed", JSON.stringify(result));
   return result.configuration;
@@ -37,38 +37,38 @@ const pinned = (node: string, score = INF): Edit => ({ kind: "add-location", res
 describe("edits", () => {
   it("set and remove options", () => {
     const edit: Edit = { kind: "property", set: { "batch-limit": "3" }, remove: ["stonith-enabled"] };
-    assert.deepEqual(after(edit).properties, { "batch-limit": "3" });
+    assert.deepEqual(withEdit(edit).properties, { "batch-limit": "3" });
   });
 
   it("replace an option that was set under its other name", () => {
-    const set = after({ kind: "property", set: { "fencing-enabled": "false" }, remove: [] });
+    const set = withEdit({ kind: "property", set: { "fencing-enabled": "false" }, remove: [] });
     assert.deepEqual(set.properties, { "fencing-enabled": "false" });
-    assert.deepEqual(after({ kind: "property", set: {}, remove: ["fencing-enabled"] }).properties, {});
+    assert.deepEqual(withEdit({ kind: "property", set: {}, remove: ["fencing-enabled"] }).properties, {});
   });
 
   it("set and remove node attributes, and drop a node entry that becomes empty", () => {
-    const standby = after({ kind: "node-attribute", node: "lb2", set: { standby: "on" }, remove: [] });
+    const standby = withEdit({ kind: "node-attribute", node: "lb2", set: { standby: "on" }, remove: [] });
     assert.deepEqual(standby.nodes, { lb1: { attributes: { rack: "r1" } }, lb2: { attributes: { standby: "on" } } });
-    assert.deepEqual(after({ kind: "node-attribute", node: "lb1", set: {}, remove: ["rack"] }).nodes, {});
+    assert.deepEqual(withEdit({ kind: "node-attribute", node: "lb1", set: {}, remove: ["rack"] }).nodes, {});
   });
 
   it("apply to resources inside groups and clones", () => {
     for (const id of ["web", "proxy", "cl", "api"]) {
-      const changed = after({ kind: "resource-meta", resource: id, set: { "target-role": "Stopped" }, remove: [] });
+      const changed = withEdit({ kind: "resource-meta", resource: id, set: { "target-role": "Stopped" }, remove: [] });
       assert.deepEqual(diffConfigurations(BASE, changed), [`+ ${id}: meta target-role: Stopped`]);
     }
-    const param = after({ kind: "resource-params", resource: "api", set: { state: "/y" }, remove: [] });
+    const param = withEdit({ kind: "resource-params", resource: "api", set: { state: "/y" }, remove: [] });
     assert.deepEqual(diffConfigurations(BASE, param), ["~ api: params state: /x -> /y"]);
   });
 
   it("set and remove the utilization of nodes and primitives", () => {
-    const given = after({ kind: "node-utilization", node: "lb2", set: { cpu: "8" }, remove: [] });
+    const given = withEdit({ kind: "node-utilization", node: "lb2", set: { cpu: "8" }, remove: [] });
     assert.deepEqual(given.nodes.lb2, { attributes: {}, utilization: { cpu: "8" } });
-    const taken = after({ kind: "node-utilization", node: "lb2", set: {}, remove: ["cpu"] }, given);
+    const taken = withEdit({ kind: "node-utilization", node: "lb2", set: {}, remove: ["cpu"] }, given);
     assert.deepEqual(taken.nodes, BASE.nodes);
-    const needed = after({ kind: "resource-utilization", resource: "vip", set: { cpu: "2" }, remove: [] });
+    const needed = withEdit({ kind: "resource-utilization", resource: "vip", set: { cpu: "2" }, remove: [] });
     assert.deepEqual(diffConfigurations(BASE, needed), ["+ vip: utilization cpu: 2"]);
-    const free = after({ kind: "resource-utilization", resource: "vip", set: {}, remove: ["cpu"] }, needed);
+    const free = withEdit({ kind: "resource-utilization", resource: "vip", set: {}, remove: ["cpu"] }, needed);
     assert.deepEqual(free.resources, BASE.resources);
     const message = "web is a group: only a primitive has utilization";
     const refused = applyEdit(
@@ -89,16 +89,16 @@ describe("edits", () => {
       { kind: "resource-params", resource: "vip", set: { state: "/x" }, remove: [] },
       { kind: "clear-locations", resource: "web" },
     ];
-    for (const edit of edits) assert.equal(after(edit), BASE);
+    for (const edit of edits) assert.equal(withEdit(edit), BASE);
   });
 
   it("create one cli-prefer constraint for each resource", () => {
-    const first = after(pinned("lb1"));
+    const first = withEdit(pinned("lb1"));
     assert.deepEqual(first.constraints, [
       { kind: "location", id: "cli-prefer-web", resource: "web", node: "lb1", score: INF },
     ]);
     assert.equal(message(pinned("lb1")), "Move constraint created for web to lb1");
-    const moved = after(pinned("lb2"), first).constraints;
+    const moved = withEdit(pinned("lb2"), first).constraints;
     assert.deepEqual(
       moved.map(({ id }) => id),
       ["cli-prefer-web"],
@@ -106,16 +106,16 @@ describe("edits", () => {
   });
 
   it("let a ban and a preference of the same node replace each other", () => {
-    const banned = after(pinned("lb1", -INF), after(pinned("lb1")));
+    const banned = withEdit(pinned("lb1", -INF), withEdit(pinned("lb1")));
     assert.deepEqual(
       banned.constraints.map(({ id }) => id),
       ["cli-ban-web-on-lb1"],
     );
     assert.deepEqual(
-      after(pinned("lb1"), banned).constraints.map(({ id }) => id),
+      withEdit(pinned("lb1"), banned).constraints.map(({ id }) => id),
       ["cli-prefer-web"],
     );
-    const more = after(pinned("lb2", -INF), banned);
+    const more = withEdit(pinned("lb2", -INF), banned);
     assert.deepEqual(
       more.constraints.map(({ id }) => id),
       ["cli-ban-web-on-lb1", "cli-ban-web-on-lb2"],
@@ -123,7 +123,7 @@ describe("edits", () => {
   });
 
   it("refuse a duplicate cli-prefer constraint, but accept a new lifetime", () => {
-    const result = applyEdit(after(pinned("lb1")), pinned("lb1"), NODES);
+    const result = applyEdit(withEdit(pinned("lb1")), pinned("lb1"), NODES);
     assert.deepEqual(result, {
       kind: "refused",
       code: "already-exists",
@@ -136,13 +136,13 @@ describe("edits", () => {
       score: INF,
       until: "2030-01-01T00:00:00Z",
     };
-    assert.equal(applyEdit(after(pinned("lb1")), ending, NODES).kind, "changed");
+    assert.equal(applyEdit(withEdit(pinned("lb1")), ending, NODES).kind, "changed");
   });
 
   it("clear and count only the constraints made by move and ban", () => {
     const own = { kind: "location", id: "l-web", resource: "web", node: "lb1", score: 5 } as const;
-    const base = after(pinned("lb2", -INF), after(pinned("lb1"), { ...BASE, constraints: [own] }));
-    assert.deepEqual(after({ kind: "clear-locations", resource: "web" }, base).constraints, [own]);
+    const base = withEdit(pinned("lb2", -INF), withEdit(pinned("lb1"), { ...BASE, constraints: [own] }));
+    assert.deepEqual(withEdit({ kind: "clear-locations", resource: "web" }, base).constraints, [own]);
     assert.equal(
       message({ kind: "clear-locations", resource: "web" }, base),
       "Removed migration constraints for web (2: cli-ban-web-on-lb2, cli-prefer-web)",

@@ -10,7 +10,7 @@ const [, , CLONE = FENCE] = CONFIGURATION.resources;
 const location = (id: string): Constraint => ({ kind: "location", id, resource: "vip", node: "lb1", score: 1 });
 const BASE: Configuration = { ...CONFIGURATION, constraints: [location("l1")] };
 
-function merged(ours: Configuration, theirs: Configuration): unknown {
+function mergeWithBase(ours: Configuration, theirs: Configuration): unknown {
   const result = threeWayMerge(BASE, ours, theirs);
   return result.kind === "merged" ? result.configuration : result.paths.map((path) => path.join("."));
 }
@@ -30,18 +30,18 @@ test("changes to different objects are both kept", () => {
     properties: { "stonith-enabled": "false", "batch-limit": "5" },
     resources: [...theirs.resources, added],
   };
-  assert.deepEqual(merged(ours, theirs), both);
-  assert.deepEqual(merged(BASE, theirs), theirs);
-  assert.deepEqual(merged(ours, BASE), ours);
-  assert.deepEqual(merged(ours, ours), ours);
+  assert.deepEqual(mergeWithBase(ours, theirs), both);
+  assert.deepEqual(mergeWithBase(BASE, theirs), theirs);
+  assert.deepEqual(mergeWithBase(ours, BASE), ours);
+  assert.deepEqual(mergeWithBase(ours, ours), ours);
 });
 
 test("removals and reorderings by one side are kept", () => {
   const ours = { ...BASE, constraints: [] };
   const theirs = { ...BASE, resources: [CLONE, FENCE, WEB], constraints: [...BASE.constraints, location("l2")] };
   const both = { ...theirs, constraints: [location("l2")] };
-  assert.deepEqual(merged(ours, theirs), both);
-  assert.deepEqual(merged(theirs, ours), both);
+  assert.deepEqual(mergeWithBase(ours, theirs), both);
+  assert.deepEqual(mergeWithBase(theirs, ours), both);
 });
 
 test("different changes to the same value are a conflict", () => {
@@ -49,10 +49,10 @@ test("different changes to the same value are a conflict", () => {
     ...BASE,
     resources: [FENCE, { ...WEB, members: [{ ...VIP, params: { ip } }, HAPROXY] }, CLONE],
   });
-  assert.deepEqual(merged(withAddress("198.18.0.8"), withAddress("198.18.0.9")), [
+  assert.deepEqual(mergeWithBase(withAddress("198.18.0.8"), withAddress("198.18.0.9")), [
     "resources.g-web.members.vip.params.ip",
   ]);
-  assert.deepEqual(merged(removeObjects(BASE, ["vip"]).configuration, withAddress("198.18.0.9")), [
+  assert.deepEqual(mergeWithBase(removeObjects(BASE, ["vip"]).configuration, withAddress("198.18.0.9")), [
     "resources.g-web.members.vip",
   ]);
 });

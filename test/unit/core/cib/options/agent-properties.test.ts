@@ -8,7 +8,10 @@ import { validateConfiguration } from "../../../../../src/core/cib/validation/va
 
 const BASE: Configuration = { ...EMPTY_CONFIGURATION, properties: { "stonith-enabled": "false" } };
 
-function after(configuration: Configuration, ...edits: readonly Omit<Extract<Edit, { kind: "property" }>, "kind">[]) {
+function withEdits(
+  configuration: Configuration,
+  ...edits: readonly Omit<Extract<Edit, { kind: "property" }>, "kind">[]
+) {
   return edits.reduce((before, edit) => {
     const result = applyEdit(before, { kind: "property", ...edit }, ["lb1"]);
     assert.ok(result.kind === "changed", JSON.stringify(result));
@@ -24,7 +27,7 @@ function errors(configuration: Configuration): readonly string[] {
 }
 
 test("an agent's value is stored in its own set, apart from the cluster properties", () => {
-  const kept = after(BASE, promoted("lb1"));
+  const kept = withEdits(BASE, promoted("lb1"));
   assert.deepEqual(
     kept.propertySets?.map(({ id, values }) => [id, values]),
     [
@@ -33,27 +36,27 @@ test("an agent's value is stored in its own set, apart from the cluster properti
     ],
   );
   assert.deepEqual(errors(kept), []);
-  assert.deepEqual(plainProperties(after(kept, promoted("lb2"))), { "stonith-enabled": "false", db_REPL: "lb2" });
+  assert.deepEqual(plainProperties(withEdits(kept, promoted("lb2"))), { "stonith-enabled": "false", db_REPL: "lb2" });
 });
 
 test("setting the same value changes nothing, and removing the last value removes the set", () => {
-  const kept = after(BASE, promoted("lb1"));
-  assert.equal(after(kept, promoted("lb1")), kept);
-  assert.deepEqual(after(kept, { set: {}, remove: ["db_REPL"], propertySet: "redis_replication" }), BASE);
+  const kept = withEdits(BASE, promoted("lb1"));
+  assert.equal(withEdits(kept, promoted("lb1")), kept);
+  assert.deepEqual(withEdits(kept, { set: {}, remove: ["db_REPL"], propertySet: "redis_replication" }), BASE);
 });
 
 test("a cluster property is never stored in an agent's set", () => {
   const option = { set: { "batch-limit": "3" }, remove: [] };
   for (const edit of [option, { ...option, propertySet: "redis_replication" }]) {
-    const [first, second] = after(BASE, promoted("lb1"), edit).propertySets ?? [];
+    const [first, second] = withEdits(BASE, promoted("lb1"), edit).propertySets ?? [];
     assert.deepEqual(first?.values, { "stonith-enabled": "false", "batch-limit": "3" });
     assert.deepEqual(second?.values, { db_REPL: "lb1" });
   }
 });
 
 test("unknown property names are refused outside an agent's set", () => {
-  assert.match(errors(after(BASE, { set: { db_REPL: "lb1" }, remove: [] })).join(), /unknown property/);
+  assert.match(errors(withEdits(BASE, { set: { db_REPL: "lb1" }, remove: [] })).join(), /unknown property/);
   const mixed = { id: "mine", score: 0, values: { "batch-limit": "3", "stonith-enbled": "true" } };
   assert.match(errors({ ...BASE, properties: {}, propertySets: [mixed] }).join(), /unknown property/);
-  assert.match(errors(after(BASE, { ...promoted("lb1"), propertySet: "no name" })).join(), /is not a valid id/);
+  assert.match(errors(withEdits(BASE, { ...promoted("lb1"), propertySet: "no name" })).join(), /is not a valid id/);
 });

@@ -33,7 +33,7 @@ function primitive(id: string, parts: Partial<Primitive> = {}): Primitive {
 
 const SETS = [set("day", 10, { a: "1" }, RULE), set("low", 0, { a: "2", b: "2" }), set("high", 5, { b: "3" })];
 
-function edited(configuration: Configuration, edit: Parameters<typeof applyEdit>[1]): Configuration {
+function withEdit(configuration: Configuration, edit: Parameters<typeof applyEdit>[1]): Configuration {
   const result = applyEdit(configuration, edit, ["lb1"]);
   assert.ok(result.kind === "changed", JSON.stringify(result));
   return result.configuration;
@@ -41,9 +41,9 @@ function edited(configuration: Configuration, edit: Parameters<typeof applyEdit>
 
 test("an option is set in the set that supplies it, and removed from all sets without a rule", () => {
   const configuration: Configuration = { ...EMPTY_CONFIGURATION, propertySets: SETS };
-  const after = edited(configuration, { kind: "property", set: { b: "9", c: "1" }, remove: ["a"] });
+  const after = withEdit(configuration, { kind: "property", set: { b: "9", c: "1" }, remove: ["a"] });
   assert.deepEqual(after.propertySets, [SETS[0], set("low", 0, { b: "2" }), set("high", 5, { b: "9", c: "1" })]);
-  assert.equal(edited(configuration, { kind: "property", set: { b: "3" }, remove: ["none"] }), configuration);
+  assert.equal(withEdit(configuration, { kind: "property", set: { b: "3" }, remove: ["none"] }), configuration);
 });
 
 test("editing a resource or node preserves its other sets and fields", () => {
@@ -52,17 +52,17 @@ test("editing a resource or node preserves its other sets and fields", () => {
     nodes: { lb1: { attributes: {}, attributeSets: SETS, utilization: { cpu: "2" } } },
     resources: [primitive("f", { metaSets: SETS, paramSets: [set("p", 0, { x: "1" }, RULE)] })],
   };
-  const meta = edited(configuration, { kind: "resource-meta", resource: "f", set: { a: "7" }, remove: [] });
+  const meta = withEdit(configuration, { kind: "resource-meta", resource: "f", set: { a: "7" }, remove: [] });
   assert.deepEqual(meta.resources[0]?.kind === "primitive" && meta.resources[0].metaSets?.[1]?.values, {
     a: "7",
     b: "2",
   });
-  const params = edited(configuration, { kind: "resource-params", resource: "f", set: { x: "2" }, remove: [] });
+  const params = withEdit(configuration, { kind: "resource-params", resource: "f", set: { x: "2" }, remove: [] });
   assert.deepEqual(params.resources[0]?.kind === "primitive" && params.resources[0].paramSets, [
     set("p", 0, { x: "1" }, RULE),
     set("", 0, { x: "2" }),
   ]);
-  const node = edited(configuration, { kind: "node-attribute", node: "lb1", set: {}, remove: ["a", "b"] });
+  const node = withEdit(configuration, { kind: "node-attribute", node: "lb1", set: {}, remove: ["a", "b"] });
   assert.deepEqual(node.nodes.lb1?.utilization, { cpu: "2" });
   assert.deepEqual(
     node.nodes.lb1?.attributeSets?.map(({ values }) => values),

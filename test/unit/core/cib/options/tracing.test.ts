@@ -4,7 +4,7 @@ import { type Configuration, EMPTY_CONFIGURATION, type Values } from "../../../.
 import { traceForRun } from "../../../../../src/core/cib/options/tracing.js";
 import { validateConfiguration } from "../../../../../src/core/cib/validation/validate.js";
 
-function configured(meta: Values, agentClass: "ocf" | "stonith" | "systemd" = "ocf"): Configuration {
+function configurationWithMeta(meta: Values, agentClass: "ocf" | "stonith" | "systemd" = "ocf"): Configuration {
   const agent = { class: agentClass, type: "Dummy" };
   const primitive = { kind: "primitive", id: "vip", agent, params: {}, meta, operations: [] } as const;
   return { ...EMPTY_CONFIGURATION, resources: [{ kind: "group", id: "g", members: [primitive], meta: {} }] };
@@ -25,7 +25,7 @@ test("trace selectors match operations by name and interval", () => {
     "start monitor:1min": ["start", "monitor 60s"],
   };
   for (const [trace, expected] of Object.entries(table)) {
-    const configuration = configured({ trace });
+    const configuration = configurationWithMeta({ trace });
     const traced = Object.entries(runs).filter(([, [operation, interval]]) =>
       traceForRun(configuration, "vip", { operation, interval }),
     );
@@ -36,22 +36,22 @@ test("trace selectors match operations by name and interval", () => {
     );
   }
   const start = { operation: "start", interval: 0 };
-  assert.deepEqual(traceForRun(configured({ trace: "all", "trace-directory": "/x" }), "vip", start), {
+  assert.deepEqual(traceForRun(configurationWithMeta({ trace: "all", "trace-directory": "/x" }), "vip", start), {
     directory: "/x",
   });
-  assert.equal(traceForRun(configured({}), "vip", start), undefined);
+  assert.equal(traceForRun(configurationWithMeta({}), "vip", start), undefined);
 });
 
 test("invalid trace settings are refused", () => {
   const firstError = (configuration: Configuration) =>
     validateConfiguration(configuration, { nodes: [] }).find(({ severity }) => severity === "error")?.message;
   const suffix = ", but must be all, or operations such as start, probe, monitor or monitor:10s";
-  assert.equal(firstError(configured({ trace: "start monitor:10s" })), undefined);
+  assert.equal(firstError(configurationWithMeta({ trace: "start monitor:10s" })), undefined);
   for (const trace of ["strat", "start:10s", "monitor:soon", ""])
-    assert.equal(firstError(configured({ trace })), `trace is ${JSON.stringify(trace)}${suffix}`);
+    assert.equal(firstError(configurationWithMeta({ trace })), `trace is ${JSON.stringify(trace)}${suffix}`);
   assert.equal(
-    firstError(configured({ trace: "all", "trace-directory": "x" })),
+    firstError(configurationWithMeta({ trace: "all", "trace-directory": "x" })),
     'trace-directory is "x", but must be an absolute path',
   );
-  assert.match(firstError(configured({ trace: "all" }, "systemd")) ?? "", /journalctl/);
+  assert.match(firstError(configurationWithMeta({ trace: "all" }, "systemd")) ?? "", /journalctl/);
 });

@@ -11,7 +11,7 @@ const TIMEOUT: OperationResult = { ...TIMES, kind: "timed-out", rc: 1, exitReaso
 const NOT_RUNNING: OperationResult = { kind: "exited", rc: 7, ...TIMES };
 
 /** Returns the reported result for each of a sequence of monitor results. */
-function reported(params: Values, results: readonly OperationResult[], expectedRc = 0): readonly string[] {
+function reportedResults(params: Values, results: readonly OperationResult[], expectedRc = 0): readonly string[] {
   let failures = NO_MONITOR_FAILURES;
   return results.map((input) => {
     const { result, failures: after } = withTolerance(input, failures, params, expectedRc);
@@ -21,12 +21,12 @@ function reported(params: Values, results: readonly OperationResult[], expectedR
 }
 
 test("by default the first failure counts", () => {
-  assert.deepEqual(reported({}, [ERROR, TIMEOUT]), ["exited 1", "timed-out 1: killed after 5000 ms"]);
+  assert.deepEqual(reportedResults({}, [ERROR, TIMEOUT]), ["exited 1", "timed-out 1: killed after 5000 ms"]);
 });
 
 test("errors and timeouts are tolerated up to separate limits and reported as degraded", () => {
   assert.deepEqual(
-    reported({ CRM_meta_fails: "2", CRM_meta_timeouts: "3" }, [ERROR, TIMEOUT, TIMEOUT, ERROR, TIMEOUT]),
+    reportedResults({ CRM_meta_fails: "2", CRM_meta_timeouts: "3" }, [ERROR, TIMEOUT, TIMEOUT, ERROR, TIMEOUT]),
     [
       "exited 190: tolerated error 1 (limit 2): exit code 1",
       "exited 190: tolerated timeout 1 (limit 3): killed after 5000 ms",
@@ -38,16 +38,21 @@ test("errors and timeouts are tolerated up to separate limits and reported as de
 });
 
 test("a successful monitor resets the counts", () => {
-  const codes = reported({ CRM_meta_timeouts: "2" }, [TIMEOUT, OK, TIMEOUT, TIMEOUT]).map((text) => text.split(":")[0]);
+  const codes = reportedResults({ CRM_meta_timeouts: "2" }, [TIMEOUT, OK, TIMEOUT, TIMEOUT]).map(
+    (text) => text.split(":")[0],
+  );
   assert.deepEqual(codes, ["exited 190", "exited 0", "exited 190", "timed-out 1"]);
 });
 
 test("a tolerated failure of a promoted instance is reported as degraded-promoted", () => {
-  assert.match(reported({ CRM_meta_fails: "2" }, [{ ...ERROR, rc: 9 }], 8)[0] ?? "", /^exited 191: .*exit code 9$/);
+  assert.match(
+    reportedResults({ CRM_meta_fails: "2" }, [{ ...ERROR, rc: 9 }], 8)[0] ?? "",
+    /^exited 191: .*exit code 9$/,
+  );
 });
 
 test("a definite result is never tolerated", () => {
-  assert.deepEqual(reported({ CRM_meta_fails: "5", CRM_meta_timeouts: "5" }, [NOT_RUNNING]), ["exited 7"]);
+  assert.deepEqual(reportedResults({ CRM_meta_fails: "5", CRM_meta_timeouts: "5" }, [NOT_RUNNING]), ["exited 7"]);
   const notRun: OperationResult = { ...ERROR, kind: "not-run", rc: 5 };
-  assert.deepEqual(reported({ CRM_meta_fails: "5" }, [notRun]), ["not-run 5"]);
+  assert.deepEqual(reportedResults({ CRM_meta_fails: "5" }, [notRun]), ["not-run 5"]);
 });

@@ -11,7 +11,7 @@ import { cluster, toSnapshot } from "../small-cluster.js";
 const EMPTY = snapshotToInput(toSnapshot(cluster(["n1", "n2"], {})));
 
 /** Replaces the configuration. Statements are separated by semicolons, and `@a` defines the primitive `a`. */
-function configured(text: string, before: ScheduleInput = EMPTY): ScheduleInput {
+function withConfigurationText(text: string, before: ScheduleInput = EMPTY): ScheduleInput {
   const lines = `property stonith-enabled=${text.includes("stonith:")}; ${text}`
     .replace(/; @(\w+)/g, "; primitive $1 Dummy")
     .replaceAll("; ", "\n");
@@ -36,8 +36,8 @@ function settle(before: ScheduleInput): { after: ScheduleInput; placement: strin
 /** `initially` and `later` are statements that hold only before, and only after, a change of the configuration. */
 function places(title: string, text: string, expected: string, change?: { initially?: string; later?: string }): void {
   test(title, () => {
-    const before = change && settle(configured(`${text}; ${change.initially ?? ""}`)).after;
-    assert.equal(settle(configured(`${text}; ${change?.later ?? ""}`, before)).placement, expected);
+    const before = change && settle(withConfigurationText(`${text}; ${change.initially ?? ""}`)).after;
+    assert.equal(settle(withConfigurationText(`${text}; ${change?.later ?? ""}`, before)).placement, expected);
   });
 }
 
@@ -61,7 +61,7 @@ describe("locations", () => {
   places("only exempt resources use an unhealthy node", `${red}; @a; @b meta allow-unhealthy-nodes=true`, "a2 b1");
 
   test("exclusive discovery limits probes and placement", () => {
-    const { graph } = runScheduler(configured("@a; location l a resource-discovery=exclusive 0: n2"));
+    const { graph } = runScheduler(withConfigurationText("@a; location l a resource-discovery=exclusive 0: n2"));
     const actions = graph.actions.flatMap((each) => (each.kind === "resource" ? `${each.operation} ${each.node}` : []));
     assert.deepEqual(actions.sort(), ["monitor n2", "start n2"]);
   });
@@ -114,7 +114,7 @@ describe("clones", () => {
   places("they spread without stickiness", `${unique} resource-stickiness=0`, "a1 a1 a2 a2", { initially });
 
   test("the terms of each candidate add up to its score", () => {
-    const { model } = runScheduler(settle(configured(`${RATED}; location l m 7: n1`)).after);
+    const { model } = runScheduler(settle(withConfigurationText(`${RATED}; location l m 7: n1`)).after);
     const scores = model.problem.variables.flatMap(({ candidates }, index) =>
       candidates.map(({ node, promoted, score }) => {
         assert.equal(
@@ -139,7 +139,7 @@ describe("tickets", () => {
   for (const [policy, { revoked, standby }] of Object.entries(outcomes)) {
     test(`loss-policy=${policy} for the promoted role`, () => {
       const text = `primitive f stonith:fence_lab; ${RATED}; rsc_ticket r t: m:Promoted loss-policy=${policy}`;
-      const { after, placement } = settle({ ...configured(text), ...ticket(true) });
+      const { after, placement } = settle({ ...withConfigurationText(text), ...ticket(true) });
       assert.equal(placement, "a1 a2* f1");
       assert.equal(settle({ ...after, ...ticket(false) }).placement, revoked);
       assert.equal(settle({ ...after, ...ticket(true, true) }).placement, standby);

@@ -59,7 +59,7 @@ function runOf(before: Cluster): SchedulerRun {
   return runScheduler(snapshotToInput(toSnapshot(before)));
 }
 
-function failed(before: Cluster, node: string, resource: string, name: string, count: string, rc = 7): Cluster {
+function withFailure(before: Cluster, node: string, resource: string, name: string, count: string, rc = 7): Cluster {
   const interval = name === "monitor" ? 10_000 : 0;
   return withStatusAttributes(withOperation(before, node, resource, name, { interval, rc }), node, {
     [`fail-count-${resource}#${name}_${interval}`]: count,
@@ -184,7 +184,7 @@ describe("why a resource moves, stops or restarts", () => {
     },
     {
       name: "a later group member reached its migration threshold",
-      before: failed(grouped, "lb1", "haproxy", "monitor", "1"),
+      before: withFailure(grouped, "lb1", "haproxy", "monitor", "1"),
       resource: "addr",
       says: [
         "addr is running on lb1 and will move to lb2.",
@@ -203,7 +203,7 @@ describe("why a resource moves, stops or restarts", () => {
     },
     {
       name: "an operation with on-fail=standby failed",
-      before: failed(
+      before: withFailure(
         converged(
           cluster(LBS, {
             resources: [power, primitive("vip", { operations: [monitor(10_000, { "on-fail": "standby" })] })],
@@ -404,7 +404,7 @@ describe("why a resource is not on a given node", () => {
     },
     {
       name: "its start failed there",
-      before: failed(stable, "lb3", "vip", "start", "INFINITY", 1),
+      before: withFailure(stable, "lb3", "vip", "start", "INFINITY", 1),
       node: "lb3",
       says: [
         "vip is not placed on lb3:",
@@ -515,7 +515,7 @@ describe("conflicts and trade-offs", () => {
     },
     {
       name: "a noncritical dependent does not move its primary",
-      before: failed(withMeta(together, "vip", { critical: "false" }), "lb3", "vip", "start", "INFINITY", 1),
+      before: withFailure(withMeta(together, "vip", { critical: "false" }), "lb3", "vip", "start", "INFINITY", 1),
       says: [
         "vip has failed on lb3 and will stop.",
         "  the start of vip failed on lb3 (error) -> crm resource cleanup vip lb3",
@@ -538,15 +538,15 @@ describe("conflicts and trade-offs", () => {
 });
 
 describe("promotion", () => {
-  const unrated = idle(LBS, { resources: [clone("cl-db", db, { promotable: "true" })] });
-  const rate = (before: Cluster, node: string, score: number) =>
+  const unscored = idle(LBS, { resources: [clone("cl-db", db, { promotable: "true" })] });
+  const withPromotionScore = (before: Cluster, node: string, score: number) =>
     withStatusAttributes(before, node, { "master-db": String(score) });
-  const rated = converged(rate(rate(unrated, "lb1", 10), "lb2", 5));
+  const scored = converged(withPromotionScore(withPromotionScore(unscored, "lb1", 10), "lb2", 5));
   check([
     {
       name: "the highest promotion score wins",
       resource: "cl-db",
-      before: rated,
+      before: scored,
       says: [
         "db is promoted on lb1 and stays there.",
         "  the agent of db set a promotion score of 10 on lb1",
@@ -563,7 +563,7 @@ describe("promotion", () => {
       name: "a higher score takes over",
       resource: "db",
       node: "lb1",
-      before: rate(rated, "lb2", 20),
+      before: withPromotionScore(scored, "lb2", 20),
       says: [
         "db is promoted on lb1 and will be demoted.",
         "  clone cl-db allows only 1 promoted instance (promoted-max)",

@@ -1,4 +1,7 @@
-/** The response to failed operations, changed definitions and node states, from history to transition. */
+/**
+ * The response to failed operations, changed definitions and node states. Each case gives an operation history and the
+ * expected actions, in the notation of situation.ts.
+ */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { inputView } from "../../../../../src/core/scheduler/current.js";
@@ -15,7 +18,7 @@ function onFail(name: string, value: string): Situation {
   };
 }
 
-function counted(key: string, count = "INFINITY", time = BEGINNING): Situation {
+function withFailCount(key: string, count = "INFINITY", time = BEGINNING): Situation {
   return { nodes: { a: { attributes: { [`fail-count-r#${key}`]: count, [`last-failure-r#${key}`]: String(time) } } } };
 }
 
@@ -39,12 +42,12 @@ for (const [value, { start, stop, promote }] of Object.entries(RESPONSES)) {
 }
 
 describe("ignored failures", () => {
-  expectAfter("a:start=6", "", { ...onFail("start", "ignore"), ...counted("start_0") });
+  expectAfter("a:start=6", "", { ...onFail("start", "ignore"), ...withFailCount("start_0") });
   expectAfter("a:start a:monitor@10=missing", "a:stop b:start", onFail("monitor", "ignore"));
   expectAfter("a:start a:monitor@10=7", "", {
     operations: [monitor(10_000, { "on-fail": "ignore", enabled: "false" })],
   });
-  expectAfter("a:start a:report@10=1", "", counted("report_10000"));
+  expectAfter("a:start a:report@10=1", "", withFailCount("report_10000"));
 });
 
 describe("failed stops", () => {
@@ -68,13 +71,13 @@ describe("exit codes", () => {
 
 describe("failure-timeout", () => {
   const meta = { "failure-timeout": "60s" };
-  expectAfter("a:start=5 a:stop", "a:start", { meta, ...counted("start_0") });
-  expectAfter("a:start=1", "a:monitor a:start", { meta, ...counted("start_0") });
+  expectAfter("a:start=5 a:stop", "a:start", { meta, ...withFailCount("start_0") });
+  expectAfter("a:start=1", "a:monitor a:start", { meta, ...withFailCount("start_0") });
   expectAfter("a:start a:stop=1", "a:stop b:start", { meta, properties: NO_FENCING, prefer: "b" });
   expectAfter("a:start a:stop=1", "", { meta, ...onFail("stop", "block"), prefer: "b" });
 
   test("the next check is due when the latest failure expires", () => {
-    const input = inputOf("a:start=1 a:stop", { meta, ...counted("start_0", "1", BEGINNING + 90) });
+    const input = inputOf("a:start=1 a:stop", { meta, ...withFailCount("start_0", "1", BEGINNING + 90) });
     assert.equal(inputView(input).observation.recheckAt, (BEGINNING + 150) * 1000);
   });
 });
@@ -96,8 +99,8 @@ describe("changed definitions", () => {
     record: { restartDigest: computeDigest({}), restartNames: ["port"] },
   });
   expectAfter("a:start", "", { params, record: { secureDigest: computeDigest({}), secureNames: ["port"] } });
-  expectAfter("a:start=6 a:stop", "a:start", { params, ...counted("start_0") });
-  expectAfter("a:start=6 a:stop", "", { params: { password: "lrm://" }, ...counted("start_0") });
+  expectAfter("a:start=6 a:stop", "a:start", { params, ...withFailCount("start_0") });
+  expectAfter("a:start=6 a:stop", "", { params: { password: "lrm://" }, ...withFailCount("start_0") });
   expectAfter("a:start", "a:stop a:start", { historyOnA: { agent: { class: "systemd", type: "r" } } });
 });
 

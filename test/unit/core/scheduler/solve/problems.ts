@@ -1,4 +1,4 @@
-/** Builds placement problems for tests: by hand, small random ones, and large or hard ones. */
+/** Builds placement problems for tests: handwritten ones, small random ones, and large or hard ones. */
 import type {
   Colocation,
   Placement,
@@ -25,19 +25,19 @@ export class ProblemBuilder implements Problem<string> {
     readonly strategy: Problem<string>["strategy"] = "default",
   ) {}
 
-  primitive(scores: Scores = {}, more: Partial<Variable> = {}): Selector {
+  primitive(scores: Scores = {}, overrides: Partial<Variable> = {}): Selector {
     const candidates = range(this.nodeCount).map((node) => ({ ...on(node), score: scores[node] ?? 0 }));
     const index = this.variables.length;
-    const variable = { resource: index, candidates, priority: 0, current: undefined, fixed: false, ...more };
+    const variable = { resource: index, candidates, priority: 0, current: undefined, fixed: false, ...overrides };
     this.variables.push({ ...variable, candidates: variable.candidates.filter(({ score }) => score > -Infinity) });
     return { variables: [index] };
   }
 
   /** Returns the first member. */
-  group(size: number, scores: Scores = {}, more: Partial<Variable> = {}): Selector {
-    const first = this.primitive(scores, more);
+  group(size: number, scores: Scores = {}, overrides: Partial<Variable> = {}): Selector {
+    const first = this.primitive(scores, overrides);
     range(size - 1).reduce((previous) => {
-      const member = this.primitive({}, more);
+      const member = this.primitive({}, overrides);
       this.colocate(member, previous);
       this.require(member, previous);
       return member;
@@ -59,9 +59,14 @@ export class ProblemBuilder implements Problem<string> {
     return { variables };
   }
 
-  colocate(dependent: Selector, primary: Selector, score = Infinity, more: Partial<Colocation<string>> = {}): void {
+  colocate(
+    dependent: Selector,
+    primary: Selector,
+    score = Infinity,
+    overrides: Partial<Colocation<string>> = {},
+  ): void {
     const source = `${dependent.variables[0]} ${score > 0 ? "with" : "avoids"} ${primary.variables[0]}`;
-    this.relations.push({ kind: "colocation", dependent, primary, score, influence: true, source, ...more });
+    this.relations.push({ kind: "colocation", dependent, primary, score, influence: true, source, ...overrides });
   }
 
   require(dependent: Selector, primary: Selector, minimum = 1): void {
@@ -78,7 +83,7 @@ export function withStickiness<S>(problem: Problem<S>, stickiness: number): Prob
 }
 
 /** The problem after a placement has been applied and, optionally, a node has been lost. Its scores omit stickiness. */
-export function after<S>(problem: Problem<S>, placement: Placement, lost?: number): Problem<S> {
+export function nextProblem<S>(problem: Problem<S>, placement: Placement, lost?: number): Problem<S> {
   const variables = problem.variables.map((variable, index) => {
     const current = placement[index];
     const candidates = variable.candidates

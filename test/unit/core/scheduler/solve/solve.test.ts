@@ -7,10 +7,10 @@ import type { Problem } from "../../../../../src/core/scheduler/solve/problem.js
 import { solve } from "../../../../../src/core/scheduler/solve/solve.js";
 import { createScorer, isValid, optimum } from "./brute-force.js";
 import {
-  after,
   antiColocations,
   binPacking,
   groupsOnClones,
+  nextProblem,
   on,
   ProblemBuilder,
   promoted,
@@ -35,7 +35,7 @@ describe("the objective", () => {
       const { placement, exhausted } = solve(problem);
       assert.ok(isValid(problem, placement) && exhausted.length === 0, `seed ${seed}`);
       assert.deepEqual(createScorer(problem)(placement), optimum(problem), `seed ${seed}`);
-      assert.deepEqual(solve(after(problem, placement)).placement, placement, `seed ${seed}`);
+      assert.deepEqual(solve(nextProblem(problem, placement)).placement, placement, `seed ${seed}`);
       assert.ok(isValid(problem, solve(problem, { budget: 0 }).placement), `seed ${seed}`);
     }
   });
@@ -151,13 +151,13 @@ describe("large components", () => {
   const { placement } = solve(problem);
 
   test("a settled cluster is proven optimal in a few steps per candidate", () => {
-    const settled = solve(after(problem, placement));
+    const settled = solve(nextProblem(problem, placement));
     assert.deepEqual([settled.placement, settled.exhausted], [placement, []]);
     assert.ok(settled.steps < 20 * problem.variables.length * problem.nodeCount, `${settled.steps} steps`);
   });
 
   test("everything is recovered from the loss of the promoted node, even without a budget", () => {
-    const degraded = after(problem, placement, placement.find((value) => value?.promoted)?.node);
+    const degraded = nextProblem(problem, placement, placement.find((value) => value?.promoted)?.node);
     for (const budget of [undefined, 0]) {
       const recovered = solve(degraded, { budget }).placement;
       assert.ok(isValid(degraded, recovered));
@@ -190,10 +190,10 @@ describe("hard instances", () => {
     test(`${name}: after a node loss the placement is valid and stable, and nothing else fits`, () => {
       const options = { budget: 20_000 };
       const problem = withStickiness(instance, 30);
-      const degraded = after(problem, solve(problem, options).placement, 0);
+      const degraded = nextProblem(problem, solve(problem, options).placement, 0);
       const { placement, exhausted } = solve(degraded, options);
       assert.ok(exhausted.length > 0 && isValid(degraded, placement));
-      assert.deepEqual(solve(after(problem, placement, 0), options).placement, placement);
+      assert.deepEqual(solve(nextProblem(problem, placement, 0), options).placement, placement);
       for (const [index, { candidates }] of degraded.variables.entries()) {
         assert.ok(placement[index] || candidates.every((value) => !isValid(degraded, placement.with(index, value))));
       }
@@ -202,7 +202,7 @@ describe("hard instances", () => {
 
   test("priorities are respected even without a budget", () => {
     const problem = withStickiness(binPacking(2, 4, 60, 1), 100);
-    const { placement } = solve(after(problem, solve(problem, { budget: 0 }).placement, 0), { budget: 0 });
+    const { placement } = solve(nextProblem(problem, solve(problem, { budget: 0 }).placement, 0), { budget: 0 });
     assert.ok(problem.variables.every(({ priority }, index) => priority < 2 || placement[index]));
   });
 });

@@ -30,7 +30,7 @@ import {
 type Mutant = Partial<Stages>;
 
 /** The resources `a` and `b` prefer n2. */
-function fresh(...lines: string[]): Cluster {
+function newCluster(...lines: string[]): Cluster {
   const base = ["a", "b"].flatMap((id) => [
     `primitive ${id} Dummy utilization cpu=1`,
     `location ${id}-n2 ${id} 10: n2`,
@@ -40,7 +40,7 @@ function fresh(...lines: string[]): Cluster {
   return cluster(["n1", "n2"], readConfiguration(text, { n1: 1, n2: 2 }));
 }
 
-const evacuating = (...lines: string[]) => withNodeAttribute(converged(fresh(...lines)), "n2", { standby: "on" });
+const evacuating = (...lines: string[]) => withNodeAttribute(converged(newCluster(...lines)), "n2", { standby: "on" });
 const run = (state: Cluster, mutant?: Mutant) => runScheduler(snapshotToInput(toSnapshot(state)), mutant);
 
 const overlooksActivity: Mutant = {
@@ -76,40 +76,40 @@ const stopsFixed: Mutant = {
 };
 
 /** Changes the actions whose name begins with `prefix`. */
-function editing(prefix: string, edit: (action: Action) => Action): Mutant {
+function mutateActions(prefix: string, edit: (action: Action) => Action): Mutant {
   const mutate = (action: Action) => (actionName(action).startsWith(prefix) ? edit(action) : action);
   return { sequence: (...given) => ({ actions: sequence(...given).actions.map(mutate) }) };
 }
 
-const runsAtOnce = (prefix: string) => editing(prefix, (action) => ({ ...action, after: [] }));
-const waitsForItself = editing("start a", (action) => ({ ...action, after: [action.id] }));
-const startsOnN2 = editing("start a", (action) => ({ ...action, node: "n2" }));
+const runsAtOnce = (prefix: string) => mutateActions(prefix, (action) => ({ ...action, after: [] }));
+const waitsForItself = mutateActions("start a", (action) => ({ ...action, after: [action.id] }));
+const startsOnN2 = mutateActions("start a", (action) => ({ ...action, node: "n2" }));
 
 const PROMOTABLE = ["primitive p Stateful", "clone cp p meta promotable=true"];
-const LOST = withState(converged(fresh()), "n2", "lost");
-const UNFENCING = fresh("primitive s stonith:fence_scsi meta provides=unfencing");
+const LOST = withState(converged(newCluster()), "n2", "lost");
+const UNFENCING = newCluster("primitive s stonith:fence_scsi meta provides=unfencing");
 
 const CASES: readonly (readonly [string, Mutant, Cluster, RegExp])[] = [
   ["observe overlooks a running resource", overlooksActivity, evacuating(), /start a on n1.* active on n2/],
   ["compile drops the order of a group", dropsOrders, evacuating("group g a b"), /stop a .* wait for "stop b/],
-  ["compile drops an order constraint", dropsOrders, fresh("order o a b"), /start b .* wait for "start a/],
-  ["compile drops a ban", dropsConstraints, fresh("location l fence -inf: n1"), /violates constraint l/],
-  ["compile assumes quorum", assumesQuorum, { ...fresh(), quorate: false }, /start a .* needs quorum/],
-  ["solve ignores a colocation", ignoresRelations, fresh("colocation c -inf: a b"), /colocation of constraint c/],
-  ["solve ignores capacity", ignoresRelations, fresh("property placement-strategy=balanced"), /capacity/],
-  ["solve ignores clone limits", ignoresRelations, fresh(...PROMOTABLE), /limit of clone cp/],
+  ["compile drops an order constraint", dropsOrders, newCluster("order o a b"), /start b .* wait for "start a/],
+  ["compile drops a ban", dropsConstraints, newCluster("location l fence -inf: n1"), /violates constraint l/],
+  ["compile assumes quorum", assumesQuorum, { ...newCluster(), quorate: false }, /start a .* needs quorum/],
+  ["solve ignores a colocation", ignoresRelations, newCluster("colocation c -inf: a b"), /colocation of constraint c/],
+  ["solve ignores capacity", ignoresRelations, newCluster("property placement-strategy=balanced"), /capacity/],
+  ["solve ignores clone limits", ignoresRelations, newCluster(...PROMOTABLE), /limit of clone cp/],
   ["solve ignores standby", neverMoves, evacuating(), /a stays on n2/],
-  ["diff omits probes", skipsProbes, fresh(), /start a .* no probe/],
-  ["diff omits fencing", skipsFencing, withState(fresh(), "n2", "unseen"), /start a .* before n2 is fenced/],
-  ["diff fences a healthy node", fencesN2, fresh(), /not unclean/],
+  ["diff omits probes", skipsProbes, newCluster(), /start a .* no probe/],
+  ["diff omits fencing", skipsFencing, withState(newCluster(), "n2", "unseen"), /start a .* before n2 is fenced/],
+  ["diff fences a healthy node", fencesN2, newCluster(), /not unclean/],
   ["diff stops an unmanaged resource", stopsFixed, withMeta(evacuating(), "a", { "is-managed": "false" }), /unmanaged/],
   ["sequence starts before the stop", runsAtOnce("start a"), evacuating(), /active on n2/],
-  ["sequence starts before the probes", runsAtOnce("start a"), fresh(), /wait for "monitor a/],
+  ["sequence starts before the probes", runsAtOnce("start a"), newCluster(), /wait for "monitor a/],
   ["sequence starts before fencing", runsAtOnce("start a"), LOST, /active on n2/],
   ["sequence starts before unfencing", runsAtOnce("start a"), UNFENCING, /wait for unfencing/],
   ["sequence promotes before the demote", runsAtOnce("promote"), evacuating(...PROMOTABLE), /promoted-max/],
   ["sequence stops before the demote", runsAtOnce("stop p"), evacuating(...PROMOTABLE), /not wait for|not active/],
-  ["sequence makes a cycle", waitsForItself, fresh(), /cycle/],
+  ["sequence makes a cycle", waitsForItself, newCluster(), /cycle/],
   ["sequence uses a lost node", startsOnN2, LOST, /not online/],
 ];
 
@@ -135,10 +135,10 @@ for (const link of ["group g a b", "order o a b", "colocation c inf: b a"]) {
 }
 
 test("an ordering cycle is a warning that names its constraints", () => {
-  const state = fresh("order ab a b");
+  const state = newCluster("order ab a b");
   const constraints = [
     ...state.configuration.constraints,
-    ...fresh("order ba b a").configuration.constraints.slice(-1),
+    ...newCluster("order ba b a").configuration.constraints.slice(-1),
   ];
   const { warnings, violations } = run({ ...state, configuration: { ...state.configuration, constraints } });
   assert.deepEqual(violations, []);
@@ -146,13 +146,13 @@ test("an ordering cycle is a warning that names its constraints", () => {
 });
 
 test("an exhausted search budget is a warning", () => {
-  const { warnings } = run(fresh(), { solve: ({ problem }) => ({ ...solve(problem), exhausted: [1] }) });
+  const { warnings } = run(newCluster(), { solve: ({ problem }) => ({ ...solve(problem), exhausted: [1] }) });
   assert.match(warnings.join(), /placement of a is valid but may not be optimal/);
 });
 
 test("a promotion waits for the demotion of an orphaned instance of the same clone", () => {
-  const { configuration } = fresh("primitive p Stateful", "clone cp p meta promotable=true globally-unique=true");
-  const result = toSchedule(run({ ...converged(fresh(...PROMOTABLE)), configuration }));
+  const { configuration } = newCluster("primitive p Stateful", "clone cp p meta promotable=true globally-unique=true");
+  const result = toSchedule(run({ ...converged(newCluster(...PROMOTABLE)), configuration }));
   assert.equal(result.error, undefined);
   const promote = actionNames(result).find((name) => name.startsWith("promote")) ?? "promote";
   assert.ok(waitsFor(result, promote, "demote p on n2"));
@@ -167,6 +167,6 @@ test("a dependent does not follow a promotion that is not planned because a stop
 });
 
 test("an unmanaged resource on a lost node raises no alarm about its dependents", () => {
-  const unmanaged = withMeta(converged(fresh("order o a b")), "a", { "is-managed": "false" });
+  const unmanaged = withMeta(converged(newCluster("order o a b")), "a", { "is-managed": "false" });
   assert.deepEqual(run(withState(unmanaged, "n2", "lost")).violations, []);
 });
