@@ -8,7 +8,7 @@ import { runTool } from "./support/run-tool.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-mon-"));
-const [page, notifications, pidFile, agent] = ["status.html", "told", "pid", "agent"].map((name) =>
+const [page, notifications, pidFile, agent] = ["status.html", "notifications", "pid", "agent"].map((name) =>
   join(folder, name),
 ) as [string, string, string, string];
 let cluster: SimulatedCluster;

@@ -51,8 +51,10 @@ test("every object has a series, and quorate_up is 0 once the daemon is gone", a
   assert.match(await read("/"), /metrics are at \/metrics/);
   await daemon.close();
   const errorOutput = once(child.stderr, "data");
-  const without = (await read("/metrics")).split("\n").filter((line) => line !== "" && !line.startsWith("#"));
-  assert.deepEqual(without, ["quorate_up 0"]);
+  const seriesWithoutDaemon = (await read("/metrics"))
+    .split("\n")
+    .filter((line) => line !== "" && !line.startsWith("#"));
+  assert.deepEqual(seriesWithoutDaemon, ["quorate_up 0"]);
   assert.match(String((await errorOutput)[0]), /^quorate-metrics: cannot connect to quorated at /);
   child.kill("SIGTERM");
   assert.deepEqual(await once(child, "close"), [0, null]);

@@ -109,10 +109,10 @@ async function injectOperation({ args, session }: Invocation): Promise<number> {
     more.length === 1 && more[0] !== undefined && isNode(state, more[0]) ? ["done", more[0]] : more;
   if (status !== "done")
     throw notSupported(`the operation status ${status}`, "specify only a result; use generic for a timeout");
-  const at = nodeName === undefined ? onlyActiveNode(resource, state, Date.now()) : requireNode(state, nodeName);
+  const node = nodeName === undefined ? onlyActiveNode(resource, state, Date.now()) : requireNode(state, nodeName);
   return injectEvent(
     session,
-    `--op-inject=${resource}_${name}_${configuredInterval(state, resource, name)}@${at}=${rc}`,
+    `--op-inject=${resource}_${name}_${configuredInterval(state, resource, name)}@${node}=${rc}`,
   );
 }
 

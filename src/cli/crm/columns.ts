@@ -3,14 +3,14 @@ const WIDTH = 80;
 
 /** Arranges names side by side in columns of equal width. */
 export function formatColumns(names: readonly string[]): string[] {
-  const column = Math.max(...names.map((name) => name.length)) + 2;
-  const perRow = Math.max(1, Math.floor(WIDTH / column));
-  const rows = Array.from({ length: Math.ceil(names.length / perRow) }, (_, at) =>
-    names.slice(at * perRow, (at + 1) * perRow),
+  const columnWidth = Math.max(...names.map((name) => name.length)) + 2;
+  const perRow = Math.max(1, Math.floor(WIDTH / columnWidth));
+  const rows = Array.from({ length: Math.ceil(names.length / perRow) }, (_, index) =>
+    names.slice(index * perRow, (index + 1) * perRow),
   );
   return rows.map((row) =>
     row
-      .map((name) => name.padEnd(column))
+      .map((name) => name.padEnd(columnWidth))
       .join("")
       .trimEnd(),
   );
@@ -19,7 +19,9 @@ export function formatColumns(names: readonly string[]): string[] {
 /** Aligns the cells of each column. The last column is not padded. */
 export function formatTable(rows: readonly (readonly string[])[]): string[] {
   const width = (column: number) => Math.max(...rows.map((row) => (row[column] ?? "").length));
-  return rows.map((row) => row.map((cell, at) => (at < row.length - 1 ? cell.padEnd(width(at)) : cell)).join("  "));
+  return rows.map((row) =>
+    row.map((cell, index) => (index < row.length - 1 ? cell.padEnd(width(index)) : cell)).join("  "),
+  );
 }
 
 /** Breaks text at spaces into lines of at most `width` characters, each starting with `indent`. */

@@ -27,7 +27,7 @@ export const FENCE: Commands = {
       { flags: "--ask-only", summary: "Only check that the node's fence devices respond." },
       { flags: "--timeout <time>", summary: "Time allowed for the node to rejoin (default: 5min)." },
     ],
-    run: test,
+    run: testFencing,
   },
   show: {
     arguments: "[node]",
@@ -71,7 +71,7 @@ function formatLastTest({ time, device, action, delegate }: FencingRecord): stri
   return `${formatDate(time)} by ${device} (${action}, run on ${delegate})`;
 }
 
-async function test({ args, options, session }: Invocation): Promise<number> {
+async function testFencing({ args, options, session }: Invocation): Promise<number> {
   const state = await session.state();
   const node = requireNode(state, args[0] ?? "");
   const timeoutMs = options.timeout === undefined ? DEFAULT_TIMEOUT_MS : parseDuration(String(options.timeout));
@@ -157,7 +157,9 @@ async function verifyFenced(
   timeoutMs: number,
 ): Promise<void> {
   const wasContradicted = (state: ClusterState) =>
-    state.status.fencing.some(({ id, state: how, reason: why }) => id === record.id && how === "failed" && why);
+    state.status.fencing.some(
+      ({ id, state: fencingState, reason }) => id === record.id && fencingState === "failed" && reason,
+    );
   const hasRestarted = (state: ClusterState) => {
     const row = state.status.nodes[node];
     return row?.state === "member" && row.incarnation !== incarnation;

@@ -18,8 +18,8 @@ export function formatIssue(issue: Issue): string {
 
 /** Keeps only new and changed resources. The others were checked when they were added, possibly on another node. */
 export function changedResources(configuration: Configuration, base: Configuration): Configuration {
-  const known = (id: string) => base.resources.find((resource) => resource.id === id);
-  const resources = configuration.resources.filter((resource) => !isDeepStrictEqual(resource, known(resource.id)));
+  const findInBase = (id: string) => base.resources.find((resource) => resource.id === id);
+  const resources = configuration.resources.filter((resource) => !isDeepStrictEqual(resource, findInBase(resource.id)));
   return { ...configuration, resources };
 }
 

@@ -10,13 +10,13 @@ import { requireNode, requireResourceOrHistory } from "./object-names.js";
 
 /** Resolves `id` to the primitive whose failures are counted. Throws a usage error if it contains several. */
 export function resolveFailCountResource(state: ClusterState, id: string): string {
-  const known = requireResourceOrHistory(state, id);
-  const resource = allResources(state.revision.configuration).find((each) => each.id === known);
-  if (!resource) return known;
+  const resourceId = requireResourceOrHistory(state, id);
+  const resource = allResources(state.revision.configuration).find((each) => each.id === resourceId);
+  if (!resource) return resourceId;
   const [only, ...more] = primitivesOf(resource);
   if (only && more.length === 0) return only.id;
   const names = primitivesOf(resource).map((member) => member.id);
-  throw usageError(`${known} has no fail count of its own: specify one of ${names.join(", ")}`);
+  throw usageError(`${resourceId} has no fail count of its own: specify one of ${names.join(", ")}`);
 }
 
 /**

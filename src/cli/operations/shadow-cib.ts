@@ -41,16 +41,16 @@ export class ShadowCib {
   /** Returns `live` with this shadow's configuration and, if one was saved, its status. */
   async overlay(live: ClusterState): Promise<ClusterState> {
     const { readCib } = await import("../../formats/cib-xml/reader.js");
-    const { configuration: read, attributes, problems } = readCib(await this.text(), this.path, { notes: false });
+    const { configuration: parsed, attributes, problems } = readCib(await this.text(), this.path, { notes: false });
     if (problems.length > 0) throw new CommandError(ExitCode.data, problems.map(formatProblem).join("\n"));
     const { xmlNotes } = live.revision.configuration;
-    const restored = restoreIds(withoutPlainNodes(read), live.revision.configuration);
+    const restored = restoreIds(withoutPlainNodes(parsed), live.revision.configuration);
     const configuration = { ...restored, ...(xmlNotes ? { xmlNotes } : {}) };
     const version = { epoch: Number(attributes.epoch ?? 0), number: Number(attributes.num_updates ?? 0) };
-    return { ...live, ...(await this.standing()), revision: { ...live.revision, configuration, version } };
+    return { ...live, ...(await this.readSavedStatus()), revision: { ...live.revision, configuration, version } };
   }
 
-  private async standing(): Promise<Partial<SavedStatus>> {
+  private async readSavedStatus(): Promise<Partial<SavedStatus>> {
     const text = await readFile(this.statusPath, "utf8").catch(() => undefined);
     if (text === undefined) return {};
     const { parseSavedStatus } = await import("../../client/saved-json.js");

@@ -34,8 +34,8 @@ async function newIssues(before: ClusterState, after: Configuration, checkAgents
   const { configuration } = before.revision;
   const fromAgents = checkAgents ? await findAgentIssues(changedResources(after, configuration), after) : [];
   const old = fromAgents.length > 0 ? await findAgentIssues(configuration) : [];
-  const known = new Set([...findIssues(configuration, before), ...old].map(problemText));
-  return [...findIssues(after, before), ...fromAgents].filter((issue) => !known.has(problemText(issue)));
+  const existingIssues = new Set([...findIssues(configuration, before), ...old].map(problemText));
+  return [...findIssues(after, before), ...fromAgents].filter((issue) => !existingIssues.has(problemText(issue)));
 }
 
 /** Stages a configuration that has already been validated, and prints its warnings. */

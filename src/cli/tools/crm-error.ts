@@ -35,9 +35,9 @@ interface CodeInfo {
 }
 
 function describeCodes(options: ParsedOptions, codes: readonly string[]): CommandOutput {
-  const { known, describe: meaningOf } = selectTable(options);
+  const { known, describe: describeCode } = selectTable(options);
   const all = options.has("list") || codes.length === 0;
-  const infos = (all ? known : codes.map(readCode)).map(meaningOf);
+  const infos = (all ? known : codes.map(readCode)).map(describeCode);
   const xml = infos.map(({ code, name, text }) =>
     element("result-code", { code: String(code), ...(options.has("name") ? { name } : {}), description: text }),
   );

@@ -72,8 +72,8 @@ export class ConstraintReader {
     if (of.kind === "resource" && node && score !== undefined && rules.length === 0 && !lifetime) {
       return [{ kind: "location", id, resource: of.id, node, score, ...common }];
     }
-    const more = defined({ node, score, lifetime: lifetime && this.sets.readRule(lifetime) });
-    const constraint: LocationRuleConstraint = { kind: "location-rule", id, of, rules, ...more, ...common };
+    const optionalFields = defined({ node, score, lifetime: lifetime && this.sets.readRule(lifetime) });
+    const constraint: LocationRuleConstraint = { kind: "location-rule", id, of, rules, ...optionalFields, ...common };
     return [toExpiringLocation(constraint) ?? constraint];
   }
 

@@ -16,7 +16,8 @@ export function upgradeCib(cib: XmlElement): XmlElement {
       .exec(cib.attributes["validate-with"] ?? "")
       ?.slice(1)
       .map(Number) ?? [];
-  const upgrade = (from: XmlElement): XmlElement => upgradeMaster(major < 3 ? upgradeToVersion3(from) : from);
+  const upgrade = (xmlElement: XmlElement): XmlElement =>
+    upgradeMaster(major < 3 ? upgradeToVersion3(xmlElement) : xmlElement);
   return mapChildren(cib, (child) => (child.tag === "configuration" ? mapTree(child, upgrade) : child));
 }
 
@@ -26,9 +27,9 @@ function mapChildren(parent: XmlElement, change: (child: XmlElement) => XmlEleme
 }
 
 /** Applies `change` to every element, children first. */
-function mapTree(from: XmlElement, change: (element: XmlElement) => XmlElement): XmlElement {
-  if (from.children.length === 0) return change(from);
-  return change(mapChildren(from, (child) => mapTree(child, change)));
+function mapTree(xmlElement: XmlElement, change: (element: XmlElement) => XmlElement): XmlElement {
+  if (xmlElement.children.length === 0) return change(xmlElement);
+  return change(mapChildren(xmlElement, (child) => mapTree(child, change)));
 }
 
 // ---- before 4.0 ----
@@ -38,15 +39,15 @@ const PROMOTION_OPTIONS: Readonly<Record<string, string>> = {
   "master-node-max": "promoted-node-max",
 };
 
-function upgradeMaster(from: XmlElement): XmlElement {
-  if (from.tag !== "master") return from;
-  const { id = "" } = from.attributes;
-  const renamed = from.children.map((child) =>
+function upgradeMaster(xmlElement: XmlElement): XmlElement {
+  if (xmlElement.tag !== "master") return xmlElement;
+  const { id = "" } = xmlElement.attributes;
+  const renamed = xmlElement.children.map((child) =>
     child.tag === "meta_attributes" ? renamePairs(child, PROMOTION_OPTIONS) : child,
   );
   const promotable = nvpairElement(`${id}-meta_attributes-promotable`, "promotable", "true");
   return {
-    ...from,
+    ...xmlElement,
     tag: "clone",
     children: addPairs(renamed, "meta_attributes", `${id}-meta_attributes`, [promotable]),
   };
@@ -54,24 +55,24 @@ function upgradeMaster(from: XmlElement): XmlElement {
 
 // ---- before 3.0 ----
 
-function upgradeToVersion3(from: XmlElement): XmlElement {
-  switch (from.tag) {
+function upgradeToVersion3(xmlElement: XmlElement): XmlElement {
+  switch (xmlElement.tag) {
     case "configuration":
-      return moveDefaults(from);
+      return moveDefaults(xmlElement);
     case "rsc_order":
-      return upgradeOrderScore(from);
+      return upgradeOrderScore(xmlElement);
     case "op":
-      return moveOperationOptions(from);
+      return moveOperationOptions(xmlElement);
     case "primitive":
     case "template":
-      return moveRequires(from);
+      return moveRequires(xmlElement);
     default:
-      return from;
+      return xmlElement;
   }
 }
 
 /** Cluster properties that became defaults of resources or operations. */
-const DEFAULTS: Readonly<Record<string, readonly ["rsc_defaults" | "op_defaults", string]>> = {
+const PROPERTIES_MOVED_TO_DEFAULTS: Readonly<Record<string, readonly ["rsc_defaults" | "op_defaults", string]>> = {
   "default-resource-stickiness": ["rsc_defaults", "resource-stickiness"],
   "default-migration-threshold": ["rsc_defaults", "migration-threshold"],
   "is-managed-default": ["rsc_defaults", "is-managed"],
@@ -79,7 +80,7 @@ const DEFAULTS: Readonly<Record<string, readonly ["rsc_defaults" | "op_defaults"
 };
 
 /** Cluster properties that Pacemaker 2.0 renamed. */
-const PROPERTIES: Readonly<Record<string, string>> = {
+const RENAMED_PROPERTIES: Readonly<Record<string, string>> = {
   "crmd-integration-timeout": "join-integration-timeout",
   "crmd-finalization-timeout": "join-finalization-timeout",
   "crmd-transition-delay": "transition-delay",
@@ -87,7 +88,7 @@ const PROPERTIES: Readonly<Record<string, string>> = {
 
 /** Cluster properties that could once be written with `_`. */
 const HYPHENATED: ReadonlySet<string> = new Set([
-  ...Object.keys(DEFAULTS),
+  ...Object.keys(PROPERTIES_MOVED_TO_DEFAULTS),
   ...["no-quorum-policy", "symmetric-cluster", "stonith-enabled", "stonith-action", "startup-fencing", "cluster-delay"],
   ...["stop-orphan-resources", "stop-orphan-actions", "remove-after-stop", "short-resource-names", "batch-limit"],
   ...["start-failure-is-fatal", "transition-idle-timeout", "default-resource-failure-stickiness"],
@@ -96,7 +97,7 @@ const HYPHENATED: ReadonlySet<string> = new Set([
 function propertyName(original: string): string {
   const hyphenated = original.replaceAll("_", "-");
   const name = HYPHENATED.has(hyphenated) ? hyphenated : original;
-  return Object.hasOwn(PROPERTIES, name) ? (PROPERTIES[name] as string) : name;
+  return Object.hasOwn(RENAMED_PROPERTIES, name) ? (RENAMED_PROPERTIES[name] as string) : name;
 }
 
 function moveDefaults(configuration: XmlElement): XmlElement {
@@ -104,7 +105,7 @@ function moveDefaults(configuration: XmlElement): XmlElement {
   const properties = (set: XmlElement): XmlElement =>
     mapPairs(set, (property) => {
       const name = propertyName(property.attributes.name ?? "");
-      const target = Object.hasOwn(DEFAULTS, name) ? DEFAULTS[name] : undefined;
+      const target = Object.hasOwn(PROPERTIES_MOVED_TO_DEFAULTS, name) ? PROPERTIES_MOVED_TO_DEFAULTS[name] : undefined;
       if (!target) return [withName(property, name)];
       moved[target[0]].push(withName(property, target[1]));
       return [];
@@ -136,7 +137,7 @@ function upgradeOrderScore(order: XmlElement): XmlElement {
 }
 
 /** Operation options that used to be instance attributes. */
-const OPTIONS: ReadonlySet<string> = new Set([
+const OPERATION_OPTIONS: ReadonlySet<string> = new Set([
   ...["timeout", "on-fail", "on_fail", "start-delay", "start_delay", "enabled", "role", "record-pending", "requires"],
   ...["interval-origin"],
 ]);
@@ -145,9 +146,9 @@ function moveOperationOptions(operation: XmlElement): XmlElement {
   const options: Record<string, string> = {};
   const changed = mapChildren(operation, (child) => {
     if (child.tag !== "instance_attributes") return child;
-    return mapPairs(child, (from) => {
-      const { name = "", value } = from.attributes;
-      if (!OPTIONS.has(name) || value === undefined || childOf(child, "rule")) return [from];
+    return mapPairs(child, (xmlElement) => {
+      const { name = "", value } = xmlElement.attributes;
+      if (!OPERATION_OPTIONS.has(name) || value === undefined || childOf(child, "rule")) return [xmlElement];
       options[name.replace("_", "-")] = value;
       return [];
     });
@@ -186,15 +187,19 @@ function nvpairElement(id: string, name: string, value: string): XmlElement {
   return element("nvpair", { id, name, value });
 }
 
-function withName(from: XmlElement, name: string): XmlElement {
-  return from.attributes.name === name ? from : { ...from, attributes: { ...from.attributes, name } };
+function withName(xmlElement: XmlElement, name: string): XmlElement {
+  return xmlElement.attributes.name === name
+    ? xmlElement
+    : { ...xmlElement, attributes: { ...xmlElement.attributes, name } };
 }
 
 function renamePairs(set: XmlElement, newNames: Values): XmlElement {
-  return mapChildren(set, (from) => withName(from, newNames[from.attributes.name ?? ""] ?? from.attributes.name ?? ""));
+  return mapChildren(set, (xmlElement) =>
+    withName(xmlElement, newNames[xmlElement.attributes.name ?? ""] ?? xmlElement.attributes.name ?? ""),
+  );
 }
 
-function mapPairs(set: XmlElement, change: (from: XmlElement) => readonly XmlElement[]): XmlElement {
+function mapPairs(set: XmlElement, change: (xmlElement: XmlElement) => readonly XmlElement[]): XmlElement {
   const children = set.children.flatMap((child) => (child.tag === "nvpair" ? change(child) : [child]));
   const same =
     children.length === set.children.length && children.every((child, index) => child === set.children[index]);

@@ -61,7 +61,7 @@ export class YamlConstraints {
       return { kind: "location", id, resource: of.id, node, score, ...optional, ...defined({ until }) };
     }
     const rules = fields.list(record.rules, "rules", [...path, "rules"]);
-    const more = defined({
+    const optionalFields = defined({
       node: fields.text(record.node, "node"),
       score: fields.score(record.score),
       lifetime: record.lifetime && this.options.readRule(record.lifetime, [...path, "lifetime"]),
@@ -72,7 +72,7 @@ export class YamlConstraints {
       id,
       of,
       rules: rules.map(([rule, itemPath]) => this.options.readRule(rule, itemPath)),
-      ...more,
+      ...optionalFields,
       ...optional,
     };
   }
@@ -127,8 +127,8 @@ export class YamlConstraints {
 
   private readOrderEnds(item: YamlItem | undefined, path: Path) {
     const list = this.fields.list(item, "order", [...path, "order"]);
-    const [first, then, ...more] = list;
-    if (!first || !then || more.length > 0) {
+    const [first, then, ...optionalFields] = list;
+    if (!first || !then || optionalFields.length > 0) {
       const message = "order must name two resources; for more, use a set: { sets: [{ resources: [a, b, c] }] }";
       if (item?.kind === "list") this.fields.report(item.at, message);
       return undefined;

@@ -238,8 +238,9 @@ class Translation {
     for (const { at } of findSections(root, "quorum")) this.sourceMap.record(["quorum"], at);
     for (const [name, entry] of options) this.useValue(["quorum", name], entry);
     const values: Values = Object.fromEntries([...options].map(([name, { value }]) => [name, value]));
-    const { options: read, problems: complaints } = readQuorumOptions(values, nodes);
-    for (const { option, message, hint } of complaints) this.report(options.get(option)?.at ?? START, message, hint);
+    const { options: read, problems: quorumProblems } = readQuorumOptions(values, nodes);
+    for (const { option, message, hint } of quorumProblems)
+      this.report(options.get(option)?.at ?? START, message, hint);
     return read;
   }
 

@@ -22,12 +22,13 @@ const WITNESS_OPTIONS: Readonly<Record<string, string>> = {
 export function corosyncValues(cluster: string, membership: MembershipConfig): ReadonlyMap<string, string> {
   const values = new Map([["totem.cluster_name", cluster]]);
   for (const [index, node] of nodesById(membership).entries()) {
-    const at = `nodelist.node.${index}`;
-    const known = membership.nodes[node];
-    for (const [link, address] of (known?.addresses ?? []).entries()) values.set(`${at}.ring${link}_addr`, address);
-    values.set(`${at}.name`, node);
-    values.set(`${at}.nodeid`, String(known?.id ?? 0));
-    values.set(`${at}.quorum_votes`, String(known?.votes ?? 0));
+    const nodePath = `nodelist.node.${index}`;
+    const nodeConfig = membership.nodes[node];
+    for (const [link, address] of (nodeConfig?.addresses ?? []).entries())
+      values.set(`${nodePath}.ring${link}_addr`, address);
+    values.set(`${nodePath}.name`, node);
+    values.set(`${nodePath}.nodeid`, String(nodeConfig?.id ?? 0));
+    values.set(`${nodePath}.quorum_votes`, String(nodeConfig?.votes ?? 0));
   }
   values.set("quorum.provider", "corosync_votequorum");
   for (const [path, value] of quorumPaths(membership)) values.set(path, value);
@@ -65,24 +66,24 @@ function toCorosyncValue(name: string, value: string, membership: MembershipConf
 /** Prints the keys in corosync.conf syntax, one line per array element. */
 export function printCorosyncConf(cluster: string, membership: MembershipConfig): readonly string[] {
   const lines: string[] = [];
-  let open: readonly string[] = [];
+  let openSections: readonly string[] = [];
   for (const [path, value] of corosyncValues(cluster, membership)) {
     const components = path.split(".");
     const sections = components.slice(0, -1);
     const key = components.at(-1) ?? "";
-    const shared = sections.findIndex((component, index) => open[index] !== component);
-    const common = shared < 0 ? sections.length : shared;
+    const firstDifference = sections.findIndex((component, index) => openSections[index] !== component);
+    const commonDepth = firstDifference < 0 ? sections.length : firstDifference;
     // The two components `node.0` form one section, named `node`.
-    for (let depth = open.length; depth > common; depth -= 1)
-      if (isSection(open, depth - 1)) lines.push(closingBrace(open, depth));
-    for (let depth = common; depth < sections.length; depth += 1) {
+    for (let depth = openSections.length; depth > commonDepth; depth -= 1)
+      if (isSection(openSections, depth - 1)) lines.push(closingBrace(openSections, depth));
+    for (let depth = commonDepth; depth < sections.length; depth += 1) {
       if (isSection(sections, depth)) lines.push(`${indent(sections, depth)}${sectionName(sections, depth)} {`);
     }
     lines.push(`${indent(sections, sections.length)}${key}: ${value}`);
-    open = sections;
+    openSections = sections;
   }
-  for (let depth = open.length; depth > 0; depth -= 1)
-    if (isSection(open, depth - 1)) lines.push(closingBrace(open, depth));
+  for (let depth = openSections.length; depth > 0; depth -= 1)
+    if (isSection(openSections, depth - 1)) lines.push(closingBrace(openSections, depth));
   return lines;
 }
 
@@ -109,6 +110,7 @@ export type CorosyncChange =
   | { readonly kind: "edit"; readonly edit: MembershipEdit }
   | { readonly kind: "refused"; readonly reason: string };
 
+/** Translates `crm corosync set PATH VALUE` to a membership edit, or returns the reason why it cannot be set. */
 export function parseCorosyncChange(membership: MembershipConfig, path: string, value: string): CorosyncChange {
   const node = /^nodelist\.node\.(\d+)\.(.+)$/.exec(path);
   if (node) return parseNodeChange(membership, path, nodesById(membership)[Number(node[1])], node[2] ?? "", value);

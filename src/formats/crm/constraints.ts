@@ -139,8 +139,8 @@ export class ConstraintReader {
     const positions = { colocation: from.at, with: to.at, score: scoreWord.at, role: from.at, "with-role": to.at };
     this.recordPositions(path, id.at, positions);
     const ends = { resource: resource.id, with: primary.id };
-    const more = { ...defined({ role: resource.role, withRole: primary.role, lifetime }), ...options };
-    this.builder.addConstraint({ kind: "colocation", id: id.text, score, ...ends, ...more }, id.at);
+    const optionalFields = { ...defined({ role: resource.role, withRole: primary.role, lifetime }), ...options };
+    this.builder.addConstraint({ kind: "colocation", id: id.text, score, ...ends, ...optionalFields }, id.at);
   }
 
   private readColocationOptions(words: readonly Word[]): Pick<ColocationSetConstraint, "nodeAttribute" | "influence"> {
@@ -276,9 +276,9 @@ export class ConstraintReader {
   }
 
   private readOrderEnd(word: Word, defaultAction: OrderAction) {
-    const [id = "", name, ...more] = word.text.split(":");
+    const [id = "", name, ...optionalFields] = word.text.split(":");
     const action = name === undefined ? defaultAction : ORDER_ACTIONS.find((each) => each === name.toLowerCase());
-    if (action && more.length === 0) return { id, action };
+    if (action && optionalFields.length === 0) return { id, action };
     const message = `${quoted(word.text)} must be RESOURCE or RESOURCE:ACTION, where ACTION is one of ${ORDER_ACTIONS.join(", ")}`;
     this.report(word.at, message, nearestName(name ?? "", ORDER_ACTIONS));
     return undefined;

@@ -106,9 +106,9 @@ function keepBaseOrder(base: Configuration, configuration: Configuration): Confi
   };
 }
 
-function sortedLike<T extends { readonly id: string }>(model: readonly T[], list: readonly T[]): readonly T[] {
-  const rank = new Map(model.map(({ id }, index) => [id, index]));
-  return [...list].sort((a, b) => (rank.get(a.id) ?? model.length) - (rank.get(b.id) ?? model.length));
+function sortedLike<T extends { readonly id: string }>(reference: readonly T[], list: readonly T[]): readonly T[] {
+  const rank = new Map(reference.map(({ id }, index) => [id, index]));
+  return [...list].sort((a, b) => (rank.get(a.id) ?? reference.length) - (rank.get(b.id) ?? reference.length));
 }
 
 const STATEMENTS = [
@@ -298,14 +298,14 @@ class CrmReader {
     const path = ["nodes", name];
     this.sourceMap.record(path, word.at);
     this.recordPositions(path, [...attributes.positions, ...utilization.positions]);
-    const more = defined({
+    const optionalFields = defined({
       attributeSets: attributes.sets,
       ...utilization.parts,
       type: type === "remote" ? ("remote" as const) : undefined,
     });
-    const known = Object.hasOwn(this.context.nodeIds, name);
-    if (sections.length > 0 || type === "remote" || !known)
-      this.nodes.set(name, { attributes: attributes.plain, ...more });
+    const isClusterNode = Object.hasOwn(this.context.nodeIds, name);
+    if (sections.length > 0 || type === "remote" || !isClusterNode)
+      this.nodes.set(name, { attributes: attributes.plain, ...optionalFields });
     else this.nodes.delete(name);
   }
 

@@ -193,8 +193,9 @@ class RuleReader {
           ? { start: this.take("a time").text }
           : {};
     const { start, end, ...parts } = { ...this.readDateParts(), ...limit };
-    const more = Object.keys(parts).length > 0 ? { [operation === "date_spec" ? "spec" : "duration"]: parts } : {};
-    return { kind: "date", id: "", operation, ...defined({ start, end }), ...more };
+    const optionalFields =
+      Object.keys(parts).length > 0 ? { [operation === "date_spec" ? "spec" : "duration"]: parts } : {};
+    return { kind: "date", id: "", operation, ...defined({ start, end }), ...optionalFields };
   }
 
   private readDateParts(): Values {

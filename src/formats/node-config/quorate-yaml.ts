@@ -207,9 +207,9 @@ function readQuorum(
   values: Readonly<Record<string, string>>,
   nodes: MembershipConfig["nodes"],
 ): QuorumOptions {
-  const { options, problems: complaints } = readQuorumOptions(values, nodes);
-  for (const { option, message, hint } of complaints) document.report(["quorum", option], message, hint);
-  if (complaints.length > 0 || Object.keys(nodes).length === 0) return options;
+  const { options, problems: quorumProblems } = readQuorumOptions(values, nodes);
+  for (const { option, message, hint } of quorumProblems) document.report(["quorum", option], message, hint);
+  if (quorumProblems.length > 0 || Object.keys(nodes).length === 0) return options;
   // Problems of individual nodes have been reported already, with a more precise position.
   for (const { about, message } of validateMembership({ nodes, quorum: options })) {
     if (about.kind === "quorum") document.report(["quorum", about.option], message);

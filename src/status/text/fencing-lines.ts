@@ -52,14 +52,19 @@ function fencingLine(record: FencingRecord, options: DisplayOptions): Line {
   const last = options.fencingLevel === 3 ? "" : " last";
   const start = `${fencingActionNoun(record.action)} of ${record.target}${byDelegate} for ${record.origin}${last} `;
   const reason = record.reason ? ` (${record.reason})` : "";
-  const at = ` at ${formatDate(record.time)}`;
+  const atTime = ` at ${formatDate(record.time)}`;
   switch (record.state) {
     case "pending":
       return item(1, start, styled("pending", "warning"), record.progress ? ` (${record.progress})` : "");
     case "failed":
-      return item(1, start, styled("failed", "bad"), `${reason}${at}${record.progress ? `; ${record.progress}` : ""}`);
+      return item(
+        1,
+        start,
+        styled("failed", "bad"),
+        `${reason}${atTime}${record.progress ? `; ${record.progress}` : ""}`,
+      );
     case "succeeded":
-      return item(1, start, styled("successful", "good"), at);
+      return item(1, start, styled("successful", "good"), atTime);
   }
 }
 

@@ -11,6 +11,7 @@ import { fileURLToPath } from "node:url";
 export interface ScenarioLine {
   readonly text: string;
   readonly expected: readonly string[];
+  /** Null for a command that keeps running. */
   readonly exitCode: number | null;
 }
 

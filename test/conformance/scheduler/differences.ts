@@ -1,4 +1,4 @@
-/** Corpus cases in which Quorate deliberately differs from Pacemaker. docs/concepts/scheduler.md lists the classes. */
+/** Corpus cases in which Quorate deliberately differs from Pacemaker. See docs/concepts/scheduler.md. */
 
 /**
  * - `tie`: both placements are valid and have the same score.
@@ -32,11 +32,8 @@ export const OUTCOME_DIFFERENCES: Readonly<Record<string, readonly [DifferenceCl
   ],
   group9: ["tie", "Pacemaker moves a resource for load alone; we move nothing without a gain in score."],
   "promoted-7": ["tie", "Pacemaker moves a resource for load alone; we move nothing without a gain in score."],
-  "stop-unexpected-2": ["tie", "Probes found it on two nodes with equal scores, so either may keep it."],
-  "group-dependents": [
-    "safer",
-    "The file system that they need stops and moves, so they restart instead of migrating.",
-  ],
+  "stop-unexpected-2": ["tie", "Probes found the resource on two nodes with equal scores, so either may keep it."],
+  "group-dependents": ["safer", "A file system stops and moves, so its dependents restart instead of migrating."],
   "unrunnable-2": ["safer", "An order keeps the primary of a mandatory colocation stopped, so its dependent stops."],
   "735": ["tie", "Pacemaker moves a resource for load alone; we move nothing without a gain in score."],
   intervals: ["tie", "Pacemaker moves a resource for load alone; we move nothing without a gain in score."],
@@ -44,7 +41,7 @@ export const OUTCOME_DIFFERENCES: Readonly<Record<string, readonly [DifferenceCl
   "expired-failed-probe-primitive": ["tie", "dummy-1 scores 0 on both nodes, and each runs one resource."],
   "failed-probe-clone": ["better", "The probes failed with other parameters, so we probe again and start at once."],
   "rec-node-11": ["better", "rsc3 keeps running: its order says when it may stop, not that it must."],
-  "migrate-1": ["safer", "Its parameters have changed, which a restart applies and a live migration would not."],
+  "migrate-1": ["safer", "The parameters have changed. A restart applies them, but a live migration would not."],
 };
 
 export interface OrderingException {

@@ -71,17 +71,17 @@ async function quorumCommand({ args, session, line }: Invocation): Promise<numbe
       session.print(quorumLines(await session.state()));
       return ExitCode.ok;
     case "set":
-      return change({ set: parseQuorumSettings(rest), remove: [] });
+      return changeQuorumOptions({ set: parseQuorumSettings(rest), remove: [] });
     case "unset":
       if (rest.length === 0) throw usageError("specify the options to reset: crm cluster quorum unset NAME...");
-      return change({ set: {}, remove: rest.map(checkQuorumOption) });
+      return changeQuorumOptions({ set: {}, remove: rest.map(checkQuorumOption) });
     case "cancel-wait":
       return cancelWait();
     default:
       throw usageError(`unknown action '${action}': use show, set, unset or cancel-wait`);
   }
 
-  async function change(options: { set: Readonly<Record<string, string>>; remove: readonly string[] }) {
+  async function changeQuorumOptions(options: { set: Readonly<Record<string, string>>; remove: readonly string[] }) {
     const message = await session.request(
       membershipChangeRequest({ kind: "quorum", ...options }, line, session.options.force),
     );

@@ -7,7 +7,7 @@ export class DowntimeTracker {
   private readonly downSince = new Map<string, number>();
   private readonly longest: Record<string, Millis> = {};
 
-  /** `available` holds the services that are up at `now`. */
+  /** `available` holds the services that are up at `now`, which is in milliseconds on any monotonic clock. */
   constructor(
     private readonly services: readonly string[],
     available: ReadonlySet<string>,
@@ -47,8 +47,9 @@ export function availableServices(view: ClusterView): ReadonlySet<string> {
   );
 }
 
+/** The history ids of the primitives that are active on `node`, sorted. Fence devices are not services. */
 export function servicesOn(view: ClusterView, node: NodeName): readonly string[] {
-  const onNode = serviceInstances(view).filter(({ on }) => on.some((place) => place.node === node));
+  const onNode = serviceInstances(view).filter(({ on }) => on.some((location) => location.node === node));
   return sortedNames(new Set(onNode.map(({ historyId }) => historyId)));
 }
 

@@ -2,8 +2,8 @@
  * `crm cluster join TOKEN`: makes this machine a node of the cluster that issued the token.
  *
  * Nothing is written locally until a member has accepted the request (client/join-client.ts). The member accepts
- * repeated requests until the node has first come online, so an interrupted join can be run again. The two-node quorum options
- * are set once the second node has joined (core/joining/admission.ts).
+ * repeated requests until the node has first come online, so an interrupted join can be run again. The two-node
+ * quorum options are set once the second node has joined (core/joining/admission.ts).
  */
 import {
   findSourceAddresses,

@@ -209,9 +209,9 @@ async function verify({ session }: Invocation): Promise<number> {
 async function commit({ args, session }: Invocation): Promise<number> {
   const surplus = args.find((word) => word !== "force" && word !== "replace");
   if (surplus !== undefined) throw usageError(`expected: commit [force] [replace], not '${surplus}'`);
-  const { hasChanges: isChanged } = session.pendingChanges;
+  const { hasChanges } = session.pendingChanges;
   await session.pendingChanges.commit();
-  if (!isChanged) session.info("there is nothing to commit");
+  if (!hasChanges) session.info("there is nothing to commit");
   return ExitCode.ok;
 }
 

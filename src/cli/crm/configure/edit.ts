@@ -70,9 +70,9 @@ async function stageEdited(
     return stageChange(call, state, configuration, warnings);
   }
   // Empty the edited option sets first, so that options removed from the text are deleted.
-  const { configuration: all } = state.revision;
-  const sections = sectionIds(all).filter((id) => ids.includes(id));
-  const base = withConfiguration(state, removeObjects(all, sections).configuration);
+  const { configuration: wholeConfiguration } = state.revision;
+  const sections = sectionIds(wholeConfiguration).filter((id) => ids.includes(id));
+  const base = withConfiguration(state, removeObjects(wholeConfiguration, sections).configuration);
   const { configuration, warnings } = await readConfiguration(text, base, { ...readOptions, method: "update" });
   const defined = definedIds(text);
   const removed = ids.filter((id) => !defined.includes(id) && !sections.includes(id));

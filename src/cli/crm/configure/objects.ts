@@ -68,13 +68,13 @@ async function mergeStatement(
   { session }: Invocation,
   state: ClusterState,
 ): Promise<MergedStatement> {
-  const known = findIssues(state.revision.configuration, state).map(problemText);
+  const existingIssues = findIssues(state.revision.configuration, state).map(problemText);
   const { configuration, warnings } = await readConfiguration(joinAsCrmSyntax(args), state, {
     method: "update",
     checkAgents: !session.options.force,
     format: "crm",
   });
-  return { configuration, warnings: warnings.filter((warning) => !known.includes(warning)) };
+  return { configuration, warnings: warnings.filter((warning) => !existingIssues.includes(warning)) };
 }
 
 interface MergedStatement {

@@ -33,8 +33,8 @@ const SIMULATE_FLAGS: Readonly<Record<string, readonly string[]>> = {
 /** `[nograph] [v...] [scores] [actions] [utilization]` */
 export async function simulate({ args, session }: Invocation): Promise<number> {
   const flags = args.flatMap((word) => {
-    const shown = /^v+$/.test(word) ? [] : SIMULATE_FLAGS[word];
-    if (shown) return shown;
+    const simulateFlags = /^v+$/.test(word) ? [] : SIMULATE_FLAGS[word];
+    if (simulateFlags) return simulateFlags;
     throw usageError(`unknown argument '${word}': use ${Object.keys(SIMULATE_FLAGS).join(", ")}`);
   });
   session.print(await runSimulation(session, ["--run", "--why", ...flags]));
@@ -43,11 +43,11 @@ export async function simulate({ args, session }: Invocation): Promise<number> {
 
 /** Runs crm_simulate with `flags` on the pending configuration and the events injected with `crm cibstatus`. */
 export async function runSimulation(
-  { pendingChanges: draft, statusFile, syntheticEvents: whatIf }: Session,
+  { pendingChanges, statusFile, syntheticEvents }: Session,
   flags: readonly string[],
 ): Promise<readonly string[]> {
-  const options = readSimulateOptions([...whatIf, ...flags]);
-  const live = buildSchedulerInput(await draft.state(), Date.now());
+  const options = readSimulateOptions([...syntheticEvents, ...flags]);
+  const live = buildSchedulerInput(await pendingChanges.state(), Date.now());
   const input =
     statusFile === undefined ? live : { ...(await readStatusFile(statusFile)), configuration: live.configuration };
   return (await simulateCluster(options, { input, document: undefined })).lines;

@@ -31,9 +31,9 @@ async function resolvePoint(reference: string, session: Session): Promise<Histor
   const journal = await readJournal(session);
   const entry = findTransition(reference, journal);
   const revisionEvent = journal.slice(0, journal.indexOf(entry)).findLast(isCommittedRevision)?.event;
-  const known = revisionEvent?.kind === "revision" ? findRevision(revisions, revisionEvent.version) : undefined;
+  const eventRevision = revisionEvent?.kind === "revision" ? findRevision(revisions, revisionEvent.version) : undefined;
   // Fall back to timestamps for a revision that is older than the journal.
-  const revision = known ?? revisions.findLast(({ time }) => time <= entry.time);
+  const revision = eventRevision ?? revisions.findLast(({ time }) => time <= entry.time);
   if (revision) return { entry, revision };
   throw noSuchObject(
     `the configuration of transition ${reference} is no longer stored; see \`crm configure history\` for the stored revisions`,

@@ -8,8 +8,8 @@ export function formatEntries(entries: readonly JournalEntry[], find: FindEntry,
   return entries.flatMap((entry) => {
     const { text, style, details } = describeEntry(entry, find);
     const head = `${formatTimestamp(entry.time)}  ${entry.node}  `;
-    const more = detailed ? details.map((each) => line(" ".repeat(head.length), styled(each, "quiet"))) : [];
-    return [line(head, style ? styled(text, style) : text), ...more];
+    const detailLines = detailed ? details.map((each) => line(" ".repeat(head.length), styled(each, "quiet"))) : [];
+    return [line(head, style ? styled(text, style) : text), ...detailLines];
   });
 }
 
@@ -30,11 +30,11 @@ export function formatJson(content: object): string {
   return JSON.stringify({ format: "quorate-journal/1", ...content }, undefined, 2);
 }
 
-export function entryJson({ id, time, node: where, cause, event }: JournalEntry): object {
+export function entryJson({ id, time, node, cause, event }: JournalEntry): object {
   return {
     id: formatEntryId(id),
     time: formatIsoTime(time),
-    where,
+    where: node,
     cause: cause ? formatEntryId(cause) : null,
     ...event,
     ...(event.kind === "decided"

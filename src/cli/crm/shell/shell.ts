@@ -91,14 +91,14 @@ export class Shell {
 
   /** Commits or discards pending changes before leaving the level. Returns false if the user chooses to stay. */
   private async resolvePendingChanges(): Promise<boolean> {
-    const { pendingChanges: draft } = this.session;
+    const { pendingChanges } = this.session;
     this.session.begin(effectiveOptions(this.options));
-    const choice = draft.hasChanges ? await this.mode.uncommitted() : "commit";
+    const choice = pendingChanges.hasChanges ? await this.mode.uncommitted() : "commit";
     if (choice === "commit") {
-      await draft.commit().finally(() => this.mode.isScript && draft.discard());
+      await pendingChanges.commit().finally(() => this.mode.isScript && pendingChanges.discard());
       await this.session.runCommand(() => waitIfRequested(this.session));
     }
-    if (choice === "drop") draft.discard();
+    if (choice === "drop") pendingChanges.discard();
     return choice !== "stay";
   }
 }

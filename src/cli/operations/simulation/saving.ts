@@ -56,8 +56,9 @@ async function cibText({ document }: LoadedCluster, input: ScheduleInput): Promi
 function withWatchdog(configuration: Configuration, haveWatchdog: boolean): Configuration {
   const option = { "have-watchdog": String(haveWatchdog) };
   const [first, ...more] = configuration.propertySets ?? [];
-  const known = first?.values["have-watchdog"] ?? configuration.properties["have-watchdog"];
-  if (known === option["have-watchdog"] || (known === undefined && !haveWatchdog)) return configuration;
+  const configuredValue = first?.values["have-watchdog"] ?? configuration.properties["have-watchdog"];
+  if (configuredValue === option["have-watchdog"] || (configuredValue === undefined && !haveWatchdog))
+    return configuration;
   if (!first) return { ...configuration, properties: { ...configuration.properties, ...option } };
   return { ...configuration, propertySets: [{ ...first, values: { ...first.values, ...option } }, ...more] };
 }

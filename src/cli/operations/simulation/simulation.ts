@@ -1,5 +1,5 @@
 /**
- * One run of `crm_simulate`: reads the cluster, modifies it, schedules, simulates the transition and saves the results.
+ * Runs `crm_simulate`: reads the cluster, modifies it, schedules, simulates the transition and saves the results.
  */
 import { type AppliedGraph, applyGraph } from "../../../core/planner/apply-graph.js";
 import { inputView, observedView } from "../../../core/scheduler/current.js";
@@ -34,7 +34,7 @@ export async function simulateCluster(options: SimulateOptions, loaded?: LoadedC
   const { input, lines: modifications } = applyModifications(original, options.modifications);
   if (options.saveInput !== undefined) await saveInput(options.saveInput, source, input);
   const run = options.run ? runScheduler(input) : undefined;
-  const applied = run && options.simulate ? execute(run, options.failing) : undefined;
+  const applied = run && options.simulate ? simulateTransition(run, options.failing) : undefined;
   if (run) await saveGraphs(options, run);
   await saveResult(options, source, applied?.input ?? input);
 
@@ -53,12 +53,12 @@ export async function simulateCluster(options: SimulateOptions, loaded?: LoadedC
   return { lines: sections.flatMap((section) => section || []), ...diagnostics(run) };
 }
 
-function execute({ input, graph }: SchedulerRun, failing: readonly InjectedResult[]): AppliedGraph {
+function simulateTransition({ input, graph }: SchedulerRun, failing: readonly InjectedResult[]): AppliedGraph {
   const results = failing.map((outcome) => resolveOutcome(input, outcome));
   const fields = ["resource", "operation", "interval", "node"] as const;
-  const resultOf = (action: Action) =>
+  const findInjectedResult = (action: Action) =>
     results.find((result) => action.kind === "resource" && fields.every((field) => result[field] === action[field]));
-  return applyGraph(input, graph, { execute: (action) => resultOf(action)?.rc });
+  return applyGraph(input, graph, { execute: (action) => findInjectedResult(action)?.rc });
 }
 
 function diagnostics(run: SchedulerRun | undefined): Omit<SimulationOutput, "lines"> {

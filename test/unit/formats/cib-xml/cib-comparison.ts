@@ -10,6 +10,7 @@ function comparable(element: XmlElement): unknown {
   return [element.tag, Object.entries(element.attributes).sort(), element.children.map(comparable)];
 }
 
+/** The CIB's `<configuration>` section in a form for `assert.deepEqual`. */
 export function configurationShape(text: string): unknown {
   const result = readXml(text);
   assert.ok(result.kind === "ok", JSON.stringify(result));

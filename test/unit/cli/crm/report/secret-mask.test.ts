@@ -6,11 +6,11 @@ import { secretMask } from "../../../../../src/cli/crm/report/secret-mask.js";
 test("passwords are masked in crm syntax, YAML, JSON, XML and environment variables", () => {
   const mask = secretMask([]);
   const cases: readonly (readonly [text: string, masked: string])[] = [
-    ["params ip=192.0.2.1 password=geheim lanplus=1", "params ip=192.0.2.1 password=****** lanplus=1"],
+    ["params ip=192.0.2.1 password=s3cret lanplus=1", "params ip=192.0.2.1 password=****** lanplus=1"],
     ['passwd="a \\" b" x', 'passwd="******" x'],
-    ["    password: geheim\n    ip: 1", "    password: ******\n    ip: 1"],
+    ["    password: s3cret\n    ip: 1", "    password: ******\n    ip: 1"],
     ['{"password": "a", "user": "b"}', '{"password": "******", "user": "b"}'],
-    ['<nvpair name="passwd" value="geheim"/>', '<nvpair name="passwd" value="******"/>'],
+    ['<nvpair name="passwd" value="s3cret"/>', '<nvpair name="passwd" value="******"/>'],
     ["OCF_RESKEY_passwd='a b'", "OCF_RESKEY_passwd='******'"],
     [JSON.stringify({ line: 'set passwd="a b" x' }), JSON.stringify({ line: 'set passwd="******" x' })],
     [JSON.stringify({ line: "passwd=a" }), JSON.stringify({ line: "passwd=******" })],
