@@ -143,7 +143,9 @@ export class ClusterClient {
     try {
       for (let bytes = this.reader.next(); bytes && !this.closeError; bytes = this.reader.next()) this.receive(bytes);
     } catch (error) {
-      this.disconnect(`the server at ${this.path} is not quorated: ${error instanceof Error ? error.message : error}`);
+      this.disconnect(
+        `the server at ${this.path} does not speak the Quorate protocol: ${error instanceof Error ? error.message : error}`,
+      );
     }
   }
 

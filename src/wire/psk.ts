@@ -20,7 +20,7 @@ export function pskClient(identity: string, psk: Uint8Array): ConnectionOptions 
     // Explicit, so that NODE_TLS_REJECT_UNAUTHORIZED has no effect.
     rejectUnauthorized: true,
     // Node.js calls this only if the handshake did not use the PSK.
-    checkServerIdentity: () => new Error("the server presented a certificate instead of proving the key"),
+    checkServerIdentity: () => new Error("the server presented a certificate instead of using the pre-shared key"),
   };
 }
 

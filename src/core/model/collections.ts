@@ -4,7 +4,7 @@ import { InvariantViolation } from "./invariant.js";
 /** The element at an index that is known to be valid. */
 export function at<T>(list: ArrayLike<T>, index: number): T {
   const element = list[index];
-  if (element === undefined) throw new InvariantViolation("an index is in range", { index, length: list.length });
+  if (element === undefined) throw new InvariantViolation("the index must be in range", { index, length: list.length });
   return element;
 }
 

@@ -22,7 +22,7 @@ export function invariant(
 
 /** For the `default` of an exhaustive switch over one of our own unions. */
 export function assertNever(value: never): never {
-  throw new InvariantViolation("every case of a union is handled", { value });
+  throw new InvariantViolation("every case of a union must be handled", { value });
 }
 
 /** The first line of an exception's message, short enough for status and journal. */

@@ -66,7 +66,7 @@ export class Progress {
 
   start(id: number): void {
     const position = this.positionOf(id);
-    invariant(this.states[position] === WAITING, "an action starts once", { id });
+    invariant(this.states[position] === WAITING, "an action must not start twice", { id });
     this.states[position] = RUNNING;
     this.running++;
   }
@@ -74,7 +74,7 @@ export class Progress {
   /** Records an action's result, and returns the positions of the actions that became ready. */
   end(id: number, succeeded: boolean): readonly number[] {
     const position = this.positionOf(id);
-    invariant(this.states[position] === RUNNING, "an action ends after it started", { id });
+    invariant(this.states[position] === RUNNING, "only a running action may end", { id });
     this.states[position] = succeeded ? DONE : FAILED;
     this.running--;
     if (!succeeded) return [];
@@ -101,7 +101,7 @@ export class Progress {
 
   private positionOf(id: number): number {
     const position = this.index.positions.get(id);
-    invariant(position !== undefined, "the action is in the graph", { id });
+    invariant(position !== undefined, "the action must be in the graph", { id });
     return position;
   }
 }

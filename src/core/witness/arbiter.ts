@@ -168,8 +168,9 @@ function validateRequest(
   const { nodeIds, view, leaseMs, tokenMs } = question;
   if (!Object.hasOwn(nodeIds, node)) return cause("not-listed", [node], `${node} is not in its own node list`);
   if (!record.nodes[node] && Object.keys(record.nodes).length >= MAX_NODES)
-    return cause("too-many-nodes", [], "too many nodes");
-  if (!(leaseMs > 0 && tokenMs > 0)) return cause("invalid-timeouts", [], "the lease and the token must be positive");
+    return cause("too-many-nodes", [], `the witness supports at most ${MAX_NODES} nodes per cluster`);
+  if (!(leaseMs > 0 && tokenMs > 0))
+    return cause("invalid-timeouts", [], "the lease duration and the token timeout must be positive");
   if (leaseMs > state.longestLeaseMs) {
     return cause(
       "lease-too-long",

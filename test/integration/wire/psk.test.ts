@@ -16,5 +16,5 @@ test("a server that ignores the key is rejected, even with a trusted certificate
   const route = { host: "127.0.0.1", servername: "localhost", port: (server.address() as AddressInfo).port };
   const socket = connect({ ...pskClient("web/lb1", randomBytes(32)), ...route, ca: pem });
   context.after(() => socket.destroy());
-  await assert.rejects(once(socket, "secureConnect"), /certificate instead of proving the key/);
+  await assert.rejects(once(socket, "secureConnect"), /certificate instead of using the pre-shared key/);
 });

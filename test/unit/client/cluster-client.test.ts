@@ -316,7 +316,7 @@ test("another program on the socket is detected", async (context) => {
   });
   await new Promise<void>((resolve) => other.listen(path, resolve));
   const requester = await client(context, path);
-  await assert.rejects(requester.request({ kind: "get-state" }), /is not quorated/);
+  await assert.rejects(requester.request({ kind: "get-state" }), /does not speak the Quorate protocol/);
   for (const socket of sockets) socket.destroy();
   other.close();
 });

@@ -87,7 +87,7 @@ export function readOption<Spec extends OptionSpec, Name extends Spec["name"]>(
   name: Name,
 ): OptionValue<Spec, Name> {
   const spec = findOption(table, name);
-  invariant(spec, "the option is in the registry", { name });
+  invariant(spec, "the option must be in the registry", { name });
   const { value: kind, defaultValue } = spec;
   const text = writtenValue(spec, values);
   // Pacemaker CIBs, which crm_simulate reads without validation, spell keywords in any case.

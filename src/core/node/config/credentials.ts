@@ -81,7 +81,7 @@ function createToken(
   if (tokens.some((token) => token.id === id))
     return { code: "already-exists", message: `join token ${id} already exists` };
   if (tokens.length >= MAX_TOKENS) {
-    return invalid(`there are already ${MAX_TOKENS} join tokens: remove some with: crm cluster token revoke ID`);
+    return invalid(`there are already ${MAX_TOKENS} join tokens: revoke one with \`crm cluster token revoke ID\``);
   }
   const token = { id, secret, author, created: now, expires: now + ttlMs, maxUses, usedBy: [], pending: [] };
   return { ...credentials, tokens: [...tokens, token] };
@@ -125,7 +125,7 @@ function requestRotation(
   const offline = offlineParticipants(context.state);
   if (offline.length === 0 || excludeOffline) return { ...withRotationRequested(credentials), excluded: offline };
   const message =
-    `the new key cannot be sent to ${offline.join(", ")} (offline): try again when everything is online, ` +
+    `the new key cannot be sent to ${offline.join(", ")} (offline): try again once they are online, ` +
     "or use --exclude-offline and install the new key there manually";
   return { code: "unsafe", message };
 }

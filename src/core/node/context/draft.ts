@@ -24,7 +24,7 @@ export class StateDraft {
 
   get dc(): Mutable<DcState> {
     const { dc } = this.state;
-    invariant(dc, "only the DC writes DC state", { node: this.state.settings.self });
+    invariant(dc, "only the DC may write DC state", { node: this.state.settings.self });
     if (this.#dc !== dc) {
       this.#dc = draftOfDc(dc);
       this.state.dc = this.#dc;

@@ -31,7 +31,7 @@ export function nodesToRemove({ layout, layoutBefore }: Revision): readonly (rea
 
 export function newestRevision(state: Pick<NodeState, "revisions">): Revision {
   const newest = state.revisions.at(-1);
-  invariant(newest, "the revision history is never empty");
+  invariant(newest, "the revision history must not be empty");
   return newest;
 }
 

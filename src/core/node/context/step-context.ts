@@ -57,7 +57,7 @@ export class StepContext {
 
   /** The DC's state. Throws if this node is not the DC. */
   get dc(): DcState {
-    invariant(this.state.dc, "only the DC reads DC state", { node: this.self });
+    invariant(this.state.dc, "only the DC may read DC state", { node: this.self });
     return this.state.dc;
   }
 

@@ -171,7 +171,7 @@ export function sendOperations(
 ): void {
   for (const { action: id, callId } of calls) {
     const action = context.dc.transition?.graph.actions.find((candidate) => candidate.id === id);
-    invariant(action?.kind === "resource", "a dispatched action belongs to the current transition", { id });
+    invariant(action?.kind === "resource", "a dispatched action must belong to the current transition", { id });
     const { resource, agent, operation, interval, timeoutMs, params, expectedRc, digest } = action;
     const spec = { resource, agent, operation, interval, timeoutMs, params };
     const fields = { action: `${operation}:${action.instance}@${action.node}`, interval: interval || undefined };

@@ -243,7 +243,7 @@ function statusOfNonMember(known: NodeStatus | undefined): NodeStatus {
 
 /** Called for each acknowledged broadcast of the join. The view becomes ready after the last one. */
 export function onJoinBroadcastAcknowledged(context: StepContext, error: string): void {
-  invariant(context.dc.phase !== "gathering", "join broadcasts are acknowledged only after the gathering phase", {
+  invariant(context.dc.phase !== "gathering", "a join broadcast must not be acknowledged while gathering", {
     view: context.dc.view.id,
   });
   if (error) {

@@ -31,7 +31,10 @@ export function findEarlierAttempt(context: StepContext, request: Request): "non
   if (found) return revisionOutcome(found, chain.slice(0, index));
   const firstMissing = chain.at(-1)?.parent ?? NO_REVISION.version;
   if (compareVersions(firstMissing, retrySince) <= 0) return "none";
-  return { code: "outcome-unknown", message: "the first attempt is older than the DC's revision history" };
+  return {
+    code: "outcome-unknown",
+    message: "the DC's revision history is too short to tell whether an earlier attempt was applied",
+  };
 }
 
 /** `later` holds the descendants of the revision, newest first. */

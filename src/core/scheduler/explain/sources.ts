@@ -101,7 +101,7 @@ function termText(context: Context, subject: Assignment, { source, score }: Term
     }
     case "exclusive-discovery":
       return {
-        text: `constraint ${source.id} limits ${name} to other nodes than ${node} (resource-discovery=exclusive)`,
+        text: `constraint ${source.id} limits ${name} to nodes other than ${node} (resource-discovery=exclusive)`,
       };
     case "rebalance":
       return { text: `${node} runs fewer instances of the clone, which has no stickiness` };

@@ -60,7 +60,7 @@ test("transition: after an abort nothing starts, and it ends when the last runni
 });
 
 test("transition: an action that was not started cannot end", () => {
-  assert.throws(() => actionEnded(beginTransition(1, DIAMOND), 1, true), /an action ends after it started/);
+  assert.throws(() => actionEnded(beginTransition(1, DIAMOND), 1, true), /only a running action may end/);
 });
 
 test("transition: urgent actions still start after an abort, once their prerequisites have succeeded", () => {
