@@ -35,8 +35,8 @@ async function run(options: SimulateOptions): Promise<number> {
     return profileDirectory(options.profile, options.repeat, (line) => write(1, `${line}\n`));
   }
   const { simulateCluster } = await import("../operations/simulation/simulation.js");
-  const { errorLines: complaints, lines, exitCode } = await simulateCluster(options);
-  if (complaints.length > 0) write(2, `${complaints.join("\n")}\n`);
+  const { errorLines: diagnostics, lines, exitCode } = await simulateCluster(options);
+  if (diagnostics.length > 0) write(2, `${diagnostics.join("\n")}\n`);
   if (lines.length > 0) write(1, `${lines.join("\n")}\n`);
   return exitCode;
 }

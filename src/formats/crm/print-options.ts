@@ -31,7 +31,7 @@ export function printAttributeSet({ id, score, rule, values }: AttributeSet): st
   return [...named, ...setWordsWithoutId({ id, score, rule, values })];
 }
 
-/** Like `printAttributeSet`, but without the id. Pairs that could be parsed as part of the rule are printed before it. */
+/** Like `printAttributeSet`, but without the id. Pairs that could be parsed as part of the rule precede it. */
 export function setWordsWithoutId({ id, score, rule, values }: AttributeSet): string[] {
   const weight = score !== 0 || (!id && !rule) ? [`${printScore(score)}:`] : [];
   const rules = rule ? ["rule", ...printRule(rule)] : [];
