@@ -26,7 +26,7 @@ export interface ClusterManager extends Stack {
 }
 
 export function isClusterManager(stack: Stack): stack is ClusterManager {
-  return "coordinator" in stack;
+  return "dc" in stack;
 }
 
 /**
