@@ -38,7 +38,7 @@ export class Lab {
   readonly powerSwitch: PowerSwitch;
   private readonly machines = new Map<string, Machine>();
   private readonly closers: (() => Promise<void> | void)[] = [];
-  private readonly used: Record<AddressKind, number> = { node: 0, web: 0, client: 0, floating: 0 };
+  private readonly allocatedHosts: Record<AddressKind, number> = { node: 0, web: 0, client: 0, floating: 0 };
 
   private constructor(
     readonly network: LabNetwork,
@@ -64,14 +64,14 @@ export class Lab {
   }
 
   nextAddress(kind: AddressKind): string {
-    return `${SUBNET}.${FIRST_HOST[kind] + this.used[kind]++}`;
+    return `${SUBNET}.${FIRST_HOST[kind] + this.allocatedHosts[kind]++}`;
   }
 
   /** Adds a machine that is powered off. `links` is the number of interfaces (1 to 4), each on its own switch. */
   addMachine(name: string, kind: AddressKind, links = 1): Machine {
     if (this.machines.has(name)) throw new LabError(`machine ${name} already exists`);
     const disk = join(this.settings.directory, name);
-    const host = FIRST_HOST[kind] + this.used[kind]++;
+    const host = FIRST_HOST[kind] + this.allocatedHosts[kind]++;
     const addresses = SUBNETS.slice(0, links).map((subnet) => `${subnet}.${host}`);
     const { bootDelayMs } = this.settings;
     const onError = (error: Error) => this.errors.push(error);

@@ -27,7 +27,7 @@ export interface Bench {
 /** Prints one line of progress. */
 export type Log = (line: string) => void;
 
-/** Types the `values` argument of `run` by the names of the settings. */
+/** Defines a benchmark. The `values` argument of `run` is typed with one entry per setting. */
 export function defineBench<S extends Settings>(
   description: string,
   settings: S,

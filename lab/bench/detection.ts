@@ -30,46 +30,46 @@ export const detection = defineBench(
     const series: Series[] = [];
     const problems: string[] = [];
     for (const tokenMs of tokens) {
-      const { found, wrong } = await measureToken(lab, { tokenMs, size: nodes, repetitions }, log);
-      series.push(...found);
-      problems.push(...wrong);
+      const result = await measureToken(lab, { tokenMs, size: nodes, repetitions }, log);
+      series.push(...result.series);
+      problems.push(...result.problems);
     }
     return { series, problems };
   },
 );
 
-interface Trial {
+interface TrialSettings {
   readonly tokenMs: Millis;
   readonly size: number;
   readonly repetitions: number;
 }
 
-async function measureToken(lab: Lab, { tokenMs, size, repetitions }: Trial, log: Log) {
+async function measureToken(lab: Lab, { tokenMs, size, repetitions }: TrialSettings, log: Log) {
   const cluster = await Cluster.start(lab, { size, tokenMs, prefix: `t${tokenMs}-` });
   const watch = new ViewWatch(cluster.nodes);
   const times: Record<Role, Millis[]> = { DC: [], "not DC": [] };
   await watch.waitForAll(TIMEOUT_MS);
-  for (let turn = 0; turn < repetitions; turn++) {
+  for (let repetition = 0; repetition < repetitions; repetition++) {
     for (const role of ROLES) {
-      times[role].push(await measureDetection(cluster, watch, pickVictim(cluster, watch, role, turn), tokenMs));
+      times[role].push(await measureDetection(cluster, watch, pickVictim(cluster, watch, role, repetition), tokenMs));
       await watch.waitForAll(TIMEOUT_MS);
     }
-    log(`token ${tokenMs} ms: ${turn + 1} of ${repetitions}`);
+    log(`token ${tokenMs} ms: ${repetition + 1} of ${repetitions}`);
   }
   await watch.close();
   await Promise.all(cluster.nodes.map((node) => node.machine.cutPower()));
   return {
-    found: ROLES.map((role) => ({ label: `token ${tokenMs} ms, ${role}`, unit: "ms", values: times[role] })),
-    wrong: cluster.unexpectedExits.map(({ node, reason }) => `the daemon of ${node} exited unexpectedly: ${reason}`),
+    series: ROLES.map((role) => ({ label: `token ${tokenMs} ms, ${role}`, unit: "ms", values: times[role] })),
+    problems: cluster.unexpectedExits.map(({ node, reason }) => `the daemon of ${node} exited unexpectedly: ${reason}`),
   };
 }
 
 /** Reads the DC from the view id, which has the form `epoch@dc`. */
-function pickVictim(cluster: Cluster, watch: ViewWatch, role: Role, turn: number): NodeName {
+function pickVictim(cluster: Cluster, watch: ViewWatch, role: Role, repetition: number): NodeName {
   const names = cluster.nodes.map((node) => node.name);
   const dc = watch.latest(names[0] ?? "")?.view.split("@")[1] ?? "";
   const others = names.filter((name) => name !== dc);
-  return role === "DC" ? dc : (others[turn % others.length] ?? dc);
+  return role === "DC" ? dc : (others[repetition % others.length] ?? dc);
 }
 
 async function measureDetection(
@@ -82,9 +82,9 @@ async function measureDetection(
   const survivors = cluster.nodes.map((node) => node.name).filter((name) => name !== victim);
   await delay(tokenMs + Math.random() * tokenMs);
   const fromMs = monotonicMs();
-  const cut = machine.cutPower();
-  await watch.waitFor(`a view without ${victim}`, () => watch.agree(survivors), TIMEOUT_MS);
-  await cut;
+  const powerCut = machine.cutPower();
+  await watch.waitFor(`a view without ${victim}`, () => watch.shareView(survivors), TIMEOUT_MS);
+  await powerCut;
   await machine.powerOn();
   return Math.max(...survivors.map((name) => watch.latest(name)?.atMs ?? 0)) - fromMs;
 }

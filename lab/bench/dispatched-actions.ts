@@ -1,8 +1,8 @@
 /**
- * Reads the start and stop actions that the DCs have dispatched from the daemons' logs. Each appears once, because only
- * the DC logs it. Monitors are ignored.
+ * Reads the dispatched start and stop actions from the daemons' logs. Each action appears once, because only the DC
+ * logs it. Monitors are ignored.
  *
- * Callers leave out fence devices: their started state is kept in memory, so a restarted daemon starts them again.
+ * Do not pass fence devices: their started state is kept in memory, so a restarted daemon starts them again.
  */
 import { readFileSync } from "node:fs";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";

@@ -14,7 +14,7 @@ import { defineBench } from "./bench.js";
 
 const TIMEOUT_MS: Millis = 60_000;
 const BETWEEN_MOVES_MS: Millis = 1500;
-const QUIET_MS: Millis = 5000;
+const BASELINE_MS: Millis = 5000;
 
 export const handover = defineBench(
   "planned moves of an address under load: failed requests, broken connections, added latency",
@@ -23,7 +23,7 @@ export const handover = defineBench(
     rate: { description: "new connections per second, one request each", defaults: [1000], min: 1, max: 20_000 },
     held: { description: "number of long-lived connections", defaults: [100], min: 1, max: 10_000 },
   },
-  async (lab, { moves: [moves = 0], rate: [rate = 0], held: [count = 0] }, log) => {
+  async (lab, { moves: [moves = 0], rate: [rate = 0], held: [connectionCount = 0] }, log) => {
     const cluster = await Cluster.start(lab, { size: 2, twoNode: true });
     const machine = await lab.startClient("client");
     const names = cluster.nodes.map(({ name }) => name);
@@ -31,13 +31,13 @@ export const handover = defineBench(
     let holder = activeNode(await cluster.waitUntilSettled(TIMEOUT_MS), "vip");
     const load = { machine, host: SITE_ADDRESS, port: 80, rate, keepAlive: 0 };
 
-    const endQuiet = startLoad(load);
-    await delay(QUIET_MS);
-    const quiet = await endQuiet();
-    log(`without moves: slowest request ${Math.round(quiet.worstMs)} ms`);
+    const stopBaseline = startLoad(load);
+    await delay(BASELINE_MS);
+    const baseline = await stopBaseline();
+    log(`without moves: slowest request ${Math.round(baseline.worstMs)} ms`);
 
-    const held = await HeldConnections.open(machine, count, 80, [SITE_ADDRESS]);
-    const endLoad = startLoad(load);
+    const connections = await HeldConnections.open(machine, connectionCount, 80, [SITE_ADDRESS]);
+    const stopLoad = startLoad(load);
     const durations: Millis[] = [];
     for (let move = 1; move <= moves; move++) {
       await delay(BETWEEN_MOVES_MS);
@@ -47,23 +47,33 @@ export const handover = defineBench(
       await cluster.waitFor(`vip is on ${target}`, (model) => activeNode(model, "vip") === target, TIMEOUT_MS);
       durations.push(monotonicMs() - fromMs);
       holder = target;
-      log(`move ${move} of ${moves}, to ${target}: ${held.ends.length} of ${count} held connections broken`);
+      log(
+        `move ${move} of ${moves}, to ${target}: ${connections.closedConnections.length} of ${connectionCount} held connections broken`,
+      );
     }
     await delay(BETWEEN_MOVES_MS);
-    const result = await endLoad();
-    const slowestHeld = await held.close();
+    const result = await stopLoad();
+    const slowestHeldMs = await connections.close();
 
     const { sent, failed, firstError, seconds } = result;
     const problems = [
       ...(failed > 0 ? [`${failed} of ${sent} requests failed: ${firstError}`] : []),
-      ...(held.ends.length > 0 ? [`${held.ends.length} of ${count} connections broke: ${held.ends[0]?.reason}`] : []),
+      ...(connections.closedConnections.length > 0
+        ? [
+            `${connections.closedConnections.length} of ${connectionCount} connections broke: ${connections.closedConnections[0]?.reason}`,
+          ]
+        : []),
     ];
     const series = [
       { label: `requests at ${Math.round(sent / seconds)}/s: failed`, unit: `of ${sent}`, values: [failed] },
-      { label: "held connections: broken", unit: `of ${count}`, values: [held.ends.length] },
-      { label: "slowest request without moves", unit: "ms", values: [quiet.worstMs] },
+      {
+        label: "held connections: broken",
+        unit: `of ${connectionCount}`,
+        values: [connections.closedConnections.length],
+      },
+      { label: "slowest request without moves", unit: "ms", values: [baseline.worstMs] },
       { label: "slowest request with moves", unit: "ms", values: [result.worstMs] },
-      { label: "slowest response on a held connection", unit: "ms", values: [slowestHeld] },
+      { label: "slowest response on a held connection", unit: "ms", values: [slowestHeldMs] },
       { label: "duration of a move", unit: "ms", values: durations },
     ];
     return { series, problems };

@@ -15,12 +15,12 @@ import { defineBench } from "./bench.js";
 import { dummyResources } from "./resources.js";
 import type { Series } from "./series.js";
 
-const PROBE = new URL("../programs/loop-delay.js", import.meta.url);
-const FLOOD = fileURLToPath(new URL("../programs/ipc-flood.js", import.meta.url));
+const DELAY_PROBE = new URL("../programs/loop-delay.js", import.meta.url);
+const FLOOD_PROGRAM = fileURLToPath(new URL("../programs/ipc-flood.js", import.meta.url));
 const GOAL_MS = 50;
 const TIMEOUT_MS = 180_000;
-/** Long enough for the probe's last report and for deferred writes. */
-const AFTERMATH_MS = 2000;
+/** The wait after each phase, long enough for the probe's last report and for deferred disk writes. */
+const TRAILING_WAIT_MS = 2000;
 
 export const heartbeat = defineBench(
   `worst heartbeat delay with a large configuration, many revisions and a flooded socket (goal: ${GOAL_MS} ms)`,
@@ -30,12 +30,12 @@ export const heartbeat = defineBench(
     token: { description: "token timeout in ms", defaults: [1000], min: 100, max: 60_000 },
   },
   async (lab, { resources: [resources = 0], revisions: [revisions = 0], token: [tokenMs] }, log) => {
-    process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ""} --import=${PROBE}`;
+    process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ""} --import=${DELAY_PROBE}`;
     const cluster = await Cluster.start(lab, { size: 3, tokenMs });
     const dc = cluster.node((await cluster.waitUntilSettled()).state.self);
     const follower = cluster.nodes.find((node) => node !== dc) ?? dc;
     const flood = dc.machine.spawn(
-      [process.execPath, FLOOD, "/run/quorate/quorated.ro.sock"],
+      [process.execPath, FLOOD_PROGRAM, "/run/quorate/quorated.ro.sock"],
       ["pipe", "pipe", "inherit"],
     );
     const series: Series[] = [];
@@ -43,18 +43,18 @@ export const heartbeat = defineBench(
       const since = Date.now();
       await work();
       await cluster.waitUntilSettled(TIMEOUT_MS);
-      await delay(AFTERMATH_MS);
+      await delay(TRAILING_WAIT_MS);
       const values = cluster.nodes.map((node) => worstDelay(node, since));
       log(`${label}: ${values.join(", ")} ms in ${Math.round((Date.now() - since) / 1000)} s`);
       series.push({ label: `${label}, worst per node`, unit: "ms", values });
     };
     const names = cluster.nodes.map(({ name }) => name);
-    const missed = Math.min(revisions, HISTORY_LIMIT);
+    const missedRevisions = Math.min(revisions, HISTORY_LIMIT);
     await measure(`${resources} resources started`, () => cluster.load(dummyResources(lab, names, resources)));
     await measure(`${revisions} revisions`, () => writeRevisions(dc, revisions));
-    await measure(`a node leaves and catches up on ${missed} more`, async () => {
+    await measure(`a node leaves and catches up on ${missedRevisions} more`, async () => {
       await follower.stopDaemon(TIMEOUT_MS);
-      await writeRevisions(dc, missed);
+      await writeRevisions(dc, missedRevisions);
       follower.startDaemon();
       await cluster.waitUntilSettled(TIMEOUT_MS);
       await awaitSameHistory(dc, follower);
@@ -99,7 +99,7 @@ async function readVersions(node: LabNode): Promise<string> {
   return JSON.stringify(response.revisions.map(({ version }) => version));
 }
 
-/** `since` is wall-clock time. */
+/** Returns the longest event loop delay, in ms, that the node has logged since the wall-clock time `since`. */
 function worstDelay({ logFile }: LabNode, since: number): number {
   const reports = [...readFileSync(logFile, "utf8").matchAll(/loop-delay (\d+) ([\d.]+)/g)];
   const delays = reports.filter(([, time]) => Number(time) >= since).map(([, , ms]) => Number(ms));

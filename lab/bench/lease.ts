@@ -19,25 +19,25 @@ const TIMEOUT_MS: Millis = 60_000;
 
 interface Fault {
   readonly label: string;
-  begin(lab: Lab, holder: LabNode): Promise<void>;
-  end(lab: Lab, holder: LabNode): Promise<void>;
+  inject(lab: Lab, holder: LabNode): Promise<void>;
+  undo(lab: Lab, holder: LabNode): Promise<void>;
 }
 
 const FAULTS: readonly Fault[] = [
   {
     label: "power cut",
-    begin: (_, { machine }) => machine.cutPower(),
-    end: (_, { machine }) => machine.powerOn(),
+    inject: (_, { machine }) => machine.cutPower(),
+    undo: (_, { machine }) => machine.powerOn(),
   },
   {
     label: "daemon frozen",
-    begin: async (_, holder) => void holder.signalDaemon("SIGSTOP"),
-    end: async (_, holder) => void holder.signalDaemon("SIGCONT"),
+    inject: async (_, holder) => void holder.signalDaemon("SIGSTOP"),
+    undo: async (_, holder) => void holder.signalDaemon("SIGCONT"),
   },
   {
     label: "cable unplugged",
-    begin: ({ network }, { machine }) => network.unplug(machine.port(0)),
-    end: ({ network }, { machine }) => network.plug(machine.port(0)),
+    inject: ({ network }, { machine }) => network.unplug(machine.port(0)),
+    undo: ({ network }, { machine }) => network.plug(machine.port(0)),
   },
 ];
 
@@ -49,18 +49,18 @@ export const lease = defineBench(
     token: { description: "token timeout in ms", defaults: [1000], min: 200, max: 60_000 },
   },
   async (lab, { nodes: [size = 3], repetitions: [repetitions = 0], token: [tokenMs = 1000] }, log) => {
-    const cluster = await start(lab, size, tokenMs);
+    const cluster = await startCluster(lab, size, tokenMs);
     const prober = lab.startProber({ machine: await lab.startClient("client"), host: SITE_ADDRESS, port: SITE_PORT });
     await cluster.load(leasedSite());
     await prober.firstSuccess(0, TIMEOUT_MS);
     const machines = cluster.nodes.map(({ machine }) => machine);
     const watch = lab.watchAddress(SITE_ADDRESS, machines);
     const series = FAULTS.map(({ label }) => ({ label: `${label}, downtime`, unit: "ms", values: [] as Millis[] }));
-    for (let turn = 1; turn <= repetitions; turn++) {
-      for (const [at, fault] of FAULTS.entries()) {
-        series[at]?.values.push(await runFault(lab, cluster, prober, fault));
+    for (let repetition = 1; repetition <= repetitions; repetition++) {
+      for (const [index, fault] of FAULTS.entries()) {
+        series[index]?.values.push(await runFault(lab, cluster, prober, fault));
       }
-      log(`${turn} of ${repetitions}: ${watch.conflicts.length} samples found two holders`);
+      log(`${repetition} of ${repetitions}: ${watch.conflicts.length} samples found two holders`);
       await resetFlapDamping(machines);
       await prober.firstSuccess(monotonicMs(), TIMEOUT_MS);
     }
@@ -69,7 +69,7 @@ export const lease = defineBench(
   },
 );
 
-async function start(lab: Lab, size: number, tokenMs: Millis): Promise<Cluster> {
+async function startCluster(lab: Lab, size: number, tokenMs: Millis): Promise<Cluster> {
   if (size > 2) return Cluster.start(lab, { size, tokenMs });
   const witness = new LabWitness(lab.addMachine("witness", "web"));
   const { address } = witness.machine;
@@ -85,12 +85,12 @@ async function resetFlapDamping(machines: readonly Machine[]): Promise<void> {
   await Promise.all(machines.map((machine) => machine.powerOn()));
 }
 
-async function runFault(lab: Lab, cluster: Cluster, prober: Prober, { begin, end }: Fault): Promise<Millis> {
+async function runFault(lab: Lab, cluster: Cluster, prober: Prober, { inject, undo }: Fault): Promise<Millis> {
   const holder = cluster.node(activeNode(await cluster.waitUntilSettled(TIMEOUT_MS), "vip") ?? "");
   // Inject the fault at a random phase of the lease renewals and heartbeats.
   await delay(Math.random() * 1000);
   const fromMs = monotonicMs();
-  await begin(lab, holder);
+  await inject(lab, holder);
   const isServedElsewhere = (node: string | undefined) => node !== undefined && node !== holder.name;
   await cluster.waitFor(
     `a node other than ${holder.name} serves`,
@@ -98,6 +98,6 @@ async function runFault(lab: Lab, cluster: Cluster, prober: Prober, { begin, end
     TIMEOUT_MS,
   );
   const { downtimeMs } = await prober.measure({ fromMs, toMs: monotonicMs() });
-  await end(lab, holder);
+  await undo(lab, holder);
   return downtimeMs;
 }

@@ -40,7 +40,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   heartbeat,
   "second-outage": secondOutage,
 };
-const DIRECTORY = "QUORATE_BENCH_DIRECTORY";
+const DIRECTORY_VARIABLE = "QUORATE_BENCH_DIRECTORY";
 const GRACE_MS = 5000;
 const EXIT_TERMINATED = 128 + 15;
 
@@ -51,7 +51,7 @@ async function launch(options: BenchOptions): Promise<number> {
     return 1;
   }
   const directory = mkdtempSync(join(tmpdir(), "quorate-bench-"));
-  const env = { [DIRECTORY]: directory };
+  const env = { [DIRECTORY_VARIABLE]: directory };
   const code = await runIsolated(fileURLToPath(import.meta.url), process.argv.slice(2), { env, graceMs: GRACE_MS });
   if (code === 0 && !options.keepLogs) rmSync(directory, { recursive: true, force: true });
   else console.log(`logs: ${directory}`);
@@ -62,29 +62,29 @@ async function measure(options: BenchOptions, directory: string): Promise<number
   onShutdownRequest(() => process.exit(EXIT_TERMINATED));
   const lab = await Lab.open({ directory });
   try {
-    const findings = await options.bench.run(lab, options.values, (line) => console.log(`  ${line}`));
-    const problems = [...findings.problems, ...lab.errors.map((error) => error.message)];
-    report(options, { ...findings, problems });
+    const result = await options.bench.run(lab, options.values, (line) => console.log(`  ${line}`));
+    const problems = [...result.problems, ...lab.errors.map((error) => error.message)];
+    reportResults(options, { ...result, problems });
     return problems.length === 0 ? 0 : 1;
   } finally {
     await lab.close();
   }
 }
 
-function report({ name, values, json }: BenchOptions, { series, problems }: BenchResult): void {
+function reportResults({ name, values, json }: BenchOptions, { series, problems }: BenchResult): void {
   const settings = Object.entries(values).map(([option, numbers]) => `${option} ${numbers.join(",")}`);
   console.log([`${name}: ${settings.join(", ")}`, ...formatTable(series)].join("\n"));
   for (const problem of problems) console.error(`FAILED: ${problem}`);
   if (json === undefined) return;
   const machine = { node: process.version, processors: availableParallelism() };
-  const figures = series.map((one) => ({ ...one, ...summarize(one.values) }));
-  const text = JSON.stringify({ bench: name, values, machine, series: figures, problems }, undefined, 2);
+  const summaries = series.map((entry) => ({ ...entry, ...summarize(entry.values) }));
+  const text = JSON.stringify({ bench: name, values, machine, series: summaries, problems }, undefined, 2);
   writeFileSync(resolve(json), `${text}\n`);
 }
 
 const options = parseOrExit((args) => parseOptions(args, BENCHES));
-const running = insideLab() ? measure(options, process.env[DIRECTORY] ?? "") : launch(options);
-const code = await running.catch((error: unknown) => {
+const exitCode = insideLab() ? measure(options, process.env[DIRECTORY_VARIABLE] ?? "") : launch(options);
+const code = await exitCode.catch((error: unknown) => {
   if (!(error instanceof LabError)) throw error;
   console.error(`FAILED: ${error.message}`);
   return 1;

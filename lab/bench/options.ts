@@ -12,7 +12,7 @@ export interface BenchOptions {
   readonly keepLogs: boolean;
 }
 
-/** scripts/bench.sh dispatches these two to separate programs. */
+/** Help text for the two benchmarks that scripts/bench.sh runs as separate programs. */
 const OTHER_BENCHES = `
 Benchmarks with their own options:
   scheduler    compare our crm_simulate with Pacemaker's

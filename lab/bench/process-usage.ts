@@ -16,8 +16,8 @@ export function readUsage(pid: number): Usage {
   // Fields 14 and 15: utime and stime.
   const [user, system] = statFields(pid)?.slice(11, 13) ?? [];
   return {
-    residentBytes: kibibytes(status, "VmRSS"),
-    peakResidentBytes: kibibytes(status, "VmHWM"),
+    residentBytes: readBytesField(status, "VmRSS"),
+    peakResidentBytes: readBytesField(status, "VmHWM"),
     cpuMs: (Number(user) + Number(system)) * TICK_MS,
   };
 }
@@ -25,21 +25,21 @@ export function readUsage(pid: number): Usage {
 /** Returns the user and system time of a process and its reaped children, or 0 if it has exited. */
 export function cpuMsWithChildren(pid: number): number {
   const counters = statFields(pid)?.slice(11, 15) ?? [];
-  return counters.reduce((all, each) => all + Number(each) * TICK_MS, 0);
+  return counters.reduce((total, each) => total + Number(each) * TICK_MS, 0);
 }
 
 /** Returns the memory of a process, or 0 if it has exited. `Rss` counts shared pages fully, `Pss` proportionally. */
 export function memoryBytes(pid: number, measure: "Rss" | "Pss"): number {
   const text = readIfExists(`/proc/${pid}/smaps_rollup`);
-  return text === undefined ? 0 : kibibytes(text, measure);
+  return text === undefined ? 0 : readBytesField(text, measure);
 }
 
 /** Returns the voluntary context switches of all threads of a process, or 0 if it has exited. */
 export function wakeUps(pid: number): number {
   const threads = unlessExited(() => readdirSync(`/proc/${pid}/task`)) ?? [];
-  return threads.reduce((all, thread) => {
+  return threads.reduce((total, thread) => {
     const status = readIfExists(`/proc/${pid}/task/${thread}/status`) ?? "";
-    return all + Number(/^voluntary_ctxt_switches:\s*(\d+)$/m.exec(status)?.[1] ?? 0);
+    return total + Number(/^voluntary_ctxt_switches:\s*(\d+)$/m.exec(status)?.[1] ?? 0);
   }, 0);
 }
 
@@ -64,7 +64,7 @@ function unlessExited<T>(read: () => T): T | undefined {
   }
 }
 
-function kibibytes(status: string, name: string): number {
+function readBytesField(status: string, name: string): number {
   return Number(new RegExp(`^${name}:\\s*(\\d+) kB$`, "m").exec(status)?.[1]) * 1024;
 }
 

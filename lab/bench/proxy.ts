@@ -23,7 +23,7 @@ import type { Series } from "./series.js";
 
 const WEB_SERVER = fileURLToPath(new URL("../programs/web-server.js", import.meta.url));
 const TIMEOUT_MS: Millis = 60_000;
-const TOO_LATE_MS: Millis = 1000;
+const MAX_GENERATOR_STALL_MS: Millis = 1000;
 const BETWEEN_EDITS_MS: Millis = 3000;
 const PROXIES = ["haproxy", "nginx"] as const;
 type Proxy = (typeof PROXIES)[number];
@@ -41,24 +41,26 @@ export const proxy = defineBench(
       max: 1000,
     },
   },
-  async (lab, { kills: [kills = 0], reloads: [reloads = 0], rate: [rate = 0], kept }, log) => {
+  async (lab, { kills: [kills = 0], reloads: [reloads = 0], rate: [rate = 0], kept: keepAliveCounts }, log) => {
     const cluster = await Cluster.start(lab, { size: 2, twoNode: true });
     const client = await lab.startClient("client");
     const series: Series[] = [];
     const problems: string[] = [];
     for (const name of PROXIES) {
-      const trial = await Trial.begin({ lab, cluster, client, name, log });
+      const trial = await ProxyTrial.begin({ lab, cluster, client, name, log });
       series.push({ label: `${name} kill to first response`, unit: "ms", values: await trial.measureKills(kills) });
-      for (const connections of reloads > 0 ? kept : []) {
+      for (const connections of reloads > 0 ? keepAliveCounts : []) {
         const { sent, failed, firstError, seconds, lateMs } = await trial.measureReloads(reloads, rate, connections);
         const kind = connections > 0 ? `${connections} keep-alive connections` : "no keep-alive";
         const label = `${name} reloaded ${reloads} times, ${kind}, ${Math.round(sent / seconds)}/s`;
         series.push({ label: `${label}: failed`, unit: `of ${sent}`, values: [failed] });
         // nginx closes idle connections on a reload, so a request that was just sent on one is lost.
         if (failed === 0 || (name === "nginx" && connections > 0)) continue;
-        const late =
-          lateMs > TOO_LATE_MS ? ` (possibly because the load generator stalled for ${Math.round(lateMs)} ms)` : "";
-        problems.push(`${label}: ${failed} failed: ${firstError}${late}`);
+        const stallNote =
+          lateMs > MAX_GENERATOR_STALL_MS
+            ? ` (possibly because the load generator stalled for ${Math.round(lateMs)} ms)`
+            : "";
+        problems.push(`${label}: ${failed} failed: ${firstError}${stallNote}`);
       }
       await trial.end();
     }
@@ -74,7 +76,7 @@ interface TrialContext {
   readonly log: Log;
 }
 
-class Trial {
+class ProxyTrial {
   private generation = 0;
 
   private constructor(
@@ -82,9 +84,12 @@ class Trial {
     private readonly prober: Prober,
   ) {}
 
-  static async begin(context: TrialContext): Promise<Trial> {
+  static async begin(context: TrialContext): Promise<ProxyTrial> {
     const { lab, cluster, client } = context;
-    const trial = new Trial(context, lab.startProber({ machine: client, host: SITE_ADDRESS, port: 80, rate: 500 }));
+    const trial = new ProxyTrial(
+      context,
+      lab.startProber({ machine: client, host: SITE_ADDRESS, port: 80, rate: 500 }),
+    );
     trial.configure();
     await cluster.load(trial.resources());
     if (!(await trial.prober.firstSuccess(monotonicMs(), TIMEOUT_MS))) throw new Error(`${context.name} never served`);
@@ -102,37 +107,37 @@ class Trial {
     await this.context.cluster.waitUntilSettled(TIMEOUT_MS);
   }
 
-  async measureKills(times: number): Promise<Millis[]> {
+  async measureKills(count: number): Promise<Millis[]> {
     const values: Millis[] = [];
-    while (values.length < times) {
+    while (values.length < count) {
       const { machine } = await this.proxyNode();
       await delay(1000 + Math.random() * 1000);
       const fromMs = monotonicMs();
       // Kill the process group. Killing by name would also hit the agent, which has the same name.
       await machine.runOrFail(["sh", "-c", `kill -s KILL -- -$(cat /run/proxy/${this.context.name}.pid)`]);
       const failure = await this.prober.firstFailure(fromMs, TIMEOUT_MS);
-      const good = failure && (await this.prober.firstSuccess(failure.sentMs, TIMEOUT_MS));
-      if (!good) throw new Error(`${this.context.name} did not ${failure ? "come back" : "die"}`);
-      values.push(good.endedMs - fromMs);
+      const firstSuccess = failure && (await this.prober.firstSuccess(failure.sentMs, TIMEOUT_MS));
+      if (!firstSuccess) throw new Error(`${this.context.name} did not ${failure ? "come back" : "die"}`);
+      values.push(firstSuccess.endedMs - fromMs);
       this.context.log(
-        `${this.context.name}: kill ${values.length} of ${times}: ${Math.round(good.endedMs - fromMs)} ms`,
+        `${this.context.name}: kill ${values.length} of ${count}: ${Math.round(firstSuccess.endedMs - fromMs)} ms`,
       );
       await this.context.cluster.waitUntilSettled(TIMEOUT_MS);
     }
     return values;
   }
 
-  async measureReloads(times: number, rate: number, connections: number): Promise<LoadResult> {
+  async measureReloads(count: number, rate: number, connections: number): Promise<LoadResult> {
     const { client, name, log } = this.context;
-    const end = startLoad({ machine: client, host: SITE_ADDRESS, port: 80, rate, keepAlive: connections });
+    const stopLoad = startLoad({ machine: client, host: SITE_ADDRESS, port: 80, rate, keepAlive: connections });
     await delay(1000);
-    for (let edit = 1; edit <= times; edit++) {
+    for (let edit = 1; edit <= count; edit++) {
       this.configure();
       await this.waitForReload();
-      log(`${name}, ${connections} keep-alive connections: reload ${edit} of ${times}`);
+      log(`${name}, ${connections} keep-alive connections: reload ${edit} of ${count}`);
       await delay(BETWEEN_EDITS_MS);
     }
-    return end();
+    return stopLoad();
   }
 
   /** Writes a configuration with a new response body to every node. */
@@ -148,7 +153,7 @@ class Trial {
 
   private async waitForReload(): Promise<void> {
     const url = `http://${SITE_ADDRESS}/load`;
-    for (const end = monotonicMs() + TIMEOUT_MS; monotonicMs() < end; await delay(100)) {
+    for (const deadline = monotonicMs() + TIMEOUT_MS; monotonicMs() < deadline; await delay(100)) {
       const { stdout } = await this.context.client.run(["curl", "-s", "-m", "1", url]);
       if (stdout.trim() === `word-${this.generation}`) return;
     }

@@ -1,8 +1,9 @@
 /**
- * Runs fence races between two nodes, and checks that exactly one node wins and that no second fencing action follows.
+ * Runs fencing races between two nodes, and checks that exactly one node wins and that no second fencing action
+ * follows.
  *
  * If the active node loses power or is unplugged, the passive node must win. If only the link between the two is cut
- * and clients still reach both, the active node should win, because nothing has to move.
+ * and clients still reach both, the active node should win, because then no resource has to move.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../src/core/model/duration.js";
@@ -21,17 +22,17 @@ const POLL_MS: Millis = 5;
 interface Fault {
   readonly label: string;
   readonly shouldWin: "active" | "passive";
-  begin(lab: Lab, active: Machine, passive: Machine): Promise<void>;
+  inject(lab: Lab, active: Machine, passive: Machine): Promise<void>;
 }
 
 const FAULTS: readonly Fault[] = [
-  { label: "power cut", shouldWin: "passive", begin: (_, active) => active.cutPower() },
+  { label: "power cut", shouldWin: "passive", inject: (_, active) => active.cutPower() },
   {
     label: "link between nodes cut",
     shouldWin: "active",
-    begin: ({ network }, active, passive) => network.block(active.port(0), passive.port(0)),
+    inject: ({ network }, active, passive) => network.block(active.port(0), passive.port(0)),
   },
-  { label: "cable unplugged", shouldWin: "passive", begin: ({ network }, active) => network.unplug(active.port(0)) },
+  { label: "cable unplugged", shouldWin: "passive", inject: ({ network }, active) => network.unplug(active.port(0)) },
 ];
 
 export const race = defineBench(
@@ -70,7 +71,7 @@ async function runRace(lab: Lab, cluster: Cluster, prober: Prober, fault: Fault,
   const before = bootIds(cluster);
   await delay(Math.random() * tokenMs);
   const fromMs = monotonicMs();
-  await fault.begin(lab, cluster.node(active).machine, cluster.node(passive).machine);
+  await fault.inject(lab, cluster.node(active).machine, cluster.node(passive).machine);
   await waitForFencing(cluster, before);
   await lab.network.heal();
   await cluster.waitUntilSettled(TIMEOUT_MS);

@@ -34,10 +34,10 @@ export const resources = defineBench(
       const trial = new Trial(lab, cluster, count);
       const started: Millis[] = [];
       const recovered: Millis[] = [];
-      for (let turn = 0; turn < repetitions; turn++) {
+      for (let repetition = 0; repetition < repetitions; repetition++) {
         started.push(await trial.startAll());
-        recovered.push(await trial.loseNode(turn));
-        log(`${count} resources, ${turn + 1} of ${repetitions}: ${started.at(-1)} ms, ${recovered.at(-1)} ms`);
+        recovered.push(await trial.loseNode(repetition));
+        log(`${count} resources, ${repetition + 1} of ${repetitions}: ${started.at(-1)} ms, ${recovered.at(-1)} ms`);
       }
       series.push(
         { label: `${count}: commit to all started`, unit: "ms", values: started },
@@ -79,11 +79,11 @@ class Trial {
     const entries = await this.journal(since);
     this.overheads.push(...operationOverheads(entries));
     const committed = findEventTime(entries, ({ kind }) => kind === "revision");
-    return (await this.lastStart(committed)) - committed;
+    return (await this.lastStartTime(committed)) - committed;
   }
 
-  async loseNode(turn: number): Promise<Millis> {
-    const victim = this.names[turn % this.names.length] ?? "";
+  async loseNode(repetition: number): Promise<Millis> {
+    const victim = this.names[repetition % this.names.length] ?? "";
     const since = Date.now();
     await this.cluster.node(victim).machine.cutPower();
     await this.cluster.waitFor(`${victim} is fenced`, ({ state }) => {
@@ -94,11 +94,11 @@ class Trial {
     await this.waitUntilAllRun();
     const isFenced = (event: JournalEntry["event"]) => event.kind === "fencing" && event.record.state === "succeeded";
     const fencedAt = findEventTime(await this.journal(since), isFenced);
-    return (await this.lastStart(fencedAt)) - fencedAt;
+    return (await this.lastStartTime(fencedAt)) - fencedAt;
   }
 
   /** Returns the wall-clock time of the last start. All lab machines share one clock. */
-  private async lastStart(since: number): Promise<number> {
+  private async lastStartTime(since: number): Promise<number> {
     const { state } = await this.cluster.waitUntilSettled(TIMEOUT_MS);
     const records = Object.values(state.status.nodes).flatMap(({ operations }) => Object.values(operations));
     const starts = records.filter(({ resource, operation }) => operation === "start" && resource.startsWith("d"));
@@ -108,15 +108,15 @@ class Trial {
   }
 
   private async waitUntilAllRun(): Promise<void> {
-    const runs = (model: StatusModel) => dummyIds(this.count).every((id) => activeNode(model, id) !== undefined);
-    await this.cluster.waitFor("all resources are started", runs, TIMEOUT_MS);
+    const allRunning = (model: StatusModel) => dummyIds(this.count).every((id) => activeNode(model, id) !== undefined);
+    await this.cluster.waitFor("all resources are started", allRunning, TIMEOUT_MS);
     await this.cluster.waitUntilSettled(TIMEOUT_MS);
   }
 
   /** Reads the DC's journal. */
   private async journal(since: number): Promise<readonly JournalEntry[]> {
     const { state } = await this.cluster.waitUntilSettled(TIMEOUT_MS);
-    for (const end = monotonicMs() + TIMEOUT_MS; monotonicMs() < end; ) {
+    for (const deadline = monotonicMs() + TIMEOUT_MS; monotonicMs() < deadline; ) {
       // Retry, because a busy DC may not respond in time.
       const entries = await this.cluster.node(state.dc ?? "").journal(since);
       if (entries) return entries;
@@ -131,8 +131,8 @@ function operationOverheads(entries: readonly JournalEntry[]): readonly Millis[]
     if (event.kind === "ordered")
       for (const { resource, operation } of event.actions) dispatchedAt.set(`${resource} ${operation}`, time);
     if (event.kind !== "operation" || event.operation !== "start") return [];
-    const from = dispatchedAt.get(`${event.resource} start`);
-    return from === undefined ? [] : [time - from - event.execMs];
+    const dispatchTime = dispatchedAt.get(`${event.resource} start`);
+    return dispatchTime === undefined ? [] : [time - dispatchTime - event.execMs];
   });
 }
 

@@ -18,7 +18,7 @@ import { readDispatchedActions } from "./dispatched-actions.js";
 import { ViewWatch } from "./view-watch.js";
 
 const TIMEOUT_MS: Millis = 60_000;
-const SERVICE = ["vip", "web"] as const;
+const SERVICE_RESOURCES = ["vip", "web"] as const;
 
 export const restart = defineBench(
   "a daemon is killed and restarted by its supervisor without affecting the service",
@@ -31,15 +31,15 @@ export const restart = defineBench(
   async (lab, { repetitions: [repetitions = 0], token: [tokenMs], delay: [restartMs], nodes: [size] }, log) => {
     const cluster = await Cluster.start(lab, { size, tokenMs, restartMs });
     const watch = new ViewWatch(cluster.nodes);
-    const prober = await serve(lab, cluster, watch);
+    const prober = await startService(lab, cluster, watch);
     const before = await cluster.waitUntilSettled(TIMEOUT_MS);
-    const actionCount = readDispatchedActions(SERVICE, cluster.nodes).length;
+    const actionCount = readDispatchedActions(SERVICE_RESOURCES, cluster.nodes).length;
     const fromMs = monotonicMs();
     const times: Millis[] = [];
-    for (let turn = 0; turn < repetitions; turn++) {
-      const victim = pickVictim(await cluster.waitUntilSettled(TIMEOUT_MS), turn);
+    for (let repetition = 0; repetition < repetitions; repetition++) {
+      const victim = pickVictim(await cluster.waitUntilSettled(TIMEOUT_MS), repetition);
       times.push(await killAndWait(cluster, watch, victim));
-      log(`${turn + 1} of ${repetitions}: ${victim} is back after ${Math.round(times.at(-1) ?? 0)} ms`);
+      log(`${repetition + 1} of ${repetitions}: ${victim} is back after ${Math.round(times.at(-1) ?? 0)} ms`);
     }
     const after = await cluster.waitUntilSettled(TIMEOUT_MS);
     const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
@@ -51,7 +51,7 @@ export const restart = defineBench(
         { label: "longest gap between responses", unit: "ms", values: [outage.downtimeMs] },
       ],
       problems: [
-        ...(readDispatchedActions(SERVICE, cluster.nodes).length > actionCount ? formatActions(cluster) : []),
+        ...(readDispatchedActions(SERVICE_RESOURCES, cluster.nodes).length > actionCount ? formatActions(cluster) : []),
         ...fencingProblems(before, after),
         ...(outage.failed > 0 ? [`${outage.failed} requests failed: ${outage.firstError}`] : []),
       ],
@@ -59,7 +59,7 @@ export const restart = defineBench(
   },
 );
 
-async function serve(lab: Lab, cluster: Cluster, watch: ViewWatch): Promise<Prober> {
+async function startService(lab: Lab, cluster: Cluster, watch: ViewWatch): Promise<Prober> {
   const client = await lab.startClient("client");
   const prober = lab.startProber({ machine: client, host: SITE_ADDRESS, port: SITE_PORT });
   const names = cluster.nodes.map((node) => node.name);
@@ -70,12 +70,12 @@ async function serve(lab: Lab, cluster: Cluster, watch: ViewWatch): Promise<Prob
 }
 
 /** Rotates between the active node, the DC and another node. */
-export function pickVictim(model: StatusModel, turn: number): NodeName {
+export function pickVictim(model: StatusModel, repetition: number): NodeName {
   const names = Object.keys(model.state.layout.nodes);
   const serving = activeNode(model, "web") ?? "";
   const { dc = "" } = model.state;
   const others = names.filter((name) => name !== serving && name !== dc);
-  return [serving, dc, others[turn % others.length] ?? dc][turn % 3] ?? dc;
+  return [serving, dc, others[repetition % others.length] ?? dc][repetition % 3] ?? dc;
 }
 
 /** Kills the daemon and returns the time until all nodes share a view that includes its replacement. */
@@ -85,19 +85,19 @@ export async function killAndWait(cluster: Cluster, watch: ViewWatch, victim: No
   const before = incarnation();
   const fromMs = monotonicMs();
   cluster.node(victim).signalDaemon("SIGKILL");
-  const hasRejoined = () => incarnation() !== before && watch.agree(names);
+  const hasRejoined = () => incarnation() !== before && watch.shareView(names);
   await watch.waitFor(`${victim} has rejoined`, hasRejoined, TIMEOUT_MS);
   return Math.max(...names.map((name) => watch.latest(name)?.atMs ?? 0)) - fromMs;
 }
 
 function formatActions(cluster: Cluster): readonly string[] {
-  const lines = readDispatchedActions(SERVICE, cluster.nodes).map(({ node, text }) => `  ${node} ${text}`);
+  const lines = readDispatchedActions(SERVICE_RESOURCES, cluster.nodes).map(({ node, text }) => `  ${node} ${text}`);
   return ["resources were started or stopped after the initial start:", ...lines];
 }
 
 function fencingProblems(before: StatusModel, after: StatusModel): readonly string[] {
   return Object.keys(after.state.layout.nodes).flatMap((node) => {
-    const times = fenceCount(after, node) - fenceCount(before, node);
-    return times > 0 ? [`${node} was fenced ${times} times`] : [];
+    const count = fenceCount(after, node) - fenceCount(before, node);
+    return count > 0 ? [`${node} was fenced ${count} times`] : [];
   });
 }

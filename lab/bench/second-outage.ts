@@ -1,6 +1,6 @@
 /**
- * Power cuts at a short token, each watched for a while afterwards. A second outage is a surviving node that drops the
- * address, or a service that stops answering after it had recovered.
+ * Checks for a second outage after a failover with a short token timeout. Cuts the power of a node, waits for the
+ * recovery, and keeps watching. It is a second outage if a surviving node then drops the address or a request fails.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { activeNode, Cluster } from "../cluster/cluster.js";
@@ -43,18 +43,18 @@ export const secondOutage = defineBench(
     for (const { name, leased, cutsHolder } of CASES.filter((_, index) => cases.includes(index + 1))) {
       await cluster.waitUntilSettled(TIMEOUT_MS);
       await cluster.load(leased ? leasedSite() : siteConfiguration(lab, names));
-      const gaps: number[] = [];
+      const downtimes: number[] = [];
       const problemsBefore = problems.length;
       for (let run = 1; run <= repetitions; run++) {
         const holder = await rebootAll(cluster, prober);
         const victim = cutsHolder ? holder : (names.filter((node) => node !== holder)[run % 2] ?? "");
         const { downtimeMs, outage } = await cutAndWatch(cluster, prober, victim, seconds * 1000);
-        gaps.push(downtimeMs);
+        downtimes.push(downtimeMs);
         if (outage) problems.push(`${name}, run ${run}: ${outage}`);
         log(`${name}, ${run} of ${repetitions}: ${outage ?? "no second outage"}`);
       }
       series.push(
-        { label: `${name}: longest gap`, unit: "ms", values: gaps },
+        { label: `${name}: longest gap`, unit: "ms", values: downtimes },
         { label: `${name}: second outages`, unit: "runs", values: [problems.length - problemsBefore] },
       );
     }
@@ -62,7 +62,7 @@ export const secondOutage = defineBench(
   },
 );
 
-/** Reboots all nodes, so that each failover runs on cold code. Returns the holder of the address. */
+/** Reboots all nodes, so that each failover runs before JIT warm-up. Returns the holder of the address. */
 async function rebootAll(cluster: Cluster, prober: Prober): Promise<string> {
   await Promise.all(cluster.nodes.map(({ machine }) => machine.cutPower()));
   await Promise.all(cluster.nodes.map(({ machine }) => machine.powerOn()));
@@ -83,8 +83,10 @@ async function cutAndWatch(cluster: Cluster, prober: Prober, victim: string, wat
   const { failed } = await prober.measure({ fromMs: recovered.endedMs, toMs });
   watch.stop();
   if (!machine.powered) await machine.powerOn();
-  const [holding, next] = watch.holderChanges;
-  const dropped = next && `${holding?.holder} dropped the address ${Math.round(next.atMs - cutAt)} ms after the cut`;
+  const [firstChange, secondChange] = watch.holderChanges;
+  const dropped =
+    secondChange &&
+    `${firstChange?.holder} dropped the address ${Math.round(secondChange.atMs - cutAt)} ms after the cut`;
   const outage = dropped ?? (failed > 0 ? `${failed} requests failed after the recovery` : undefined);
   return { downtimeMs: prober.measureSoFar({ fromMs: cutAt, toMs }).downtimeMs, outage };
 }

@@ -23,15 +23,15 @@ export function summarize(values: readonly number[]): Summary | undefined {
 }
 
 /** Formats a header and one aligned line per series. */
-export function formatTable(all: readonly Series[]): readonly string[] {
-  const head = ["", "median", "min", "max", "", "n"];
-  const rows = all.map(({ label, unit, values }) => {
+export function formatTable(series: readonly Series[]): readonly string[] {
+  const header = ["", "median", "min", "max", "", "n"];
+  const rows = series.map(({ label, unit, values }) => {
     const summary = summarize(values);
     const numbers = summary ? [summary.median, summary.min, summary.max].map(formatNumber) : ["-", "-", "-"];
     return [label, ...numbers, unit, String(values.length)];
   });
-  const widths = head.map((_, column) => Math.max(...[head, ...rows].map((row) => (row[column] ?? "").length)));
-  return [head, ...rows].map((row) =>
+  const widths = header.map((_, column) => Math.max(...[header, ...rows].map((row) => (row[column] ?? "").length)));
+  return [header, ...rows].map((row) =>
     row
       .map((cell, column) => pad(cell, column, widths))
       .join("  ")

@@ -33,15 +33,17 @@ export const soak = defineBench(
     await watch.waitForAll(TIMEOUT_MS);
     await delay(WARM_UP_MS);
     const loops = startLoops(load, minutes);
-    const before = watch.installations.length;
-    const first = cluster.nodes.map(sample);
-    await wait(minutes * MINUTE_MS, () => log(`${watch.installations.length - before} view changes so far`));
-    const last = cluster.nodes.map(sample);
+    const initialInstallations = watch.installations.length;
+    const startSamples = cluster.nodes.map(sample);
+    await waitWithProgress(minutes * MINUTE_MS, () =>
+      log(`${watch.installations.length - initialInstallations} view changes so far`),
+    );
+    const endSamples = cluster.nodes.map(sample);
     for (const loop of loops) loop.kill();
-    const changes = watch.installations.slice(before);
+    const changes = watch.installations.slice(initialInstallations);
     await watch.close();
     return {
-      series: toSeries(first, last),
+      series: toSeries(startSamples, endSamples),
       problems: [
         ...changes.map(({ node, view, members }) => `${node} installed view ${view} of ${members.length} members`),
         ...cluster.unexpectedExits.map(({ node, reason }) => `the daemon of ${node} exited unexpectedly: ${reason}`),
@@ -56,9 +58,9 @@ function startLoops(count: number, minutes: number): readonly ChildProcess[] {
   return Array.from({ length: count }, () => spawn(process.execPath, [BUSY_LOOP, seconds], { stdio: "ignore" }));
 }
 
-async function wait(durationMs: Millis, everyMinute: () => void): Promise<void> {
-  for (let leftMs = durationMs; leftMs > 0; leftMs -= MINUTE_MS) {
-    await delay(Math.min(leftMs, MINUTE_MS));
+async function waitWithProgress(durationMs: Millis, everyMinute: () => void): Promise<void> {
+  for (let remainingMs = durationMs; remainingMs > 0; remainingMs -= MINUTE_MS) {
+    await delay(Math.min(remainingMs, MINUTE_MS));
     everyMinute();
   }
 }
@@ -67,7 +69,7 @@ interface Sample extends Usage, Traffic {
   readonly atMs: Millis;
 }
 
-/** Includes the workers. Resident memory counts the shared pages of Node.js once per process. */
+/** Samples the daemon and its child processes. Resident memory counts the shared pages of Node.js once per process. */
 function sample(node: LabNode): Sample {
   const { pid } = node.daemonProcess();
   const children = node.machine.processes().filter(({ parentPid }) => parentPid === pid);
@@ -81,21 +83,21 @@ function sample(node: LabNode): Sample {
   return { atMs: performance.now(), ...usage, ...readTraffic(pid) };
 }
 
-function toSeries(first: readonly Sample[], last: readonly Sample[]): readonly Series[] {
-  const atEnd = (pick: (one: Sample) => number) => last.map(pick);
-  const perSecond = (pick: (one: Sample) => number) =>
-    last.map((end, index) => {
-      const begin = first[index] ?? end;
+function toSeries(startSamples: readonly Sample[], endSamples: readonly Sample[]): readonly Series[] {
+  const atEnd = (pick: (entry: Sample) => number) => endSamples.map(pick);
+  const perSecond = (pick: (entry: Sample) => number) =>
+    endSamples.map((end, index) => {
+      const begin = startSamples[index] ?? end;
       return (pick(end) - pick(begin)) / ((end.atMs - begin.atMs) / 1000);
     });
   const mebibytes = (bytes: number) => bytes / 2 ** 20;
   return [
-    { label: "memory (RSS)", unit: "MiB", values: atEnd((one) => mebibytes(one.residentBytes)) },
-    { label: "peak memory", unit: "MiB", values: atEnd((one) => mebibytes(one.peakResidentBytes)) },
-    { label: "CPU", unit: "% of a core", values: perSecond((one) => one.cpuMs / 10) },
-    { label: "sent", unit: "kB/s", values: perSecond((one) => one.sentBytes / 1000) },
-    { label: "received", unit: "kB/s", values: perSecond((one) => one.receivedBytes / 1000) },
-    { label: "datagrams sent", unit: "/s", values: perSecond((one) => one.sentDatagrams) },
-    { label: "datagrams received", unit: "/s", values: perSecond((one) => one.receivedDatagrams) },
+    { label: "memory (RSS)", unit: "MiB", values: atEnd((entry) => mebibytes(entry.residentBytes)) },
+    { label: "peak memory", unit: "MiB", values: atEnd((entry) => mebibytes(entry.peakResidentBytes)) },
+    { label: "CPU", unit: "% of a core", values: perSecond((entry) => entry.cpuMs / 10) },
+    { label: "sent", unit: "kB/s", values: perSecond((entry) => entry.sentBytes / 1000) },
+    { label: "received", unit: "kB/s", values: perSecond((entry) => entry.receivedBytes / 1000) },
+    { label: "datagrams sent", unit: "/s", values: perSecond((entry) => entry.sentDatagrams) },
+    { label: "datagrams received", unit: "/s", values: perSecond((entry) => entry.receivedDatagrams) },
   ];
 }

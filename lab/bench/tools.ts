@@ -24,8 +24,8 @@ import type { Series } from "./series.js";
 const QUORATE_ADDRESS = "198.18.0.101";
 const TIMEOUT_MS: Millis = 60_000;
 /** Time for the live screen to load and draw its first frame. */
-const DRAWN_MS: Millis = 5000;
-const HAPROXY = `defaults
+const FIRST_FRAME_MS: Millis = 5000;
+const HAPROXY_CONFIG = `defaults
   mode http
   timeout connect 1s
   timeout server 10s
@@ -49,31 +49,36 @@ export const tools = defineBench(
     runs: { description: "runs per command", defaults: [20], min: 1, max: 1000 },
     idle: { description: "seconds to measure the live screen", defaults: [60], min: 1, max: 3600 },
   },
-  async (lab, { runs: [runs = 0], idle: [idleS = 0] }, log) => {
+  async (lab, { runs: [runs = 0], idle: [idleSeconds = 0] }, log) => {
     const haproxyFile = join(lab.settings.directory, "haproxy.cfg");
-    writeFileSync(haproxyFile, HAPROXY);
+    writeFileSync(haproxyFile, HAPROXY_CONFIG);
     const settings = { lab, profile: "unfenced", haproxyFile } as const;
     // Start Pacemaker first, because only machines created later share its overlay mounts.
-    const peer = await startPacemaker(settings, log);
+    const pacemakerMachine = await startPacemaker(settings, log);
     const quorate = await startQuorate(lab, settings);
     const commands: readonly TimedCommand[] = [
       { label: "crm status", machine: quorate, argv: programArgv("crm", "status") },
       { label: "crm_mon -1", machine: quorate, argv: programArgv("crm_mon", "-1") },
       { label: "Node.js start-up", machine: quorate, argv: [process.execPath, "-e", "0"] },
-      ...(peer
+      ...(pacemakerMachine
         ? [
-            { label: "Pacemaker's crm_mon -1", machine: peer, argv: ["/usr/sbin/crm_mon", "-1"] },
-            { label: "crmsh's crm status", machine: peer, argv: ["/usr/sbin/crm", "status"] },
+            { label: "Pacemaker's crm_mon -1", machine: pacemakerMachine, argv: ["/usr/sbin/crm_mon", "-1"] },
+            { label: "crmsh's crm status", machine: pacemakerMachine, argv: ["/usr/sbin/crm", "status"] },
           ]
         : []),
     ];
     const screens: readonly TimedCommand[] = [
       { label: "live crm_mon, idle", machine: quorate, argv: programArgv("crm_mon") },
-      ...(peer ? [{ label: "Pacemaker's live crm_mon, idle", machine: peer, argv: ["/usr/sbin/crm_mon"] }] : []),
+      ...(pacemakerMachine
+        ? [{ label: "Pacemaker's live crm_mon, idle", machine: pacemakerMachine, argv: ["/usr/sbin/crm_mon"] }]
+        : []),
     ];
     const times = await timeCommands(commands, runs);
-    log(`measuring the live screen for ${idleS} s`);
-    return { series: [...times, ...(await Promise.all(screens.map((each) => idleCost(each, idleS))))], problems: [] };
+    log(`measuring the live screen for ${idleSeconds} s`);
+    return {
+      series: [...times, ...(await Promise.all(screens.map((each) => measureIdleCpu(each, idleSeconds))))],
+      problems: [],
+    };
   },
 );
 
@@ -113,18 +118,18 @@ async function timeCommands(commands: readonly TimedCommand[], runs: number): Pr
   return series;
 }
 
-async function idleCost({ label, machine, argv }: TimedCommand, seconds: number): Promise<Series> {
+async function measureIdleCpu({ label, machine, argv }: TimedCommand, seconds: number): Promise<Series> {
   // `script` provides a pseudo-terminal.
   const line = `stty columns 100 rows 40; exec ${argv.join(" ")}`;
   const terminal = machine.spawn(["script", "-qfec", line, "/dev/null"], ["pipe", "ignore", "ignore"], {
     TERM: "xterm",
   });
-  await delay(DRAWN_MS);
+  await delay(FIRST_FRAME_MS);
   const [screen] = machine.processes().filter(({ command }) => command === argv.join(" "));
   if (!screen) throw new LabError(`${argv.join(" ")} has exited`);
   const [beganMs, before] = [monotonicMs(), cpuMsWithChildren(screen.pid)];
   await delay(seconds * 1000);
-  const share = (cpuMsWithChildren(screen.pid) - before) / (monotonicMs() - beganMs);
+  const cpuShare = (cpuMsWithChildren(screen.pid) - before) / (monotonicMs() - beganMs);
   terminal.kill();
-  return { label, unit: "% of a core", values: [100 * share] };
+  return { label, unit: "% of a core", values: [100 * cpuShare] };
 }

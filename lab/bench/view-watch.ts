@@ -26,22 +26,22 @@ const POLL_MS: Millis = 5;
 export class ViewWatch {
   /** Every observed view installation, oldest first. */
   readonly installations: Installation[] = [];
-  private readonly last = new Map<NodeName, Installation>();
+  private readonly latestByNode = new Map<NodeName, Installation>();
   private readonly clients = new Map<NodeName, ClusterClient>();
-  private readonly ended: Promise<unknown>;
+  private readonly watchersDone: Promise<unknown>;
   private closed = false;
 
   constructor(private readonly nodes: readonly LabNode[]) {
-    this.ended = Promise.all(nodes.map((node) => this.follow(node)));
+    this.watchersDone = Promise.all(nodes.map((node) => this.watchNode(node)));
   }
 
   /** Returns the node's latest installation. */
   latest(node: NodeName): Installation | undefined {
-    return this.last.get(node);
+    return this.latestByNode.get(node);
   }
 
-  /** True if these nodes share a view that has no other members. */
-  agree(nodes: readonly NodeName[]): boolean {
+  /** True if all these nodes have installed the same view, and that view has no other members. */
+  shareView(nodes: readonly NodeName[]): boolean {
     const views = new Set(nodes.map((node) => this.latest(node)?.view));
     return views.size === 1 && nodes.every((node) => this.latest(node)?.members.length === nodes.length);
   }
@@ -59,16 +59,16 @@ export class ViewWatch {
 
   waitForAll(timeoutMs: Millis): Promise<void> {
     const names = this.nodes.map((node) => node.name);
-    return this.waitFor("all nodes in one view", () => this.agree(names), timeoutMs);
+    return this.waitFor("all nodes in one view", () => this.shareView(names), timeoutMs);
   }
 
   async close(): Promise<void> {
     this.closed = true;
     for (const client of this.clients.values()) client.close();
-    await this.ended;
+    await this.watchersDone;
   }
 
-  private async follow(node: LabNode): Promise<void> {
+  private async watchNode(node: LabNode): Promise<void> {
     while (!this.closed) {
       try {
         await this.readFrom(node, await node.connect());
@@ -89,9 +89,9 @@ export class ViewWatch {
 
   private record(node: NodeName, { id, members }: View): void {
     const view = formatViewId(id);
-    if (this.last.get(node)?.view === view) return;
+    if (this.latestByNode.get(node)?.view === view) return;
     const installation = { node, atMs: monotonicMs(), view, members };
-    this.last.set(node, installation);
+    this.latestByNode.set(node, installation);
     this.installations.push(installation);
   }
 }

@@ -22,7 +22,7 @@ const FAULTS: Readonly<Record<string, (target: Target) => unknown>> = {
   "power off NODE and OTHER": ({ node, other }) => Promise.all([node.machine.cutPower(), other.machine.cutPower()]),
 };
 
-/** Injects faults until `signal` aborts, prints each, and returns their number. Leaves everything healed. */
+/** Injects and prints faults until `signal` aborts, and returns their number. All faults are undone on return. */
 export async function injectFaults(
   lab: Lab,
   nodes: readonly LabNode[],
@@ -53,7 +53,7 @@ function signalDaemon(node: LabNode, signal: NodeJS.Signals): void {
   try {
     const { pid, parentPid } = node.daemonProcess();
     signalProcess(pid, signal);
-    // nsenter stops itself with its child, and would not report the daemon's next exit.
+    // nsenter stops when its child is stopped. Resume it too, or it would not report the daemon's exit.
     if (signal === "SIGCONT") signalProcess(parentPid, signal);
   } catch (error) {
     if (!(error instanceof LabError)) throw error;

@@ -4,7 +4,7 @@ export type Outcome = "committed" | "not-applied" | "unknown";
 
 export interface Write {
   readonly key: string;
-  /** Absent: the write deletes the key. */
+  /** Absent if the write deletes the key. */
   readonly value?: string;
   /** The node whose daemon the client used. */
   readonly node: string;
@@ -30,14 +30,14 @@ export interface History {
   readonly finalValues: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }
 
-/** Returns one line for each violation. A run that observed nothing fails, too. */
+/** Returns one line for each violation. A run without any committed write or active resource also fails. */
 export function checkHistory({ writes, activities, finalValues }: History): readonly string[] {
   const byKey = new Map<string, readonly Write[]>();
   for (const write of writes) byKey.set(write.key, [...(byKey.get(write.key) ?? []), write]);
   const replicas = Object.values(finalValues);
-  const problems = [...byKey].flatMap(([key, own]) => {
+  const problems = [...byKey].flatMap(([key, keyWrites]) => {
     const values = [...new Set(replicas.map((replica) => replica[key]))];
-    return values.length > 1 ? [`divergence: the nodes disagree about ${key}`] : checkKey(key, own, values[0]);
+    return values.length > 1 ? [`divergence: the nodes disagree about ${key}`] : checkKey(key, keyWrites, values[0]);
   });
   if (!writes.some(({ outcome }) => outcome === "committed")) problems.push("no evidence: no write was committed");
   if (activities.length === 0) problems.push("no evidence: no resource was seen active");
@@ -45,12 +45,12 @@ export function checkHistory({ writes, activities, finalValues }: History): read
 }
 
 /** The final value must come from the last committed write, or from a later one whose outcome is unknown. */
-function checkKey(key: string, writes: readonly Write[], final: string | undefined): readonly string[] {
-  const last = writes.findLastIndex(({ outcome }) => outcome === "committed");
-  const candidates = writes.slice(last + 1).filter(({ value }) => value === final);
-  if (writes[last]?.value === final || candidates.some(({ outcome }) => outcome === "unknown")) return [];
+function checkKey(key: string, writes: readonly Write[], finalValue: string | undefined): readonly string[] {
+  const lastCommitted = writes.findLastIndex(({ outcome }) => outcome === "committed");
+  const candidates = writes.slice(lastCommitted + 1).filter(({ value }) => value === finalValue);
+  if (writes[lastCommitted]?.value === finalValue || candidates.some(({ outcome }) => outcome === "unknown")) return [];
   const kind = candidates.length > 0 ? "refused write applied" : "lost write";
-  return [`${kind}: ${key} is ${final ?? "absent"} after ${JSON.stringify(writes)}`];
+  return [`${kind}: ${key} is ${finalValue ?? "absent"} after ${JSON.stringify(writes)}`];
 }
 
 function doubleStarts(activities: readonly Activity[]): readonly string[] {

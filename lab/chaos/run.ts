@@ -27,12 +27,12 @@ export async function runChaos(lab: Lab, minutes: number, seed: number): Promise
 
   const sampling = new AbortController();
   const activities = sampleActivity(nodes, sampling.signal);
-  const end = AbortSignal.timeout(Math.round(minutes * 60_000));
+  const deadlineSignal = AbortSignal.timeout(Math.round(minutes * 60_000));
   const writers = CLIENTS.map((client, index) =>
-    runWriter({ name: `w${index}`, client, random: new Random(seed, `writer ${index}`) }, nodes, end),
+    runWriter({ name: `w${index}`, client, random: new Random(seed, `writer ${index}`) }, nodes, deadlineSignal),
   );
-  const [faults, ...writes] = await Promise.all([
-    injectFaults(lab, nodes, new Random(seed, "faults"), end),
+  const [faultCount, ...writes] = await Promise.all([
+    injectFaults(lab, nodes, new Random(seed, "faults"), deadlineSignal),
     ...writers,
   ]);
   const finalValues = await settle(cluster)
@@ -42,7 +42,7 @@ export async function runChaos(lab: Lab, minutes: number, seed: number): Promise
   const history: History = { writes: writes.flat(), activities: await activities, finalValues };
   writeFileSync(join(lab.settings.directory, "history.json"), JSON.stringify(history, undefined, 1));
   const count = (expected: Outcome) => history.writes.filter(({ outcome }) => outcome === expected).length;
-  console.log(`${faults} faults, ${history.activities.length} resource starts`);
+  console.log(`${faultCount} faults, ${history.activities.length} resource starts`);
   console.log(
     `writes: ${count("committed")} committed, ${count("not-applied")} not applied, ${count("unknown")} unknown`,
   );

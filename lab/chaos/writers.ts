@@ -9,13 +9,13 @@ import type { Outcome, Write } from "./history.js";
 
 /** The node whose attributes are written. */
 export const KEY_OWNER = "lb1";
-const OUTCOME_UNKNOWN = 112;
-const KILLED = 128;
+const EXIT_OUTCOME_UNKNOWN = 112;
+const EXIT_SIGNAL_BASE = 128;
 
 type Change = Pick<Write, "key" | "value">;
 type Client = (node: LabNode, change: Change) => Promise<{ outcome: Outcome; message: string }>;
 
-/** The commands' client library, without the cost of a process for each write. */
+/** Writes through the client library that `crm` uses, which avoids starting a process for each write. */
 export const libraryClient: Client = async (node, { key, value }) => {
   let client: ClusterClient | undefined;
   const connect = async () => {
@@ -36,7 +36,7 @@ export const libraryClient: Client = async (node, { key, value }) => {
 export const commandClient: Client = async (node, { key, value }) => {
   const args = value === undefined ? ["delete", key] : ["set", key, value];
   const { code, stderr } = await node.command("crm", "node", "attribute", KEY_OWNER, ...args);
-  const failure = code === OUTCOME_UNKNOWN || code > KILLED ? "unknown" : "not-applied";
+  const failure = code === EXIT_OUTCOME_UNKNOWN || code > EXIT_SIGNAL_BASE ? "unknown" : "not-applied";
   return { outcome: code === 0 ? "committed" : failure, message: `exit code ${code}: ${stderr.trim()}` };
 };
 
@@ -47,8 +47,9 @@ export interface Writer {
 }
 
 /**
- * Writes new keys through random nodes until `signal` aborts. Some writes are followed by a second one that repeats,
- * overwrites or deletes the key, above all those with an unknown outcome, where it may find nothing to change.
+ * Writes new keys through random nodes until `signal` aborts. Some writes are followed by a second write that repeats,
+ * overwrites or deletes the key. This is most likely after an unknown outcome, to test a retry that may find nothing
+ * left to change.
  */
 export async function runWriter(
   { name, client, random }: Writer,

@@ -97,7 +97,7 @@ export class Cluster {
 
   /** Runs `crm ARGS` on the first responding node and returns its output. Rejects on a non-zero exit code. */
   async crm(...args: readonly string[]): Promise<string> {
-    const { node, result } = await this.onAnyNode("crm", args);
+    const { node, result } = await this.runOnAnyNode("crm", args);
     if (result.code === 0) return result.stdout;
     const output = (result.stderr || result.stdout).trim();
     throw new LabError(`crm ${args.join(" ")} on ${node.name}: exit code ${result.code}: ${output}`);
@@ -105,7 +105,7 @@ export class Cluster {
 
   /** Returns the output of `crm_mon -1`. */
   async status(): Promise<string> {
-    const { result } = await this.onAnyNode("crm_mon", ["-1"]);
+    const { result } = await this.runOnAnyNode("crm_mon", ["-1"]);
     return result.stdout || result.stderr;
   }
 
@@ -118,13 +118,13 @@ export class Cluster {
   /** Returns the DC's status, or else that of any responding node. For display only. */
   async anyStatus(): Promise<StatusModel | undefined> {
     const states = await this.states();
-    const best = findDcState(states) ?? states[0];
-    return best && buildStatusModel(best, Date.now());
+    const state = findDcState(states) ?? states[0];
+    return state && buildStatusModel(state, Date.now());
   }
 
   /** Polls until the condition holds for the DC's status. On timeout, rejects with the last status seen. */
   async waitFor(
-    what: string,
+    description: string,
     condition: (model: StatusModel) => boolean,
     timeoutMs = TIMEOUT_MS,
   ): Promise<StatusModel> {
@@ -134,7 +134,7 @@ export class Cluster {
       if (last && condition(last)) return last;
     }
     throw new LabError(
-      `timed out after ${formatDuration(timeoutMs)} waiting for: ${what}; last seen: ${summary(last)}`,
+      `timed out after ${formatDuration(timeoutMs)} waiting for: ${description}; last seen: ${summarizeStatus(last)}`,
     );
   }
 
@@ -152,7 +152,7 @@ export class Cluster {
     return states.filter((state) => state !== undefined);
   }
 
-  private async onAnyNode(
+  private async runOnAnyNode(
     program: Program,
     args: readonly string[],
   ): Promise<{ node: LabNode; result: CommandResult }> {
@@ -169,11 +169,14 @@ function findDcState(states: readonly ClusterState[]): ClusterState | undefined 
   return dcs.sort((a, b) => (b.view?.id.epoch ?? 0) - (a.view?.id.epoch ?? 0))[0];
 }
 
-/** Returns the node if the primitive is active on exactly one and is not pending, failed or unclean there. */
+/**
+ * Returns the node on which the primitive is active. Undefined if it is active on no node or on several, or is pending,
+ * failed or unclean.
+ */
 export function activeNode(model: StatusModel, primitive: string): NodeName | undefined {
-  const [on, ...more] = instancesIn(model).find((each) => each.id === primitive)?.on ?? [];
-  if (!on || more.length > 0) return undefined;
-  return on.pending || on.failed || on.unclean ? undefined : on.node;
+  const [placement, ...otherPlacements] = listInstances(model).find((each) => each.id === primitive)?.on ?? [];
+  if (!placement || otherPlacements.length > 0) return undefined;
+  return placement.pending || placement.failed || placement.unclean ? undefined : placement.node;
 }
 
 export function isMember(model: StatusModel, node: NodeName): boolean {
@@ -186,20 +189,23 @@ function isIdle(model: StatusModel): boolean {
 
 function isSettled(model: StatusModel): boolean {
   const allMembers = Object.keys(model.state.layout.nodes).every((node) => isMember(model, node));
-  const stable = instancesIn(model).every((each) => !each.pending && each.on.every((on) => !on.pending && !on.failed));
+  const stable = listInstances(model).every(
+    (each) => !each.pending && each.on.every((placement) => !placement.pending && !placement.failed),
+  );
   return allMembers && stable && isIdle(model);
 }
 
-function instancesIn(model: StatusModel): readonly InstanceView[] {
+function listInstances(model: StatusModel): readonly InstanceView[] {
   return model.view.resources.flatMap(instanceViews);
 }
 
-function summary(model: StatusModel | undefined): string {
+function summarizeStatus(model: StatusModel | undefined): string {
   if (!model) return "no DC in a quorate partition";
   const nodes = model.view.nodes.map((node) => `${node.name} ${node.statusText}`);
-  const resources = instancesIn(model).map((each) => {
+  const resources = listInstances(model).map((each) => {
     const placements = each.on.map(
-      (on) => `${on.node}${on.pending ? ` ${on.pending}` : ""}${on.failed ? " FAILED" : ""}`,
+      (placement) =>
+        `${placement.node}${placement.pending ? ` ${placement.pending}` : ""}${placement.failed ? " FAILED" : ""}`,
     );
     return `${each.id} on ${placements.join(" and ") || "no node"}`;
   });

@@ -18,8 +18,8 @@ import { agentToolArgv, type Program, programArgv } from "../common/project.js";
 import type { Machine } from "../namespaces/machine.js";
 import { type LabProcess, signalProcess } from "../namespaces/processes.js";
 
-const RUN = "/run/quorate";
-const SOCKET = `${RUN}/quorated.sock`;
+const RUN_DIRECTORY = "/run/quorate";
+const SOCKET = `${RUN_DIRECTORY}/quorated.sock`;
 /** The exit code that tells the service manager not to restart the daemon. */
 const DO_NOT_RESPAWN = 100;
 const RESPONSE_TIMEOUT_MS: Millis = 500;
@@ -32,7 +32,7 @@ export interface DaemonExit {
 interface Daemon {
   /** The nsenter process that is the daemon's parent. */
   readonly nsenter: ChildProcess;
-  expected: boolean;
+  exitExpected: boolean;
 }
 
 export class LabNode {
@@ -47,7 +47,7 @@ export class LabNode {
     key: string,
     private readonly restartMs: Millis,
   ) {
-    const paths = { key: this.onDisk("key"), state: this.onDisk("state"), run: RUN };
+    const paths = { key: this.diskPath("key"), state: this.diskPath("state"), run: RUN_DIRECTORY };
     mkdirSync(paths.state, { recursive: true });
     writeFileSync(paths.key, `${key}\n`, { mode: 0o600 });
     writeFileSync(this.configFile, quorateYaml(paths));
@@ -59,11 +59,11 @@ export class LabNode {
   }
 
   get configFile(): string {
-    return this.onDisk("quorate.yaml");
+    return this.diskPath("quorate.yaml");
   }
 
   get logFile(): string {
-    return this.onDisk("quorated.log");
+    return this.diskPath("quorated.log");
   }
 
   startDaemon(): void {
@@ -71,7 +71,7 @@ export class LabNode {
     const argv = programArgv("quorated", "--config", this.configFile);
     const nsenter = this.machine.spawn(argv, ["ignore", log, log]);
     closeSync(log);
-    const daemon = { nsenter, expected: false };
+    const daemon = { nsenter, exitExpected: false };
     this.daemon = daemon;
     nsenter.once("exit", (code, signal) => this.onDaemonExit(daemon, code ?? signal));
   }
@@ -80,11 +80,11 @@ export class LabNode {
   async stopDaemon(timeoutMs: Millis = 60_000): Promise<void> {
     const { daemon } = this;
     if (!daemon) throw new LabError(`no daemon runs on ${this.name}`);
-    daemon.expected = true;
+    daemon.exitExpected = true;
     const exited = once(daemon.nsenter, "exit");
     this.signalDaemon("SIGTERM");
-    const late = delay(timeoutMs, "late" as const, { ref: false });
-    if ((await Promise.race([exited, late])) === "late") {
+    const timeout = delay(timeoutMs, "late" as const, { ref: false });
+    if ((await Promise.race([exited, timeout])) === "late") {
       throw new LabError(`the daemon of ${this.name} did not stop within ${timeoutMs} ms: see ${this.logFile}`);
     }
   }
@@ -144,7 +144,7 @@ export class LabNode {
 
   private onDaemonExit(daemon: Daemon, code: number | string | null): void {
     if (this.daemon === daemon) this.daemon = undefined;
-    if (daemon.expected || !this.machine.alive) return;
+    if (daemon.exitExpected || !this.machine.alive) return;
     this.unexpectedExits.push({ node: this.name, reason: `exit code ${code}` });
     if (code === DO_NOT_RESPAWN) return;
     setTimeout(() => {
@@ -152,7 +152,7 @@ export class LabNode {
     }, this.restartMs).unref();
   }
 
-  private onDisk(file: string): string {
+  private diskPath(file: string): string {
     return join(this.machine.disk, file);
   }
 }

@@ -18,15 +18,15 @@ export class LabWitness {
 
   /** Configures the witness for the cluster of `node` and powers it on. */
   async start(node: LabNode): Promise<void> {
-    const [key, file, state] = ["lab.key", "witness.yaml", "state"].map((name) => join(this.machine.disk, name));
+    const [key, configFile, state] = ["lab.key", "witness.yaml", "state"].map((name) => join(this.machine.disk, name));
     mkdirSync(this.machine.disk, { recursive: true });
-    const printed = await runOrFail(programArgv("quorated", "--config", node.configFile, "--witness-key"));
-    writeFileSync(key ?? "", printed, { mode: 0o600 });
+    const witnessKey = await runOrFail(programArgv("quorated", "--config", node.configFile, "--witness-key"));
+    writeFileSync(key ?? "", witnessKey, { mode: 0o600 });
     const yaml = { port: WITNESS_PORT, longest_lease: "4s", state, clusters: [{ name: "lab", key }] };
-    writeFileSync(file ?? "", stringify(yaml));
+    writeFileSync(configFile ?? "", stringify(yaml));
     this.machine.boot = async () => {
       const log = openSync(this.logFile, "a");
-      this.machine.spawn(programArgv("quorate-witness", "--config", file ?? ""), ["ignore", log, log]);
+      this.machine.spawn(programArgv("quorate-witness", "--config", configFile ?? ""), ["ignore", log, log]);
       closeSync(log);
     };
     await this.machine.powerOn();

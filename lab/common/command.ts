@@ -24,7 +24,7 @@ export interface CommandOptions {
 export function run(argv: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
   const child = spawn(argv[0] ?? "", argv.slice(1), { env: { ...process.env, ...options.env } });
   const timer = setTimeout(() => child.kill("SIGKILL"), options.timeoutMs ?? 60_000);
-  return collect(child, options.input).finally(() => clearTimeout(timer));
+  return collectResult(child, options.input).finally(() => clearTimeout(timer));
 }
 
 /** Runs a program and returns its standard output. Rejects with its error output on a non-zero exit code. */
@@ -37,9 +37,9 @@ export async function runOrFail(argv: readonly string[], options: CommandOptions
   return result.stdout;
 }
 
-const SIGNALLED = 128 + 9;
+const EXIT_KILLED = 128 + 9;
 
-function collect(child: ChildProcess, input: string | undefined): Promise<CommandResult> {
+function collectResult(child: ChildProcess, input: string | undefined): Promise<CommandResult> {
   const output = { stdout: "", stderr: "" };
   child.stdout?.setEncoding("utf8").on("data", (text: string) => {
     output.stdout += text;
@@ -51,6 +51,6 @@ function collect(child: ChildProcess, input: string | undefined): Promise<Comman
   child.stdin?.on("error", () => undefined).end(input ?? "");
   return new Promise((resolve, reject) => {
     child.once("error", (error) => reject(new LabError(`cannot run ${child.spawnfile}: ${error.message}`)));
-    child.once("close", (code) => resolve({ code: code ?? SIGNALLED, ...output }));
+    child.once("close", (code) => resolve({ code: code ?? EXIT_KILLED, ...output }));
   });
 }

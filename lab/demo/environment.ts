@@ -13,7 +13,7 @@ import type { Prober } from "../measure/prober.js";
 import { signalProcess } from "../namespaces/processes.js";
 import { makeProxy, PROXY_PORT, type WebProxy } from "./proxy.js";
 
-const SIZE = 3;
+const CLUSTER_SIZE = 3;
 export const REQUESTS_PER_SECOND = 200;
 
 export class DemoEnvironment {
@@ -30,7 +30,7 @@ export class DemoEnvironment {
   static async build(directory: string): Promise<DemoEnvironment> {
     const lab = await Lab.open({ directory });
     const [cluster, client, ...servers] = await Promise.all([
-      Cluster.start(lab, { size: SIZE }),
+      Cluster.start(lab, { size: CLUSTER_SIZE }),
       lab.startClient("client"),
       lab.startWebServer("web1"),
       lab.startWebServer("web2"),
@@ -52,8 +52,8 @@ export class DemoEnvironment {
 
   /** Waits until the proxy is active and returns its node. Rejects on timeout. */
   async activeNode(timeoutMs?: Millis): Promise<NodeName> {
-    const serves = (model: Parameters<typeof activeNode>[0]) => activeNode(model, "proxy") !== undefined;
-    const model = await this.cluster.waitFor("the proxy is active on one node", serves, timeoutMs);
+    const isProxyActive = (model: Parameters<typeof activeNode>[0]) => activeNode(model, "proxy") !== undefined;
+    const model = await this.cluster.waitFor("the proxy is active on one node", isProxyActive, timeoutMs);
     const node = activeNode(model, "proxy");
     if (!node) throw new LabError("the proxy is not running on any node");
     return node;

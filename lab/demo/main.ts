@@ -18,10 +18,10 @@ import { DemoEnvironment } from "./environment.js";
 import { haproxyMissing } from "./proxy.js";
 import { type DemoReport, formatStep, writeJson } from "./report.js";
 import { Screen } from "./screen.js";
-import { rememberTerminal } from "./terminal.js";
+import { saveTerminal } from "./terminal.js";
 import { listProblems, runTour, type StepReport } from "./tour.js";
 
-const FIRST_SERVED_WITHIN_MS = 60_000;
+const STARTUP_TIMEOUT_MS = 60_000;
 const GRACE_MS = 5000;
 const EXIT_TERMINATED = 128 + 15;
 
@@ -52,7 +52,7 @@ async function launch(options: Options): Promise<number> {
   const directory = mkdtempSync(join(tmpdir(), "quorate-demo-"));
   const launchedMs = monotonicMs() - performance.now();
   const env = { QUORATE_DEMO_DIRECTORY: directory, QUORATE_DEMO_LAUNCHED_MS: String(launchedMs) };
-  const restoreTerminal = options.tour ? () => undefined : rememberTerminal();
+  const restoreTerminal = options.tour ? () => undefined : saveTerminal();
   const code = await runIsolated(fileURLToPath(import.meta.url), process.argv.slice(2), { env, graceMs: GRACE_MS });
   if (code !== 0) restoreTerminal();
   if (code === 0 && !options.keepLogs) rmSync(directory, { recursive: true, force: true });
@@ -71,14 +71,14 @@ async function runDemo(options: Options, directory: string, launchedMs: number):
   const demo = await DemoEnvironment.build(directory);
   try {
     await demo.configure();
-    const first = await demo.prober.firstSuccess(0, FIRST_SERVED_WITHIN_MS);
-    if (!first) throw new LabError("no request was served");
+    const firstSuccess = await demo.prober.firstSuccess(0, STARTUP_TIMEOUT_MS);
+    if (!firstSuccess) throw new LabError("no request was served");
     const active = await demo.activeNode();
     console.log(
-      `* start: first request served ${formatMs(first.endedMs - launchedMs)} after launch; ${active} is active`,
+      `* start: first request served ${formatMs(firstSuccess.endedMs - launchedMs)} after launch; ${active} is active`,
     );
     return options.tour
-      ? await runTourAndReport(demo, options, first.endedMs - launchedMs)
+      ? await runTourAndReport(demo, options, firstSuccess.endedMs - launchedMs)
       : await runInteractive(demo);
   } finally {
     await demo.lab.close();

@@ -15,13 +15,13 @@ export interface DemoReport {
 }
 
 /** A prober stall this long can hide an outage or look like one. */
-const LATE_MS: Millis = 50;
+const STALL_WARNING_MS: Millis = 50;
 
 export function formatStep({ step, summary, outage, problem }: StepReport): readonly string[] {
   const lines = [`* ${step}: ${formatOutage(outage)}`];
   if (summary) lines.push(`    ${summary}`);
   if (outage.firstError !== undefined) lines.push(`    first error: ${outage.firstError}`);
-  if (outage.proberLateMs > LATE_MS)
+  if (outage.proberLateMs > STALL_WARNING_MS)
     lines.push(`    note: the test client stalled for ${formatMs(outage.proberLateMs)}`);
   if (problem !== undefined) lines.push(`    FAILED: ${problem}`);
   return lines;

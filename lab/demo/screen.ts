@@ -17,12 +17,12 @@ import { formatOutage } from "../measure/outage.js";
 import { type DemoEnvironment, REQUESTS_PER_SECOND } from "./environment.js";
 
 const REFRESH_MS = 200;
-const HOME = "\u001b[H";
+const CURSOR_HOME = "\u001b[H";
 const CLEAR_LINE = "\u001b[K";
 const CLEAR_BELOW = "\u001b[J";
-/** Switch to the alternate screen, hide the cursor and disable line wrap. LEAVE undoes this. */
-const ENTER = "\u001b[?1049h\u001b[?25l\u001b[?7l";
-export const LEAVE = "\u001b[?7h\u001b[?25h\u001b[?1049l";
+/** Switches to the alternate screen, hides the cursor and disables line wrap. LEAVE_SCREEN undoes this. */
+const ENTER_SCREEN = "\u001b[?1049h\u001b[?25l\u001b[?7l";
+export const LEAVE_SCREEN = "\u001b[?7h\u001b[?25h\u001b[?1049l";
 const CTRL_C = "\u0003";
 
 interface Action {
@@ -36,24 +36,24 @@ const ACTIONS: Readonly<Record<string, Action>> = {
   o: { label: "bring all nodes online", run: (screen) => screen.online() },
   k: { label: "kill the proxy", run: (screen) => screen.killProxy() },
   p: { label: "power off the active node", run: (screen) => screen.powerCut() },
-  l: { label: "unplug/reconnect the active node", run: (screen) => screen.link() },
-  f: { label: "freeze/resume its daemon", run: (screen) => screen.freeze() },
+  l: { label: "unplug/reconnect the active node", run: (screen) => screen.toggleCable() },
+  f: { label: "freeze/resume its daemon", run: (screen) => screen.toggleFreeze() },
 };
 
 export class Screen {
   private model: StatusModel | undefined;
-  private since = { label: "the start", atMs: monotonicMs() };
-  private output = "";
-  private unplugged: NodeName | undefined;
-  private frozen: NodeName | undefined;
+  private lastAction = { label: "the start", atMs: monotonicMs() };
+  private statusMessage = "";
+  private unpluggedNode: NodeName | undefined;
+  private frozenNode: NodeName | undefined;
   private quitting = false;
 
   constructor(private readonly demo: DemoEnvironment) {}
 
   /** Runs until the user quits. */
   async run(): Promise<void> {
-    process.stdin.setRawMode(true).setEncoding("utf8").on("data", this.press).resume();
-    process.stdout.write(ENTER);
+    process.stdin.setRawMode(true).setEncoding("utf8").on("data", this.onKey).resume();
+    process.stdout.write(ENTER_SCREEN);
     try {
       while (!this.quitting) {
         this.model = await this.demo.cluster.anyStatus();
@@ -61,8 +61,8 @@ export class Screen {
         await delay(REFRESH_MS);
       }
     } finally {
-      process.stdin.off("data", this.press).setRawMode(false).pause();
-      process.stdout.write(LEAVE);
+      process.stdin.off("data", this.onKey).setRawMode(false).pause();
+      process.stdout.write(LEAVE_SCREEN);
     }
   }
 
@@ -93,29 +93,29 @@ export class Screen {
     return `${node} lost power; fencing will power it back on`;
   }
 
-  async link(): Promise<string> {
-    if (this.unplugged !== undefined) {
-      const node = this.unplugged;
-      this.unplugged = undefined;
+  async toggleCable(): Promise<string> {
+    if (this.unpluggedNode !== undefined) {
+      const node = this.unpluggedNode;
+      this.unpluggedNode = undefined;
       await this.demo.lab.network.plug(node);
       return `${node} is reconnected`;
     }
     const node = this.servingNode();
-    this.unplugged = node;
+    this.unpluggedNode = node;
     await this.demo.lab.network.unplug(node);
     return `${node} is unplugged; press l to reconnect it`;
   }
 
-  async freeze(): Promise<string> {
-    if (this.frozen !== undefined) {
-      const node = this.frozen;
-      this.frozen = undefined;
+  async toggleFreeze(): Promise<string> {
+    if (this.frozenNode !== undefined) {
+      const node = this.frozenNode;
+      this.frozenNode = undefined;
       this.demo.cluster.node(node).signalDaemon("SIGCONT");
       return `resumed the daemon on ${node}`;
     }
     const node = this.servingNode();
     this.demo.cluster.node(node).signalDaemon("SIGSTOP");
-    this.frozen = node;
+    this.frozenNode = node;
     return `froze the daemon on ${node} (the proxy keeps running); press f to resume it before it is fenced`;
   }
 
@@ -126,17 +126,17 @@ export class Screen {
     return node;
   }
 
-  private readonly press = (key: string): void => {
+  private readonly onKey = (key: string): void => {
     if (key === "q" || key === CTRL_C) this.quit();
     const action = ACTIONS[key];
     if (!action) return;
-    this.output = `${action.label}...`;
-    this.since = { label: action.label, atMs: monotonicMs() };
+    this.statusMessage = `${action.label}...`;
+    this.lastAction = { label: action.label, atMs: monotonicMs() };
     void this.perform(action);
   };
 
   private async perform(action: Action): Promise<void> {
-    this.output = await action.run(this).catch((error: unknown) => {
+    this.statusMessage = await action.run(this).catch((error: unknown) => {
       if (error instanceof LabError) return error.message;
       throw error;
     });
@@ -144,27 +144,27 @@ export class Screen {
 
   private draw(): void {
     const columns = process.stdout.columns ?? 80;
-    const below = [...this.serviceLines(), "", ...menuLines(columns)];
-    const room = Math.max(3, (process.stdout.rows ?? 24) - below.length - 1);
+    const footer = [...this.serviceLines(), "", ...menuLines(columns)];
+    const statusRows = Math.max(3, (process.stdout.rows ?? 24) - footer.length - 1);
     const status = this.model ? statusText(this.model, DEFAULT_DISPLAY).map(colouredText) : ["no daemon is responding"];
-    const lines = [...status.slice(0, room), "-".repeat(columns), ...below];
-    process.stdout.write(HOME + lines.join(`${CLEAR_LINE}\r\n`) + CLEAR_LINE + CLEAR_BELOW);
+    const lines = [...status.slice(0, statusRows), "-".repeat(columns), ...footer];
+    process.stdout.write(CURSOR_HOME + lines.join(`${CLEAR_LINE}\r\n`) + CLEAR_LINE + CLEAR_BELOW);
   }
 
   private serviceLines(): string[] {
     const { prober, vip, watch } = this.demo;
     const now = monotonicMs();
-    const outage = prober.measureSoFar({ fromMs: this.since.atMs, toMs: now });
-    const served = prober.lastSuccess();
-    const working = served && now - served.endedMs < 300;
+    const outage = prober.measureSoFar({ fromMs: this.lastAction.atMs, toMs: now });
+    const lastSuccess = prober.lastSuccess();
+    const isServiceUp = lastSuccess && now - lastSuccess.endedMs < 300;
     const proxy = this.model && activeNode(this.model, "proxy");
     const conflictText =
       watch.conflicts.length === 0 ? "no address conflict" : `ADDRESS CONFLICT seen ${watch.conflicts.length} times`;
     return [
-      `Service http://${vip}/ (${REQUESTS_PER_SECOND} requests/s): ${working ? `served by ${served.servedBy} through ${proxy ?? "..."}` : "DOWN"}`,
-      `  since ${this.since.label}, ${Math.round((now - this.since.atMs) / 1000)} s ago: ${formatOutage(outage)}`,
+      `Service http://${vip}/ (${REQUESTS_PER_SECOND} requests/s): ${isServiceUp ? `served by ${lastSuccess.servedBy} through ${proxy ?? "..."}` : "DOWN"}`,
+      `  since ${this.lastAction.label}, ${Math.round((now - this.lastAction.atMs) / 1000)} s ago: ${formatOutage(outage)}`,
       `  ${vip} is held by ${watch.holder() ?? "no node"}, ${conflictText}`,
-      printable(this.output),
+      printable(this.statusMessage),
     ];
   }
 }

@@ -1,11 +1,11 @@
-/** Saves the terminal settings, so that they can be restored even if the demo is killed. */
+/** Saves the terminal settings and returns a function that restores them, for use after the demo was killed. */
 import { spawnSync } from "node:child_process";
-import { LEAVE } from "./screen.js";
+import { LEAVE_SCREEN } from "./screen.js";
 
-export function rememberTerminal(): () => void {
+export function saveTerminal(): () => void {
   const settings = stty("-g");
   return () => {
-    process.stdout.write(LEAVE);
+    process.stdout.write(LEAVE_SCREEN);
     stty(settings);
   };
 }

@@ -29,12 +29,12 @@ interface TourStep {
 
 const RESPONSE_TIMEOUT_MS: Millis = 5000;
 /** Each step is measured for this long after recovery, to catch a second outage. */
-const AFTERMATH_MS: Millis = 1000;
+const POST_RECOVERY_MS: Millis = 1000;
 
 const STEPS: readonly TourStep[] = [
   { name: "put the active node in standby", run: standby },
   { name: "bring it back online", run: online },
-  { name: "kill the proxy", run: proxyKilled },
+  { name: "kill the proxy", run: killProxy },
   { name: "power off the active node", run: powerCut },
   { name: "unplug the active node", run: linkCut },
 ];
@@ -70,84 +70,87 @@ async function runStep(demo: DemoEnvironment, { name, run }: TourStep): Promise<
   const fromMs = monotonicMs();
   const { summary, problem } = await run(demo).then(
     (text) => ({ summary: text, problem: undefined }),
-    (error: unknown) => ({ summary: "", problem: describe(error) }),
+    (error: unknown) => ({ summary: "", problem: labErrorMessage(error) }),
   );
   await demo.prober.firstSuccess(monotonicMs(), RESPONSE_TIMEOUT_MS);
-  await delay(AFTERMATH_MS);
+  await delay(POST_RECOVERY_MS);
   const outage = await demo.prober.measure({ fromMs, toMs: monotonicMs() });
-  const verdict = problem ?? (outage.recovered ? undefined : "the service did not recover");
-  return { step: name, summary, outage, ...(verdict !== undefined && { problem: verdict }) };
+  const failure = problem ?? (outage.recovered ? undefined : "the service did not recover");
+  return { step: name, summary, outage, ...(failure !== undefined && { problem: failure }) };
 }
 
 async function standby(demo: DemoEnvironment): Promise<string> {
   const from = await demo.activeNode();
   await demo.cluster.crm("node", "standby", from);
-  const to = await activeElsewhere(demo, from);
+  const to = await waitUntilMoved(demo, from);
   await demo.cluster.waitUntilSettled();
   return `${from} was put in standby, and the service moved to ${to}`;
 }
 
 async function online(demo: DemoEnvironment): Promise<string> {
   const { view } = await demo.cluster.waitUntilSettled();
-  const waiting = view.nodes.find((node) => node.statusText.startsWith("standby"));
-  if (!waiting) throw new LabError("no node is in standby");
-  await demo.cluster.crm("node", "online", waiting.name);
-  await demo.cluster.waitFor(`${waiting.name} is online`, (model) =>
-    model.view.nodes.some((node) => node.name === waiting.name && node.statusText === "online"),
+  const standbyNode = view.nodes.find((node) => node.statusText.startsWith("standby"));
+  if (!standbyNode) throw new LabError("no node is in standby");
+  await demo.cluster.crm("node", "online", standbyNode.name);
+  await demo.cluster.waitFor(`${standbyNode.name} is online`, (model) =>
+    model.view.nodes.some((node) => node.name === standbyNode.name && node.statusText === "online"),
   );
-  return `${waiting.name} is online again, and the service stayed on ${await activeWhenSettled(demo)}`;
+  return `${standbyNode.name} is online again, and the service stayed on ${await activeWhenSettled(demo)}`;
 }
 
-async function proxyKilled(demo: DemoEnvironment): Promise<string> {
+async function killProxy(demo: DemoEnvironment): Promise<string> {
   const node = await demo.activeNode();
   demo.killProxy(node);
   const faultMs = monotonicMs();
   const failure = await demo.prober.firstFailure(faultMs, RESPONSE_TIMEOUT_MS);
   if (!(await demo.prober.firstSuccess(failure?.sentMs ?? faultMs, RESPONSE_TIMEOUT_MS * 4)))
     throw new LabError("the service did not recover");
-  const now = await activeWhenSettled(demo);
-  const where = now === node ? "restarted on the same node" : `restarted on ${now}`;
+  const currentNode = await activeWhenSettled(demo);
+  const where = currentNode === node ? "restarted on the same node" : `restarted on ${currentNode}`;
   return `${demo.proxy.title} was killed on ${node} and ${where}`;
 }
 
 async function powerCut(demo: DemoEnvironment): Promise<string> {
   const victim = await demo.activeNode();
   const cut = () => demo.cluster.node(victim).machine.cutPower();
-  const loss = await failOver(demo, victim, cut);
-  const backMs = await waitForRejoin(demo, victim);
-  return `${victim} lost power; ${loss}; ${victim} rejoined ${seconds(backMs)} later`;
+  const failoverSummary = await failOver(demo, victim, cut);
+  const rejoinMs = await waitForRejoin(demo, victim);
+  return `${victim} lost power; ${failoverSummary}; ${victim} rejoined ${formatSeconds(rejoinMs)} later`;
 }
 
 async function linkCut(demo: DemoEnvironment): Promise<string> {
   const victim = await demo.activeNode();
-  const loss = await failOver(demo, victim, () => demo.lab.network.unplug(victim));
+  const failoverSummary = await failOver(demo, victim, () => demo.lab.network.unplug(victim));
   await demo.lab.network.plug(victim);
-  const backMs = await waitForRejoin(demo, victim);
-  return `${victim} was unplugged; ${loss}; ${victim} rejoined ${seconds(backMs)} after being reconnected`;
+  const rejoinMs = await waitForRejoin(demo, victim);
+  return `${victim} was unplugged; ${failoverSummary}; ${victim} rejoined ${formatSeconds(rejoinMs)} after being reconnected`;
 }
 
 /** Injects the fault, waits until the node is fenced and the service has moved, and returns a summary. */
 async function failOver(demo: DemoEnvironment, victim: NodeName, injectFault: () => Promise<void>): Promise<string> {
-  const known = new Set(fencings((await demo.cluster.waitUntilSettled()).state, victim).map(({ id }) => id));
+  const previousIds = new Set(
+    successfulFencings((await demo.cluster.waitUntilSettled()).state, victim).map(({ id }) => id),
+  );
   const faultMs = monotonicMs();
   await injectFault();
-  const isNew = (model: StatusModel) => fencings(model.state, victim).find(({ id }) => !known.has(id));
-  const model = await demo.cluster.waitFor(`${victim} is fenced`, (current) => isNew(current) !== undefined);
+  const findNewFencing = (model: StatusModel) =>
+    successfulFencings(model.state, victim).find(({ id }) => !previousIds.has(id));
+  const model = await demo.cluster.waitFor(`${victim} is fenced`, (current) => findNewFencing(current) !== undefined);
   const fencedMs = monotonicMs() - faultMs;
-  const to = await activeElsewhere(demo, victim);
-  return `${isNew(model)?.delegate} fenced it within ${seconds(fencedMs)} and the service moved to ${to}`;
+  const to = await waitUntilMoved(demo, victim);
+  return `${findNewFencing(model)?.delegate} fenced it within ${formatSeconds(fencedMs)} and the service moved to ${to}`;
 }
 
-function fencings(state: StatusModel["state"], target: NodeName) {
+function successfulFencings(state: StatusModel["state"], target: NodeName) {
   return state.status.fencing.filter((record) => record.target === target && record.state === "succeeded");
 }
 
 async function waitForRejoin(demo: DemoEnvironment, node: NodeName): Promise<Millis> {
   const fromMs = monotonicMs();
   await demo.cluster.waitFor(`${node} is a member again`, (model) => isMember(model, node));
-  const backMs = monotonicMs() - fromMs;
+  const rejoinMs = monotonicMs() - fromMs;
   await demo.cluster.waitUntilSettled();
-  return backMs;
+  return rejoinMs;
 }
 
 async function activeWhenSettled(demo: DemoEnvironment): Promise<NodeName> {
@@ -155,17 +158,17 @@ async function activeWhenSettled(demo: DemoEnvironment): Promise<NodeName> {
   return demo.activeNode();
 }
 
-async function activeElsewhere(demo: DemoEnvironment, from: NodeName): Promise<NodeName> {
-  const elsewhere = (model: StatusModel) => ![undefined, from].includes(activeNode(model, "proxy"));
-  const model = await demo.cluster.waitFor(`the proxy is active on a node other than ${from}`, elsewhere);
+async function waitUntilMoved(demo: DemoEnvironment, from: NodeName): Promise<NodeName> {
+  const hasMoved = (model: StatusModel) => ![undefined, from].includes(activeNode(model, "proxy"));
+  const model = await demo.cluster.waitFor(`the proxy is active on a node other than ${from}`, hasMoved);
   return activeNode(model, "proxy") ?? from;
 }
 
-function describe(error: unknown): string {
+function labErrorMessage(error: unknown): string {
   if (error instanceof LabError) return error.message;
   throw error;
 }
 
-function seconds(ms: Millis): string {
+function formatSeconds(ms: Millis): string {
   return `${(ms / 1000).toFixed(1)} s`;
 }

@@ -41,7 +41,7 @@ const READER_TIMEOUT_MS = 5000;
 const READER_POLL_MS = 5;
 
 export class PowerSwitch {
-  private readonly boots = new Map<string, NodeJS.Timeout>();
+  private readonly bootTimers = new Map<string, NodeJS.Timeout>();
   private readonly requests: Socket;
 
   constructor(private readonly settings: PowerSwitchSettings) {
@@ -56,16 +56,16 @@ export class PowerSwitch {
 
   close(): void {
     this.requests.destroy();
-    for (const timer of this.boots.values()) clearTimeout(timer);
-    this.boots.clear();
+    for (const timer of this.bootTimers.values()) clearTimeout(timer);
+    this.bootTimers.clear();
   }
 
   private async serve(line: string): Promise<void> {
-    const [requestId = "", action = "", plug = "", ...rest] = line.split(" ");
+    const [requestId = "", action = "", plug = "", ...extraFields] = line.split(" ");
     if (!/^[A-Za-z0-9._-]+$/.test(requestId)) return; // no valid reply FIFO
-    const answer =
-      rest.length > 0 ? "error malformed request; expected: ID ACTION PLUG" : await this.perform(action, plug);
-    await this.reply(requestId, answer);
+    const response =
+      extraFields.length > 0 ? "error malformed request; expected: ID ACTION PLUG" : await this.perform(action, plug);
+    await this.reply(requestId, response);
   }
 
   private async perform(action: string, plug: string): Promise<string> {
@@ -84,27 +84,27 @@ export class PowerSwitch {
   }
 
   private async switchPower(action: "on" | "off" | "reboot", plug: string, outlet: Outlet): Promise<void> {
-    clearTimeout(this.boots.get(plug));
-    this.boots.delete(plug);
+    clearTimeout(this.bootTimers.get(plug));
+    this.bootTimers.delete(plug);
     if (action === "on") return outlet.powerOn();
     await outlet.cutPower();
     if (action === "reboot") this.bootLater(plug, outlet);
   }
 
   private bootLater(plug: string, outlet: Outlet): void {
-    clearTimeout(this.boots.get(plug));
+    clearTimeout(this.bootTimers.get(plug));
     const boot = () => {
-      this.boots.delete(plug);
+      this.bootTimers.delete(plug);
       outlet.powerOn().catch(this.settings.onError);
     };
-    this.boots.set(plug, setTimeout(boot, this.settings.bootDelayMs ?? 1000));
+    this.bootTimers.set(plug, setTimeout(boot, this.settings.bootDelayMs ?? 1000));
   }
 
   /** Opening a FIFO for writing fails until its reader has opened it, so retry for a while without blocking. */
-  private async reply(requestId: string, answer: string): Promise<void> {
+  private async reply(requestId: string, response: string): Promise<void> {
     const fifo = join(this.settings.directory, `reply.${requestId}`);
     for (let waitedMs = 0; waitedMs < READER_TIMEOUT_MS; waitedMs += READER_POLL_MS) {
-      const outcome = tryWrite(fifo, `${answer}\n`);
+      const outcome = tryWrite(fifo, `${response}\n`);
       if (outcome !== "no-reader") return;
       await delay(READER_POLL_MS);
     }

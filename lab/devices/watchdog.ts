@@ -23,7 +23,7 @@ export interface LabWatchdogSettings {
 export class LabWatchdog {
   /** The monotonic times of all resets, oldest first. */
   readonly resets: number[] = [];
-  private readonly writes: Socket;
+  private readonly fifo: Socket;
   private timer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -33,8 +33,8 @@ export class LabWatchdog {
     execFileSync("mkfifo", ["-m", "600", this.device]);
     // Open read-write, so that the FIFO does not reach EOF when a daemon closes it.
     const fd = openSync(this.device, constants.O_RDWR | constants.O_NONBLOCK);
-    this.writes = new Socket({ fd, readable: true, writable: false });
-    this.writes.on("data", (bytes) => this.onWrite(bytes.toString("latin1")));
+    this.fifo = new Socket({ fd, readable: true, writable: false });
+    this.fifo.on("data", (bytes) => this.onWrite(bytes.toString("latin1")));
   }
 
   get device(): string {
@@ -48,7 +48,7 @@ export class LabWatchdog {
   close(): void {
     clearTimeout(this.timer);
     this.timer = undefined;
-    this.writes.destroy();
+    this.fifo.destroy();
   }
 
   private onWrite(text: string): void {

@@ -16,12 +16,12 @@ const OPTIONS = [
   "--innodb-log-file-size=8M",
   "--innodb-buffer-pool-size=16M",
 ];
-const USERS = `CREATE USER app@'%' IDENTIFIED BY 'app'; GRANT ALL ON shop.* TO app@'%';
+const SETUP_SQL = `CREATE USER app@'%' IDENTIFIED BY 'app'; GRANT ALL ON shop.* TO app@'%';
 CREATE USER copy@'%' IDENTIFIED BY 'copy'; GRANT REPLICATION SLAVE ON *.* TO copy@'%';
 CREATE USER 'check'@'%'; CREATE DATABASE shop; CREATE TABLE shop.orders (id INT AUTO_INCREMENT PRIMARY KEY, what TEXT); RESET MASTER;`;
 
-/** Resolves when the server accepts connections. `number` is its server id, starting at 1. */
-export async function startDatabase(machine: Machine, number: number): Promise<void> {
+/** Resolves when the server accepts connections. `serverId` starts at 1. */
+export async function startDatabase(machine: Machine, serverId: number): Promise<void> {
   const data = `${machine.disk}/mysql`;
   // MariaDB names temporary files by pid. Lab machines share /tmp and reuse pids, so the names would collide.
   const temporary = `${machine.disk}/tmp`;
@@ -29,29 +29,29 @@ export async function startDatabase(machine: Machine, number: number): Promise<v
   const paths = [`--datadir=${data}`, `--tmpdir=${temporary}`, "--user=root"];
   const install = ["--no-defaults", ...paths, "--skip-test-db"];
   await machine.runOrFail(["mariadb-install-db", ...install, "--auth-root-authentication-method=normal"]);
-  const own = [...paths, `--socket=${SOCKET}`, "--pid-file=/run/mysqld/mysqld.pid"];
-  const ids = [`--server-id=${number}`, `--auto-increment-offset=${number}`, "--auto-increment-increment=2"];
-  machine.spawn(["mariadbd", ...OPTIONS, ...own, ...ids], "ignore");
+  const serverPaths = [...paths, `--socket=${SOCKET}`, "--pid-file=/run/mysqld/mysqld.pid"];
+  const ids = [`--server-id=${serverId}`, `--auto-increment-offset=${serverId}`, "--auto-increment-increment=2"];
+  machine.spawn(["mariadbd", ...OPTIONS, ...serverPaths, ...ids], "ignore");
   const deadline = monotonicMs() + TIMEOUT_MS;
-  while ((await machine.run(sql("SELECT 1"))).code !== 0) {
+  while ((await machine.run(sqlCommand("SELECT 1"))).code !== 0) {
     if (monotonicMs() > deadline) throw new LabError(`MariaDB does not answer on ${machine.name}: see ${data}/*.err`);
     await delay(100);
   }
-  await machine.runOrFail(sql(USERS));
+  await machine.runOrFail(sqlCommand(SETUP_SQL));
 }
 
 /** Sets up replication in both directions. */
-export async function replicate(one: Machine, other: Machine): Promise<void> {
+export async function replicate(first: Machine, second: Machine): Promise<void> {
   for (const [machine, source] of [
-    [one, other],
-    [other, one],
+    [first, second],
+    [second, first],
   ] as const) {
-    const from = `MASTER_HOST='${source.address}', MASTER_USER='copy', MASTER_PASSWORD='copy', MASTER_USE_GTID=slave_pos`;
-    await machine.runOrFail(sql(`CHANGE MASTER TO ${from}; START SLAVE`));
+    const sourceOptions = `MASTER_HOST='${source.address}', MASTER_USER='copy', MASTER_PASSWORD='copy', MASTER_USE_GTID=slave_pos`;
+    await machine.runOrFail(sqlCommand(`CHANGE MASTER TO ${sourceOptions}; START SLAVE`));
   }
 }
 
-function sql(statement: string): string[] {
+function sqlCommand(statement: string): string[] {
   return ["mariadb", "--no-defaults", `--socket=${SOCKET}`, "--user=root", "--batch", `--execute=${statement}`];
 }
 

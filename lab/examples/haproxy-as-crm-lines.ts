@@ -38,7 +38,7 @@ async function run(site: Site): Promise<void> {
   site.startRequests(VIP);
 
   const first = await site.holder("vip");
-  const second = site.other(first);
+  const second = site.otherNode(first);
   site.expect("crm_mon shows HAProxy", /haproxy\s.*Started (\S+)/.exec(await cluster.status())?.[1], first);
   await site.step(`crm node standby ${first}, then online`, "planned", async () => {
     await cluster.crm("node", "standby", first);
@@ -59,7 +59,8 @@ async function run(site: Site): Promise<void> {
   });
   site.expect(`${first} rejoined after being fenced by`, await site.fencedBy(first), `fence-${first}`);
 
-  // A lab machine can reboot and rejoin before the fence agent returns. Both nodes would then tie for the group.
+  // A lab machine can reboot and rejoin before the fence agent returns. Both nodes would then have the same score for
+  // the group, so add a preference for the surviving node.
   await cluster.crm("configure", "location", "prefer-survivor", "web", "50:", first);
   await addBmcs(site);
   await site.step(`power cut of ${second}, which now has a BMC`, "unplanned", async () => {
@@ -72,18 +73,20 @@ async function run(site: Site): Promise<void> {
 
 /** Checks weights and source stickiness. Must run before the prober starts, whose requests would be counted. */
 async function checkBalancing(site: Site): Promise<void> {
-  const answers = async (port: number) => {
-    const seen = [];
-    for (let times = 0; times < 6; times++) seen.push(await site.get(`http://${VIP}:${port}/`));
-    return seen;
+  const requestSixTimes = async (port: number) => {
+    const responses = [];
+    for (let attempt = 0; attempt < 6; attempt++) responses.push(await site.get(`http://${VIP}:${port}/`));
+    return responses;
   };
-  const roundRobin = await answers(80);
-  const [two, three] = ["server2", "server3"].map((name) => roundRobin.filter((each) => each === name).length);
-  site.expect("requests served by server2 (weight 2) and server3", [two, three], [4, 2]);
-  site.expect("servers used by one client (balance source)", new Set(await answers(81)).size, 1);
+  const roundRobin = await requestSixTimes(80);
+  const [server2Count, server3Count] = ["server2", "server3"].map(
+    (name) => roundRobin.filter((each) => each === name).length,
+  );
+  site.expect("requests served by server2 (weight 2) and server3", [server2Count, server3Count], [4, 2]);
+  site.expect("servers used by one client (balance source)", new Set(await requestSixTimes(81)).size, 1);
 
-  const counted = await new Statistics(site, `http://${VIP}:8088/status`).sessions("static");
-  site.expect("sessions on the statistics page", Object.values(counted), [4, 2]);
+  const sessionCounts = await new Statistics(site, `http://${VIP}:8088/status`).sessions("static");
+  site.expect("sessions on the statistics page", Object.values(sessionCounts), [4, 2]);
 }
 
 async function checkUpload(site: Site): Promise<void> {
@@ -92,23 +95,23 @@ async function checkUpload(site: Site): Promise<void> {
   writeFileSync(image, randomBytes(1_000_000));
   const path = await site.get(`http://${VIP}/upload.php`, ["--form", `picture=@${image}`]);
   site.expect("path of the uploaded image", path, "/images/picture.png");
-  const copy = `${image}.copy`;
-  await site.get(`http://${VIP}${path}`, ["--output", copy]);
-  site.expect("the downloaded image is identical", readFileSync(copy).equals(readFileSync(image)), true);
+  const downloaded = `${image}.copy`;
+  await site.get(`http://${VIP}${path}`, ["--output", downloaded]);
+  site.expect("the downloaded image is identical", readFileSync(downloaded).equals(readFileSync(image)), true);
 }
 
 async function checkErrorPages(site: Site): Promise<void> {
   const deniedClient = await site.lab.startClient("unwelcome");
   const denied = await site.get(`http://${VIP}/`, ["--location"], deniedClient);
   site.expect("page for a denied client", denied, "sorry");
-  const [, withPhp] = site.servers as [Machine, Machine];
-  withPhp.signalByName("apache2", "SIGKILL");
+  const [, phpServer] = site.servers as [Machine, Machine];
+  phpServer.signalByName("apache2", "SIGKILL");
   site.expect(
     "page for PHP requests while that server is down",
     await site.get(`http://${VIP}/upload.php`, ["--location"]),
     "sorry",
   );
-  await withPhp.boot();
+  await phpServer.boot();
 }
 
 async function addBmcs(site: Site): Promise<void> {

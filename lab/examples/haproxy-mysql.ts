@@ -10,7 +10,7 @@ import { Statistics } from "./statistics.js";
 const VIP = "198.18.0.100";
 const LOG = "/var/log/vip.log";
 const [SQL_PORT, STATISTICS_PORT, CHECK_PORT] = [3366, 8888, 9222];
-const CHECK = join(PROJECT, "examples/haproxy-mysql/mysqlchk");
+const CHECK_SCRIPT = join(PROJECT, "examples/haproxy-mysql/mysqlchk");
 
 export const haproxyMysql: Setup = {
   name: "haproxy-mysql",
@@ -22,7 +22,7 @@ export const haproxyMysql: Setup = {
     await startDatabase(machine, number);
     // socat replaces systemd's socket activation.
     const listen = `TCP-LISTEN:${CHECK_PORT},reuseaddr,fork`;
-    machine.spawn(["socat", listen, `EXEC:${CHECK}`], "ignore");
+    machine.spawn(["socat", listen, `EXEC:${CHECK_SCRIPT}`], "ignore");
   },
   // Alert agents do not run as root.
   prepare: async (machine) => void (await machine.runOrFail(["install", "--mode=666", "/dev/null", LOG])),
@@ -30,28 +30,28 @@ export const haproxyMysql: Setup = {
 };
 
 async function run(site: Site): Promise<void> {
-  const [one, other] = site.servers as [Machine, Machine];
-  await replicate(one, other);
+  const [db1, db2] = site.servers as [Machine, Machine];
+  await replicate(db1, db2);
   const statistics = new Statistics(site, `http://${VIP}:${STATISTICS_PORT}/`);
   await statistics.waitForUp("mysql", ["db1", "db2"]);
   site.startRequests(VIP, STATISTICS_PORT);
 
   const session = Session.open(site.client, VIP, SQL_PORT);
-  const connection = await session.query("SELECT CONNECTION_ID()");
+  const connectionId = await session.query("SELECT CONNECTION_ID()");
   const first = await site.holder("vip");
-  const second = site.other(first);
+  const second = site.otherNode(first);
   let queries = 0;
   await site.step(`crm resource move vip ${second}, with a session open`, "planned", async () => {
     const moved = site.cluster.crm("resource", "move", "vip", second).then(() => site.waitForMove("vip", second));
-    for (let over = false; !over; queries++) {
+    for (let hasMoved = false; !hasMoved; queries++) {
       await session.query("INSERT INTO orders (what) VALUES ('tea'); SELECT LAST_INSERT_ID()");
-      over = await Promise.race([moved.then(() => true), delay(20, false)]);
+      hasMoved = await Promise.race([moved.then(() => true), delay(20, false)]);
     }
   });
   site.expect(
     `connection id unchanged after ${queries} queries`,
     await session.query("SELECT CONNECTION_ID()"),
-    connection,
+    connectionId,
   );
   site.expect("rows written", await session.query("SELECT COUNT(*) FROM orders"), String(queries));
 
@@ -61,20 +61,20 @@ async function run(site: Site): Promise<void> {
   });
   site.expect("rows after the client reconnected", await session.query("SELECT COUNT(*) FROM orders"), String(queries));
   await site.waitUntilSettled();
-  const notes = (await site.machine(first).runOrFail(["cat", LOG])).trimEnd().split("\n");
+  const logLines = (await site.machine(first).runOrFail(["cat", LOG])).trimEnd().split("\n");
   site.expect(
     `notify script log on ${first}`,
-    notes.map((line) => line.split(" ").at(-1)),
+    logLines.map((line) => line.split(" ").at(-1)),
     ["MASTER", "BACKUP", "MASTER"],
   );
 
-  one.signalByName("mariadbd", "SIGKILL");
+  db1.signalByName("mariadbd", "SIGKILL");
   await statistics.waitForUp("mysql", ["db2"]);
-  const left = Session.open(site.client, VIP, SQL_PORT);
+  const newSession = Session.open(site.client, VIP, SQL_PORT);
   site.expect(
     "rows and server id after db1 was killed",
-    await left.query("SELECT COUNT(*), @@server_id FROM orders"),
+    await newSession.query("SELECT COUNT(*), @@server_id FROM orders"),
     `${queries}\t2`,
   );
-  for (const each of [session, left]) each.close();
+  for (const each of [session, newSession]) each.close();
 }

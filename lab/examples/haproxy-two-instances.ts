@@ -11,7 +11,7 @@ import { Statistics } from "./statistics.js";
 
 const [VIP1, VIP2] = ["198.18.0.100", "198.18.0.101"];
 const CERTIFICATE = "/etc/haproxy/site.pem";
-const NEW_CERTIFICATE = `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -subj /CN=site \
+const CREATE_CERTIFICATE = `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -subj /CN=site \
   -keyout ${CERTIFICATE}.key -out ${CERTIFICATE} && cat ${CERTIFICATE}.key >>${CERTIFICATE}`;
 
 export const haproxyTwoInstances: Setup = {
@@ -25,7 +25,7 @@ export const haproxyTwoInstances: Setup = {
     new WebServer(machine);
     return machine.boot();
   },
-  prepare: async (machine) => void (await machine.runOrFail(["sh", "-c", NEW_CERTIFICATE])),
+  prepare: async (machine) => void (await machine.runOrFail(["sh", "-c", CREATE_CERTIFICATE])),
   run,
 };
 
@@ -61,33 +61,33 @@ async function run(site: Site): Promise<void> {
 }
 
 async function checkProxy(site: Site): Promise<void> {
-  const server = async (path: string, ...options: readonly string[]) =>
+  const servedBy = async (path: string, ...options: readonly string[]) =>
     (await site.get(`http://${VIP1}${path}`, options)).split(" ")[0] ?? "";
-  const jar = join(site.lab.settings.directory, "cookies");
-  const first = await server("/", "--cookie-jar", jar);
-  const next = [await server("/", "--cookie", jar), await server("/", "--cookie", jar)];
+  const cookieJar = join(site.lab.settings.directory, "cookies");
+  const first = await servedBy("/", "--cookie-jar", cookieJar);
+  const next = [await servedBy("/", "--cookie", cookieJar), await servedBy("/", "--cookie", cookieJar)];
   site.expect("a cookie keeps the client on one server", next, [first, first]);
   site.expect(
     "/static/ uses its own backend",
-    [await server("/static/a.css"), await server("/static/b.css")],
+    [await servedBy("/static/a.css"), await servedBy("/static/b.css")],
     ["web2", "web2"],
   );
-  const slow = server("/slow");
+  const slowRequest = servedBy("/slow");
   await delay(200);
-  const others = [await server("/"), await server("/")];
-  const busy = await slow;
-  site.expect("a busy server gets new requests (leastconn)", others.includes(busy), false);
+  const others = [await servedBy("/"), await servedBy("/")];
+  const busyServer = await slowRequest;
+  site.expect("a busy server gets new requests (leastconn)", others.includes(busyServer), false);
 
   const web1 = site.servers[0];
   await web1?.runOrFail(["touch", UNHEALTHY_FILE]);
   await new Statistics(site, `http://${VIP1}:8888/stats`).waitForUp("application", ["web2"]);
   site.expect(
     "an unhealthy server is skipped (http-check expect)",
-    [await server("/"), await server("/")],
+    [await servedBy("/"), await servedBy("/")],
     ["web2", "web2"],
   );
   await web1?.runOrFail(["rm", UNHEALTHY_FILE]);
-  site.expect("the proxy terminates TLS", await site.status(`https://${VIP1}/`, "--insecure"), "200");
+  site.expect("the proxy terminates TLS", await site.httpStatus(`https://${VIP1}/`, "--insecure"), "200");
   const session = Session.open(site.client, VIP2, 3306);
   site.expect("the database responds on the second address", await session.query("SELECT 'hello'"), "hello");
   session.close();

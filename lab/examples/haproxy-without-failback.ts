@@ -8,7 +8,7 @@ import { Statistics } from "./statistics.js";
 const VIP = "198.18.0.100";
 const CONFIGURATION = "/etc/haproxy/haproxy.cfg";
 const STATUS_POLLS = 60;
-const PASSWORD = ["--user", "admin:change-me"];
+const CREDENTIALS = ["--user", "admin:change-me"];
 
 export const haproxyWithoutFailback: Setup = {
   name: "haproxy-without-failback",
@@ -22,21 +22,25 @@ export const haproxyWithoutFailback: Setup = {
 async function run(site: Site): Promise<void> {
   const { cluster } = site;
   site.startRequests(VIP);
-  site.expect("requests alternate between the servers", await servers(site), ["app1", "app2"]);
-  site.expect("statistics page without a password", await site.status(`http://${VIP}:8888/admin`), "401");
-  site.expect("statistics page with the password", await site.status(`http://${VIP}:8888/admin`, ...PASSWORD), "200");
+  site.expect("requests alternate between the servers", await respondingServers(site), ["app1", "app2"]);
+  site.expect("statistics page without a password", await site.httpStatus(`http://${VIP}:8888/admin`), "401");
+  site.expect(
+    "statistics page with the password",
+    await site.httpStatus(`http://${VIP}:8888/admin`, ...CREDENTIALS),
+    "200",
+  );
 
   const [app1] = site.servers;
-  const statistics = new Statistics(site, `http://${VIP}:8888/admin`, PASSWORD);
+  const statistics = new Statistics(site, `http://${VIP}:8888/admin`, CREDENTIALS);
   await site.step("app1 fails its health check", "planned", async () => {
     await app1?.runOrFail(["touch", UNHEALTHY_FILE]);
     await statistics.waitForUp("app", ["app2"]);
   });
-  site.expect("servers still in use", await servers(site), ["app2"]);
+  site.expect("servers still in use", await respondingServers(site), ["app2"]);
   await app1?.runOrFail(["rm", UNHEALTHY_FILE]);
 
   const first = await site.holder("vip");
-  const second = site.other(first);
+  const second = site.otherNode(first);
   await site.step(`standby of ${first}, then online`, "planned", async () => {
     await cluster.crm("node", "standby", first);
     await site.waitForMove("vip", second);
@@ -73,19 +77,19 @@ async function checkInvalidConfiguration(site: Site, holder: NodeName): Promise<
     await machine.runOrFail(["sed", "-i.good", "s/balance roundrobin/balance roundrobbin/", CONFIGURATION]);
     const { stderr } = await site.cluster.node(holder).command("crm", "cluster", "copy", CONFIGURATION);
     site.expect("crm cluster copy refuses the file", /was not copied/.test(stderr), true);
-    let shown = false;
-    for (let poll = 0; poll < STATUS_POLLS && !shown; poll++) {
+    let isReported = false;
+    for (let poll = 0; poll < STATUS_POLLS && !isReported; poll++) {
       await delay(1000);
-      shown = /still using the last good configuration/.test(await site.cluster.status());
+      isReported = /still using the last good configuration/.test(await site.cluster.status());
     }
-    site.expect("crm_mon reports that the last valid configuration is in use", shown, true);
+    site.expect("crm_mon reports that the last valid configuration is in use", isReported, true);
   });
   await machine.runOrFail(["mv", `${CONFIGURATION}.good`, CONFIGURATION]);
 }
 
 /** Returns the names of the servers that respond to a few requests. */
-async function servers(site: Site): Promise<readonly string[]> {
+async function respondingServers(site: Site): Promise<readonly string[]> {
   const names = new Set<string>();
-  for (let times = 0; times < 8; times++) names.add((await site.get(`http://${VIP}/`)).split(" ")[0] ?? "");
+  for (let attempt = 0; attempt < 8; attempt++) names.add((await site.get(`http://${VIP}/`)).split(" ")[0] ?? "");
   return [...names].sort();
 }

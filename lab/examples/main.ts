@@ -15,7 +15,7 @@ import { insideLab, onShutdownRequest, runIsolated } from "../namespaces/isolati
 import { runSetup, SETUPS, whyUnavailable } from "./setups.js";
 import type { Setup } from "./site.js";
 
-const DIRECTORY = "QUORATE_EXAMPLE_DIRECTORY";
+const DIRECTORY_VARIABLE = "QUORATE_EXAMPLE_DIRECTORY";
 const GRACE_MS = 5000;
 const EXIT_TERMINATED = 128 + 15;
 
@@ -26,7 +26,7 @@ async function launch(setup: Setup): Promise<number> {
     return 1;
   }
   const directory = mkdtempSync(join(tmpdir(), "quorate-example-"));
-  const env = { [DIRECTORY]: directory };
+  const env = { [DIRECTORY_VARIABLE]: directory };
   const code = await runIsolated(fileURLToPath(import.meta.url), process.argv.slice(2), { env, graceMs: GRACE_MS });
   if (code === 0) rmSync(directory, { recursive: true, force: true });
   else console.log(`logs: ${directory}`);
@@ -35,7 +35,7 @@ async function launch(setup: Setup): Promise<number> {
 
 async function runExample(setup: Setup): Promise<number> {
   console.log(setup.title);
-  const lab = await Lab.open({ directory: process.env[DIRECTORY] ?? "" });
+  const lab = await Lab.open({ directory: process.env[DIRECTORY_VARIABLE] ?? "" });
   try {
     const problems = await runSetup(lab, setup, (line) => console.log(line));
     return problems.length === 0 ? 0 : 1;

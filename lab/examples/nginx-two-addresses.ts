@@ -24,20 +24,20 @@ async function run(site: Site): Promise<void> {
   const holders = async () => [await site.holder("vip1"), await site.holder("vip2")];
   site.expect("each address is on its preferred node", await holders(), ["lb1", "lb2"]);
 
-  const onFile = (action: string, node: string) => site.machine(node).runOrFail([action, "/etc/quorate/down"]);
+  const runOnDownFile = (action: string, node: string) => site.machine(node).runOrFail([action, "/etc/quorate/down"]);
   await site.step("touch /etc/quorate/down on lb1", "planned", async () => {
-    await onFile("touch", "lb1");
+    await runOnDownFile("touch", "lb1");
     await site.waitForMove("vip1", "lb2");
   });
   await site.step("touch it on lb2 too: the preferred node wins the tie", "planned", async () => {
-    await onFile("touch", "lb2");
+    await runOnDownFile("touch", "lb2");
     await site.waitForMove("vip1", "lb1");
   });
   await site.step("crm node standby lb1", "planned", async () => {
     await cluster.crm("node", "standby", "lb1");
     await site.waitForMove("vip1", "lb2");
   });
-  for (const node of ["lb1", "lb2"]) await onFile("rm", node);
+  for (const node of ["lb1", "lb2"]) await runOnDownFile("rm", node);
   await site.step("crm node online lb1", "planned", async () => {
     await cluster.crm("node", "online", "lb1");
     await site.waitForMove("vip1", "lb1");

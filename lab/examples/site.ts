@@ -21,9 +21,9 @@ import { mountPrivateDirectories } from "../namespaces/private-mounts.js";
 const REQUESTS_PER_SECOND = 200;
 const TIMEOUT_MS = 60_000;
 /** Each step is measured for this long after recovery, to catch a second outage. */
-const AFTERMATH_MS = 1000;
+const POST_RECOVERY_MS = 1000;
 /** Prober stalls above this are reported, because they distort the downtime. */
-const LATE_MS = 100;
+const STALL_WARNING_MS = 100;
 
 /** One setup in examples/: its files and the steps that exercise it. */
 export interface Setup {
@@ -81,23 +81,24 @@ export class Site {
   }
 
   /** Runs an action and reports its downtime. No request may fail during a `planned` step. */
-  async step(label: string, kind: "planned" | "unplanned", act: () => Promise<void>): Promise<void> {
+  async step(label: string, kind: "planned" | "unplanned", action: () => Promise<void>): Promise<void> {
     const { prober } = this;
     if (!prober) throw new LabError("the prober has not been started");
     const fromMs = monotonicMs();
-    await act();
+    await action();
     await prober.firstSuccess(monotonicMs(), TIMEOUT_MS);
-    await delay(AFTERMATH_MS);
+    await delay(POST_RECOVERY_MS);
     const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
-    const late = outage.proberLateMs > LATE_MS ? ` (the test client stalled for ${formatMs(outage.proberLateMs)})` : "";
-    this.log(`* ${label}: ${formatOutage(outage)}${late}`);
-    if (kind === "planned" && outage.failed > 0) this.problem(`${label}: ${outage.firstError}`);
-    if (!outage.recovered) this.problem(`${label}: the service did not recover`);
+    const stallNote =
+      outage.proberLateMs > STALL_WARNING_MS ? ` (the test client stalled for ${formatMs(outage.proberLateMs)})` : "";
+    this.log(`* ${label}: ${formatOutage(outage)}${stallNote}`);
+    if (kind === "planned" && outage.failed > 0) this.recordFailure(`${label}: ${outage.firstError}`);
+    if (!outage.recovered) this.recordFailure(`${label}: the service did not recover`);
   }
 
   expect(label: string, actual: unknown, expected: unknown): void {
     if (JSON.stringify(actual) === JSON.stringify(expected)) this.log(`  ${label}: ${String(expected)}`);
-    else this.problem(`${label}: expected ${String(expected)}, got ${String(actual)}`);
+    else this.recordFailure(`${label}: expected ${String(expected)}, got ${String(actual)}`);
   }
 
   /** Runs curl, by default on the client, and returns its output. */
@@ -106,7 +107,7 @@ export class Site {
     return stdout.trim();
   }
 
-  status(url: string, ...options: readonly string[]): Promise<string> {
+  httpStatus(url: string, ...options: readonly string[]): Promise<string> {
     return this.get(url, ["--output", "/dev/null", "--write-out", "%{http_code}", ...options]);
   }
 
@@ -132,7 +133,7 @@ export class Site {
     await this.cluster.waitFor(`${resource} is on ${to}`, (model) => activeNode(model, resource) === to, TIMEOUT_MS);
   }
 
-  other(node: NodeName): NodeName {
+  otherNode(node: NodeName): NodeName {
     const found = this.cluster.nodes.find(({ name }) => name !== node);
     if (!found) throw new LabError(`there is no node other than ${node}`);
     return found.name;
@@ -142,7 +143,7 @@ export class Site {
     return this.cluster.node(node).machine;
   }
 
-  private problem(label: string): void {
+  private recordFailure(label: string): void {
     this.problems.push(label);
     this.log(`  FAILED: ${label}`);
   }

@@ -47,15 +47,16 @@ export class AddressWatch {
   }
 
   private sample(): void {
-    const first = this.holders();
-    const holders = first.length < 2 ? first : first.filter((machine) => isReachable(machine, this.address));
+    const candidates = this.holders();
+    const holders =
+      candidates.length < 2 ? candidates : candidates.filter((machine) => isReachable(machine, this.address));
     const names = holders.map((machine) => machine.name);
     if (names.length >= 2) this.conflicts.push({ atMs: monotonicMs(), holders: names });
     if (this.holderChanges.at(-1)?.holder !== names[0])
       this.holderChanges.push({ atMs: monotonicMs(), holder: names[0] });
   }
 
-  /** The routing table is cheap to read but lacks the interface, so `ip` runs only if there are several holders. */
+  /** Reads the routing table, which is cheap. It does not name the interface, so conflicts are checked with `ip`. */
   private holders(): readonly Machine[] {
     const holdingMachines = this.machines.filter((machine) => holdsAddress(machine, this.address));
     return holdingMachines.length < 2
@@ -67,8 +68,8 @@ export class AddressWatch {
 /** True if this IPv4 address is local to the machine's kernel. */
 export function holdsAddress(machine: Machine, address: string): boolean {
   if (!machine.powered) return false;
-  const leaf = new RegExp(`\\|-- ${address.replaceAll(".", "\\.")}\\n(?:\\s+/.*\\n)*?\\s+/32 host LOCAL`);
-  return leaf.test(localTable(machine.initPid));
+  const localEntry = new RegExp(`\\|-- ${address.replaceAll(".", "\\.")}\\n(?:\\s+/.*\\n)*?\\s+/32 host LOCAL`);
+  return localEntry.test(localTable(machine.initPid));
 }
 
 /** True if the address is on an interface other than loopback. */

@@ -1,6 +1,6 @@
 /**
- * Long-lived connections from a lab machine, held by programs/held-connections.ts. Half of them send ten requests per
- * second; the others send one and then stay idle.
+ * Long-lived connections from a lab machine, kept open by programs/held-connections.ts. Half of them send ten requests
+ * per second; the others send one and then stay idle.
  */
 import type { ChildProcess } from "node:child_process";
 import { EventEmitter, once } from "node:events";
@@ -11,7 +11,7 @@ import type { Machine } from "../namespaces/machine.js";
 
 const PROGRAM = fileURLToPath(new URL("../programs/held-connections.js", import.meta.url));
 
-export interface ConnectionEnd {
+export interface ClosedConnection {
   readonly atMs: Millis;
   /** True if the connection sent requests continuously. */
   readonly isBusy: boolean;
@@ -22,17 +22,17 @@ export interface ConnectionEnd {
 /** A line of the program's output. */
 export type ConnectionEvent =
   | { readonly kind: "open" }
-  | ({ readonly kind: "end" } & ConnectionEnd)
+  | ({ readonly kind: "end" } & ClosedConnection)
   | { readonly kind: "answering"; readonly count: number }
   /** The last message, with the slowest response time. */
   | { readonly kind: "worst"; readonly worstMs: Millis };
 
 export class HeldConnections {
   /** The connections that broke or were closed by the server, oldest first. */
-  readonly ends: ConnectionEnd[] = [];
+  readonly closedConnections: ClosedConnection[] = [];
   private worstMs = 0;
 
-  private readonly answers = new EventEmitter();
+  private readonly countEvents = new EventEmitter();
 
   private constructor(private readonly child: ChildProcess) {}
 
@@ -54,9 +54,9 @@ export class HeldConnections {
    * whose peer has vanished still appears open.
    */
   async countResponding(timeoutMs: Millis): Promise<number> {
-    const counted = once(this.answers, "count") as Promise<[number]>;
+    const countEvent = once(this.countEvents, "count") as Promise<[number]>;
     this.child.stdin?.write(`${timeoutMs}\n`);
-    return (await counted)[0];
+    return (await countEvent)[0];
   }
 
   /** Closes the connections and returns the slowest response time. */
@@ -67,8 +67,8 @@ export class HeldConnections {
   }
 
   private handleEvent(event: ConnectionEvent): void {
-    if (event.kind === "end") this.ends.push(event);
-    if (event.kind === "answering") this.answers.emit("count", event.count);
+    if (event.kind === "end") this.closedConnections.push(event);
+    if (event.kind === "answering") this.countEvents.emit("count", event.count);
     if (event.kind === "worst") this.worstMs = event.worstMs;
   }
 }

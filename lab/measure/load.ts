@@ -34,8 +34,8 @@ export function startLoad({ machine, host, port, rate, keepAlive }: LoadSettings
   const args = [host, port, rate, keepAlive].map(String);
   const load = machine.spawn([process.execPath, PROGRAM, ...args], ["pipe", "pipe", "inherit"]);
   let text = "";
-  load.stdout?.on("data", (part) => {
-    text += part;
+  load.stdout?.on("data", (chunk) => {
+    text += chunk;
   });
   return async () => {
     load.stdin?.end();

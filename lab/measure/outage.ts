@@ -9,7 +9,7 @@
 import type { Millis } from "../../src/core/model/duration.js";
 import type { ProbeResult } from "./probe-result.js";
 
-/** On the monotonic clock. */
+/** A time interval on the monotonic clock. */
 export interface Window {
   readonly fromMs: Millis;
   readonly toMs: Millis;
@@ -32,15 +32,15 @@ const RECENT_MS = 1000;
 
 export function measureOutage(results: readonly ProbeResult[], window: Window): Outage {
   const sent = results.filter((each) => each.sentMs >= window.fromMs && each.sentMs < window.toMs);
-  const good = sent.filter((each) => each.error === undefined);
+  const succeeded = sent.filter((each) => each.error === undefined);
   const firstFailed = sent.filter((each) => each.error !== undefined).sort((a, b) => a.sentMs - b.sentMs)[0];
   return {
     requests: sent.length,
-    failed: sent.length - good.length,
+    failed: sent.length - succeeded.length,
     downtimeMs: longestGap(results, window),
-    recovered: good.some((each) => each.sentMs >= window.toMs - RECENT_MS),
-    slowestMs: greatest(good.map((each) => each.endedMs - each.sentMs)),
-    proberLateMs: greatest(sent.map((each) => each.sentMs - each.dueMs)),
+    recovered: succeeded.some((each) => each.sentMs >= window.toMs - RECENT_MS),
+    slowestMs: maxDuration(succeeded.map((each) => each.endedMs - each.sentMs)),
+    proberLateMs: maxDuration(sent.map((each) => each.sentMs - each.dueMs)),
     ...(firstFailed?.error !== undefined && { firstError: firstFailed.error }),
   };
 }
@@ -54,19 +54,19 @@ export function formatMs(duration: Millis): string {
 }
 
 function longestGap(results: readonly ProbeResult[], window: Window): Millis {
-  return greatest(gapsIn(results, window).map(({ fromMs, toMs }) => toMs - fromMs));
+  return maxDuration(gapsIn(results, window).map(({ fromMs, toMs }) => toMs - fromMs));
 }
 
 /** Returns the gaps between successful responses, oldest first. The edges of the window count as responses. */
 export function gapsIn(results: readonly ProbeResult[], { fromMs, toMs }: Window): readonly Window[] {
-  const answers = results
+  const responseTimes = results
     .filter((each) => each.error === undefined && each.endedMs >= fromMs && each.endedMs <= toMs)
     .map((each) => each.endedMs)
     .sort((a, b) => a - b);
-  const marks = [fromMs, ...answers, toMs];
-  return marks.slice(1).map((mark, index) => ({ fromMs: marks[index] ?? mark, toMs: mark }));
+  const boundaries = [fromMs, ...responseTimes, toMs];
+  return boundaries.slice(1).map((boundary, index) => ({ fromMs: boundaries[index] ?? boundary, toMs: boundary }));
 }
 
-function greatest(durations: readonly Millis[]): Millis {
-  return durations.reduce((most, each) => Math.max(most, each), 0);
+function maxDuration(durations: readonly Millis[]): Millis {
+  return durations.reduce((max, each) => Math.max(max, each), 0);
 }

@@ -28,7 +28,7 @@ export interface ProberSettings {
 
 export class Prober {
   /** Counts of completed and failed requests since the start. */
-  ended = 0;
+  completed = 0;
   failed = 0;
   private readonly results: ProbeResult[] = [];
   private readonly child: ChildProcess;
@@ -53,12 +53,12 @@ export class Prober {
 
   /** Waits for the first successful request sent at or after `sinceMs`. Undefined on timeout. */
   firstSuccess(sinceMs: Millis, timeoutMs: Millis): Promise<ProbeResult | undefined> {
-    return this.first(sinceMs, (each) => each.error === undefined, timeoutMs);
+    return this.waitForResult(sinceMs, (each) => each.error === undefined, timeoutMs);
   }
 
   /** Waits for the first failed request sent at or after `sinceMs`. Undefined on timeout. */
   firstFailure(sinceMs: Millis, timeoutMs: Millis): Promise<ProbeResult | undefined> {
-    return this.first(sinceMs, (each) => each.error !== undefined, timeoutMs);
+    return this.waitForResult(sinceMs, (each) => each.error !== undefined, timeoutMs);
   }
 
   /** Waits until all requests of the window have completed or timed out, then measures the outage. */
@@ -79,7 +79,7 @@ export class Prober {
     await exited;
   }
 
-  private async first(
+  private async waitForResult(
     sinceMs: Millis,
     matches: (result: ProbeResult) => boolean,
     timeoutMs: Millis,
@@ -95,6 +95,6 @@ export class Prober {
     this.results.push(result);
     if (this.results.length >= 2 * RETAINED_RESULTS) this.results.splice(0, RETAINED_RESULTS);
     if (result.error !== undefined) this.failed++;
-    this.ended++;
+    this.completed++;
   }
 }

@@ -12,14 +12,14 @@ import { Socket } from "node:net";
 import type { Writable } from "node:stream";
 import type { Millis } from "../../src/core/model/duration.js";
 
-const INSIDE = "QUORATE_LAB_INSIDE";
-const LIFELINE_FD = 3;
+const INSIDE_LAB_VARIABLE = "QUORATE_LAB_INSIDE";
+const SHUTDOWN_PIPE_FD = 3;
 
 /** `sh` acts as init: it reaps orphans and exits with the program. */
-const INIT = 'mount -t tmpfs -o mode=755 tmpfs /run && ip link set lo up || exit 125; "$@"; exit $?';
+const INIT_SCRIPT = 'mount -t tmpfs -o mode=755 tmpfs /run && ip link set lo up || exit 125; "$@"; exit $?';
 
 export function insideLab(): boolean {
-  return process.env[INSIDE] === "1";
+  return process.env[INSIDE_LAB_VARIABLE] === "1";
 }
 
 /** Returns why this host cannot create the namespaces, or undefined if it can. */
@@ -44,13 +44,13 @@ export function runIsolated(script: string, args: readonly string[], options: Is
     [...isolationArgs("KILL"), process.execPath, "--enable-source-maps", script, ...args],
     {
       stdio: ["inherit", "inherit", "inherit", "pipe"],
-      env: { ...process.env, ...options.env, [INSIDE]: "1" },
+      env: { ...process.env, ...options.env, [INSIDE_LAB_VARIABLE]: "1" },
     },
   );
-  const lifeline = child.stdio[LIFELINE_FD] as Writable;
-  lifeline.on("error", () => undefined); // the program is about to exit
+  const shutdownPipe = child.stdio[SHUTDOWN_PIPE_FD] as Writable;
+  shutdownPipe.on("error", () => undefined); // the program is about to exit
   const requestShutdown = () => {
-    lifeline.end();
+    shutdownPipe.end();
     setTimeout(() => child.kill("SIGKILL"), options.graceMs).unref();
   };
   const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
@@ -66,14 +66,14 @@ export function runIsolated(script: string, args: readonly string[], options: Is
 
 /** Inside the namespaces: calls back once when the outer process gets a termination signal or exits. */
 export function onShutdownRequest(callback: () => void): void {
-  const lifeline = new Socket({ fd: LIFELINE_FD, readable: true, writable: false });
-  lifeline.on("error", () => undefined).once("close", callback);
-  lifeline.resume().unref();
+  const shutdownPipe = new Socket({ fd: SHUTDOWN_PIPE_FD, readable: true, writable: false });
+  shutdownPipe.on("error", () => undefined).once("close", callback);
+  shutdownPipe.resume().unref();
 }
 
 function isolationArgs(signal: string): string[] {
   const user = process.getuid?.() === 0 ? [] : ["--user", "--map-root-user"];
   const namespaces = ["--mount", "--pid", "--net", "--uts", "--ipc", "--mount-proc"];
   const unshare = ["unshare", ...user, ...namespaces, "--fork", "--kill-child"];
-  return ["--pdeathsig", signal, ...unshare, "sh", "-c", INIT, "lab"];
+  return ["--pdeathsig", signal, ...unshare, "sh", "-c", INIT_SCRIPT, "lab"];
 }

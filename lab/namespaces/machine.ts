@@ -18,8 +18,10 @@ import { type CommandOptions, type CommandResult, LabError, run, runOrFail } fro
 import type { LabNetwork } from "./network.js";
 import { isProgram, type LabProcess, listProcesses, signalProcess } from "./processes.js";
 
-/** Init reads its pid before mounting its own /proc, so it reports the pid in the lab's namespace. */
-const INIT = `
+/**
+ * The machine's init script. Prints its pid before mounting its own /proc, so the pid is valid in the lab's namespace.
+ */
+const INIT_SCRIPT = `
 read -r pid rest </proc/self/stat
 mount -t proc proc /proc || exit 1
 for file in /proc/sysrq-trigger /proc/sys/kernel/sysrq; do
@@ -65,7 +67,7 @@ export class Machine {
   readonly addresses: readonly string[];
   readonly disk: string;
   boot: () => Promise<void> = async () => undefined;
-  private power: RunningInit | undefined;
+  private init: RunningInit | undefined;
   private queue: Promise<void> = Promise.resolve();
 
   constructor(
@@ -90,27 +92,27 @@ export class Machine {
   }
 
   get powered(): boolean {
-    return this.power !== undefined;
+    return this.init !== undefined;
   }
 
   /** True if the machine is on and no power cut is in progress. */
   get alive(): boolean {
-    return this.power !== undefined && !this.power.dying;
+    return this.init !== undefined && !this.init.dying;
   }
 
   /** The pid of the machine's init in the lab's namespace. */
   get initPid(): number {
-    if (!this.power) throw new LabError(`${this.name} is off`);
-    return this.power.initPid;
+    if (!this.init) throw new LabError(`${this.name} is off`);
+    return this.init.initPid;
   }
 
   /** Does nothing if the machine is on. */
   powerOn(): Promise<void> {
     return this.enqueue(async () => {
-      if (this.power) return;
-      const power = await this.makeNamespaces();
-      this.power = power;
-      power.unshare.once("exit", (_code, signal) => this.onInitExit(power, signal));
+      if (this.init) return;
+      const init = await this.makeNamespaces();
+      this.init = init;
+      init.unshare.once("exit", (_code, signal) => this.onInitExit(init, signal));
       await this.boot();
     });
   }
@@ -118,9 +120,9 @@ export class Machine {
   /** Resolves when all processes of the machine are dead. Does nothing if it is off. */
   cutPower(): Promise<void> {
     return this.enqueue(async () => {
-      if (!this.power) return;
-      const { unshare, initPid } = this.power;
-      this.power.dying = true;
+      if (!this.init) return;
+      const { unshare, initPid } = this.init;
+      this.init.dying = true;
       // The machine may be rebooting itself concurrently.
       const exited = once(unshare, "exit");
       await Promise.all(this.addresses.map((_, link) => this.network.detach(this.port(link))));
@@ -128,16 +130,16 @@ export class Machine {
       signalProcess(initPid, "SIGKILL");
       for (const pid of nsenterPids) signalProcess(pid, "SIGKILL");
       await exited;
-      this.power = undefined;
+      this.init = undefined;
     });
   }
 
   /** Handles the exit of init. SIGHUP means that a reboot was requested (see reboot(2) and pid_namespaces(7)). */
-  private onInitExit(power: RunningInit, signal: NodeJS.Signals | null): void {
-    if (this.power !== power || power.dying) return;
-    power.dying = true;
-    for (const [link] of this.addresses.entries()) this.network.lost(this.port(link));
-    this.power = undefined;
+  private onInitExit(init: RunningInit, signal: NodeJS.Signals | null): void {
+    if (this.init !== init || init.dying) return;
+    init.dying = true;
+    for (const [link] of this.addresses.entries()) this.network.markPortDestroyed(this.port(link));
+    this.init = undefined;
     if (signal !== "SIGHUP") return;
     const { bootDelayMs = 1000, onError } = this.settings;
     setTimeout(() => void this.powerOn().catch((error: Error) => onError?.(error)), bootDelayMs).unref();
@@ -145,17 +147,17 @@ export class Machine {
 
   /** Starts a program on the machine. A power cut kills it. */
   spawn(argv: readonly string[], stdio: StdioOptions, env: Readonly<Record<string, string>> = {}): ChildProcess {
-    const [program = "", ...args] = this.enter(argv);
+    const [program = "", ...args] = this.nsenterArgv(argv);
     return spawn(program, args, { stdio, env: { ...process.env, HOSTNAME: this.name, ...env } });
   }
 
   /** Runs a program on the machine and waits for it. */
   run(argv: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
-    return run(this.enter(argv), { ...options, env: { HOSTNAME: this.name, ...options.env } });
+    return run(this.nsenterArgv(argv), { ...options, env: { HOSTNAME: this.name, ...options.env } });
   }
 
   runOrFail(argv: readonly string[], options: CommandOptions = {}): Promise<string> {
-    return runOrFail(this.enter(argv), { ...options, env: { HOSTNAME: this.name, ...options.env } });
+    return runOrFail(this.nsenterArgv(argv), { ...options, env: { HOSTNAME: this.name, ...options.env } });
   }
 
   /** Translates a path on the machine, such as one in its private /run, to a path that the lab can open. */
@@ -164,7 +166,7 @@ export class Machine {
   }
 
   processes(): readonly LabProcess[] {
-    return this.power ? listProcesses(this.power.initPid) : [];
+    return this.init ? listProcesses(this.init.initPid) : [];
   }
 
   /** Signals every process of a program. Returns how many received the signal. */
@@ -185,12 +187,12 @@ export class Machine {
    * child is stopped; it would then never reap the child, and the namespace could not exit.
    */
   private nsenterPids(unshare: ChildProcess): readonly number[] {
-    const inside = this.processes();
-    const known = new Set([unshare.pid, ...inside.map((each) => each.pid)]);
-    return [...new Set(inside.map((each) => each.parentPid))].filter((pid) => !known.has(pid));
+    const machineProcesses = this.processes();
+    const ownPids = new Set([unshare.pid, ...machineProcesses.map((each) => each.pid)]);
+    return [...new Set(machineProcesses.map((each) => each.parentPid))].filter((pid) => !ownPids.has(pid));
   }
 
-  private enter(argv: readonly string[]): string[] {
+  private nsenterArgv(argv: readonly string[]): string[] {
     const namespaces = ["--mount", "--uts", "--ipc", "--net", "--pid"];
     return ["nsenter", "--target", String(this.initPid), ...namespaces, "--", ...argv];
   }
@@ -198,7 +200,7 @@ export class Machine {
   private async makeNamespaces(): Promise<RunningInit> {
     const namespaces = ["--mount", "--net", "--pid", "--uts", "--ipc", "--fork", "--kill-child"];
     const consoleLog = openSync(this.consoleLog, "a");
-    const unshare = spawn("unshare", [...namespaces, "sh", "-c", INIT, "init", this.name, ...this.addresses], {
+    const unshare = spawn("unshare", [...namespaces, "sh", "-c", INIT_SCRIPT, "init", this.name, ...this.addresses], {
       stdio: ["pipe", "pipe", consoleLog],
     });
     closeSync(consoleLog);

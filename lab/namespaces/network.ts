@@ -65,8 +65,8 @@ export class LabNetwork {
     await changePortIfExists(port, "set", "dev", port, "down");
   }
 
-  /** Records that the port was destroyed with its machine. */
-  lost(port: string): void {
+  /** Records that the kernel has already destroyed the port, for example because its machine rebooted. */
+  markPortDestroyed(port: string): void {
     this.ports.delete(port);
   }
 
@@ -85,13 +85,13 @@ export class LabNetwork {
   }
 
   async block(from: string, to: string): Promise<void> {
-    await nft(`add element bridge lab blocked { ${pair(from, to)} }\n`);
+    await nft(`add element bridge lab blocked { ${portPair(from, to)} }\n`);
   }
 
   async partition(sides: readonly (readonly string[])[]): Promise<void> {
     const pairs = sides.flatMap((side) => {
       const others = sides.filter((other) => other !== side).flat();
-      return side.flatMap((from) => others.map((to) => pair(from, to)));
+      return side.flatMap((from) => others.map((to) => portPair(from, to)));
     });
     await nft(`flush set bridge lab blocked\nadd element bridge lab blocked { ${pairs.join(", ")} }\n`);
   }
@@ -102,9 +102,9 @@ export class LabNetwork {
   }
 
   private ensureSwitch(link: number): Promise<void> {
-    const known = this.switches.get(link) ?? makeSwitch(switchName(link));
-    this.switches.set(link, known);
-    return known;
+    const created = this.switches.get(link) ?? makeSwitch(switchName(link));
+    this.switches.set(link, created);
+    return created;
   }
 }
 
@@ -125,7 +125,7 @@ async function changePortIfExists(port: string, ...args: readonly string[]): Pro
   if (code !== 0 && !stderr.includes("Cannot find device")) throw new LabError(`port ${port}: ${stderr.trim()}`);
 }
 
-function pair(from: string, to: string): string {
+function portPair(from: string, to: string): string {
   return `"${from}" . "${to}"`;
 }
 

@@ -21,10 +21,10 @@ export function isProgram({ name, command }: LabProcess, program: string): boole
 
 /** Omits processes that exit during the scan. */
 export function listProcesses(initPid: number): readonly LabProcess[] {
-  const namespace = read(() => readlinkSync(`/proc/${initPid}/ns/pid`));
+  const namespace = ignoreIfInaccessible(() => readlinkSync(`/proc/${initPid}/ns/pid`));
   if (namespace === undefined) return [];
   const pids = readdirSync("/proc").filter((entry) => /^\d+$/.test(entry));
-  return pids.flatMap((pid) => describe(Number(pid), namespace) ?? []);
+  return pids.flatMap((pid) => readProcess(Number(pid), namespace) ?? []);
 }
 
 /** Returns whether the process still existed. */
@@ -37,26 +37,26 @@ export function signalProcess(pid: number, signal: NodeJS.Signals): boolean {
   }
 }
 
-function describe(pid: number, namespace: string): LabProcess | undefined {
-  return read(() => {
+function readProcess(pid: number, namespace: string): LabProcess | undefined {
+  return ignoreIfInaccessible(() => {
     if (readlinkSync(`/proc/${pid}/ns/pid`) !== namespace) return undefined;
     const status = readFileSync(`/proc/${pid}/status`, "utf8");
     const command = readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0").join(" ").trim();
     return {
       pid,
-      innerPid: Number(field(status, "NSpid").split(/\s+/).at(-1)),
-      name: field(status, "Name"),
+      innerPid: Number(statusField(status, "NSpid").split(/\s+/).at(-1)),
+      name: statusField(status, "Name"),
       command,
-      parentPid: Number(field(status, "PPid")),
+      parentPid: Number(statusField(status, "PPid")),
     };
   });
 }
 
-function field(status: string, name: string): string {
+function statusField(status: string, name: string): string {
   return new RegExp(`^${name}:\\s*(.*)$`, "m").exec(status)?.[1] ?? "";
 }
 
-function read<T>(operation: () => T): T | undefined {
+function ignoreIfInaccessible<T>(operation: () => T): T | undefined {
   try {
     return operation();
   } catch (error) {

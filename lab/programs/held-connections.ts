@@ -1,6 +1,9 @@
 /**
- * `held-connections.js COUNT PORT HOST...` is driven by ../measure/held-connections.ts and prints events as JSON lines.
- * Each input line is a timeout in ms and requests a count of the responding connections. Exits at the end of input.
+ * `held-connections.js COUNT PORT HOST...` keeps COUNT connections open and prints events as JSON lines. It is driven
+ * by ../measure/held-connections.ts.
+ *
+ * Each input line holds a timeout in ms. The program replies with the number of connections that respond within that
+ * time. It exits at the end of input.
  */
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
@@ -10,26 +13,26 @@ import type { ConnectionEvent } from "../measure/held-connections.js";
 const [count = "0", port = "80", ...hosts] = process.argv.slice(2);
 const PERIOD_MS = 100;
 const POLL_MS = 20;
-let [open, worstMs] = [0, 0];
+let [openCount, worstMs] = [0, 0];
 /** Maps each open connection to a function that sends a request, or to a no-op if it sends continuously. */
-const held = new Map<Socket, () => void>();
+const connections = new Map<Socket, () => void>();
 const pending = new Set<Socket>();
 
-function emit(event: ConnectionEvent, then?: () => void): void {
-  process.stdout.write(`${JSON.stringify(event)}\n`, then);
+function emit(event: ConnectionEvent, onWritten?: () => void): void {
+  process.stdout.write(`${JSON.stringify(event)}\n`, onWritten);
 }
 
-function hold(host: string, isBusy: boolean): void {
+function openConnection(host: string, isBusy: boolean): void {
   const socket = connect(Number(port), host).setNoDelay(true);
   let [sentMs, reason] = [0, "closed"];
   const sendRequest = () => {
     sentMs = monotonicMs();
     socket.write("GET / HTTP/1.1\r\nHost: site\r\n\r\n");
   };
-  held.set(socket, isBusy ? () => undefined : sendRequest);
+  connections.set(socket, isBusy ? () => undefined : sendRequest);
   socket.once("connect", sendRequest);
   socket.once("data", () => {
-    if (++open === Number(count)) emit({ kind: "open" });
+    if (++openCount === Number(count)) emit({ kind: "open" });
   });
   socket.on("data", () => {
     pending.delete(socket);
@@ -40,25 +43,25 @@ function hold(host: string, isBusy: boolean): void {
     reason = error.code ?? error.message;
   });
   socket.on("close", () => {
-    held.delete(socket);
+    connections.delete(socket);
     pending.delete(socket);
     emit({ kind: "end", atMs: monotonicMs(), isBusy, reason });
   });
 }
 
-function countAnswering(untilMs: number): void {
-  if (pending.size > 0 && monotonicMs() < untilMs) setTimeout(countAnswering, POLL_MS, untilMs);
-  else emit({ kind: "answering", count: held.size - pending.size });
+function countResponding(untilMs: number): void {
+  if (pending.size > 0 && monotonicMs() < untilMs) setTimeout(countResponding, POLL_MS, untilMs);
+  else emit({ kind: "answering", count: connections.size - pending.size });
 }
 
 for (let index = 0; index < Number(count); index++) {
-  hold(hosts[index % hosts.length] ?? "", Math.floor(index / hosts.length) % 2 === 0);
+  openConnection(hosts[index % hosts.length] ?? "", Math.floor(index / hosts.length) % 2 === 0);
 }
 createInterface({ input: process.stdin }).on("line", (timeoutMs) => {
-  for (const [socket, sendRequest] of held) {
+  for (const [socket, sendRequest] of connections) {
     pending.add(socket);
     sendRequest();
   }
-  countAnswering(monotonicMs() + Number(timeoutMs));
+  countResponding(monotonicMs() + Number(timeoutMs));
 });
 process.stdin.on("end", () => emit({ kind: "worst", worstMs }, () => process.exit(0)));

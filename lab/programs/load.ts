@@ -9,102 +9,102 @@ import { connect, type Socket } from "node:net";
 import { monotonicMs } from "../common/monotonic.js";
 import type { LoadResult } from "../measure/load.js";
 
-const [host = "", port = "80", rate = "2000", kept = "0"] = process.argv.slice(2);
+const [host = "", port = "80", rate = "2000", connectionLimit = "0"] = process.argv.slice(2);
 const periodMs = 1000 / Number(rate);
-const keep = Number(kept) > 0;
-const REQUEST = `GET /load HTTP/1.1\r\nHost: ${host}\r\n${keep ? "" : "Connection: close\r\n"}\r\n`;
+const keepAlive = Number(connectionLimit) > 0;
+const REQUEST = `GET /load HTTP/1.1\r\nHost: ${host}\r\n${keepAlive ? "" : "Connection: close\r\n"}\r\n`;
 const TIMEOUT_MS = 2000;
 
 const result = { sent: 0, succeeded: 0, failed: 0, firstError: "", lateMs: 0, worstMs: 0 };
-const firstMs = monotonicMs();
-const idle: Connection[] = [];
-let [due, open] = [0, 0];
-let ended = false;
+const startMs = monotonicMs();
+const idleConnections: Connection[] = [];
+let [scheduledCount, openCount] = [0, 0];
+let stopped = false;
 
 class Connection {
   private readonly socket: Socket;
   private response = "";
   private sentMs = 0;
-  private waiting: NodeJS.Timeout | undefined;
+  private responseTimer: NodeJS.Timeout | undefined;
 
   constructor() {
-    open++;
+    openCount++;
     this.socket = connect(Number(port), host).setEncoding("latin1").setNoDelay(true);
     this.socket.on("data", (text: string) => this.onData(text));
     this.socket.on("error", (error) => this.fail(error.message));
-    this.socket.on("close", () => this.closed());
+    this.socket.on("close", () => this.onClose());
   }
 
   sendRequest(): void {
     result.sent++;
     this.response = "";
     this.sentMs = monotonicMs();
-    this.waiting = setTimeout(() => this.onTimeout(), TIMEOUT_MS);
+    this.responseTimer = setTimeout(() => this.onTimeout(), TIMEOUT_MS);
     this.socket.write(REQUEST);
   }
 
   /** After a stall, timers fire before I/O. Defer the timeout so that a buffered response is read first. */
   private onTimeout(): void {
-    const { waiting } = this;
+    const { responseTimer } = this;
     setImmediate(() => {
-      if (this.waiting === waiting) this.fail(`no response within ${TIMEOUT_MS} ms`);
+      if (this.responseTimer === responseTimer) this.fail(`no response within ${TIMEOUT_MS} ms`);
     });
   }
 
   private onData(text: string): void {
     this.response += text;
-    const end = this.response.indexOf("\r\n\r\n");
-    if (end < 0) return;
-    const head = this.response.slice(0, end);
-    if (this.response.length < end + 4 + Number(/^content-length: *(\d+)/im.exec(head)?.[1] ?? 0)) return;
+    const headerEnd = this.response.indexOf("\r\n\r\n");
+    if (headerEnd < 0) return;
+    const head = this.response.slice(0, headerEnd);
+    if (this.response.length < headerEnd + 4 + Number(/^content-length: *(\d+)/im.exec(head)?.[1] ?? 0)) return;
     if (head.startsWith("HTTP/1.1 200 ")) this.succeed(head);
     else this.fail(head.split("\r\n", 1)[0] ?? "");
   }
 
   private succeed(head: string): void {
-    this.answered();
+    this.clearResponseTimer();
     result.succeeded++;
     result.worstMs = Math.max(result.worstMs, monotonicMs() - this.sentMs);
-    if (keep && !/^connection: *close/im.test(head)) idle.push(this);
+    if (keepAlive && !/^connection: *close/im.test(head)) idleConnections.push(this);
     else this.socket.destroy();
   }
 
   private fail(reason: string): void {
-    if (this.waiting && result.failed++ === 0) result.firstError = reason;
-    this.answered();
+    if (this.responseTimer && result.failed++ === 0) result.firstError = reason;
+    this.clearResponseTimer();
     this.socket.destroy();
   }
 
-  private answered(): void {
-    clearTimeout(this.waiting);
-    this.waiting = undefined;
+  private clearResponseTimer(): void {
+    clearTimeout(this.responseTimer);
+    this.responseTimer = undefined;
   }
 
-  private closed(): void {
+  private onClose(): void {
     this.fail("connection closed before the response was complete");
-    open--;
-    const index = idle.indexOf(this);
-    if (index >= 0) idle.splice(index, 1);
+    openCount--;
+    const index = idleConnections.indexOf(this);
+    if (index >= 0) idleConnections.splice(index, 1);
   }
 }
 
 function sendDueRequests(): void {
-  if (ended) return;
+  if (stopped) return;
   const now = monotonicMs();
-  result.lateMs = Math.max(result.lateMs, now - firstMs - due * periodMs);
-  for (; firstMs + due * periodMs <= now; due++) takeConnection().sendRequest();
-  setTimeout(sendDueRequests, firstMs + due * periodMs - monotonicMs());
+  result.lateMs = Math.max(result.lateMs, now - startMs - scheduledCount * periodMs);
+  for (; startMs + scheduledCount * periodMs <= now; scheduledCount++) takeConnection().sendRequest();
+  setTimeout(sendDueRequests, startMs + scheduledCount * periodMs - monotonicMs());
 }
 
 /** Returns the longest-idle connection, or opens a new one. */
 function takeConnection(): Connection {
-  return (keep && open >= Number(kept) && idle.shift()) || new Connection();
+  return (keepAlive && openCount >= Number(connectionLimit) && idleConnections.shift()) || new Connection();
 }
 
 process.stdin.on("end", () => {
-  ended = true;
+  stopped = true;
   setTimeout(() => {
-    const finalResult: LoadResult = { ...result, seconds: (monotonicMs() - firstMs - TIMEOUT_MS) / 1000 };
+    const finalResult: LoadResult = { ...result, seconds: (monotonicMs() - startMs - TIMEOUT_MS) / 1000 };
     process.stdout.write(`${JSON.stringify(finalResult)}\n`, () => process.exit(0));
   }, TIMEOUT_MS);
 });

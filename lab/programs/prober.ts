@@ -12,36 +12,36 @@ import type { ProbeResult } from "../measure/probe-result.js";
 
 const [host = "", port = "80", rate = "200", timeoutMs = "1000"] = process.argv.slice(2);
 const periodMs = 1000 / Number(rate);
-const firstMs = monotonicMs();
+const startMs = monotonicMs();
 let sent = 0;
 
 function sendDueRequests(): void {
   const now = monotonicMs();
-  for (; firstMs + sent * periodMs <= now; sent++) probe(firstMs + sent * periodMs);
-  setTimeout(sendDueRequests, firstMs + sent * periodMs - monotonicMs());
+  for (; startMs + sent * periodMs <= now; sent++) probe(startMs + sent * periodMs);
+  setTimeout(sendDueRequests, startMs + sent * periodMs - monotonicMs());
 }
 
 function probe(dueMs: number): void {
   const sentMs = monotonicMs();
   let response = "";
-  let ended = false;
-  const end = (outcome: Pick<ProbeResult, "servedBy" | "error">) => {
-    if (ended) return;
-    ended = true;
+  let finished = false;
+  const finish = (outcome: Pick<ProbeResult, "servedBy" | "error">) => {
+    if (finished) return;
+    finished = true;
     clearTimeout(timer);
     socket.destroy();
     const result: ProbeResult = { dueMs, sentMs, endedMs: monotonicMs(), ...outcome };
     process.stdout.write(`${JSON.stringify(result)}\n`);
   };
   const socket = connect(Number(port), host);
-  const timer = setTimeout(() => end({ error: `no response within ${timeoutMs} ms` }), Number(timeoutMs));
+  const timer = setTimeout(() => finish({ error: `no response within ${timeoutMs} ms` }), Number(timeoutMs));
   socket.setEncoding("latin1");
   socket.on("connect", () => socket.write(`GET / HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`));
   socket.on("data", (text: string) => {
     response += text;
   });
-  socket.on("error", (error) => end({ error: error.message }));
-  socket.on("close", () => end(parseResponse(response)));
+  socket.on("error", (error) => finish({ error: error.message }));
+  socket.on("close", () => finish(parseResponse(response)));
 }
 
 function parseResponse(response: string): Pick<ProbeResult, "servedBy" | "error"> {

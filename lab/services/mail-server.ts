@@ -24,11 +24,11 @@ export class MailServer {
     if (!child.stdout) throw new Error("the mail server has no standard output");
     const server = new MailServer();
     const lines = createInterface({ input: child.stdout });
-    const listens = once(lines, "line");
+    const listening = once(lines, "line");
     lines.on("line", (line) => {
       if (line) server.mails.push(JSON.parse(line) as Mail);
     });
-    await listens;
+    await listening;
     return server;
   }
 
@@ -39,10 +39,10 @@ export class MailServer {
 
 /** Implements the minimal server side of SMTP (RFC 5321), without extensions. */
 export function receiveMail(socket: Socket, onMail: (mail: Mail) => void): void {
-  let rest = "";
+  let partialLine = "";
   let inMessage = false;
   let mail: Mail = { to: [], text: "" };
-  const line = (text: string) => {
+  const handleLine = (text: string) => {
     if (inMessage && text === ".") {
       onMail(mail);
       [mail, inMessage] = [{ to: [], text: "" }, false];
@@ -55,10 +55,10 @@ export function receiveMail(socket: Socket, onMail: (mail: Mail) => void): void 
     }
   };
   socket.on("error", () => undefined);
-  socket.on("data", (piece) => {
-    const lines = (rest + piece.toString("utf8")).split("\r\n");
-    rest = lines.pop() ?? "";
-    lines.forEach(line);
+  socket.on("data", (chunk) => {
+    const lines = (partialLine + chunk.toString("utf8")).split("\r\n");
+    partialLine = lines.pop() ?? "";
+    lines.forEach(handleLine);
   });
   socket.write("220 sink\r\n");
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { stringify } from "yaml";
 import type { Lab } from "../lab.js";
 
-const HAPROXY = `defaults
+const HAPROXY_CONFIG = `defaults
   mode http
   timeout connect 1s
   timeout server 10s
@@ -18,7 +18,7 @@ frontend site
 /** Returns the YAML configuration. `names` are the nodes; `ip` is the `ip` parameter of the vip agent. */
 export function proxiedSite(lab: Lab, names: readonly string[], ip: string): string {
   const conf = join(lab.settings.directory, "haproxy.cfg");
-  writeFileSync(conf, HAPROXY);
+  writeFileSync(conf, HAPROXY_CONFIG);
   const op = { monitor: { interval: "1s", timeout: "20s" } };
   return stringify({
     properties: { "stonith-enabled": true },

@@ -21,8 +21,8 @@ import { mountPrivateDirectories } from "../namespaces/private-mounts.js";
 const NODES = ["lb1", "lb2", "lb3"];
 const SERVERS = ["web1", "web2"];
 
-/** Restores the working directory if it exists, because entering a mount namespace resets it to /. */
-const ON = `#!/bin/sh
+/** The `on` command. Restores the working directory if it exists, because entering a mount namespace resets it to /. */
+const ON_SCRIPT = `#!/bin/sh
 # on MACHINE COMMAND...
 [ $# -ge 2 ] && [ -e "$LAB/pids/$1" ] || { echo "usage: on MACHINE COMMAND... (machines: $(ls "$LAB/pids" | xargs))" >&2; exit 64; }
 export HOSTNAME="$1"
@@ -30,7 +30,7 @@ pid=$(cat "$LAB/pids/$1"); shift
 exec nsenter --target "$pid" --mount --uts --ipc --net --pid -- sh -c 'cd "$0" 2>/dev/null; exec "$@"' "$PWD" "$@"
 `;
 
-const POWER = `#!/bin/sh
+const POWER_SCRIPT = `#!/bin/sh
 # power ACTION NODE
 [ $# -eq 2 ] || { echo "usage: power on|off|reboot|status NODE" >&2; exit 64; }
 exec "${PROJECT}/resource-agents/fence_lab" --switch="$LAB/power" --action="$1" --plug="$2"
@@ -74,7 +74,7 @@ async function openShell(directory: string): Promise<number> {
   }
   await Promise.all(machines.map((machine) => machine.powerOn()));
   writeCommands(directory);
-  console.log(welcome(machines, directory));
+  console.log(welcomeText(machines, directory));
   // Pass all arguments, such as `-c COMMAND`, on to bash.
   const shell = spawn("bash", ["--norc", ...process.argv.slice(2)], {
     stdio: "inherit",
@@ -88,7 +88,7 @@ async function openShell(directory: string): Promise<number> {
 function writeCommands(directory: string): void {
   const bin = join(directory, "bin");
   mkdirSync(bin);
-  const scripts: Record<string, string> = { on: ON, power: POWER };
+  const scripts: Record<string, string> = { on: ON_SCRIPT, power: POWER_SCRIPT };
   for (const program of ["quorated", "quorate-witness", "crm", "crm_mon"] as const) {
     const line = programArgv(program).map((word) => `'${word}'`);
     scripts[program] = `#!/bin/sh\nexec ${line.join(" ")} "$@"\n`;
@@ -96,7 +96,7 @@ function writeCommands(directory: string): void {
   for (const [name, text] of Object.entries(scripts)) writeFileSync(join(bin, name), text, { mode: 0o755 });
 }
 
-function welcome(machines: readonly Machine[], directory: string): string {
+function welcomeText(machines: readonly Machine[], directory: string): string {
   return [
     ...machines.map(({ name, address }) => `  ${name.padEnd(8)}${address}`),
     "Run a command on a machine:  on lb1 ip address",
@@ -106,6 +106,6 @@ function welcome(machines: readonly Machine[], directory: string): string {
   ].join("\n");
 }
 
-// Whatever is left of the lab ends with this process.
+// Exiting also kills all remaining processes of the lab.
 if (insideLab()) process.exit(await openShell(process.env.LAB ?? ""));
 process.exitCode = await launch();

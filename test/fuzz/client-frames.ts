@@ -22,8 +22,8 @@ export class ClientFrameFuzz {
   private readonly requests: readonly Extract<ClientFrame, { kind: "request" }>["request"][];
   private socket = new FakeSocket();
   private client: IpcClient | undefined;
-  private greeted = false;
-  private open = new Set<number>();
+  private helloAccepted = false;
+  private openRequestIds = new Set<number>();
   private forwarded: number[] = [];
 
   constructor(
@@ -37,21 +37,21 @@ export class ClientFrameFuzz {
   step(): void {
     if (!this.client) this.connect();
     const choice = this.random.integer(100);
-    if (!this.greeted && choice < 90) this.greet();
+    if (!this.helloAccepted && choice < 90) this.sendHello();
     else if (choice < 75) this.sendRequest();
     else if (choice < 86) this.respond();
     else if (choice < 92) this.sendMutated();
     else if (choice < 94)
       this.sendInvalid("noise in a frame", frame(noise(this.random, 1 + this.random.integer(60))), true);
-    else if (choice < 96) this.sendInvalid("an oversized frame", this.oversized());
+    else if (choice < 96) this.sendInvalid("an oversized frame", this.oversizedHeader());
     else if (choice < 98) this.sendInvalid("an empty frame", frame(new Uint8Array()));
     else this.sendPartial();
   }
 
   private connect(): void {
     this.socket = new FakeSocket();
-    this.greeted = false;
-    this.open = new Set();
+    this.helloAccepted = false;
+    this.openRequestIds = new Set();
     this.client = new IpcClient(this.socket, this.random.chance(0.3), {
       authenticate: ({ user }) => ({ name: user, isProven: true }),
       onRefused: () => undefined,
@@ -66,7 +66,7 @@ export class ClientFrameFuzz {
     });
   }
 
-  private greet(): void {
+  private sendHello(): void {
     if (this.random.chance(0.1)) {
       this.sendInvalid(
         "a request before the hello",
@@ -83,7 +83,7 @@ export class ClientFrameFuzz {
     }
     this.send(encodeFrame({ kind: "hello", ...PROTOCOL, user: "root", proof: "" }));
     assert.ok(this.client, "a valid hello is accepted");
-    this.greeted = true;
+    this.helloAccepted = true;
     this.tally.count("hello: accepted");
   }
 
@@ -91,17 +91,17 @@ export class ClientFrameFuzz {
     const id = this.random.integer(80);
     const request = this.random.pick(this.requests);
     const allowed = !this.client?.readOnly || READ_ONLY_KINDS.has(request.kind);
-    const expected = !this.open.has(id) && this.open.size < MAX_OPEN_REQUESTS && allowed;
+    const expected = !this.openRequestIds.has(id) && this.openRequestIds.size < MAX_OPEN_REQUESTS && allowed;
     this.send(encodeFrame({ kind: "request", id, request }));
     assert.deepEqual(this.forwarded, expected ? [id] : [], `request ${id} (${request.kind})`);
-    if (expected) this.open.add(id);
+    if (expected) this.openRequestIds.add(id);
     this.tally.count(`a request: ${expected ? "forwarded" : "refused"}`);
   }
 
   private respond(): void {
-    const [id] = this.open;
+    const [id] = this.openRequestIds;
     if (id !== undefined) this.client?.answer(id, { kind: "done", message: "" });
-    if (id !== undefined) this.open.delete(id);
+    if (id !== undefined) this.openRequestIds.delete(id);
     this.tally.count("a response");
   }
 
@@ -134,7 +134,7 @@ export class ClientFrameFuzz {
     this.disconnect();
   }
 
-  private oversized(): Buffer {
+  private oversizedHeader(): Buffer {
     const length = Buffer.alloc(4);
     length.writeUInt32BE(MAX_FRAME_BYTES + 1 + this.random.integer(2 ** 31));
     return length;

@@ -22,11 +22,11 @@ const LINK = 0;
 const WINDOW = 64;
 const MAX_LOG_LINES_PER_SECOND = 20;
 const MAX_RECORDED = 500;
-/** Enough delayed datagrams that some arrive after the replay window has passed them. */
+/** How many datagrams are held back. Large enough that some arrive after the replay window has passed them. */
 const MAX_DELAYED = 10;
 const MAX_DATAGRAM_BYTES = 65_507;
 
-interface Sealed {
+interface SealedDatagram {
   readonly from: string;
   readonly incarnation: number;
   readonly counter: number;
@@ -39,8 +39,8 @@ interface Sealed {
 class Sender {
   private sealer: HeartbeatSealer;
   private counter = 0;
-  private newest = 0;
-  private highest = 0;
+  private newestIncarnation = 0;
+  private highestCounter = 0;
   private receivedCounters = new Set<number>();
 
   constructor(
@@ -56,25 +56,25 @@ class Sender {
     this.sealer = createSealer(this.name, { incarnation: this.incarnation });
   }
 
-  seal(payload: Uint8Array, heartbeat: Heartbeat | "bad"): Sealed {
+  seal(payload: Uint8Array, heartbeat: Heartbeat | "bad"): SealedDatagram {
     this.counter += 1;
     const { name: from, incarnation, counter } = this;
     return { from, incarnation, counter, bytes: this.sealer.seal(payload), heartbeat };
   }
 
   /** Returns whether the receiver must accept the datagram, and records it in the model. */
-  accept({ incarnation, counter }: Sealed): boolean {
-    if (incarnation < this.newest) return false;
-    if (incarnation > this.newest) {
-      this.newest = incarnation;
-      this.highest = 0;
+  accept({ incarnation, counter }: SealedDatagram): boolean {
+    if (incarnation < this.newestIncarnation) return false;
+    if (incarnation > this.newestIncarnation) {
+      this.newestIncarnation = incarnation;
+      this.highestCounter = 0;
       this.receivedCounters = new Set();
     }
-    if (counter <= this.highest - WINDOW || this.receivedCounters.has(counter)) return false;
+    if (counter <= this.highestCounter - WINDOW || this.receivedCounters.has(counter)) return false;
     this.receivedCounters.add(counter);
-    this.highest = Math.max(this.highest, counter);
+    this.highestCounter = Math.max(this.highestCounter, counter);
     if (this.receivedCounters.size > 4 * WINDOW) {
-      this.receivedCounters = new Set([...this.receivedCounters].filter((each) => each > this.highest - WINDOW));
+      this.receivedCounters = new Set([...this.receivedCounters].filter((each) => each > this.highestCounter - WINDOW));
     }
     return true;
   }
@@ -83,12 +83,12 @@ class Sender {
 const CLUSTER_KEY = Buffer.alloc(32, 7);
 const NODE_IDS = { lb1: 1, lb2: 2, lb3: 3 };
 
-function sealSettings(self: string, change: Partial<SealSettings> = {}): SealSettings {
-  return { cluster: "web", clusterKey: CLUSTER_KEY, self, incarnation: 1000, nodeIds: NODE_IDS, ...change };
+function sealSettings(self: string, overrides: Partial<SealSettings> = {}): SealSettings {
+  return { cluster: "web", clusterKey: CLUSTER_KEY, self, incarnation: 1000, nodeIds: NODE_IDS, ...overrides };
 }
 
-function createSealer(self: string, change: Partial<SealSettings> = {}, link = LINK): HeartbeatSealer {
-  return new HeartbeatSealer(sealSettings(self, change), link);
+function createSealer(self: string, overrides: Partial<SealSettings> = {}, link = LINK): HeartbeatSealer {
+  return new HeartbeatSealer(sealSettings(self, overrides), link);
 }
 
 export class DatagramFuzz {
@@ -106,10 +106,10 @@ export class DatagramFuzz {
   private readonly link: HeartbeatLink;
   private readonly delivered: Heartbeat[] = [];
   /** Earlier datagrams, kept for replay and mutation. */
-  private readonly recorded: Sealed[] = [];
+  private readonly recorded: SealedDatagram[] = [];
   /** Datagrams that are held back in order to arrive out of order. */
-  private readonly delayed: Sealed[] = [];
-  private lines = 0;
+  private readonly delayed: SealedDatagram[] = [];
+  private logLineCount = 0;
 
   constructor(
     seed: number,
@@ -119,7 +119,7 @@ export class DatagramFuzz {
     this.heartbeats = fc.sample(arbitraries.heartbeat, { numRuns: 200, seed }).map(roundTrip);
     const sink = new Writable({
       write: (_line, _encoding, done) => {
-        this.lines += 1;
+        this.logLineCount += 1;
         done();
       },
     });
@@ -133,9 +133,9 @@ export class DatagramFuzz {
   /** Sends one datagram. */
   step(): void {
     const choice = this.random.integer(100);
-    if (choice < 12) this.sendAuthentic(this.fresh(), "fresh");
+    if (choice < 12) this.sendAuthentic(this.freshDatagram(), "fresh");
     else if (choice < 18) this.sendReordered();
-    else if (choice < 24) this.sendAuthentic(this.fresh(), "fresh");
+    else if (choice < 24) this.sendAuthentic(this.freshDatagram(), "fresh");
     else if (choice < 40) this.sendReplay();
     else if (choice < 41) this.sendInvalidPayload();
     else if (choice < 44) this.sendForeign();
@@ -146,21 +146,21 @@ export class DatagramFuzz {
   /** Asserts that the flood of invalid datagrams did not flood the log. */
   checkLog(): string {
     const limit = MAX_LOG_LINES_PER_SECOND * (Math.ceil(this.tally.seconds) + 1);
-    assert.ok(this.lines <= limit, `${this.lines} lines in ${this.tally.seconds} seconds`);
-    return `  log lines: ${this.lines}`;
+    assert.ok(this.logLineCount <= limit, `${this.logLineCount} lines in ${this.tally.seconds} seconds`);
+    return `  log lines: ${this.logLineCount}`;
   }
 
-  private newlySealed(): Sealed {
+  private newlySealed(): SealedDatagram {
     const sender = this.random.pick(this.senders);
     const heartbeat = { ...this.random.pick(this.heartbeats), incarnation: sender.incarnation };
     return sender.seal(heartbeatCodec.encode(heartbeat), heartbeat);
   }
 
-  private fresh(): Sealed {
-    return this.remember(this.newlySealed());
+  private freshDatagram(): SealedDatagram {
+    return this.recordForReplay(this.newlySealed());
   }
 
-  private remember(sealed: Sealed): Sealed {
+  private recordForReplay(sealed: SealedDatagram): SealedDatagram {
     if (this.recorded.length < MAX_RECORDED) this.recorded.push(sealed);
     else this.recorded[this.random.integer(MAX_RECORDED)] = sealed;
     return sealed;
@@ -168,25 +168,25 @@ export class DatagramFuzz {
 
   /** Delays a new datagram, and delivers one that was delayed earlier. */
   private sendReordered(): void {
-    this.delayed.push(this.fresh());
-    if (this.delayed.length < MAX_DELAYED) this.sendAuthentic(this.fresh(), "fresh");
-    else this.sendAuthentic(this.delayed.splice(this.random.integer(MAX_DELAYED), 1)[0] as Sealed, "reordered");
+    this.delayed.push(this.freshDatagram());
+    if (this.delayed.length < MAX_DELAYED) this.sendAuthentic(this.freshDatagram(), "fresh");
+    else this.sendAuthentic(this.delayed.splice(this.random.integer(MAX_DELAYED), 1)[0] as SealedDatagram, "reordered");
   }
 
   private sendReplay(): void {
     this.sendAuthentic(this.anyRecorded(), "replayed");
   }
 
-  private anyRecorded(): Sealed {
-    return this.recorded.length > 0 ? this.random.pick(this.recorded) : this.fresh();
+  private anyRecorded(): SealedDatagram {
+    return this.recorded.length > 0 ? this.random.pick(this.recorded) : this.freshDatagram();
   }
 
   /** A faulty member sends an authentic datagram with an invalid payload. */
   private sendInvalidPayload(): void {
     const sender = this.random.pick(this.senders);
     const heartbeat = this.random.pick(this.heartbeats);
-    const another = heartbeatCodec.encode({ ...heartbeat, incarnation: sender.incarnation + 1 });
-    const payload = this.random.chance(0.5) ? another : noise(this.random, this.random.integer(200));
+    const wrongIncarnation = heartbeatCodec.encode({ ...heartbeat, incarnation: sender.incarnation + 1 });
+    const payload = this.random.chance(0.5) ? wrongIncarnation : noise(this.random, this.random.integer(200));
     const decoded = heartbeatCodec.decode(Buffer.from(payload));
     const readable = decoded.ok && decoded.value.incarnation === sender.incarnation;
     this.sendAuthentic(
@@ -226,7 +226,7 @@ export class DatagramFuzz {
     return Buffer.alloc(MAX_DATAGRAM_BYTES, this.random.integer(256));
   }
 
-  private sendAuthentic(sealed: Sealed, label: string): void {
+  private sendAuthentic(sealed: SealedDatagram, label: string): void {
     const sender = this.senders.find(({ name }) => name === sealed.from);
     const isAccepted = sender?.accept(sealed) ?? false;
     const expected = isAccepted && sealed.heartbeat !== "bad" ? sealed.heartbeat : undefined;
@@ -256,7 +256,7 @@ export class DatagramFuzz {
 }
 
 function roundTrip(heartbeat: Heartbeat): Heartbeat {
-  const read = heartbeatCodec.decode(heartbeatCodec.encode(heartbeat));
-  assert.ok(read.ok);
-  return read.value;
+  const decoded = heartbeatCodec.decode(heartbeatCodec.encode(heartbeat));
+  assert.ok(decoded.ok);
+  return decoded.value;
 }

@@ -3,21 +3,21 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 setFlagsFromString("--expose-gc");
-const collect = runInNewContext("gc") as () => void;
+const collectGarbage = runInNewContext("gc") as () => void;
 
-export interface Usage {
+export interface MemoryUsage {
   readonly heapBytes: number;
   readonly residentBytes: number;
 }
 
-export function memoryUsed(): Usage {
-  collect();
-  collect();
+export function memoryUsed(): MemoryUsage {
+  collectGarbage();
+  collectGarbage();
   const { heapUsed, external, rss } = process.memoryUsage();
   return { heapBytes: heapUsed + external, residentBytes: rss };
 }
 
-export function growth(before: Usage, after: Usage): Usage {
+export function growth(before: MemoryUsage, after: MemoryUsage): MemoryUsage {
   return {
     heapBytes: after.heapBytes - before.heapBytes,
     residentBytes: after.residentBytes - before.residentBytes,

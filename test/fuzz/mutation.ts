@@ -4,7 +4,7 @@ import { Random } from "../../src/sim/random.js";
 const POOL_BYTES = 64 * 1024;
 const pool = Buffer.alloc(POOL_BYTES);
 const poolRandom = new Random(1, "noise");
-for (let at = 0; at < POOL_BYTES; at++) pool[at] = poolRandom.integer(256);
+for (let offset = 0; offset < POOL_BYTES; offset++) pool[offset] = poolRandom.integer(256);
 
 /** Returns a random slice of a fixed pool, which is cheaper than drawing each byte. `length` is at most 32 KiB. */
 export function noise(random: Random, length: number): Buffer {
@@ -31,7 +31,7 @@ export function extended(random: Random, bytes: Buffer): Buffer {
 }
 
 /** Joins the start of one buffer to the end of another. */
-export function spliced(random: Random, one: Buffer, other: Buffer): Buffer {
-  const at = random.integer(Math.min(one.length, other.length));
-  return Buffer.concat([one.subarray(0, at), other.subarray(at)]);
+export function spliced(random: Random, first: Buffer, second: Buffer): Buffer {
+  const at = random.integer(Math.min(first.length, second.length));
+  return Buffer.concat([first.subarray(0, at), second.subarray(at)]);
 }

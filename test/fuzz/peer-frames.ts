@@ -25,9 +25,9 @@ export class PeerFrameFuzz {
   private readonly session = new PeerSession(INCARNATION);
   private socket = new FakeSocket();
   private connection: PeerConnection | undefined;
-  private greeted = false;
+  private helloAccepted = false;
   private delivered: Uint8Array[] = [];
-  /** The number of messages that the tested side has sent, which the fuzzer acknowledges. */
+  /** The number of messages that the session under test has sent. The fuzzer acknowledges them. */
   private sentCount = 0;
 
   constructor(
@@ -43,16 +43,16 @@ export class PeerFrameFuzz {
   step(): void {
     if (!this.connection) this.connect();
     const choice = this.random.integer(100);
-    if (!this.greeted && choice < 90) this.greet();
+    if (!this.helloAccepted && choice < 90) this.sendHello();
     else if (choice < 60) this.sendNext();
     else if (choice < 80) this.sendRepeated();
     else if (choice < 88) this.sendAcknowledgement();
     else if (choice < 89)
-      this.sendInvalid("a gap", encodeFrame(this.data(this.session.receivedUpTo + 2 + this.random.integer(9))));
-    else if (choice < 90) this.sendInvalid("a second hello", encodeFrame(this.hello()));
+      this.sendInvalid("a gap", encodeFrame(this.dataFrame(this.session.receivedUpTo + 2 + this.random.integer(9))));
+    else if (choice < 90) this.sendInvalid("a second hello", encodeFrame(this.helloFrame()));
     else if (choice < 95) this.sendMutated();
     else if (choice < 97) this.sendInvalid("noise in a frame", frame(noise(this.random, this.random.integer(60))));
-    else if (choice < 98) this.sendInvalid("an oversized frame", this.oversized());
+    else if (choice < 98) this.sendInvalid("an oversized frame", this.oversizedHeader());
     else if (choice < 99) this.sendInvalid("an empty frame", frame(new Uint8Array()));
     else this.sendPartial();
     if (this.random.chance(0.01)) this.queueOutgoing();
@@ -66,11 +66,11 @@ export class PeerFrameFuzz {
 
   private connect(): void {
     this.socket = new FakeSocket();
-    this.greeted = false;
+    this.helloAccepted = false;
     this.connection = new PeerConnection(this.socket, {
       onHello: (_connection, hello) => {
         const refused = hello.node === "lb1" ? this.session.resume(hello, this.session.outgoing.stream) : "unknown";
-        this.greeted = refused === undefined;
+        this.helloAccepted = refused === undefined;
         return refused === undefined ? this.session : { refused };
       },
       onMessage: (_connection, message) => this.delivered.push(message),
@@ -80,7 +80,7 @@ export class PeerFrameFuzz {
     });
   }
 
-  private hello(change: Partial<PeerHello> = {}): PeerFrame {
+  private helloFrame(overrides: Partial<PeerHello> = {}): PeerFrame {
     const resumePoint = { peerIncarnation: INCARNATION, peerStream: this.session.outgoing.stream, received: 0 };
     return {
       kind: "hello",
@@ -90,29 +90,30 @@ export class PeerFrameFuzz {
       incarnation: 5000,
       stream: 1,
       ...resumePoint,
-      ...change,
+      ...overrides,
     };
   }
 
-  private data(number: number): PeerFrame {
+  private dataFrame(number: number): PeerFrame {
     return { kind: "data", number, message: this.random.pick(this.messages) };
   }
 
-  private greet(): void {
+  private sendHello(): void {
     const choice = this.random.integer(20);
-    if (choice > 2) this.send(encodeFrame(this.hello()));
-    else if (choice === 2) this.sendInvalid("a hello from an unknown node", encodeFrame(this.hello({ node: "lb7" })));
+    if (choice > 2) this.send(encodeFrame(this.helloFrame()));
+    else if (choice === 2)
+      this.sendInvalid("a hello from an unknown node", encodeFrame(this.helloFrame({ node: "lb7" })));
     else if (choice === 1)
-      this.sendInvalid("a hello from an older incarnation", encodeFrame(this.hello({ incarnation: 4000 })), true);
-    else this.sendInvalid("data before the hello", encodeFrame(this.data(this.session.receivedUpTo + 1)));
+      this.sendInvalid("a hello from an older incarnation", encodeFrame(this.helloFrame({ incarnation: 4000 })), true);
+    else this.sendInvalid("data before the hello", encodeFrame(this.dataFrame(this.session.receivedUpTo + 1)));
     if (choice > 2) {
-      assert.ok(this.greeted, "a valid hello is accepted");
+      assert.ok(this.helloAccepted, "a valid hello is accepted");
       this.tally.count("hello: accepted");
     }
   }
 
   private sendNext(): void {
-    const sent = this.data(this.session.receivedUpTo + 1);
+    const sent = this.dataFrame(this.session.receivedUpTo + 1);
     this.send(encodeFrame(sent));
     assert.equal(this.delivered.length, 1, "the next message is delivered");
     assert.ok(sent.kind === "data" && Buffer.from(sent.message).equals(this.delivered[0] as Uint8Array));
@@ -121,7 +122,7 @@ export class PeerFrameFuzz {
   }
 
   private sendRepeated(): void {
-    this.send(encodeFrame(this.data(this.random.integer(this.session.receivedUpTo + 1))));
+    this.send(encodeFrame(this.dataFrame(this.random.integer(this.session.receivedUpTo + 1))));
     assert.deepEqual([this.delivered.length, this.isClosed()], [0, false], "a repeated message is not delivered");
     this.tally.count("a repeated message: dropped");
   }
@@ -132,12 +133,12 @@ export class PeerFrameFuzz {
     this.tally.count("an acknowledgement: accepted");
   }
 
-  /** TLS prevents tampering, but a faulty peer can send anything. It must not be able to skip or repeat a number. */
+  /** TLS prevents tampering, but a faulty peer can send anything. It must not skip or repeat a sequence number. */
   private sendMutated(): void {
-    const good = Buffer.from(peerFrameCodec.encode(this.data(this.session.receivedUpTo + 1)));
+    const validFrame = Buffer.from(peerFrameCodec.encode(this.dataFrame(this.session.receivedUpTo + 1)));
     const mutate = this.random.pick([flipped, truncated, extended]);
     const before = this.session.receivedUpTo;
-    this.send(frame(mutate(this.random, good)));
+    this.send(frame(mutate(this.random, validFrame)));
     for (const message of this.delivered) peerMessageCodec.decode(message);
     assert.equal(this.session.receivedUpTo - before, this.delivered.length, "each number delivers one message");
     this.tally.count(
@@ -149,14 +150,14 @@ export class PeerFrameFuzz {
 
   private sendPartial(): void {
     // Before the hello, only a frame as small as a hello is within the size limit.
-    const bytes = encodeFrame(this.greeted ? this.data(this.session.receivedUpTo + 1) : this.hello());
+    const bytes = encodeFrame(this.helloAccepted ? this.dataFrame(this.session.receivedUpTo + 1) : this.helloFrame());
     this.send(bytes.subarray(0, bytes.length - 1));
     assert.deepEqual([this.delivered.length, this.isClosed()], [0, false], "a partial frame has no effect");
     this.tally.count("a torn frame: dropped");
     this.disconnect();
   }
 
-  private oversized(): Buffer {
+  private oversizedHeader(): Buffer {
     const length = Buffer.alloc(4);
     length.writeUInt32BE(MAX_FRAME_BYTES + 1 + this.random.integer(2 ** 31));
     return length;

@@ -21,18 +21,18 @@ const CLIENT_LINGER_MS = 1100;
 export async function fuzz(count: number, seed: number): Promise<readonly string[]> {
   const datagrams = new Tally("datagrams");
   const datagramFuzz = new DatagramFuzz(seed, datagrams);
-  const reports = [await run(datagrams, () => datagramFuzz.step(), count * 0.7, 0)];
+  const reports = [await runFuzzer(datagrams, () => datagramFuzz.step(), count * 0.7, 0)];
   reports.push(datagramFuzz.checkLog());
   const peers = new Tally("peer frames");
   const peerFuzz = new PeerFrameFuzz(seed, peers);
-  reports.push(await run(peers, () => peerFuzz.step(), count * 0.2, PEER_LINGER_MS));
+  reports.push(await runFuzzer(peers, () => peerFuzz.step(), count * 0.2, PEER_LINGER_MS));
   const clients = new Tally("client frames");
   const clientFuzz = new ClientFrameFuzz(seed, clients);
-  reports.push(await run(clients, () => clientFuzz.step(), count * 0.1, CLIENT_LINGER_MS));
+  reports.push(await runFuzzer(clients, () => clientFuzz.step(), count * 0.1, CLIENT_LINGER_MS));
   return reports;
 }
 
-async function run(tally: Tally, step: () => void, count: number, lingerMs: number): Promise<string> {
+async function runFuzzer(tally: Tally, step: () => void, count: number, lingerMs: number): Promise<string> {
   await repeat(count * 0.1, step);
   await delay(lingerMs);
   const before = memoryUsed();
@@ -48,7 +48,7 @@ async function run(tally: Tally, step: () => void, count: number, lingerMs: numb
 /** Yields between batches, so that timers and streams can run. */
 async function repeat(count: number, step: () => void): Promise<void> {
   for (let done = 0; done < count; done += BATCH) {
-    for (let each = 0; each < Math.min(BATCH, count - done); each++) step();
+    for (let index = 0; index < Math.min(BATCH, count - done); index++) step();
     await new Promise(setImmediate);
   }
 }

@@ -13,7 +13,7 @@ import { missing } from "../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const EXAMPLE = join(PROJECT, "examples/three-nodes");
-const MORE = `
+const EXTRA_CONFIGURATION = `
   d: { agent: ocf:quorate:Dummy }
 alerts:
   tell: { path: /bin/true, attributes: { password: PLANTED-1 } }
@@ -26,7 +26,7 @@ acl_targets:
 /**
  * Returns an argv prefix that runs as `nobody` in group haclient, or undefined if that user cannot run our programs.
  */
-async function nobody(): Promise<readonly string[] | undefined> {
+async function unprivilegedPrefix(): Promise<readonly string[] | undefined> {
   const [user, group] = await Promise.all([userIds("nobody"), groupId("haclient")]);
   if (!user || group === undefined) return undefined;
   const switchUser = ["setpriv", `--reuid=${user.uid}`, `--regid=${user.gid}`, `--groups=${group}`];
@@ -34,7 +34,7 @@ async function nobody(): Promise<readonly string[] | undefined> {
   return spawnSync(program, args).status === 0 ? switchUser : undefined;
 }
 
-const asUser = await nobody();
+const switchUserArgv = await unprivilegedPrefix();
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
@@ -45,7 +45,7 @@ await inLab(import.meta.url, () => {
 
   async function asNobody(...args: readonly string[]): Promise<CommandResult> {
     const [node] = cluster.nodes;
-    const argv = [...(asUser ?? []), ...programArgv("crm", ...args)];
+    const argv = [...(switchUserArgv ?? []), ...programArgv("crm", ...args)];
     return (node as (typeof cluster.nodes)[number]).machine.run(argv, {
       env: { QUORATE_SOCKET: "/run/quorate/quorated.sock", HOME: "/nonexistent" },
     });
@@ -56,7 +56,7 @@ await inLab(import.meta.url, () => {
     cluster = await Cluster.start(lab());
     const web = readFileSync(join(EXAMPLE, "web.yaml"), "utf8");
     const labConfiguration = web.replace("/run/power", lab().powerDirectory).replace("/etc/haproxy", EXAMPLE);
-    await cluster.load(labConfiguration + MORE);
+    await cluster.load(labConfiguration + EXTRA_CONFIGURATION);
     await cluster.waitFor("the proxy runs", (model) => activeNode(model, "haproxy") !== undefined);
     await cluster.waitUntilSettled();
   });
@@ -70,7 +70,7 @@ await inLab(import.meta.url, () => {
     assert.ok(await prober.firstSuccess(monotonicMs(), 60_000), "the service recovers");
     prober.stop();
     const downtimes = [...output.matchAll(/^([\w-]+): down for ([\d.]+) s$/gm)].map(
-      ([, name, s]) => [name, Number(s) * 1000] as const,
+      ([, name, seconds]) => [name, Number(seconds) * 1000] as const,
     );
     context.diagnostic(
       `${output.trim().replace(/\n/g, ", ")}; the client: ${outage.downtimeMs.toFixed(0)} ms, ${outage.failed} failed`,
@@ -79,7 +79,7 @@ await inLab(import.meta.url, () => {
   });
 
   test("a user can do what their roles allow, and a refusal names the missing permission", {
-    skip: skip || (!asUser && "other users cannot run this checkout as members of haclient"),
+    skip: skip || (!switchUserArgv && "other users cannot run this checkout as members of haclient"),
   }, async () => {
     await crm("configure", "property", "enable-acl=true");
     assert.deepEqual(await asNobody("resource", "stop", "d"), { code: 0, stdout: "", stderr: "" });
@@ -134,15 +134,15 @@ await inLab(import.meta.url, () => {
   });
 
   test("the journal records every change with its user and command", { skip }, async () => {
-    const [one, other] = cluster.nodes.map(({ name }) => name);
+    const [firstNode, secondNode] = cluster.nodes.map(({ name }) => name);
     const changes = [
-      ["node", "standby", other],
-      ["node", "online", other],
-      ["node", "attribute", other, "set", "rack", "r2"],
+      ["node", "standby", secondNode],
+      ["node", "online", secondNode],
+      ["node", "attribute", secondNode, "set", "rack", "r2"],
       ["configure", "set", "d.state", "/run/d"],
       ["configure", "property", "cluster-recheck-interval=10min"],
       ["resource", "cleanup", "d"],
-      ["resource", "ban", "d", other],
+      ["resource", "ban", "d", secondNode],
       ["resource", "clear", "d"],
       ["cluster", "token"],
     ].map((args) => args.map(String));
@@ -155,7 +155,7 @@ await inLab(import.meta.url, () => {
         .replace("cluster token", "create join token");
       assert.ok(
         journal.some((line) => line.includes("root") && line.includes(expected)),
-        `${expected} on ${one}:\n${journal.join("\n")}`,
+        `${expected} on ${firstNode}:\n${journal.join("\n")}`,
       );
     }
   });

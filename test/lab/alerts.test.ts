@@ -34,9 +34,9 @@ await inLab(import.meta.url, () => {
     await waitForAlert(`Fencing Operation reboot of ${victim} by ${other} for quorated@${other}: OK`);
     await waitForAlert(`Resource operation 'start' for 'web' on '${other}': ok`);
 
-    function waitForAlert(what: string): Promise<void> {
-      const matches = (line: string) => line.endsWith(`: ${what}`) && /^\d\d:\d\d:\d\d\.\d{6}: /.test(line);
-      return eventually(what, () => readFileSync(log, "utf8").split("\n").some(matches));
+    function waitForAlert(message: string): Promise<void> {
+      const matches = (line: string) => line.endsWith(`: ${message}`) && /^\d\d:\d\d:\d\d\.\d{6}: /.test(line);
+      return eventually(message, () => readFileSync(log, "utf8").split("\n").some(matches));
     }
   });
 });

@@ -14,7 +14,12 @@ import { acceptKey, makeKey } from "./support/ssh.js";
 
 const ROLE = join(PROJECT, "deploy/ansible");
 const INVENTORY = "/root/inventory.yml";
-const SETTINGS = { HOME: "/root", LC_ALL: "C.UTF-8", ANSIBLE_HOST_KEY_CHECKING: "false", ANSIBLE_PIPELINING: "true" };
+const ANSIBLE_ENV = {
+  HOME: "/root",
+  LC_ALL: "C.UTF-8",
+  ANSIBLE_HOST_KEY_CHECKING: "false",
+  ANSIBLE_PIPELINING: "true",
+};
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
@@ -23,7 +28,7 @@ await inLab(import.meta.url, () => {
 
   test("the role and its example pass the syntax check", { skip }, async () => {
     const command = ["ansible-playbook", "--syntax-check", "-i", join(ROLE, "inventory.yml"), join(ROLE, "site.yml")];
-    const { code, stderr } = await run(command, { env: { ...SETTINGS, ANSIBLE_HOME: "/run/ansible" } });
+    const { code, stderr } = await run(command, { env: { ...ANSIBLE_ENV, ANSIBLE_HOME: "/run/ansible" } });
     assert.deepEqual({ code, stderr }, { code: 0, stderr: "" });
   });
 
@@ -32,43 +37,43 @@ await inLab(import.meta.url, () => {
   }, async (context) => {
     const nodes = ["lb1", "lb2", "lb3"].map((name) => lab().addMachine(name, "node"));
     const controller = lab().addMachine("controller", "client");
-    await Promise.all([controller, ...nodes].map((machine) => powerOnWithOwnRoot(machine)));
+    await Promise.all([controller, ...nodes].map((machine) => powerOnWithPrivateRoot(machine)));
     const key = await makeKey(controller);
     await Promise.all(nodes.map((node) => acceptKey(node, key)));
     const quorate_package = await makePackage();
 
     /** Runs the playbook and returns the number of changed tasks per node. */
     async function runPlaybook(quorate_options: object): Promise<Record<string, number>> {
-      const hosts = nodes.map(({ name, address }, at) => [name, { ansible_host: address, quorate_id: at + 1 }]);
+      const hosts = nodes.map(({ name, address }, index) => [name, { ansible_host: address, quorate_id: index + 1 }]);
       const vars = { quorate_package, quorate_options, quorate_resources: join(ROLE, "resources.yaml") };
       await controller.runOrFail(["tee", INVENTORY], {
         input: stringify({ cluster: { hosts: Object.fromEntries(hosts), vars } }),
       });
       const began = performance.now();
       const command = ["ansible-playbook", "--user", "root", "--inventory", INVENTORY, join(ROLE, "site.yml")];
-      const output = await controller.runOrFail(command, { env: SETTINGS, timeoutMs: 200_000 });
+      const output = await controller.runOrFail(command, { env: ANSIBLE_ENV, timeoutMs: 200_000 });
       context.diagnostic(`playbook took ${((performance.now() - began) / 1000).toFixed(1)} s`);
       const recap = [...output.matchAll(/^(\w+) +: ok=\d+ +changed=(\d+)/gm)];
       return Object.fromEntries(recap.map(([, name, changed]) => [name, Number(changed)]));
     }
-    const daemons = () => Promise.all(nodes.map((node) => node.runOrFail(["pgrep", "-f", "bin/quorated"])));
+    const daemonPids = () => Promise.all(nodes.map((node) => node.runOrFail(["pgrep", "-f", "bin/quorated"])));
 
     await runPlaybook({});
-    const first = await daemons();
+    const initialPids = await daemonPids();
     const status = await nodes[2]?.runOrFail(["crm", "status"]);
     assert.match(status ?? "", /Online: \[ lb1 lb2 lb3 \]/);
     assert.match(status ?? "", /hello.*Started/);
 
     assert.deepEqual(await runPlaybook({}), { lb1: 0, lb2: 0, lb3: 0 });
-    assert.deepEqual(await daemons(), first);
+    assert.deepEqual(await daemonPids(), initialPids);
 
     assert.deepEqual(
       await runPlaybook({ token: "2s" }),
       { lb1: 2, lb2: 2, lb3: 2 },
       "each node rewrites its file and restarts",
     );
-    const second = await daemons();
-    for (const [at, daemon] of second.entries()) assert.notEqual(daemon, first[at]);
+    const restartedPids = await daemonPids();
+    for (const [index, daemon] of restartedPids.entries()) assert.notEqual(daemon, initialPids[index]);
     assert.match(
       (await nodes[0]?.runOrFail(["crm", "status"])) ?? "",
       /Online: \[ lb1 lb2 lb3 \][\s\S]*hello.*Started/,
@@ -76,7 +81,7 @@ await inLab(import.meta.url, () => {
   });
 });
 
-async function powerOnWithOwnRoot(machine: Machine): Promise<void> {
+async function powerOnWithPrivateRoot(machine: Machine): Promise<void> {
   machine.boot = () => mountPrivateRoot(machine);
   await machine.powerOn();
 }

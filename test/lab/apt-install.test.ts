@@ -8,7 +8,10 @@ import { mountPrivateRoot } from "../../lab/namespaces/root-overlay.js";
 import { whyPackageUnavailable } from "./support/debian-package.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
-/** Builds /$1.deb, whose installation enables a service, a timer and an init script, starts it, and exits with $2. */
+/**
+ * Builds the package /$1.deb. Its postinst script enables a service, a timer and an init script, starts the init
+ * script, and exits with code $2.
+ */
 const BUILD_PACKAGE = String.raw`
 mkdir /$1; cd /$1; mkdir -p DEBIAN etc/init.d lib/systemd/system
 printf 'Package: %s\nVersion: 1\nArchitecture: all\nMaintainer: none\nDescription: test\n' $1 >DEBIAN/control
@@ -37,18 +40,20 @@ const PERMISSIVE_POLICY = "#!/bin/sh\nexit 0\n";
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
-  test("set-up enables and starts nothing, and keeps what was enabled", { skip: whyPackageUnavailable() }, async () => {
+  test("apt-install.sh neither enables nor starts new services, and leaves existing ones enabled", {
+    skip: whyPackageUnavailable(),
+  }, async () => {
     const machine = lab().addMachine("lb1", "node");
     machine.boot = () => mountPrivateRoot(machine);
     await machine.powerOn();
     const sh = (script: string, ...args: string[]) => machine.runOrFail(["sh", "-ec", script, "sh", ...args]);
-    const activity = () => sh("find /etc -name 'S??sample-*' -o -name 'sample-*.*' | sort");
+    const listEnabledAndStarted = () => sh("find /etc -name 'S??sample-*' -o -name 'sample-*.*' | sort");
     const installer = readFileSync(join(PROJECT, "scripts/apt-install.sh"), "utf8");
     await sh("rm -rf /etc/apt/sources.list*");
     await sh('printf %s "$1" >/usr/sbin/policy-rc.d; chmod 755 /usr/sbin/policy-rc.d', PERMISSIVE_POLICY);
     await sh(BUILD_PACKAGE, "sample-old", "0");
     await sh("dpkg --install /sample-old.deb");
-    const before = await activity();
+    const before = await listEnabledAndStarted();
     assert.match(before, /S\d\dsample-old.*old\.started.*old\.service.*old\.timer/s);
 
     for (const [name, exitCode] of [
@@ -59,7 +64,7 @@ await inLab(import.meta.url, () => {
       const { code, stderr } = await machine.run(["bash", "-c", installer, "apt-install.sh", `/${name}.deb`]);
       assert.equal(code === 0, exitCode === "0", stderr);
       await sh("ls /etc/rc2.d/K??$1", name);
-      assert.equal(await activity(), before);
+      assert.equal(await listEnabledAndStarted(), before);
       assert.equal(await sh("cat /usr/sbin/policy-rc.d"), PERMISSIVE_POLICY);
     }
   });

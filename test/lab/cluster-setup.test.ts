@@ -24,7 +24,7 @@ const EXAMPLE = join(PROJECT, "examples/three-nodes");
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
-  async function machines(...names: string[]): Promise<Machine[]> {
+  async function startMachines(...names: string[]): Promise<Machine[]> {
     const added = names.map((name) => lab().addMachine(name, "node"));
     for (const machine of added) machine.boot = () => mountPrivateDirectories(machine, lab());
     await Promise.all(added.map((machine) => machine.powerOn()));
@@ -37,7 +37,7 @@ await inLab(import.meta.url, () => {
   };
 
   test("cluster init and join turn three machines into a cluster that serves a page", async (context) => {
-    const nodes = await machines("lb1", "lb2", "lb3");
+    const nodes = await startMachines("lb1", "lb2", "lb3");
     const [lb1, lb2, lb3] = nodes;
     await Promise.all(["web1", "web2"].map((name) => lab().startWebServer(name)));
     const client = await lab().startClient("client");
@@ -54,8 +54,8 @@ await inLab(import.meta.url, () => {
     const formedMs = performance.now() - began;
     for (const node of nodes) await node.runOrFail(["cp", join(EXAMPLE, "haproxy.cfg"), "/etc/haproxy/"]);
     await step(lb1, "configure", "load", "update", join(EXAMPLE, "web.yaml"));
-    const page = async () => (await client.run(["curl", "-sfm1", "http://198.18.0.100/"])).code === 0;
-    await eventually("the page is served", page);
+    const isPageServed = async () => (await client.run(["curl", "-sfm1", "http://198.18.0.100/"])).code === 0;
+    await eventually("the page is served", isPageServed);
     const [formed, served] = [formedMs, performance.now() - began].map((ms) => (ms / 1000).toFixed(1));
     context.diagnostic(`${steps} commands and a file; a cluster after ${formed} s, a page after ${served} s`);
 
@@ -80,16 +80,18 @@ await inLab(import.meta.url, () => {
   });
 
   test("importing a corosync.conf creates a cluster of its nodes", async () => {
-    const [cs1, cs2] = await machines("cs1", "cs2");
+    const [cs1, cs2] = await startMachines("cs1", "cs2");
     assert.ok(cs1 && cs2);
-    const nodes = [cs1, cs2].map(({ name, address }, at) => {
-      return `node {\n name: ${name}\n nodeid: ${at + 1}\n ring0_addr: ${address}\n }\n`;
+    const nodes = [cs1, cs2].map(({ name, address }, index) => {
+      return `node {\n name: ${name}\n nodeid: ${index + 1}\n ring0_addr: ${address}\n }\n`;
     });
     const text = `totem {\n cluster_name: web\n}\nnodelist {\n ${nodes.join(" ")}}\nquorum {\n two_node: 1\n}\n`;
     writeFileSync(join(cs1.disk, "corosync.conf"), text);
     await crm(cs1, "configure", "import", join(cs1.disk, "corosync.conf"), "--apply");
-    const again = await cs1.run(programArgv("crm", "configure", "import", join(cs1.disk, "corosync.conf"), "--apply"));
-    assert.match(again.stderr, /quorate.yaml already exists; move it elsewhere and try again/);
+    const secondImport = await cs1.run(
+      programArgv("crm", "configure", "import", join(cs1.disk, "corosync.conf"), "--apply"),
+    );
+    assert.match(secondImport.stderr, /quorate.yaml already exists; move it elsewhere and try again/);
     for (const file of ["etc/quorate/quorate.yaml", "etc/quorate/key"]) {
       copyFileSync(join(cs1.disk, file), join(cs2.disk, file));
     }
@@ -98,7 +100,7 @@ await inLab(import.meta.url, () => {
   });
 
   test("with systemd, crm cluster manages the daemon as a service", async () => {
-    const [machine] = await machines("sd1");
+    const [machine] = await startMachines("sd1");
     assert.ok(machine);
     const bin = join(machine.disk, "bin");
     mkdirSync(bin);

@@ -1,3 +1,4 @@
+/** Tests failover on a three-node cluster of real daemons, while a client sends requests. */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
@@ -13,7 +14,7 @@ import { inLab, openLabForFile } from "./support/in-lab.js";
 
 /** The index of the scheduling policy in /proc/PID/stat, and its values (proc(5), sched(7)). */
 const SCHEDULING_POLICY = 40;
-const [OTHER, ROUND_ROBIN] = ["0", "2"];
+const [SCHED_OTHER, SCHED_RR] = ["0", "2"];
 /** Some containers have no real-time CPU budget. */
 const noRealTime =
   spawnSync("chrt", ["--rr", "1", "true"]).status !== 0 && "real-time scheduling is not permitted on this host";
@@ -40,7 +41,7 @@ await inLab(import.meta.url, () => {
     return prober.measure({ fromMs, toMs: monotonicMs() });
   }
 
-  async function fencedAndReplaced(victim: string, injectFault: () => Promise<void>): Promise<void> {
+  async function injectAndAwaitFailover(victim: string, injectFault: () => Promise<void>): Promise<void> {
     const before = fenceCount(await cluster.waitUntilSettled(), victim);
     await injectFault();
     await cluster.waitFor(`${victim} fenced and replaced`, (model) => {
@@ -70,7 +71,10 @@ await inLab(import.meta.url, () => {
       const fields = readFileSync(`/proc/${found?.pid ?? assert.fail(`${program} runs`)}/stat`, "utf8").split(" ");
       return fields.at(SCHEDULING_POLICY);
     };
-    assert.deepEqual([/^\S+ \S*quorated\.js /, /^\S+ \S*web-server\.js /].map(schedulingPolicy), [ROUND_ROBIN, OTHER]);
+    assert.deepEqual([/^\S+ \S*quorated\.js /, /^\S+ \S*web-server\.js /].map(schedulingPolicy), [
+      SCHED_RR,
+      SCHED_OTHER,
+    ]);
   });
 
   test("the daemon's real-time threads have one priority, so none can starve another", {
@@ -84,7 +88,7 @@ await inLab(import.meta.url, () => {
           .replace(/\(.*\)/, "name")
           .split(" "),
       )
-      .filter((fields) => fields.at(SCHEDULING_POLICY) === ROUND_ROBIN)
+      .filter((fields) => fields.at(SCHEDULING_POLICY) === SCHED_RR)
       .map((fields) => fields.at(SCHEDULING_POLICY - 1));
     assert.ok(priorities.length > 1);
     assert.equal(new Set(priorities).size, 1);
@@ -106,21 +110,23 @@ await inLab(import.meta.url, () => {
 
   test("after a power cut the active node is fenced, its resources move, and it rejoins", async () => {
     const victim = await servingNode();
-    const outage = await measureDuring(() => fencedAndReplaced(victim, () => cluster.node(victim).machine.cutPower()));
+    const outage = await measureDuring(() =>
+      injectAndAwaitFailover(victim, () => cluster.node(victim).machine.cutPower()),
+    );
     assert.ok(outage.failed > 0);
     await cluster.waitUntilSettled();
   });
 
   test("an isolated active node is fenced by the majority, and rejoins when the network heals", async () => {
     const victim = await servingNode();
-    await measureDuring(() => fencedAndReplaced(victim, () => lab().network.isolate(victim)));
+    await measureDuring(() => injectAndAwaitFailover(victim, () => lab().network.isolate(victim)));
     await lab().network.heal();
     await cluster.waitUntilSettled();
   });
 
-  test("the daemon of the active node is frozen: the node is fenced before its resources start elsewhere", async () => {
+  test("an active node whose daemon is frozen is fenced before its resources start elsewhere", async () => {
     const victim = await servingNode();
-    await measureDuring(() => fencedAndReplaced(victim, async () => cluster.node(victim).signalDaemon("SIGSTOP")));
+    await measureDuring(() => injectAndAwaitFailover(victim, async () => cluster.node(victim).signalDaemon("SIGSTOP")));
     await cluster.waitUntilSettled();
   });
 

@@ -23,7 +23,7 @@ await inLab(import.meta.url, () => {
     cluster.node(node).command("crm", "cluster", "crash_test", "-f", ...options);
 
   /** Links the node's configuration to /etc/quorate/quorate.yaml, where crash_test reads it. */
-  async function giveConfiguration({ machine, configFile }: LabNode): Promise<void> {
+  async function linkConfiguration({ machine, configFile }: LabNode): Promise<void> {
     await mountPrivateDirectories(machine, lab());
     symlinkSync(configFile, join(machine.disk, "etc/quorate/quorate.yaml"));
     const { boot } = machine;
@@ -35,7 +35,7 @@ await inLab(import.meta.url, () => {
 
   test("set-up: three nodes, of which lb1 has a majority of the votes", async () => {
     cluster = await Cluster.start(lab(), { tokenMs: TOKEN_MS, restartMs: 100 });
-    await Promise.all(cluster.nodes.map(giveConfiguration));
+    await Promise.all(cluster.nodes.map(linkConfiguration));
     await cluster.load(siteConfiguration(lab(), ["lb1", "lb2", "lb3"]));
     await cluster.crm("node", "votes", "lb1", "3");
     await cluster.waitUntilSettled();
@@ -52,8 +52,8 @@ await inLab(import.meta.url, () => {
   test("--kill-loop kills the daemon until it is interrupted", async () => {
     const { machine, unexpectedExits } = cluster.node("lb2");
     const before = unexpectedExits.length;
-    const line = programArgv("crm", "cluster", "crash_test", "-f", "--kill-pacemakerd", "--kill-loop");
-    const loop = machine.spawn(line, ["ignore", "ignore", "pipe"]);
+    const argv = programArgv("crm", "cluster", "crash_test", "-f", "--kill-pacemakerd", "--kill-loop");
+    const loop = machine.spawn(argv, ["ignore", "ignore", "pipe"]);
     let output = "";
     loop.stderr?.on("data", (text) => {
       output += text;

@@ -6,12 +6,12 @@ import { run } from "../../lab/common/command.js";
 import { SETUPS, whyUnavailable } from "../../lab/examples/setups.js";
 
 const PROGRAM = fileURLToPath(new URL("../../lab/examples/main.js", import.meta.url));
-const LONGEST_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 
 for (const setup of SETUPS) {
   const { name, title } = setup;
   test(title, { skip: whyUnavailable(setup) ?? false }, async (context) => {
-    const { code, stdout, stderr } = await run([process.execPath, PROGRAM, name], { timeoutMs: LONGEST_MS });
+    const { code, stdout, stderr } = await run([process.execPath, PROGRAM, name], { timeoutMs: TIMEOUT_MS });
     for (const line of stdout.trimEnd().split("\n").slice(1)) context.diagnostic(line);
     assert.equal(code, 0, stdout + stderr);
   });

@@ -1,5 +1,5 @@
 /**
- * Moves of an address during which something fails. Afterwards the site must be served, the address must never have
+ * Injects failures during planned moves of an address. Afterwards the site must be served, the address must never have
  * been on two nodes, and no handover rules or addresses may remain.
  *
  * Failing or hanging programs are mocked by scripts that come earlier in the agents' PATH on one machine.
@@ -19,8 +19,8 @@ import { missing } from "../unit/resource-agents/agent-under-test.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
-const COUNT = 4;
-const MOCKS = "/usr/local/sbin";
+const CONNECTION_COUNT = 4;
+const MOCK_DIRECTORY = "/usr/local/sbin";
 const NFT = "/usr/sbin/nft";
 
 interface Move {
@@ -37,12 +37,13 @@ await inLab(import.meta.url, () => {
   let client: Machine;
   let watch: AddressWatch;
 
-  const drainFor = (seconds: number) => cluster.crm("resource", "param", "vip", "set", "drain_timeout", `${seconds}`);
-  // Journal entries reach the members in batches, after the status.
-  const journalShows = (entry: RegExp) =>
+  const setDrainTimeout = (seconds: number) =>
+    cluster.crm("resource", "param", "vip", "set", "drain_timeout", `${seconds}`);
+  // Polls, because journal entries reach the members in batches, later than the status does.
+  const waitForJournalEntry = (entry: RegExp) =>
     eventually(`the journal has ${entry}`, async () => entry.test(await cluster.crm("history", "log")));
-  const waitUntilAllClosed = ({ ends }: HeldConnections) =>
-    eventually("all connections have ended", () => ends.length === COUNT);
+  const waitUntilAllClosed = ({ closedConnections }: HeldConnections) =>
+    eventually("all connections have ended", () => closedConnections.length === CONNECTION_COUNT);
 
   async function moveTo({ name }: LabNode): Promise<void> {
     await cluster.crm("resource", "move", "vip", name);
@@ -50,23 +51,23 @@ await inLab(import.meta.url, () => {
   }
 
   /** Applies the fault and waits until a new daemon on that node has joined. */
-  async function failAndRejoin(node: LabNode, end: (node: LabNode) => unknown): Promise<void> {
+  async function failAndRejoin(node: LabNode, injectFault: (node: LabNode) => unknown): Promise<void> {
     const incarnation = async () => {
       return (await cluster.dcStatus())?.state.view?.members.find((each) => each.node === node.name)?.incarnation ?? 0;
     };
     const before = await incarnation();
-    await end(node);
+    await injectFault(node);
     await eventually(`${node.name} is back`, async () => (await incarnation()) > before);
     await cluster.waitUntilSettled();
   }
 
-  function scenario(name: string, run: (move: Move) => Promise<void>): void {
+  function testMove(name: string, run: (move: Move) => Promise<void>): void {
     test(name, { skip }, async () => {
       await cluster.crm("resource", "cleanup");
       const source = cluster.node(activeNode(await cluster.waitUntilSettled(), "vip") ?? "");
       const target = cluster.nodes.find((node) => node !== source);
       assert.ok(target);
-      const held = await HeldConnections.open(client, COUNT, 80, [SITE_ADDRESS]);
+      const held = await HeldConnections.open(client, CONNECTION_COUNT, 80, [SITE_ADDRESS]);
       await run({ source, target, held }).finally(() => held.close());
       await cluster.waitFor("the address is active", (model) => activeNode(model, "vip") !== undefined);
       await client.runOrFail(["ip", "neigh", "flush", "dev", "eth0"]);
@@ -86,61 +87,64 @@ await inLab(import.meta.url, () => {
     const names = machines.map((machine) => machine.name);
     watch = lab().watchAddress(SITE_ADDRESS, machines);
     await cluster.load(proxiedSite(lab(), names, SITE_ADDRESS));
-    await drainFor(1);
+    await setDrainTimeout(1);
   });
 
-  scenario("connections that remain after drain_timeout are closed", async ({ target, held }) => {
+  testMove("connections that remain after drain_timeout are closed", async ({ target, held }) => {
     await moveTo(target);
     await waitUntilAllClosed(held);
   });
 
-  scenario(
+  testMove(
     "without nft the address moves without handover, and the journal says why",
     async ({ source, target, held }) => {
       await source.machine.runOrFail(["mount", "--bind", "/dev/null", NFT]);
       await moveTo(target);
       await source.machine.runOrFail(["umount", NFT]);
-      await journalShows(/migrate_to vip .*moved without connection handover.*install the package nftables/);
+      await waitForJournalEntry(/migrate_to vip .*moved without connection handover.*install the package nftables/);
       await waitUntilAllClosed(held);
     },
   );
 
-  scenario(
+  testMove(
     "if the target cannot load its forwarding rules, the address moves without handover",
     async ({ target, held }) => {
       const removeMock = await mock(target.machine, "nft", "echo 'Error: Could not process rule' >&2; exit 1");
       await moveTo(target);
       removeMock();
-      await journalShows(/migrate_from vip .*moved without connection handover.*Could not process rule/);
+      await waitForJournalEntry(/migrate_from vip .*moved without connection handover.*Could not process rule/);
       await waitUntilAllClosed(held);
     },
   );
 
-  scenario("a holder that cannot remove the address is fenced first", async ({ source }) => {
+  testMove("a holder that cannot remove the address is fenced first", async ({ source }) => {
     await failAndRejoin(source, ({ machine }) => mock(machine, "ip", "echo 'Cannot open netlink socket' >&2; exit 1"));
-    await journalShows(/stop vip .*Cannot open netlink socket/);
+    await waitForJournalEntry(/stop vip .*Cannot open netlink socket/);
   });
 
   for (const side of ["source", "target"] as const) {
-    for (const [what, end] of Object.entries({ "loses its power": cutPower, "loses its daemon": killDaemon })) {
-      scenario(`the ${side} ${what} midway`, async (move) => {
+    for (const [faultName, injectFault] of Object.entries({
+      "loses its power": cutPower,
+      "loses its daemon": killDaemon,
+    })) {
+      testMove(`the ${side} ${faultName} midway`, async (move) => {
         const { machine } = move[side];
-        const removeMock = await mock(machine, "nft", `${NFT} "$@"; touch ${MOCKS}/reached; exec sleep 60`);
+        const removeMock = await mock(machine, "nft", `${NFT} "$@"; touch ${MOCK_DIRECTORY}/reached; exec sleep 60`);
         const command = move.source.command("crm", "resource", "move", "vip", move.target.name);
-        await eventually("its rules are loaded", () => existsSync(machine.pathInside(`${MOCKS}/reached`)));
+        await eventually("its rules are loaded", () => existsSync(machine.pathInside(`${MOCK_DIRECTORY}/reached`)));
         removeMock();
-        await failAndRejoin(move[side], end);
+        await failAndRejoin(move[side], injectFault);
         await command;
       });
     }
   }
 
-  scenario("connections survive a crash of the daemons and drain processes on both nodes", async (move) => {
+  testMove("connections survive a crash of the daemons and drain processes on both nodes", async (move) => {
     const waitForConnectionCount = () =>
       cluster.waitFor("the old holder reports its connection count", ({ state }) => {
-        return state.status.nodes[move.source.name]?.attributes["held-connections.vip"] === String(COUNT);
+        return state.status.nodes[move.source.name]?.attributes["held-connections.vip"] === String(CONNECTION_COUNT);
       });
-    await drainFor(20);
+    await setDrainTimeout(20);
     await moveTo(move.target);
     await waitForConnectionCount();
     for (const node of [move.source, move.target]) {
@@ -150,7 +154,7 @@ await inLab(import.meta.url, () => {
       await failAndRejoin(node, killDaemon);
     }
     await waitForConnectionCount();
-    assert.equal(await move.held.countResponding(10_000), COUNT);
+    assert.equal(await move.held.countResponding(10_000), CONNECTION_COUNT);
   });
 });
 
@@ -164,8 +168,8 @@ function killDaemon(node: LabNode): void {
 
 /** Installs a mock and resolves with a function that removes it. A power cut also removes it. */
 async function mock(machine: Machine, program: string, script: string): Promise<() => void> {
-  await machine.runOrFail(["mount", "-t", "tmpfs", "tmpfs", MOCKS]);
-  const file = machine.pathInside(`${MOCKS}/${program}`);
+  await machine.runOrFail(["mount", "-t", "tmpfs", "tmpfs", MOCK_DIRECTORY]);
+  const file = machine.pathInside(`${MOCK_DIRECTORY}/${program}`);
   writeFileSync(file, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   return () => rmSync(file);
 }

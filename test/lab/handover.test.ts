@@ -15,7 +15,7 @@ import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const IPV6_ADDRESS = "fd00:18::100";
 const HOSTS = [SITE_ADDRESS, IPV6_ADDRESS];
-const COUNT = 12;
+const CONNECTION_COUNT = 12;
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
@@ -23,14 +23,14 @@ await inLab(import.meta.url, () => {
   let cluster: Cluster;
   let client: Machine;
   /** Connections that were opened on the first and on the second holder. */
-  let first: HeldConnections;
-  let second: HeldConnections;
+  let firstConnections: HeldConnections;
+  let secondConnections: HeldConnections;
 
-  const other = (name: string) => cluster.nodes.find((node) => node.name !== name)?.name ?? "";
+  const otherNode = (name: string) => cluster.nodes.find((node) => node.name !== name)?.name ?? "";
   const holder = async () => activeNode(await cluster.waitUntilSettled(), "vip") ?? "";
 
   async function move(): Promise<void> {
-    const target = other(await holder());
+    const target = otherNode(await holder());
     await cluster.crm("resource", "move", "vip", target);
     await cluster.waitFor(`the address is on ${target}`, (model) => activeNode(model, "vip") === target);
   }
@@ -39,67 +39,70 @@ await inLab(import.meta.url, () => {
     cluster = await Cluster.start(lab(), { size: 2, twoNode: true });
     client = await lab().startClient("client");
     const machines = [...cluster.nodes.map((node) => node.machine), client];
-    await Promise.all(machines.map(giveIpv6));
+    await Promise.all(machines.map(addIpv6Address));
     const names = cluster.nodes.map((node) => node.name);
     await cluster.load(proxiedSite(lab(), names, HOSTS.join(" ")));
-    first = await HeldConnections.open(client, COUNT, 80, HOSTS);
+    firstConnections = await HeldConnections.open(client, CONNECTION_COUNT, 80, HOSTS);
   });
 
   test("moving the address and moving it back fails no request and breaks no connection", { skip }, async (context) => {
     const loads = HOSTS.map((host) => startLoad({ machine: client, host, port: 80, rate: 100, keepAlive: 0 }));
     const origin = await holder();
     await move();
-    second = await HeldConnections.open(client, COUNT, 80, HOSTS);
+    secondConnections = await HeldConnections.open(client, CONNECTION_COUNT, 80, HOSTS);
     await cluster.waitFor("the old holder reports its connection count", ({ state }) => {
-      return state.status.nodes[origin]?.attributes["held-connections.vip"] === String(COUNT);
+      return state.status.nodes[origin]?.attributes["held-connections.vip"] === String(CONNECTION_COUNT);
     });
     const { stdout } = await cluster.node(origin).command("crm_mon", "-1A");
-    assert.match(stdout, new RegExp(`held-connections.vip\\s*: ${COUNT}`));
+    assert.match(stdout, new RegExp(`held-connections.vip\\s*: ${CONNECTION_COUNT}`));
     await move();
-    for (const end of loads) {
-      const { sent, failed, firstError, worstMs } = await end();
+    for (const stopLoad of loads) {
+      const { sent, failed, firstError, worstMs } = await stopLoad();
       context.diagnostic(`${sent} requests, ${failed} failed, slowest ${Math.round(worstMs)} ms`);
       assert.equal(failed, 0, firstError);
     }
-    assert.deepEqual([...first.ends, ...second.ends], []);
+    assert.deepEqual([...firstConnections.closedConnections, ...secondConnections.closedConnections], []);
   });
 
   test("when the old holder dies, only the connections that it still served are reset", {
     skip,
   }, async () => {
-    const old = other(await holder());
-    const { machine } = cluster.node(old);
+    const oldHolder = otherNode(await holder());
+    const { machine } = cluster.node(oldHolder);
     await machine.cutPower();
-    await eventually("its connections are reset", () => second.ends.length === COUNT);
-    assert.deepEqual([...new Set(second.ends.map(({ reason }) => reason))], ["ECONNRESET"]);
-    assert.deepEqual(first.ends, []);
+    await eventually(
+      "its connections are reset",
+      () => secondConnections.closedConnections.length === CONNECTION_COUNT,
+    );
+    assert.deepEqual([...new Set(secondConnections.closedConnections.map(({ reason }) => reason))], ["ECONNRESET"]);
+    assert.deepEqual(firstConnections.closedConnections, []);
     await machine.powerOn();
-    await cluster.waitFor(`${old} is back`, (model) => isMember(model, old));
-    await giveIpv6(machine);
+    await cluster.waitFor(`${oldHolder} is back`, (model) => isMember(model, oldHolder));
+    await addIpv6Address(machine);
     await cluster.waitUntilSettled();
   });
 
   test("when the holder dies, the next holder resets its connections, including idle ones", {
     skip,
   }, async (context) => {
-    const lost = await holder();
-    const successor = cluster.node(other(lost));
+    const failedHolder = await holder();
+    const successor = cluster.node(otherNode(failedHolder));
     const watch = lab().watchAddress(SITE_ADDRESS, [successor.machine]);
     const handoverData = () => readFileSync(successor.machine.pathInside("/run/quorate/handover-data/vip"), "utf8");
     await eventually(
       "the other node has the connection list",
-      () => handoverData().trim().split("\n").length === COUNT,
+      () => handoverData().trim().split("\n").length === CONNECTION_COUNT,
     );
-    await cluster.node(lost).machine.cutPower();
-    await eventually("all are reset", () => first.ends.length === COUNT);
-    const taken = watch.holderChanges.find((each) => each.holder === successor.name)?.atMs ?? monotonicMs();
-    const after = Math.max(...first.ends.map(({ atMs }) => atMs)) - taken;
-    context.diagnostic(`all reset ${Math.round(after)} ms after the new holder had the address`);
-    assert.deepEqual([...new Set(first.ends.map(({ reason }) => reason))], ["ECONNRESET"]);
+    await cluster.node(failedHolder).machine.cutPower();
+    await eventually("all are reset", () => firstConnections.closedConnections.length === CONNECTION_COUNT);
+    const takeoverMs = watch.holderChanges.find((each) => each.holder === successor.name)?.atMs ?? monotonicMs();
+    const resetDelayMs = Math.max(...firstConnections.closedConnections.map(({ atMs }) => atMs)) - takeoverMs;
+    context.diagnostic(`all reset ${Math.round(resetDelayMs)} ms after the new holder had the address`);
+    assert.deepEqual([...new Set(firstConnections.closedConnections.map(({ reason }) => reason))], ["ECONNRESET"]);
   });
 });
 
-function giveIpv6(machine: Machine): Promise<string> {
+function addIpv6Address(machine: Machine): Promise<string> {
   const host = machine.address.split(".").at(-1);
   return machine.runOrFail(["ip", "addr", "add", `fd00:18::${host}/64`, "dev", "eth0", "nodad"]);
 }

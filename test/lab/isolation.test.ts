@@ -1,3 +1,4 @@
+/** No process of a lab outlives the program that launched it. */
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -14,10 +15,10 @@ const directory = mkdtempSync(join(tmpdir(), "quorate-isolation-"));
 after(() => rmSync(directory, { recursive: true, force: true }));
 
 /**
- * Finds processes by command line. Each process of a lab, or a descendant of it, has the lab's directory as an
- * argument.
+ * Returns the pids whose command line contains `text`. The launcher, the lab and the sleeper all have the lab's
+ * directory as an argument.
  */
-function processesNaming(text: string): number[] {
+function findProcesses(text: string): number[] {
   const pids = readdirSync("/proc").filter((entry) => /^\d+$/.test(entry) && Number(entry) !== process.pid);
   return pids.filter((pid) => commandLine(pid).includes(text)).map(Number);
 }
@@ -30,20 +31,20 @@ function commandLine(pid: string): string {
   }
 }
 
-async function startLab(name: string): Promise<{ outer: ChildProcess; home: string }> {
-  const home = join(directory, name);
-  const outer = spawn(process.execPath, [SLEEPER, home], { stdio: ["ignore", "pipe", "inherit"] });
-  assert.ok(outer.stdout);
-  const [output] = await once(outer.stdout, "data");
+async function startLab(name: string): Promise<{ launcher: ChildProcess; labDirectory: string }> {
+  const labDirectory = join(directory, name);
+  const launcher = spawn(process.execPath, [SLEEPER, labDirectory], { stdio: ["ignore", "pipe", "inherit"] });
+  assert.ok(launcher.stdout);
+  const [output] = await once(launcher.stdout, "data");
   assert.equal(String(output), "ready\n");
-  assert.ok(processesNaming(home).length >= 3, "the launcher, the lab and the sleeper are running");
-  return { outer, home };
+  assert.ok(findProcesses(labDirectory).length >= 3, "the launcher, the lab and the sleeper are running");
+  return { launcher, labDirectory };
 }
 
 for (const signal of ["SIGKILL", "SIGTERM", "SIGINT", "SIGHUP"] as const) {
   test(`${signal} to the launcher kills every process of its lab`, { skip: whyLabUnavailable() }, async () => {
-    const { outer, home } = await startLab(signal);
-    outer.kill(signal);
-    await eventually("no process is left", () => processesNaming(home).length === 0);
+    const { launcher, labDirectory } = await startLab(signal);
+    launcher.kill(signal);
+    await eventually("no process is left", () => findProcesses(labDirectory).length === 0);
   });
 }

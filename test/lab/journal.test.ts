@@ -18,34 +18,34 @@ interface Entry {
   readonly kind: string;
   readonly where: string;
   readonly cause: string | null;
-  readonly [fact: string]: unknown;
+  readonly [field: string]: unknown;
 }
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
   let cluster: Cluster;
 
-  async function overSocket(node: LabNode): Promise<readonly Entry[]> {
+  async function readOverSocket(node: LabNode): Promise<readonly Entry[]> {
     const { code, stdout, stderr } = await node.command("crm", "history", "log", "--from=1h", "--output-as=json");
     assert.equal(code, 0, stderr);
     return JSON.parse(stdout).entries;
   }
 
   /** Returns the lines without checksums. Sorted, because a node that was down appends missed entries later. */
-  function onDisk(node: LabNode): readonly string[] {
+  function readFromDisk(node: LabNode): readonly string[] {
     const content = readFileSync(join(node.machine.disk, "state", "journal"), "utf8");
     return [...new Set(content.trimEnd().split("\n"))].map((line) => line.slice(line.indexOf(" ") + 1)).sort();
   }
 
-  async function sameEverywhere(): Promise<readonly Entry[]> {
+  async function waitForIdenticalJournals(): Promise<readonly Entry[]> {
     let entries: readonly Entry[] = [];
     await eventually("all nodes have the same journal", async () => {
-      const journals = await Promise.all(cluster.nodes.map(overSocket));
+      const journals = await Promise.all(cluster.nodes.map(readOverSocket));
       entries = journals[0] ?? [];
       return journals.every((journal) => JSON.stringify(journal) === JSON.stringify(entries));
     });
     await eventually("the journal is on every disk", () => {
-      const [first = [], ...others] = cluster.nodes.map(onDisk);
+      const [first = [], ...others] = cluster.nodes.map(readFromDisk);
       return first.length === entries.length && others.every((other) => other.join("\n") === first.join("\n"));
     });
     return entries;
@@ -62,7 +62,7 @@ await inLab(import.meta.url, () => {
     victim.signalDaemon("SIGCONT");
     await cluster.waitUntilSettled();
 
-    const entries = await sameEverywhere();
+    const entries = await waitForIdenticalJournals();
     const stall = entries.find(({ kind, where }) => kind === "stall" && where === victim.name);
     assert.ok(stall);
     const { lateMs, suggestedTokenMs } = stall;
@@ -87,11 +87,13 @@ await inLab(import.meta.url, () => {
     });
     await cluster.waitUntilSettled();
 
-    const entries = await sameEverywhere();
-    const lost = entries.findLast(({ kind, lost: nodes }) => kind === "view" && (nodes as string[]).includes(victim));
-    const decided = entries.find(({ kind, cause }) => kind === "decided" && cause === lost?.id);
-    assert.ok(decided, "the transition names the view that caused it");
-    const causedKinds = entries.filter(({ cause }) => cause === decided.id).map(({ kind }) => kind);
+    const entries = await waitForIdenticalJournals();
+    const lossEntry = entries.findLast(
+      ({ kind, lost: nodes }) => kind === "view" && (nodes as string[]).includes(victim),
+    );
+    const transitionEntry = entries.find(({ kind, cause }) => kind === "decided" && cause === lossEntry?.id);
+    assert.ok(transitionEntry, "the transition names the view that caused it");
+    const causedKinds = entries.filter(({ cause }) => cause === transitionEntry.id).map(({ kind }) => kind);
     for (const kind of ["ordered", "fencing", "operation", "transition-ended"])
       assert.ok(causedKinds.includes(kind), kind);
     for (const node of cluster.nodes) {
@@ -101,11 +103,11 @@ await inLab(import.meta.url, () => {
   });
 
   test("the journal survives a restart of all nodes", async () => {
-    const before = await sameEverywhere();
+    const before = await waitForIdenticalJournals();
     for (const { machine } of cluster.nodes) await machine.cutPower();
     for (const { machine } of cluster.nodes) await machine.powerOn();
     await cluster.waitUntilSettled();
-    const after = await sameEverywhere();
+    const after = await waitForIdenticalJournals();
     assert.deepEqual(
       after.slice(0, before.length).map(({ id }) => id),
       before.map(({ id }) => id),

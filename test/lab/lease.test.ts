@@ -1,3 +1,4 @@
+/** Tests the failover of an address with `requires=lease`, which needs no fence device. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { stringify } from "yaml";
@@ -5,7 +6,7 @@ import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
 import { SITE_ADDRESS } from "../../lab/services/site.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
-const LEASED = stringify({
+const LEASED_CONFIGURATION = stringify({
   properties: { "stonith-enabled": false },
   rsc_defaults: { "resource-stickiness": 100 },
   resources: {
@@ -29,27 +30,28 @@ await inLab(import.meta.url, () => {
       cluster.nodes.map((node) => node.machine),
     );
     await cluster.waitFor("all are members", (model) => names.every((name) => isMember(model, name)));
-    await cluster.load(LEASED);
+    await cluster.load(LEASED_CONFIGURATION);
     const holder = activeNode(await cluster.waitUntilSettled(), "vip") ?? "";
     const { machine } = cluster.node(holder);
     assert.match(
-      await addresses(machine),
+      await listAddresses(machine),
       /198\.18\.0\.100\/24 .*valid_lft 1sec/s,
       "the address has a kernel lifetime",
     );
 
     cluster.node(holder).signalDaemon("SIGSTOP");
-    const taken = (model: Parameters<typeof activeNode>[0]) => ![undefined, holder].includes(activeNode(model, "vip"));
-    await cluster.waitFor("another node has the address", taken);
-    assert.doesNotMatch(await addresses(machine), /198\.18\.0\.100/);
+    const hasMoved = (model: Parameters<typeof activeNode>[0]) =>
+      ![undefined, holder].includes(activeNode(model, "vip"));
+    await cluster.waitFor("another node has the address", hasMoved);
+    assert.doesNotMatch(await listAddresses(machine), /198\.18\.0\.100/);
 
     cluster.node(holder).signalDaemon("SIGCONT");
     await cluster.waitFor(`${holder} is back`, (model) => isMember(model, holder));
-    assert.ok(taken(await cluster.waitUntilSettled()), "the address does not fail back");
+    assert.ok(hasMoved(await cluster.waitUntilSettled()), "the address does not fail back");
     assert.deepEqual(watch.conflicts, []);
   });
 });
 
-function addresses(machine: { runOrFail(argv: readonly string[]): Promise<string> }): Promise<string> {
+function listAddresses(machine: { runOrFail(argv: readonly string[]): Promise<string> }): Promise<string> {
   return machine.runOrFail(["ip", "addr", "show", "dev", "eth0"]);
 }

@@ -53,8 +53,8 @@ await inLab(import.meta.url, () => {
     for (let value = 0; !done(); value++) {
       const began = monotonicMs();
       const set = { written: String(value) };
-      const answer = await client.request({ kind: "set-status-attributes", node: dc.name, set, remove: [] });
-      assert.equal(answer.kind, "done", JSON.stringify(answer));
+      const response = await client.request({ kind: "set-status-attributes", node: dc.name, set, remove: [] });
+      assert.equal(response.kind, "done", JSON.stringify(response));
       longest = Math.max(longest, monotonicMs() - began);
     }
     client.close();
@@ -88,16 +88,16 @@ await inLab(import.meta.url, () => {
     await cluster.load(configuration(lab(), names));
     const { dc: dcName } = await settledState();
     dc = cluster.node(dcName ?? "");
-    const rest = cluster.nodes.filter((node) => node !== dc);
-    others = [rest[0] as LabNode, rest[1] as LabNode];
+    const followers = cluster.nodes.filter((node) => node !== dc);
+    others = [followers[0] as LabNode, followers[1] as LabNode];
     for (const node of cluster.nodes) await waitForFailedLinks(node, []);
     assert.match(await cluster.crm("corosync", "status", "ring"), /LINK ID 1 udp\n\taddr\t= 198\.18\.1\.\d+/);
   });
 
   test("link 0 of one node goes down and comes back", async (context) => {
     const victim = others[0];
-    const cut = () => lab().network.unplug(victim.machine.port(0));
-    await assertUnaffected(context, cut, () => waitForFailedLinks(dc, [`0 to ${victim.name}`]));
+    const cutLink = () => lab().network.unplug(victim.machine.port(0));
+    await assertUnaffected(context, cutLink, () => waitForFailedLinks(dc, [`0 to ${victim.name}`]));
     const { stdout } = await dc.command("crm_mon", "-1");
     assert.match(
       stdout,
@@ -112,8 +112,8 @@ await inLab(import.meta.url, () => {
 
   test("a switch silently drops the DC's packets to one node on one link", async (context) => {
     const [receiver] = others;
-    const cut = () => lab().network.block(dc.machine.port(0), receiver.machine.port(0));
-    await assertUnaffected(context, cut, async () => {
+    const cutLink = () => lab().network.block(dc.machine.port(0), receiver.machine.port(0));
+    await assertUnaffected(context, cutLink, async () => {
       await waitForFailedLinks(receiver, [`0 to ${dc.name}`]);
       await waitForFailedLinks(dc, [`0 to ${receiver.name}`]);
     });
@@ -126,8 +126,8 @@ await inLab(import.meta.url, () => {
 
   test("link 1 of one node goes down and comes back", async (context) => {
     const victim = others[1];
-    const cut = () => lab().network.unplug(victim.machine.port(1));
-    await assertUnaffected(context, cut, () => waitForFailedLinks(dc, [`1 to ${victim.name}`]));
+    const cutLink = () => lab().network.unplug(victim.machine.port(1));
+    await assertUnaffected(context, cutLink, () => waitForFailedLinks(dc, [`1 to ${victim.name}`]));
     await assertUnaffected(
       context,
       () => lab().network.heal(),
@@ -150,21 +150,21 @@ await inLab(import.meta.url, () => {
 
   test("a node's address changes at run time, and overrides its configuration file after a restart", async (context) => {
     const readdressed = others[0];
-    const [first = "", old = ""] = readdressed.machine.addresses;
-    const moved = "198.18.1.99";
+    const [first = "", oldAddress = ""] = readdressed.machine.addresses;
+    const newAddress = "198.18.1.99";
     const client = await dc.connect();
-    const addresses = [first, moved];
+    const addresses = [first, newAddress];
     const edits = [{ kind: "node-addresses", node: readdressed.name, addresses }] as const;
-    const answer = await client.request({ kind: "change-membership", edits, force: false, comment: "link 1 moves" });
-    assert.equal(answer.kind, "done", JSON.stringify(answer));
+    const response = await client.request({ kind: "change-membership", edits, force: false, comment: "link 1 moves" });
+    assert.equal(response.kind, "done", JSON.stringify(response));
     client.close();
     await waitForFailedLinks(dc, [`1 to ${readdressed.name}`]);
-    await readdressed.machine.runOrFail(["ip", "address", "delete", `${old}/24`, "dev", "eth1"]);
-    await readdressed.machine.runOrFail(["ip", "address", "add", `${moved}/24`, "dev", "eth1"]);
+    await readdressed.machine.runOrFail(["ip", "address", "delete", `${oldAddress}/24`, "dev", "eth1"]);
+    await readdressed.machine.runOrFail(["ip", "address", "add", `${newAddress}/24`, "dev", "eth1"]);
     await waitForFailedLinks(dc, []);
     assert.equal(
       (await dc.state())?.links.find(({ peer, link }) => peer === readdressed.name && link === 1)?.address,
-      moved,
+      newAddress,
     );
 
     await readdressed.stopDaemon();
@@ -174,8 +174,8 @@ await inLab(import.meta.url, () => {
     );
     assert.deepEqual(state.status.fencing, []);
     // With link 0 down, the node stays a member only if the new address on link 1 works.
-    const cut = () => lab().network.unplug(readdressed.machine.port(0));
-    await assertUnaffected(context, cut, () => waitForFailedLinks(dc, [`0 to ${readdressed.name}`]));
+    const cutLink = () => lab().network.unplug(readdressed.machine.port(0));
+    await assertUnaffected(context, cutLink, () => waitForFailedLinks(dc, [`0 to ${readdressed.name}`]));
     await lab().network.heal();
     await waitForFailedLinks(dc, []);
     for (const node of cluster.nodes) await waitForFailedLinks(node, []);

@@ -1,3 +1,4 @@
+/** Tests the lab's machines: their isolation, power cuts and signals. */
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

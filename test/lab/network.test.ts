@@ -1,3 +1,4 @@
+/** Tests the faults of the lab's network. */
 import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
@@ -10,10 +11,10 @@ async function reaches(from: Machine, to: Machine): Promise<boolean> {
   return (await from.run(["arping", "-q", "-f", "-c", "1", "-w", "1", "-I", "eth0", to.address])).code === 0;
 }
 
-async function expectOutput(child: ChildProcess, word: string): Promise<void> {
+async function expectOutput(child: ChildProcess, expected: string): Promise<void> {
   assert.ok(child.stdout);
   const [text] = await once(child.stdout, "data");
-  assert.equal(String(text).trim(), word);
+  assert.equal(String(text).trim(), expected);
 }
 
 await inLab(import.meta.url, () => {
@@ -59,11 +60,11 @@ await inLab(import.meta.url, () => {
   });
 
   test("a power cut sends no FIN or RST, so the peer's connection stays established", async () => {
-    const echo = 'require("net").createServer((s) => s.pipe(s)).listen(7000, () => console.log("listening"))';
-    const greet = `require("net").connect(7000, "${c().address}", function () { this.write("x") })
+    const serverScript = 'require("net").createServer((s) => s.pipe(s)).listen(7000, () => console.log("listening"))';
+    const clientScript = `require("net").connect(7000, "${c().address}", function () { this.write("x") })
       .on("data", () => console.log("answered"))`;
-    await expectOutput(c().spawn([process.execPath, "-e", echo], ["ignore", "pipe", "inherit"]), "listening");
-    await expectOutput(a().spawn([process.execPath, "-e", greet], ["ignore", "pipe", "inherit"]), "answered");
+    await expectOutput(c().spawn([process.execPath, "-e", serverScript], ["ignore", "pipe", "inherit"]), "listening");
+    await expectOutput(a().spawn([process.execPath, "-e", clientScript], ["ignore", "pipe", "inherit"]), "answered");
     const established = async () => (await c().runOrFail(["ss", "-Htn", "state", "established"])).trim();
     const before = await established();
     assert.match(before, new RegExp(`${a().address}\\]?:`));

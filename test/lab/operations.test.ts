@@ -21,33 +21,33 @@ await inLab(import.meta.url, () => {
     const names = cluster.nodes.map((node) => node.name);
     await cluster.waitFor("both are members", (model) => names.every((name) => isMember(model, name)));
     await cluster.load(configuration(lab().powerDirectory, names, { fake: "one" }));
-    const first = await settledOn();
+    const first = await waitForActiveNode();
 
     const traces = join(lab().powerDirectory, "traces");
     await cluster.crm("resource", "trace", "vm", traces);
-    await eventually("its next monitor is traced", () => shellTrace(traces, "vm.monitor_2s."));
-    assert.equal(await settledOn(), first);
-    assert.deepEqual(await calls(first), ["start"]);
+    await eventually("its next monitor is traced", () => hasShellTrace(traces, "vm.monitor_2s."));
+    assert.equal(await waitForActiveNode(), first);
+    assert.deepEqual(await listOperations(first), ["start"]);
 
     await cluster.load(configuration(lab().powerDirectory, names, { fake: "two" }));
-    assert.equal(await settledOn(), first);
-    assert.deepEqual(await calls(first), ["start", "reload-agent"]);
+    assert.equal(await waitForActiveNode(), first);
+    assert.deepEqual(await listOperations(first), ["start", "reload-agent"]);
 
     await cluster.load(configuration(lab().powerDirectory, names, { fake: "two", state: "/run/other.state" }));
-    assert.equal(await settledOn(), first);
-    assert.deepEqual(await calls(first), ["reload-agent", "stop", "start"]);
+    assert.equal(await waitForActiveNode(), first);
+    assert.deepEqual(await listOperations(first), ["reload-agent", "stop", "start"]);
 
     await cluster.waitFor("every node has a pingd attribute", ({ state }) =>
       names.every((name) => state.status.nodes[name]?.attributes.pingd !== undefined),
     );
     await cluster.crm("node", "standby", first);
-    const second = await settledOn();
+    const second = await waitForActiveNode();
     assert.notEqual(second, first);
-    assert.deepEqual(await calls(second), ["migrate_from"]);
-    assert.deepEqual(await calls(first), ["reload-agent", "start", "migrate_to", "stop"]);
+    assert.deepEqual(await listOperations(second), ["migrate_from"]);
+    assert.deepEqual(await listOperations(first), ["reload-agent", "start", "migrate_to", "stop"]);
     assert.deepEqual(cluster.unexpectedExits, []);
 
-    async function settledOn(): Promise<string> {
+    async function waitForActiveNode(): Promise<string> {
       await cluster.waitUntilSettled();
       return (
         (await cluster.waitFor("vm is running", (model) => activeNode(model, "vm") !== undefined)) &&
@@ -58,7 +58,7 @@ await inLab(import.meta.url, () => {
       return activeNode(await cluster.waitUntilSettled(), "vm") ?? "";
     }
     /** Returns the latest operation of each kind for vm on the node, in call order, without monitors. */
-    async function calls(node: string): Promise<readonly string[]> {
+    async function listOperations(node: string): Promise<readonly string[]> {
       const { state } = await cluster.waitUntilSettled();
       const records = Object.values(state.status.nodes[node]?.operations ?? {});
       return records
@@ -69,7 +69,7 @@ await inLab(import.meta.url, () => {
   });
 });
 
-function shellTrace(directory: string, name: string): boolean {
+function hasShellTrace(directory: string, name: string): boolean {
   const files = existsSync(directory) ? readdirSync(directory).filter((file) => file.startsWith(name)) : [];
   return files.some((file) => readFileSync(join(directory, file), "utf8").includes("\n+ exit 0"));
 }

@@ -12,11 +12,11 @@ import { inLab, openLabForFile } from "./support/in-lab.js";
 /** A mock systemctl that logs its arguments and reports every unit as active. */
 const SYSTEMCTL = '#!/bin/sh\necho "$*" >>/run/systemctl.log\n';
 /**
- * Excludes backups of the account files, such as `/etc/shadow-`, and does not descend into /var/lib, where apt keeps
- * state.
+ * Lists the files to compare before and after. Excludes backups of the account files, such as `/etc/shadow-`, and does
+ * not descend into /var/lib, where apt keeps state.
  */
-const FILES = "find /etc /opt /usr ! -name '*-'; ls -d /var/lib/*";
-/** A minimal system has no systemd. */
+const LIST_FILES = "find /etc /opt /usr ! -name '*-'; ls -d /var/lib/*";
+/** Verifies the unit files if systemd is installed, which it is not on a minimal system. */
 const CHECK_UNITS =
   "! command -v systemd-analyze >/dev/null || systemd-analyze verify /usr/lib/systemd/system/quorate*.service 2>&1";
 
@@ -42,7 +42,7 @@ async function testLifecycle(machine: Machine, baseTree: string): Promise<void> 
   await machine.powerOn();
   await copyPackage(machine);
 
-  const before = await sh(FILES);
+  const before = await sh(LIST_FILES);
   await sh("apt-get install -qy --no-install-recommends /tmp/quorate.deb");
   assert.match(await sh("crm --version"), /^crm \d+\.\d+\.\d+/);
   assert.match(await sh("ls /usr/lib/quorate/dist/bundles"), /^crm\.cjs$/m, "the command bundles are installed");
@@ -77,9 +77,9 @@ async function testLifecycle(machine: Machine, baseTree: string): Promise<void> 
   assert.equal(await runningDaemon(machine), "");
   await sh("test -s /etc/quorate/key && test -d /var/lib/quorate");
   await sh("dpkg --purge quorate");
-  const known = new Set(before.split("\n"));
+  const originalFiles = new Set(before.split("\n"));
   assert.deepEqual(
-    (await sh(FILES)).split("\n").filter((file) => !known.has(file)),
+    (await sh(LIST_FILES)).split("\n").filter((file) => !originalFiles.has(file)),
     [],
   );
 }

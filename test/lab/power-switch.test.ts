@@ -1,3 +1,4 @@
+/** Tests the lab's power switch over its FIFO protocol and through fence_lab. */
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
@@ -55,9 +56,9 @@ async function request(action: string, plug: string): Promise<string> {
   const fifo = join(directory, `reply.${requestId}`);
   execFileSync("mkfifo", [fifo]);
   appendFileSync(join(directory, "requests"), `${requestId} ${action} ${plug}\n`);
-  const answer = await readFile(fifo, "utf8");
+  const response = await readFile(fifo, "utf8");
   rmSync(fifo);
-  return answer;
+  return response;
 }
 
 test("status, list and monitor do not change the power", async () => {
@@ -111,8 +112,8 @@ test("a dead client and malformed requests do not block other clients", async ()
   execFileSync("mkfifo", [join(directory, "reply.dead")]);
   const requests = join(directory, "requests");
   appendFileSync(requests, "dead status lb1\nnever-made status lb1\n../../escape off lb1\n\n\0\xff\n");
-  const dying = `mkfifo ${directory}/reply.killed; echo killed status lb1 >${requests}; kill -9 $$`;
-  assert.equal(spawnSync("sh", ["-c", dying]).signal, "SIGKILL");
+  const killedClientScript = `mkfifo ${directory}/reply.killed; echo killed status lb1 >${requests}; kill -9 $$`;
+  assert.equal(spawnSync("sh", ["-c", killedClientScript]).signal, "SIGKILL");
   assert.equal(await request("status", "lb1"), "ok on\n");
 });
 
@@ -124,11 +125,11 @@ test("the reply to `off` waits until the machine is off", async () => {
     cutPower: () => new Promise<void>((resolve) => (release = resolve)),
   };
   plugs.set("slow", slow);
-  const answer = request("off", "slow").then((text) => order.push(text));
+  const response = request("off", "slow").then((text) => order.push(text));
   const order: string[] = [await request("status", "lb1")];
   order.push("released");
   release();
-  await answer;
+  await response;
   assert.deepEqual(order, ["ok on\n", "released", "ok\n"]);
 });
 

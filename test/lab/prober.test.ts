@@ -1,3 +1,4 @@
+/** Tests the lab's measuring tools: the prober, which sends requests, and the watch on a floating address. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { monotonicMs } from "../../lab/common/monotonic.js";
@@ -10,9 +11,9 @@ import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const VIP = "198.18.0.100";
 
-function moveAddress(action: "add" | "del", machine: Machine): Promise<string> {
-  const announced = action === "add" ? ` && arping -q -U -c 1 -I eth0 ${VIP}` : "";
-  return machine.runOrFail(["sh", "-c", `ip address ${action} ${VIP}/24 dev eth0${announced}`]);
+function changeAddress(action: "add" | "del", machine: Machine): Promise<string> {
+  const announceCommand = action === "add" ? ` && arping -q -U -c 1 -I eth0 ${VIP}` : "";
+  return machine.runOrFail(["sh", "-c", `ip address ${action} ${VIP}/24 dev eth0${announceCommand}`]);
 }
 
 await inLab(import.meta.url, () => {
@@ -24,7 +25,7 @@ await inLab(import.meta.url, () => {
   test("the prober reports the first successful request", async () => {
     web = [await lab().startWebServer("web1"), await lab().startWebServer("web2")];
     const client = await lab().startClient("client");
-    await moveAddress("add", web[0].machine);
+    await changeAddress("add", web[0].machine);
     watch = lab().watchAddress(
       VIP,
       web.map((each) => each.machine),
@@ -38,25 +39,25 @@ await inLab(import.meta.url, () => {
     const servedMs = monotonicMs();
     await prober.firstSuccess(servedMs, 60_000);
     const fromMs = monotonicMs();
-    await moveAddress("del", web[0].machine);
-    const goneMs = monotonicMs();
-    await prober.firstFailure(goneMs, 60_000);
-    const backMs = monotonicMs();
-    await moveAddress("add", web[0].machine);
-    await prober.firstSuccess(backMs, 60_000);
+    await changeAddress("del", web[0].machine);
+    const removedMs = monotonicMs();
+    await prober.firstFailure(removedMs, 60_000);
+    const restoredMs = monotonicMs();
+    await changeAddress("add", web[0].machine);
+    await prober.firstSuccess(restoredMs, 60_000);
     const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
     assert.ok(outage.failed > 0);
     assert.ok(outage.recovered);
-    assert.ok(outage.downtimeMs >= backMs - goneMs, `${outage.downtimeMs} >= ${backMs - goneMs}`);
+    assert.ok(outage.downtimeMs >= restoredMs - removedMs, `${outage.downtimeMs} >= ${restoredMs - removedMs}`);
     assert.ok(outage.downtimeMs <= monotonicMs() - servedMs, "the outage lies between two successful requests");
   });
 
   test("the address watch reports simultaneous holders, but not consecutive ones", async () => {
     assert.equal(watch.conflicts.length, 0);
-    await moveAddress("add", web[1].machine);
+    await changeAddress("add", web[1].machine);
     await eventually("two holders are reported", () => watch.conflicts.length > 0);
     assert.deepEqual(watch.conflicts[0]?.holders, ["web1", "web2"]);
-    await moveAddress("del", web[0].machine);
+    await changeAddress("del", web[0].machine);
     assert.equal(watch.holder(), "web2");
     await web[1].machine.cutPower();
     assert.equal(watch.holder(), undefined);

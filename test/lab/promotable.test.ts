@@ -8,27 +8,27 @@ import { instanceViews } from "../../src/core/scheduler/current.js";
 import type { StatusModel } from "../../src/status/model.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
-const OURS = "ocf:quorate:Stateful";
-const PACEMAKERS = "ocf:pacemaker:Stateful";
+const QUORATE_STATEFUL = "ocf:quorate:Stateful";
+const PACEMAKER_STATEFUL = "ocf:pacemaker:Stateful";
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
 
-  for (const agent of [OURS, PACEMAKERS]) {
-    const missing = agent === PACEMAKERS && !existsSync("/usr/lib/ocf/resource.d/pacemaker/Stateful");
+  for (const agent of [QUORATE_STATEFUL, PACEMAKER_STATEFUL]) {
+    const missing = agent === PACEMAKER_STATEFUL && !existsSync("/usr/lib/ocf/resource.d/pacemaker/Stateful");
     test(`${agent}: promotes one instance, fails over, follows the promotion score, and demotes`, {
       skip: missing ? "the package pacemaker-resource-agents is not installed" : false,
     }, async () => {
-      const cluster = await Cluster.start(lab(), { prefix: agent === OURS ? "lb" : "pm" });
+      const cluster = await Cluster.start(lab(), { prefix: agent === QUORATE_STATEFUL ? "lb" : "pm" });
       const names = cluster.nodes.map((node) => node.name);
       await cluster.waitFor("all are members", (model) => names.every((name) => isMember(model, name)));
       await cluster.load(configuration(agent, lab().powerDirectory, names));
-      const first = promotedNodes(await cluster.waitFor("one is promoted", isInService(names)));
+      const initiallyPromoted = promotedNodes(await cluster.waitFor("one is promoted", isInService(names)));
 
-      await cluster.node(first[0] ?? "").machine.cutPower();
+      await cluster.node(initiallyPromoted[0] ?? "").machine.cutPower();
       const after = await cluster.waitFor("another is promoted", (model) => {
-        const [now] = promotedNodes(model);
-        return now !== undefined && now !== first[0] && isInService(names)(model);
+        const [promoted] = promotedNodes(model);
+        return promoted !== undefined && promoted !== initiallyPromoted[0] && isInService(names)(model);
       });
       assert.equal(after.state.status.nodes[promotedNodes(after)[0] ?? ""]?.attributes["master-db"], "10");
 
@@ -48,8 +48,8 @@ async function promoteByScore(cluster: Cluster, node: string): Promise<void> {
   for (let tries = 1; ; tries++) {
     await cluster.crm("node", "status-attr", node, "set", "master-db", "1000");
     const isPromotedOnNode = (model: StatusModel) => promotedNodes(model).join() === node;
-    const seen = cluster.waitFor(`${node} is promoted`, isPromotedOnNode, 5000).then(() => true);
-    if (tries === 5 ? await seen : await seen.catch(() => false)) return;
+    const promotion = cluster.waitFor(`${node} is promoted`, isPromotedOnNode, 5000).then(() => true);
+    if (tries === 5 ? await promotion : await promotion.catch(() => false)) return;
   }
 }
 

@@ -1,3 +1,4 @@
+/** Kills daemons and checks that a prompt restart causes neither fencing nor a resource restart. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readDispatchedActions } from "../../lab/bench/dispatched-actions.js";
@@ -11,7 +12,7 @@ import { inLab, openLabForFile } from "./support/in-lab.js";
 const TIMEOUT_MS = 60_000;
 
 interface Case {
-  readonly what: string;
+  readonly timing: string;
   readonly tokenMs: number;
   /** The supervisor's restart delay. */
   readonly restartMs: number;
@@ -20,24 +21,24 @@ interface Case {
 }
 
 const CASES: readonly Case[] = [
-  // The token is well above a daemon's start-up time on a busy host.
-  { what: "within the token", tokenMs: 10_000, restartMs: 100, prefix: "lb" },
-  // The peers declare the node lost, then wait one more token for it to return.
-  { what: "later than the token", tokenMs: 6000, restartMs: 6100, prefix: "web" },
+  // The token timeout is well above a daemon's start-up time on a busy host.
+  { timing: "within the token timeout", tokenMs: 10_000, restartMs: 100, prefix: "lb" },
+  // The peers declare the node lost, then wait one more token timeout for it to return.
+  { timing: "after the token timeout", tokenMs: 6000, restartMs: 6100, prefix: "web" },
 ];
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
-  for (const { what, prefix, ...settings } of CASES) {
-    test(`a killed daemon that restarts ${what} rejoins without affecting the service`, async (t) => {
+  for (const { timing, prefix, ...settings } of CASES) {
+    test(`a killed daemon that restarts ${timing} rejoins without affecting the service`, async (context) => {
       const cluster = await Cluster.start(lab(), { ...settings, prefix });
       const watch = new ViewWatch(cluster.nodes);
       const names = cluster.nodes.map((node) => node.name);
       const machines = cluster.nodes.map((node) => node.machine);
       const client = await lab().startClient(`${prefix}-client`);
       // The cases share one address, and an open watch would keep the process alive after a failure.
-      t.after(async () => {
+      context.after(async () => {
         await watch.close();
         await Promise.all([client, ...machines].map((machine) => machine.cutPower()));
       });
@@ -47,16 +48,16 @@ await inLab(import.meta.url, () => {
       await prober.firstSuccess(0, TIMEOUT_MS);
 
       const serving = activeNode(await cluster.waitUntilSettled(TIMEOUT_MS), "web") ?? "";
-      const webServer = () => {
-        const inside = cluster.node(serving).machine.processes();
-        return inside.filter((each) => each.command.includes("web-server.js")).map((each) => each.pid);
+      const webServerPids = () => {
+        const processes = cluster.node(serving).machine.processes();
+        return processes.filter((each) => each.command.includes("web-server.js")).map((each) => each.pid);
       };
-      const before = { pids: webServer(), actions: readDispatchedActions(["vip", "web"], cluster.nodes) };
-      const addresses = lab().watchAddress(SITE_ADDRESS, machines);
+      const before = { pids: webServerPids(), actions: readDispatchedActions(["vip", "web"], cluster.nodes) };
+      const addressWatch = lab().watchAddress(SITE_ADDRESS, machines);
       const fromMs = monotonicMs();
       const killed = new Set<string>();
-      for (let turn = 0; turn < 3; turn++) {
-        const victim = pickVictim(await cluster.waitUntilSettled(TIMEOUT_MS), turn);
+      for (let round = 0; round < 3; round++) {
+        const victim = pickVictim(await cluster.waitUntilSettled(TIMEOUT_MS), round);
         await killAndWait(cluster, watch, victim);
         killed.add(victim);
       }
@@ -67,13 +68,13 @@ await inLab(import.meta.url, () => {
       assert.equal(cluster.unexpectedExits.length, 3);
       assert.equal(before.pids.length, 1);
       assert.ok(before.actions.length > 0, "the initial starts are in the log");
-      assert.deepEqual(webServer(), before.pids, "the web server was not restarted");
+      assert.deepEqual(webServerPids(), before.pids, "the web server was not restarted");
       assert.deepEqual(
         readDispatchedActions(["vip", "web"], cluster.nodes),
         before.actions,
         "nothing was started or stopped",
       );
-      assert.deepEqual([...new Set(addresses.holderChanges.map((each) => each.holder))], [serving]);
+      assert.deepEqual([...new Set(addressWatch.holderChanges.map((each) => each.holder))], [serving]);
       for (const name of names) assert.equal(fenceCount(after, name), 0, name);
       assert.equal(outage.failed, 0, outage.firstError);
       assert.ok(outage.requests > 0);

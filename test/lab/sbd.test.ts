@@ -40,7 +40,7 @@ else
       await machine.runOrFail(["sh", "-c", `${sbd} </dev/null >/dev/null 2>&1`], { env });
     }
 
-    async function settled(): Promise<string> {
+    async function waitForActiveNode(): Promise<string> {
       const status = await cluster.waitUntilSettled();
       return activeNode(status, "web") ?? "";
     }
@@ -70,7 +70,7 @@ else
         }),
       );
       await cluster.waitFor("the device is started", (model) => activeNode(model, "poison") !== undefined);
-      await settled();
+      await waitForActiveNode();
     });
 
     test("a message on the disk resets the machine", async () => {
@@ -82,29 +82,29 @@ else
     });
 
     test("a node whose daemon hangs is fenced through the disk, its resource moves, and it rejoins", async () => {
-      const victim = await settled();
-      const times = fenceCount(await cluster.waitUntilSettled(), victim);
+      const victim = await waitForActiveNode();
+      const previousFencings = fenceCount(await cluster.waitUntilSettled(), victim);
       cluster.node(victim).signalDaemon("SIGSTOP");
-      await cluster.waitFor(`${victim} is fenced`, (model) => fenceCount(model, victim) === times + 1);
+      await cluster.waitFor(`${victim} is fenced`, (model) => fenceCount(model, victim) === previousFencings + 1);
       const status = await cluster.waitFor("web runs", (model) => activeNode(model, "web") !== undefined);
       assert.notEqual(activeNode(status, "web"), victim);
       assert.equal(cluster.node(victim).machine.powered, false);
-      await settled();
+      await waitForActiveNode();
     });
 
     test("a node that loses the network but not the disk is fenced", async () => {
-      const victim = await settled();
+      const victim = await waitForActiveNode();
       const { machine } = cluster.node(victim);
-      const times = fenceCount(await cluster.waitUntilSettled(), victim);
+      const previousFencings = fenceCount(await cluster.waitUntilSettled(), victim);
       await lab().network.unplug(machine.port(0));
-      await cluster.waitFor(`${victim} is fenced`, (model) => fenceCount(model, victim) === times + 1);
+      await cluster.waitFor(`${victim} is fenced`, (model) => fenceCount(model, victim) === previousFencings + 1);
       assert.equal(machine.powered, false);
       await lab().network.plug(machine.port(0));
-      await settled();
+      await waitForActiveNode();
     });
 
     test("crash_test --kill-sbd makes the watchdog reset the machine", async () => {
-      const victim = await settled();
+      const victim = await waitForActiveNode();
       const { machine } = cluster.node(victim);
       const before = watchdogs.get(victim)?.resets.length ?? 0;
       await cluster.node(victim).command("crm", "cluster", "crash_test", "-f", "--kill-sbd");
@@ -115,10 +115,10 @@ else
     });
 
     test("the watchdog resets a machine whose sbd hangs", async () => {
-      const victim = await settled();
+      const victim = await waitForActiveNode();
       const { machine } = cluster.node(victim);
       assert.ok(machine.signalByName("sbd", "SIGSTOP") > 0);
       await eventually(`${victim} is reset`, () => !machine.powered);
-      await settled();
+      await waitForActiveNode();
     });
   });

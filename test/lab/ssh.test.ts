@@ -23,25 +23,25 @@ await inLab(import.meta.url, () => {
   const nodes: Machine[] = [];
   const skip = missing || (process.getuid?.() !== 0 && "private root file systems require root");
 
-  const on = (name: string) => nodes.find((node) => node.name === name) as Machine;
-  const crm = (name: string, ...args: string[]) => on(name).run(["crm", "cluster", ...args], HOME);
+  const getMachine = (name: string) => nodes.find((node) => node.name === name) as Machine;
+  const crm = (name: string, ...args: string[]) => getMachine(name).run(["crm", "cluster", ...args], HOME);
 
   test("set-up: three nodes and a spare machine; lb2 and lb3 accept the key of lb1", { skip }, async () => {
     nodes.push(...["lb1", "lb2", "lb3", "lb4"].map((name) => lab().addMachine(name, "node")));
     for (const node of nodes) node.boot = () => mountPrivateRoot(node);
     await Promise.all(nodes.map((node) => node.powerOn()));
     await Promise.all(nodes.map((node) => node.runOrFail(["sh", "-ec", LINK_PROGRAMS, PROJECT])));
-    const [, , , token = ""] = (await on("lb1").runOrFail(["crm", "cluster", "init", "-y"])).trim().split(" ");
-    for (const name of ["lb2", "lb3"]) await on(name).runOrFail(["crm", "cluster", "join", token]);
-    const key = await makeKey(on("lb1"));
-    for (const name of ["lb2", "lb3"]) await acceptKey(on(name), key);
+    const [, , , token = ""] = (await getMachine("lb1").runOrFail(["crm", "cluster", "init", "-y"])).trim().split(" ");
+    for (const name of ["lb2", "lb3"]) await getMachine(name).runOrFail(["crm", "cluster", "join", token]);
+    const key = await makeKey(getMachine("lb1"));
+    for (const name of ["lb2", "lb3"]) await acceptKey(getMachine(name), key);
   });
 
   test("an unknown host key is not accepted automatically", { skip }, async () => {
     const { code, stderr } = await crm("lb1", "run", "hostname", "lb2");
     assert.equal(code, 1);
     assert.match(stderr, /accept the host key, run: ssh -o HostName=[\d.]+ -o HostKeyAlias=lb2 lb2\n/);
-    await on("lb1").runOrFail(["sh", "-c", "echo StrictHostKeyChecking accept-new >/root/.ssh/config"]);
+    await getMachine("lb1").runOrFail(["sh", "-c", "echo StrictHostKeyChecking accept-new >/root/.ssh/config"]);
   });
 
   test("run executes a command on all nodes and reports each exit code", { skip }, async () => {
@@ -52,19 +52,19 @@ await inLab(import.meta.url, () => {
   });
 
   test("copy preserves content and mode, and diff shows differences", { skip }, async () => {
-    await on("lb1").runOrFail(["sh", "-c", "echo one >'/root/a file'; chmod 640 '/root/a file'"]);
+    await getMachine("lb1").runOrFail(["sh", "-c", "echo one >'/root/a file'; chmod 640 '/root/a file'"]);
     assert.equal((await crm("lb1", "copy", "/root/a file")).code, 0);
-    assert.equal(await on("lb3").runOrFail(["stat", "-c", "%a %s", "/root/a file"]), "640 4\n");
+    assert.equal(await getMachine("lb3").runOrFail(["stat", "-c", "%a %s", "/root/a file"]), "640 4\n");
     assert.equal((await crm("lb1", "diff", "/root/a file")).code, 0);
-    await on("lb3").runOrFail(["sh", "-c", "echo two >'/root/a file'"]);
+    await getMachine("lb3").runOrFail(["sh", "-c", "echo two >'/root/a file'"]);
     const { code, stdout } = await crm("lb1", "diff", "/root/a file");
     assert.equal(code, 1);
     assert.match(stdout, /^lb2: identical\n--- lb1:\/root\/a file\n\+\+\+ lb3:\/root\/a file\n@@.*@@\n-one\n\+two\n$/);
   });
 
   test("maintenance action runs an agent on every node", { skip }, async () => {
-    await on("lb1").runOrFail(["crm", "configure", "primitive", "d", "ocf:quorate:Dummy"]);
-    const { code, stdout } = await on("lb1").run(["crm", "maintenance", "action", "d", "monitor", "ssh"], HOME);
+    await getMachine("lb1").runOrFail(["crm", "configure", "primitive", "d", "ocf:quorate:Dummy"]);
+    const { code, stdout } = await getMachine("lb1").run(["crm", "maintenance", "action", "d", "monitor", "ssh"], HOME);
     assert.equal(code, 7);
     assert.match(
       stdout,
@@ -83,7 +83,7 @@ await inLab(import.meta.url, () => {
   });
 
   test("a node that rejects the key is reported and does not block the others", { skip }, async () => {
-    await on("lb2").runOrFail(["rm", "/root/.ssh/authorized_keys"]);
+    await getMachine("lb2").runOrFail(["rm", "/root/.ssh/authorized_keys"]);
     const { code, stdout, stderr } = await crm("lb1", "run", "hostname");
     assert.equal(code, 1);
     assert.equal(stdout, "lb1\nlb3\n");
@@ -91,7 +91,7 @@ await inLab(import.meta.url, () => {
   });
 
   test("join -c fetches a token from a member over SSH", { skip }, async () => {
-    const [member, machine] = [on("lb1"), on("lb4")];
+    const [member, machine] = [getMachine("lb1"), getMachine("lb4")];
     await acceptKey(member, await makeKey(machine));
     await machine.runOrFail(["sh", "-c", "echo StrictHostKeyChecking accept-new >/root/.ssh/config"]);
     const { code, stderr } = await crm("lb4", "join", "-c", `root@${member.address}`);

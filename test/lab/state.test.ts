@@ -17,7 +17,7 @@ await inLab(import.meta.url, () => {
     const cluster = await Cluster.start(lab());
     await cluster.load("properties:\n  stonith-enabled: false\n");
     const [first, , third] = cluster.nodes as [LabNode, LabNode, LabNode];
-    const change = (delay: string) => cluster.crm("configure", "property", `dc-deadtime=${delay}`);
+    const setDeadtime = (deadtime: string) => cluster.crm("configure", "property", `dc-deadtime=${deadtime}`);
     const history = async (node: LabNode) => (await node.command("crm", "configure", "history")).stdout;
     const waitForSameHistory = () =>
       eventually(
@@ -28,13 +28,13 @@ await inLab(import.meta.url, () => {
     const restartAfter = async (damage: (state: string) => void) => {
       await third.stopDaemon();
       damage(join(dirname(third.configFile), "state"));
-      await change(`${++changes}s`);
+      await setDeadtime(`${++deadtimeSeconds}s`);
       third.startDaemon();
       await cluster.waitUntilSettled(TIMEOUT_MS);
       await waitForSameHistory();
     };
-    let changes = 60;
-    await change("60s");
+    let deadtimeSeconds = 60;
+    await setDeadtime("60s");
     await cluster.waitUntilSettled(TIMEOUT_MS);
 
     await restartAfter((state) => rmSync(state, { recursive: true }));

@@ -1,3 +1,4 @@
+/** Tests failover in a two-node cluster with `two_node` and `wait_for_all`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";

@@ -1,3 +1,4 @@
+/** Tests a two-node cluster with a real quorate-witness under partitions and power cuts. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -47,8 +48,8 @@ await inLab(import.meta.url, () => {
     });
     await witness.start(cluster.node("lb1"));
     await eventually("both are members, with the vote of the witness", async () => {
-      const [one, two] = [await readState("lb1"), await readState("lb2")];
-      return [one, two].every((state) => state.quorate && state.quorumNote === "3 of 3 votes (1 from the witness)");
+      const [lb1, lb2] = [await readState("lb1"), await readState("lb2")];
+      return [lb1, lb2].every((state) => state.quorate && state.quorumNote === "3 of 3 votes (1 from the witness)");
     });
     const { stdout } = await cluster.node("lb2").command("crm", "corosync", "status", "qdevice");
     assert.match(stdout, /State: +Connected\nVotes: +1 of 1/);
@@ -60,7 +61,7 @@ await inLab(import.meta.url, () => {
       "lb1 is quorate alone and lb2 is not",
       async () => (await isOnlyMember("lb1", true)) && (await isOnlyMember("lb2", false)),
     );
-    for (const until = monotonicMs() + 4000; monotonicMs() < until; await delay(50)) {
+    for (const deadline = monotonicMs() + 4000; monotonicMs() < deadline; await delay(50)) {
       assert.deepEqual([(await readState("lb1")).quorate, (await readState("lb2")).quorate], [true, false]);
     }
     assert.match((await readState("lb2")).witness?.why ?? "", /lb1\) is preferred/);
@@ -69,7 +70,7 @@ await inLab(import.meta.url, () => {
   test("the holder keeps the vote when the witness restarts during the partition", async () => {
     await witness.machine.cutPower();
     await witness.machine.powerOn();
-    for (const until = monotonicMs() + 6000; monotonicMs() < until; await delay(50)) {
+    for (const deadline = monotonicMs() + 6000; monotonicMs() < deadline; await delay(50)) {
       assert.deepEqual([(await readState("lb1")).quorate, (await readState("lb2")).quorate], [true, false]);
     }
   });
@@ -78,9 +79,9 @@ await inLab(import.meta.url, () => {
     await lab().network.partition([["lb1"], ["lb2", "witness"]]);
     await eventually("lb2 has the vote", async () => {
       // Read lb2 first: lb1 must have lost the vote before lb2 gets it.
-      const [two, one] = [(await readState("lb2")).quorate, (await readState("lb1")).quorate];
-      assert.ok(!(one && two), "both are quorate");
-      return two;
+      const [lb2, lb1] = [(await readState("lb2")).quorate, (await readState("lb1")).quorate];
+      assert.ok(!(lb1 && lb2), "both are quorate");
+      return lb2;
     });
     await lab().network.heal();
     await eventually(

@@ -1,8 +1,8 @@
 /**
- * Converts samples that found two holders of the address into time spans. Pure.
+ * Converts the samples in which two nodes held the address into time spans. Pure.
  *
- * Sampling slows down while there are several holders, so consecutive samples are merged by time rather than counted. A
- * long gap starts a new span. Each span begins one sampling period before its first sample.
+ * Sampling slows down during a conflict, so the number of samples does not give its duration. Instead, samples at most
+ * MAX_GAP_MS apart form one span, which begins one sampling period before its first sample.
  */
 import type { Millis } from "../../../src/core/model/duration.js";
 import type { AddressConflict } from "../../measure/address-watch.js";

@@ -1,4 +1,4 @@
-/** The stacks and profiles that are compared, with their command-line names. */
+/** The contenders of the comparison. A contender is a stack with a configuration profile, such as `pacemaker-tuned`. */
 import { Keepalived } from "./keepalived.js";
 import { Pacemaker } from "./pacemaker.js";
 import { Quorate } from "./quorate.js";
@@ -16,9 +16,9 @@ export interface Contender {
 const COMMON_PROFILES: readonly Profile[] = ["default", "tuned", "unfenced"];
 
 export const CONTENDERS: readonly Contender[] = [
-  ...contenders("quorate", [...COMMON_PROFILES, "quick", "limit"], true, (settings) => new Quorate(settings)),
-  ...contenders("pacemaker", COMMON_PROFILES, true, (settings) => new Pacemaker(settings)),
-  ...contenders("keepalived", ["default", "tuned", "limit"], false, (settings) => new Keepalived(settings)),
+  ...createContenders("quorate", [...COMMON_PROFILES, "quick", "limit"], true, (settings) => new Quorate(settings)),
+  ...createContenders("pacemaker", COMMON_PROFILES, true, (settings) => new Pacemaker(settings)),
+  ...createContenders("keepalived", ["default", "tuned", "limit"], false, (settings) => new Keepalived(settings)),
 ];
 
 export function scenariosFor({ isClusterManager }: Contender, letters: readonly string[]): readonly Scenario[] {
@@ -27,7 +27,7 @@ export function scenariosFor({ isClusterManager }: Contender, letters: readonly 
   });
 }
 
-function contenders(
+function createContenders(
   stack: string,
   profiles: readonly Profile[],
   isClusterManager: boolean,

@@ -1,9 +1,10 @@
 /**
  * Measures the resource usage of an idle stack, as the mean over all nodes.
  *
- * PSS counts shared pages once across all lab machines, while RSS counts them per process; a real node lies between the
- * two. CPU time includes reaped agents; wake-ups count only the daemons. HAProxy's health checks add the same traffic
- * to every stack.
+ * - Memory: PSS divides shared pages among all lab machines, while RSS counts them for each process. The usage on a
+ *   real node lies between the two.
+ * - CPU time includes agents that have exited. Wake-ups count only the daemons.
+ * - Traffic includes HAProxy's health checks, which are the same for every stack.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../src/core/model/duration.js";
@@ -17,9 +18,9 @@ import type { Testbed } from "./testbed.js";
 const MEASURE_MS: Millis = 30_000;
 const MIB = 1024 * 1024;
 
-/** Idles for `afterMs` before measuring. Node.js keeps optimising a daemon's hot code for about six minutes. */
-export function idleCost(testbed: Testbed, afterMs: Millis): Promise<Omit<Outcome, "scenario">> {
-  return testbed.withoutTraffic(() => delay(afterMs).then(() => measureCost(testbed.stack.machines)));
+/** Idles for `idleMs` before measuring. Node.js keeps optimising a daemon's hot code for about six minutes. */
+export function measureIdleCost(testbed: Testbed, idleMs: Millis): Promise<Omit<Outcome, "scenario">> {
+  return testbed.withoutTraffic(() => delay(idleMs).then(() => measureCost(testbed.stack.machines)));
 }
 
 async function measureCost(machines: readonly Machine[]): Promise<Omit<Outcome, "scenario">> {

@@ -50,11 +50,11 @@ export class Keepalived implements Stack {
   }
 
   private async startMissingDaemons(machine: Machine): Promise<void> {
-    const runs = (program: string) => machine.processes().some(({ name }) => name === program);
-    if (!runs("haproxy")) {
+    const isRunning = (program: string) => machine.processes().some(({ name }) => name === program);
+    if (!isRunning("haproxy")) {
       await machine.runOrFail(["haproxy", "-W", "-D", "-f", this.settings.haproxyFile, "-p", "/run/haproxy.pid"]);
     }
-    if (!runs("keepalived")) {
+    if (!isRunning("keepalived")) {
       const log = openSync(join(machine.disk, "keepalived.log"), "a");
       const argv = ["keepalived", "--dont-fork", "--log-console", "--log-detail", "-f", configFile(machine)];
       machine.spawn(argv, ["ignore", log, log]);

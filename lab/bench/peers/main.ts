@@ -1,8 +1,9 @@
 /**
  * `npm run bench -- peers` compares Quorate, Pacemaker with corosync, and keepalived under the same faults.
  *
- * In each turn, one stack runs all scenarios in its own lab. The stacks alternate, so background load affects them
- * equally. Results are saved after each turn, and an interrupted run resumes when given the same `--out`.
+ * The work is split into batches. In each batch, one stack runs all scenarios once, in its own lab. The stacks
+ * alternate, so background load affects them equally. Results are saved after each batch, and an interrupted benchmark
+ * resumes when given the same `--out`.
  *
  * Exit code: 0, even if a stack did not recover; 1 if no lab can be created; 64 for a usage error.
  */
@@ -16,42 +17,42 @@ import { labToolsMissing } from "../../common/tools.js";
 import { runIsolated, whyLabUnavailable } from "../../namespaces/isolation.js";
 import { formatNumber } from "../series.js";
 import type { Contender } from "./contenders.js";
-import { type PeersOptions, parseOptions, remainingTurns } from "./options.js";
+import { type PeersOptions, parseOptions, remainingBatches } from "./options.js";
 import { METRICS, type Metric, type Outcome } from "./outcome.js";
 import { buildTables, formatReport, type RunResult } from "./report.js";
 import { SCENARIOS } from "./scenarios.js";
 import { timelineSvg } from "./timeline.js";
 
-const TURN = fileURLToPath(new URL("./turn.js", import.meta.url));
+const BATCH_PROGRAM = fileURLToPath(new URL("./batch.js", import.meta.url));
 const TITLES = new Map(SCENARIOS.map(({ letter, title }) => [letter, title]));
-const RESULTS = "results.json";
+const RESULTS_FILE = "results.json";
 const GRACE_MS = 5000;
 const EXIT_TERMINATED = 128 + 15;
 
-async function runAll({ runs, contenders, letters }: PeersOptions, out: string): Promise<void> {
-  const results = readSavedResults(out);
-  const turns = remainingTurns({ runs, contenders, letters }, results);
+async function runAll({ runs, contenders, letters }: PeersOptions, outputDirectory: string): Promise<void> {
+  const results = readSavedResults(outputDirectory);
+  const batches = remainingBatches({ runs, contenders, letters }, results);
   const beganMs = monotonicMs();
-  for (const [done, { contender, run, left }] of turns.entries()) {
-    const leftMs = ((monotonicMs() - beganMs) / done) * (turns.length - done);
+  for (const [completed, { contender, run, pendingScenarios }] of batches.entries()) {
+    const remainingMs = ((monotonicMs() - beganMs) / completed) * (batches.length - completed);
     console.log(
-      `run ${run} of ${runs}, ${contender.name}${done === 0 ? "" : `; about ${Math.ceil(leftMs / 60_000)} min left`}`,
+      `run ${run} of ${runs}, ${contender.name}${completed === 0 ? "" : `; about ${Math.ceil(remainingMs / 60_000)} min left`}`,
     );
     const load = loadavg()[0] ?? 0;
-    const outcomes = await runTurn(contender, left);
+    const outcomes = await runBatch(contender, pendingScenarios);
     results.push(...outcomes.map((outcome) => ({ contender: contender.name, run, load, ...outcome })));
-    writeResults(results, out);
+    writeResults(results, outputDirectory);
   }
   console.log(formatReport(results, TITLES).join("\n"));
 }
 
-function readSavedResults(out: string): RunResult[] {
-  const file = join(out, RESULTS);
+function readSavedResults(outputDirectory: string): RunResult[] {
+  const file = join(outputDirectory, RESULTS_FILE);
   return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")).results : [];
 }
 
 /** A lab ends at the first failed scenario, so the remaining scenarios run in a new one. */
-async function runTurn(contender: Contender, letters: readonly string[]): Promise<readonly Outcome[]> {
+async function runBatch(contender: Contender, letters: readonly string[]): Promise<readonly Outcome[]> {
   const outcomes: Outcome[] = [];
   while (outcomes.length < letters.length) {
     outcomes.push(...(await runInLab(contender.name, letters.slice(outcomes.length))));
@@ -61,7 +62,7 @@ async function runTurn(contender: Contender, letters: readonly string[]): Promis
 
 async function runInLab(name: string, letters: readonly string[]): Promise<readonly Outcome[]> {
   const directory = mkdtempSync(join(tmpdir(), "quorate-bench-"));
-  await runIsolated(TURN, [directory, name, ...letters], { graceMs: GRACE_MS });
+  await runIsolated(BATCH_PROGRAM, [directory, name, ...letters], { graceMs: GRACE_MS });
   const file = join(directory, "outcomes");
   const lines = existsSync(file) ? readFileSync(file, "utf8").trim().split("\n") : [];
   const reported = lines.map((line) => JSON.parse(line) as Outcome);
@@ -77,29 +78,30 @@ async function runInLab(name: string, letters: readonly string[]): Promise<reado
 }
 
 function formatOutcome({ scenario, metrics, error }: Outcome): string {
-  const known = (Object.keys(METRICS) as Metric[]).filter((metric) => metrics[metric] !== undefined);
-  return `${scenario}: ${error ?? known.map((metric) => `${metric} ${formatNumber(metrics[metric] ?? 0)}`).join(", ")}`;
+  const measured = (Object.keys(METRICS) as Metric[]).filter((metric) => metrics[metric] !== undefined);
+  return `${scenario}: ${error ?? measured.map((metric) => `${metric} ${formatNumber(metrics[metric] ?? 0)}`).join(", ")}`;
 }
 
-function writeResults(results: readonly RunResult[], out: string): void {
+function writeResults(results: readonly RunResult[], outputDirectory: string): void {
   const machine = { node: process.version, processors: availableParallelism() };
   const report = { bench: "peers", machine, tables: buildTables(results), results };
-  writeFileSync(join(out, RESULTS), `${JSON.stringify(report, undefined, 2)}\n`);
-  writeFileSync(join(out, "tables.txt"), `${formatReport(results, TITLES).join("\n")}\n`);
-  writeFileSync(join(out, "timeline.svg"), timelineSvg(results, TITLES));
+  writeFileSync(join(outputDirectory, RESULTS_FILE), `${JSON.stringify(report, undefined, 2)}\n`);
+  writeFileSync(join(outputDirectory, "tables.txt"), `${formatReport(results, TITLES).join("\n")}\n`);
+  writeFileSync(join(outputDirectory, "timeline.svg"), timelineSvg(results, TITLES));
 }
 
 async function main(options: PeersOptions): Promise<number> {
-  const noRoot = process.getuid?.() === 0 ? undefined : "Pacemaker and keepalived need root";
-  const reason = noRoot ?? labToolsMissing() ?? whyLabUnavailable();
+  const rootRequired = process.getuid?.() === 0 ? undefined : "Pacemaker and keepalived need root";
+  const reason = rootRequired ?? labToolsMissing() ?? whyLabUnavailable();
   if (reason) {
     console.error(`cannot create a lab: ${reason}`);
     return 1;
   }
-  const out = options.out === undefined ? mkdtempSync(join(tmpdir(), "quorate-peers-")) : resolve(options.out);
-  mkdirSync(out, { recursive: true });
-  await runAll(options, out);
-  console.log(`\nresults.json, tables.txt and timeline.svg are in ${out}`);
+  const outputDirectory =
+    options.out === undefined ? mkdtempSync(join(tmpdir(), "quorate-peers-")) : resolve(options.out);
+  mkdirSync(outputDirectory, { recursive: true });
+  await runAll(options, outputDirectory);
+  console.log(`\nresults.json, tables.txt and timeline.svg are in ${outputDirectory}`);
   return 0;
 }
 

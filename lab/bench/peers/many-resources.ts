@@ -14,18 +14,18 @@ import type { Outcome } from "./outcome.js";
 import { isClusterManager } from "./stack.js";
 import type { Testbed } from "./testbed.js";
 
-const COUNT = 200;
+const RESOURCE_COUNT = 200;
 const TIMEOUT_MS: Millis = 300_000;
 const POLL_MS: Millis = 20;
 
-export async function resourcesStartedAndRecovered(testbed: Testbed): Promise<Omit<Outcome, "scenario">> {
+export async function measureManyResources(testbed: Testbed): Promise<Omit<Outcome, "scenario">> {
   const { stack } = testbed;
   if (!isClusterManager(stack)) throw new LabError("this stack cannot run arbitrary resources");
-  await stack.addDummies(COUNT);
+  await stack.addDummies(RESOURCE_COUNT);
   const started = await waitUntilAllRun(stack.machines, monotonicMs());
   await testbed.restore();
-  const spared = [testbed.active(), await stack.dc()];
-  const victim = stack.machines.find((machine) => !spared.includes(machine));
+  const protectedMachines = [testbed.activeMachine(), await stack.dc()];
+  const victim = stack.machines.find((machine) => !protectedMachines.includes(machine));
   const cutMs = monotonicMs();
   await victim?.cutPower();
   const recovered = await waitUntilAllRun(stack.machines, cutMs);
@@ -34,13 +34,13 @@ export async function resourcesStartedAndRecovered(testbed: Testbed): Promise<Om
 
 async function waitUntilAllRun(machines: readonly Machine[], fromMs: Millis): Promise<Millis> {
   for (; monotonicMs() < fromMs + TIMEOUT_MS; await delay(POLL_MS)) {
-    if (new Set(machines.flatMap(dummiesOn)).size === COUNT) return monotonicMs() - fromMs;
+    if (new Set(machines.flatMap(listDummyStateFiles)).size === RESOURCE_COUNT) return monotonicMs() - fromMs;
   }
-  throw new LabError(`timed out after ${TIMEOUT_MS / 1000} s waiting for ${COUNT} resources to start`);
+  throw new LabError(`timed out after ${TIMEOUT_MS / 1000} s waiting for ${RESOURCE_COUNT} resources to start`);
 }
 
 /** Returns no files if the machine is off or powering off. */
-function dummiesOn(machine: Machine): readonly string[] {
+function listDummyStateFiles(machine: Machine): readonly string[] {
   if (!machine.alive) return [];
   try {
     return readdirSync(machine.pathInside("/run")).filter((file) => file.startsWith("dummy-"));

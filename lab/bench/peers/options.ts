@@ -1,4 +1,4 @@
-/** Parses the command line of the peers benchmark and plans its turns. */
+/** Parses the command line of the peers benchmark and plans its batches. */
 import { InvalidArgumentError } from "commander";
 import { createCommand, parsePositiveInteger } from "../../common/command-line.js";
 import { CONTENDERS, type Contender, scenariosFor } from "./contenders.js";
@@ -12,26 +12,31 @@ export interface PeersOptions {
   readonly out: string | undefined;
 }
 
-export interface Turn {
+/** One run of the selected scenarios on one contender. */
+export interface Batch {
   readonly contender: Contender;
   readonly run: number;
   /** The scenarios that still have to run. */
-  readonly left: readonly string[];
+  readonly pendingScenarios: readonly string[];
 }
 
-/** Returns the remaining turns. Every contender completes one run before the next run begins. */
-export function remainingTurns(
+/** Returns the batches that have no results yet. Every contender completes one run before the next run begins. */
+export function remainingBatches(
   { runs, contenders, letters }: Omit<PeersOptions, "out">,
   results: readonly RunResult[],
-): readonly Turn[] {
-  const turns = Array.from({ length: runs }, (_, index) => {
-    return contenders.map((contender) => ({ contender, run: index + 1, left: scenariosLeft(contender, index + 1) }));
+): readonly Batch[] {
+  const batches = Array.from({ length: runs }, (_, index) => {
+    return contenders.map((contender) => ({
+      contender,
+      run: index + 1,
+      pendingScenarios: findPendingScenarios(contender, index + 1),
+    }));
   }).flat();
-  return turns.filter(({ left }) => left.length > 0);
+  return batches.filter(({ pendingScenarios }) => pendingScenarios.length > 0);
 
-  function scenariosLeft(contender: Contender, run: number): readonly string[] {
-    const before = results.filter((each) => each.contender === contender.name && each.run === run);
-    const isPending = (letter: string) => !before.some(({ scenario }) => scenario === letter);
+  function findPendingScenarios(contender: Contender, run: number): readonly string[] {
+    const previousResults = results.filter((each) => each.contender === contender.name && each.run === run);
+    const isPending = (letter: string) => !previousResults.some(({ scenario }) => scenario === letter);
     return scenariosFor(contender, letters).flatMap(({ letter }) => (isPending(letter) ? letter : []));
   }
 }
@@ -55,15 +60,15 @@ export function parseOptions(args: readonly string[]): PeersOptions {
     .addHelpText("after", ["", "Scenarios:", ...scenarios, "", "Stacks:", ...names].join("\n"))
     .parse(args, { from: "user" })
     .opts<{ only?: readonly Scenario[]; stacks?: readonly Contender[]; runs: number; out?: string }>();
-  const selected = only ?? SCENARIOS.filter(({ onRequest }) => !onRequest);
+  const selected = only ?? SCENARIOS.filter(({ optional }) => !optional);
   return { letters: selected.map(({ letter }) => letter), contenders: stacks ?? CONTENDERS, runs, out };
 }
 
-/** A word matches a whole name or its prefix before a dash: `A` selects A and A-DC. */
-function select<T>(text: string, all: readonly T[], getName: (each: T) => string): readonly T[] {
+/** Selects items by a comma-separated list of names. A name also matches as a prefix: `A` selects A and A-DC. */
+function select<T>(text: string, items: readonly T[], getName: (each: T) => string): readonly T[] {
   const words = text.split(",");
   const matches = (word: string, each: T) => getName(each) === word || getName(each).startsWith(`${word}-`);
-  const unknown = words.find((word) => !all.some((each) => matches(word, each)));
+  const unknown = words.find((word) => !items.some((each) => matches(word, each)));
   if (unknown !== undefined) throw new InvalidArgumentError(`Unknown name "${unknown}".`);
-  return all.filter((each) => words.some((word) => matches(word, each)));
+  return items.filter((each) => words.some((word) => matches(word, each)));
 }

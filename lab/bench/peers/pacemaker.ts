@@ -23,7 +23,7 @@ const CRMSH = "/usr/sbin/crm";
 const DIALECT: StackDialect = { addressAgent: "ocf:heartbeat:IPaddr2", unfencedAddress: "", unfencedOthers: "" };
 
 /** Gives the node its own shared memory, state and logs, initialised from the host's directories at first boot. */
-const BOOT = `
+const MOUNT_SCRIPT = `
 mount -t tmpfs tmpfs /dev/shm || exit 1
 for folder in lib/pacemaker lib/corosync log/pacemaker; do
   [ -d "$0/$folder" ] || { mkdir -p "$0/\${folder%/*}" && cp -a "/var/$folder" "$0/$folder"; } || exit 1
@@ -31,18 +31,18 @@ for folder in lib/pacemaker lib/corosync log/pacemaker; do
 done
 `;
 /** corosync daemonises only when it is ready, so Pacemaker can start right after it. */
-const DAEMONS = 'corosync && exec pacemakerd >"$0/pacemakerd.log" 2>&1';
+const START_DAEMONS = 'corosync && exec pacemakerd >"$0/pacemakerd.log" 2>&1';
 
 export class Pacemaker implements ClusterManager {
   readonly machines: readonly Machine[];
-  private moved = false;
+  private hasMoveConstraint = false;
 
   constructor(private readonly settings: StackSettings) {
     this.machines = MACHINE_NAMES.map((name) => settings.lab.addMachine(name, "node"));
     for (const machine of this.machines) {
       machine.boot = async () => {
-        await machine.runOrFail(["sh", "-c", BOOT, machine.disk]);
-        machine.spawn(["sh", "-c", DAEMONS, machine.disk], "ignore");
+        await machine.runOrFail(["sh", "-c", MOUNT_SCRIPT, machine.disk]);
+        machine.spawn(["sh", "-c", START_DAEMONS, machine.disk], "ignore");
       };
     }
   }
@@ -55,24 +55,24 @@ export class Pacemaker implements ClusterManager {
     writeFileSync("/etc/corosync/corosync.conf", corosyncConf(this.machines, this.settings.profile));
     await Promise.all(this.machines.map((machine) => machine.powerOn()));
     await this.settle();
-    await this.add(serviceLines(this.settings, DIALECT));
+    await this.loadConfiguration(serviceLines(this.settings, DIALECT));
   }
 
   async settle(): Promise<void> {
-    let last = "no node responds";
+    let lastReason = "no node responds";
     for (const deadline = monotonicMs() + TIMEOUT_MS; monotonicMs() < deadline; await delay(POLL_MS)) {
-      last = await this.reason();
-      if (last !== "") continue;
-      if (!this.moved) return;
+      lastReason = await this.whyNotIdle();
+      if (lastReason !== "") continue;
+      if (!this.hasMoveConstraint) return;
       await this.anyMachine.runOrFail(["crm_resource", "--clear", "--resource", "vip"]);
-      this.moved = false;
+      this.hasMoveConstraint = false;
     }
-    throw new LabError(`Pacemaker did not become idle: ${last}`);
+    throw new LabError(`Pacemaker did not become idle: ${lastReason}`);
   }
 
   /** Creates a location constraint, which `settle` clears. */
   async move(_from: Machine, to: Machine): Promise<void> {
-    this.moved = true;
+    this.hasMoveConstraint = true;
     await this.anyMachine.runOrFail(["crm_resource", "--move", "--resource", "vip", "--node", to.name]);
   }
 
@@ -83,7 +83,7 @@ export class Pacemaker implements ClusterManager {
     return machine;
   }
 
-  private async add(lines: readonly string[]): Promise<void> {
+  private async loadConfiguration(lines: readonly string[]): Promise<void> {
     const file = join(this.settings.lab.settings.directory, "service.crm");
     writeFileSync(file, `${lines.join("\n")}\n`);
     const env = { HOME: this.anyMachine.disk };
@@ -91,7 +91,7 @@ export class Pacemaker implements ClusterManager {
   }
 
   addDummies(count: number): Promise<void> {
-    return this.add(dummyLines(count, this.settings.profile, DIALECT));
+    return this.loadConfiguration(dummyLines(count, this.settings.profile, DIALECT));
   }
 
   /** Any machine that is powered on. */
@@ -106,7 +106,7 @@ export class Pacemaker implements ClusterManager {
   }
 
   /** Returns why the cluster is not idle, or "" if it is. */
-  private async reason(): Promise<string> {
+  private async whyNotIdle(): Promise<string> {
     const status = await this.status();
     const offline = MACHINE_NAMES.filter((name) => !isOnline(status, name));
     if (offline.length > 0) return `not online: ${offline.join(", ")}`;
@@ -124,11 +124,11 @@ export class Pacemaker implements ClusterManager {
     for (const folder of [fence, ocf]) mkdirSync(folder, { recursive: true });
     symlinkSync(join(PROJECT, "resource-agents", "fence_lab"), join(fence, "fence_lab"));
     symlinkSync(join(PROJECT, "resource-agents"), join(ocf, "quorate"));
-    for (const [own, system] of [
+    for (const [source, mountPoint] of [
       [fence, "/usr/sbin"],
       [ocf, "/usr/lib/ocf/resource.d"],
     ] as const) {
-      await runOrFail(["mount", "-t", "overlay", "overlay", "-o", `lowerdir=${own}:${system}`, system]);
+      await runOrFail(["mount", "-t", "overlay", "overlay", "-o", `lowerdir=${source}:${mountPoint}`, mountPoint]);
     }
   }
 }
@@ -139,14 +139,14 @@ function parseDc(status: string): string | undefined {
 
 function isOnline(status: string, name: string): boolean {
   const node = new RegExp(`<node name="${name}"[^>]*>`).exec(status)?.[0] ?? "";
-  return ['online="true"', 'pending="false"', 'unclean="false"'].every((word) => node.includes(word));
+  return ['online="true"', 'pending="false"', 'unclean="false"'].every((attribute) => node.includes(attribute));
 }
 
 function corosyncConf(machines: readonly Machine[], profile: Profile): string {
   const nodes = machines.map(({ name, address }, index) => {
     return `  node {\n    name: ${name}\n    nodeid: ${index + 1}\n    ring0_addr: ${address}\n  }`;
   });
-  // Without the coefficient a third node makes the token longer than what was asked for.
+  // Set token_coefficient to 0, or corosync would lengthen the token timeout for the third node.
   const token = profile === "tuned" ? `\n  token: ${TUNED_TOKEN_MS}\n  token_coefficient: 0` : "";
   return `totem {
   version: 2

@@ -24,7 +24,7 @@ export class Quorate implements ClusterManager {
   constructor(private readonly settings: StackSettings) {}
 
   get machines(): readonly Machine[] {
-    return this.running.nodes.map(({ machine }) => machine);
+    return this.startedCluster.nodes.map(({ machine }) => machine);
   }
 
   async start(): Promise<void> {
@@ -33,32 +33,32 @@ export class Quorate implements ClusterManager {
     const token = tokenMs === undefined ? {} : { tokenMs };
     this.cluster = await Cluster.start(lab, { size: MACHINE_NAMES.length, ...token });
     await this.cluster.waitUntilSettled(TIMEOUT_MS);
-    await this.add(serviceLines(this.settings, DIALECT));
+    await this.loadConfiguration(serviceLines(this.settings, DIALECT));
   }
 
   async settle(): Promise<void> {
-    await this.running.waitUntilSettled(TIMEOUT_MS);
+    await this.startedCluster.waitUntilSettled(TIMEOUT_MS);
   }
 
   async move(_from: Machine, to: Machine): Promise<void> {
-    await this.running.crm("resource", "move", "vip", to.name);
+    await this.startedCluster.crm("resource", "move", "vip", to.name);
   }
 
   async dc(): Promise<Machine> {
-    const { state } = await this.running.waitUntilSettled(TIMEOUT_MS);
-    return this.running.node(state.dc ?? "").machine;
+    const { state } = await this.startedCluster.waitUntilSettled(TIMEOUT_MS);
+    return this.startedCluster.node(state.dc ?? "").machine;
   }
 
-  private async add(lines: readonly string[]): Promise<void> {
+  private async loadConfiguration(lines: readonly string[]): Promise<void> {
     this.lines = [...this.lines, ...lines];
-    await this.running.load(`${this.lines.join("\n")}\n`, "service.crm");
+    await this.startedCluster.load(`${this.lines.join("\n")}\n`, "service.crm");
   }
 
   addDummies(count: number): Promise<void> {
-    return this.add(dummyLines(count, this.settings.profile, DIALECT));
+    return this.loadConfiguration(dummyLines(count, this.settings.profile, DIALECT));
   }
 
-  private get running(): Cluster {
+  private get startedCluster(): Cluster {
     if (!this.cluster) throw new LabError("the cluster was not started");
     return this.cluster;
   }

@@ -10,7 +10,7 @@ export interface RunResult extends Outcome {
   readonly contender: string;
   /** Starts at 1. */
   readonly run: number;
-  /** The host's one-minute load average before the turn. */
+  /** The host's one-minute load average before this run of the stack. */
   readonly load: number;
 }
 
@@ -33,11 +33,11 @@ export interface Table {
 const REFERENCE = "quorate";
 const COLUMNS = ["median", "min", "max", "ratio", "n"];
 
-export function buildTables(all: readonly RunResult[]): readonly Table[] {
-  const scenarios = [...new Set(all.map(({ scenario }) => scenario))].sort();
+export function buildTables(allResults: readonly RunResult[]): readonly Table[] {
+  const scenarios = [...new Set(allResults.map(({ scenario }) => scenario))].sort();
   const metrics = Object.keys(METRICS) as Metric[];
   const tables = scenarios.flatMap((scenario) => {
-    const results = all.filter((each) => each.scenario === scenario);
+    const results = allResults.filter((each) => each.scenario === scenario);
     return metrics.map((metric) => ({ scenario, metric, rows: buildRows(results, metric) }));
   });
   return tables.filter(({ rows }) => rows.length > 0);
@@ -58,21 +58,21 @@ function buildRows(results: readonly RunResult[], metric: Metric): readonly Row[
 }
 
 /** `titles` maps scenario letters to titles. */
-export function formatReport(all: readonly RunResult[], titles: ReadonlyMap<string, string>): readonly string[] {
-  const tables = buildTables(all);
-  const scenarios = [...new Set(all.map(({ scenario }) => scenario))].sort();
+export function formatReport(allResults: readonly RunResult[], titles: ReadonlyMap<string, string>): readonly string[] {
+  const tables = buildTables(allResults);
+  const scenarios = [...new Set(allResults.map(({ scenario }) => scenario))].sort();
   const lines = scenarios.flatMap((scenario) => [
     "",
     `${scenario}: ${titles.get(scenario)}`,
     ...tables.filter((table) => table.scenario === scenario).flatMap(tableLines),
-    ...errorLines(all.filter((each) => each.scenario === scenario)),
+    ...errorLines(allResults.filter((each) => each.scenario === scenario)),
   ]);
-  return [loadLine(all), ...lines];
+  return [loadLine(allResults), ...lines];
 }
 
 /** Pacemaker throttles actions under high load, which distorts its results in scenario H. */
-function loadLine(all: readonly RunResult[]): string {
-  const load = summarize(all.map((each) => each.load));
+function loadLine(allResults: readonly RunResult[]): string {
+  const load = summarize(allResults.map((each) => each.load));
   const summary = load
     ? `${formatNumber(load.median)} [${formatNumber(load.min)}..${formatNumber(load.max)}]`
     : "unknown";
@@ -81,10 +81,10 @@ function loadLine(all: readonly RunResult[]): string {
 
 function tableLines({ metric, rows }: Table): readonly string[] {
   return [
-    line(METRICS[metric], COLUMNS),
+    formatLine(METRICS[metric], COLUMNS),
     ...rows.map(({ contender, median, min, max, ratio, n }) => {
       const numbers = [median, min, max].map(formatNumber);
-      return line(`  ${contender}`, [...numbers, ratio === undefined ? "-" : formatNumber(ratio), String(n)]);
+      return formatLine(`  ${contender}`, [...numbers, ratio === undefined ? "-" : formatNumber(ratio), String(n)]);
     }),
   ];
 }
@@ -95,6 +95,6 @@ function errorLines(results: readonly RunResult[]): readonly string[] {
   });
 }
 
-function line(label: string, cells: readonly string[]): string {
+function formatLine(label: string, cells: readonly string[]): string {
   return label.padEnd(52) + cells.map((cell) => cell.padStart(9)).join("");
 }

@@ -4,24 +4,25 @@ import type { Millis } from "../../../src/core/model/duration.js";
 import { LabError } from "../../common/command.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { signalProcess } from "../../namespaces/processes.js";
-import { idleCost } from "./idle-cost.js";
-import { resourcesStartedAndRecovered } from "./many-resources.js";
+import { measureIdleCost } from "./idle-cost.js";
+import { measureManyResources } from "./many-resources.js";
 import type { Outcome } from "./outcome.js";
 import { type ClusterManager, isClusterManager } from "./stack.js";
 import { stackProcesses } from "./stack-processes.js";
 import type { Testbed } from "./testbed.js";
 
+/** A fault or workload, with its measurement. `letter` identifies the scenario on the command line and in reports. */
 export interface Scenario {
   readonly letter: string;
   readonly title: string;
   /** Runs only on stacks that have a DC and manage arbitrary resources. */
   readonly needsClusterManager?: true;
   /** Runs only if named in `--only`, because it takes longer than all others together. */
-  readonly onRequest?: true;
+  readonly optional?: true;
   run(testbed: Testbed): Promise<Omit<Outcome, "scenario">>;
 }
 
-const CUT_MS: Millis = 10_000;
+const LINK_CUT_MS: Millis = 10_000;
 const FROZEN_MS: Millis = 20_000;
 
 export const SCENARIOS: readonly Scenario[] = [
@@ -30,17 +31,17 @@ export const SCENARIOS: readonly Scenario[] = [
     letter: "B",
     title: "HAProxy killed on the active node",
     run: async (testbed) => {
-      const machine = testbed.active();
-      await randomPhase();
-      return testbed.observe({ act: async () => void machine.signalByName("haproxy", "SIGKILL") });
+      const machine = testbed.activeMachine();
+      await waitRandomPhase();
+      return testbed.measureFault({ inject: async () => void machine.signalByName("haproxy", "SIGKILL") });
     },
   },
-  { letter: "G", title: "idle, one minute after the last event", run: (testbed) => idleCost(testbed, 60_000) },
+  { letter: "G", title: "idle, one minute after the last event", run: (testbed) => measureIdleCost(testbed, 60_000) },
   {
     letter: "I",
     title: "idle, ten minutes after the last event",
-    onRequest: true,
-    run: (testbed) => idleCost(testbed, 600_000),
+    optional: true,
+    run: (testbed) => measureIdleCost(testbed, 600_000),
   },
   {
     letter: "D",
@@ -52,7 +53,7 @@ export const SCENARIOS: readonly Scenario[] = [
     title: "like D, but the switch drops the frames and every link stays up",
     run: linkCut("isolate"),
   },
-  { letter: "E", title: "the stack's processes on the active node frozen for 20 s", run: frozen },
+  { letter: "E", title: "the stack's processes on the active node frozen for 20 s", run: freezeStack },
   {
     letter: "A",
     title: "power cut of the active node, which is not the DC",
@@ -73,7 +74,7 @@ export const SCENARIOS: readonly Scenario[] = [
     letter: "H",
     title: "200 resources started, then recovered after a power cut",
     needsClusterManager: true,
-    run: resourcesStartedAndRecovered,
+    run: measureManyResources,
   },
 ];
 
@@ -84,35 +85,40 @@ export function findScenario(letter: string): Scenario {
 }
 
 async function plannedMove(testbed: Testbed) {
-  const from = testbed.active();
-  const result = await testbed.observe({ act: () => testbed.stack.move(from, otherMachine(testbed, from)) });
-  if (testbed.active() === from) throw new LabError(`the address did not move from ${from.name}`);
+  const from = testbed.activeMachine();
+  const result = await testbed.measureFault({ inject: () => testbed.stack.move(from, otherMachine(testbed, from)) });
+  if (testbed.activeMachine() === from) throw new LabError(`the address did not move from ${from.name}`);
   return result;
 }
 
 function linkCut(fault: "unplug" | "isolate"): Scenario["run"] {
   return (testbed) => {
-    const { name } = testbed.active();
+    const { name } = testbed.activeMachine();
     const { network } = testbed.lab;
-    return testbed.observe({ act: () => network[fault](name), undo: { afterMs: CUT_MS, act: () => network.heal() } });
+    return testbed.measureFault({
+      inject: () => network[fault](name),
+      undo: { afterMs: LINK_CUT_MS, run: () => network.heal() },
+    });
   };
 }
 
 /** Freezes every process of the stack except HAProxy. A node that was fenced meanwhile has nothing to resume. */
-function frozen(testbed: Testbed) {
-  const machine = testbed.active();
+function freezeStack(testbed: Testbed) {
+  const machine = testbed.activeMachine();
   const stopped = new Set<number>();
-  const stop = () => {
-    const more = stackProcesses(machine).filter(({ pid }) => !stopped.has(pid) && signalProcess(pid, "SIGSTOP"));
-    for (const { pid } of more) stopped.add(pid);
+  const stopAll = () => {
+    const newlyStopped = stackProcesses(machine).filter(
+      ({ pid }) => !stopped.has(pid) && signalProcess(pid, "SIGSTOP"),
+    );
+    for (const { pid } of newlyStopped) stopped.add(pid);
     // A process may have forked before it was stopped.
-    if (more.length > 0) stop();
+    if (newlyStopped.length > 0) stopAll();
   };
-  return testbed.observe({
-    act: async () => stop(),
+  return testbed.measureFault({
+    inject: async () => stopAll(),
     undo: {
       afterMs: FROZEN_MS,
-      act: async () => {
+      run: async () => {
         for (const { pid } of stackProcesses(machine)) if (stopped.has(pid)) signalProcess(pid, "SIGCONT");
       },
     },
@@ -122,17 +128,17 @@ function frozen(testbed: Testbed) {
 async function powerCut(testbed: Testbed, onDc: boolean) {
   const { stack } = testbed;
   if (isClusterManager(stack)) await placeAddress(testbed, stack, onDc);
-  await randomPhase();
-  const machine = testbed.active();
-  return testbed.observe({ act: () => machine.cutPower() });
+  await waitRandomPhase();
+  const machine = testbed.activeMachine();
+  return testbed.measureFault({ inject: () => machine.cutPower() });
 }
 
 async function placeAddress(testbed: Testbed, stack: ClusterManager, onDc: boolean): Promise<void> {
-  const [active, dc] = [testbed.active(), await stack.dc()];
+  const [active, dc] = [testbed.activeMachine(), await stack.dc()];
   if ((active === dc) === onDc) return;
   await stack.move(active, onDc ? dc : otherMachine(testbed, dc));
   await testbed.restore();
-  if ((testbed.active() === (await stack.dc())) !== onDc)
+  if ((testbed.activeMachine() === (await stack.dc())) !== onDc)
     throw new LabError("the address did not move to the requested node");
 }
 
@@ -143,6 +149,6 @@ function otherMachine(testbed: Testbed, excluded: Machine): Machine {
 }
 
 /** Waits so that the fault falls at a random phase of the periodic monitors and advertisements. */
-async function randomPhase(): Promise<void> {
+async function waitRandomPhase(): Promise<void> {
   await delay(Math.random() * 2000);
 }

@@ -18,16 +18,16 @@ export interface StackDialect {
 
 export function serviceLines({ lab, profile, haproxyFile }: StackSettings, dialect: StackDialect): readonly string[] {
   const monitor = `op monitor interval=${isTuned(profile) ? "1s" : "10s"} timeout=20s`;
-  const others = profile === "unfenced" ? dialect.unfencedOthers : "";
-  const address: Partial<Record<Profile, string>> = {
+  const unfencedMeta = profile === "unfenced" ? dialect.unfencedOthers : "";
+  const addressSettings: Partial<Record<Profile, string>> = {
     unfenced: dialect.unfencedAddress,
     limit: dialect.fastAddress ?? "",
   };
   return [
     ...(profile === "unfenced" ? [] : [fenceDevice(lab)]),
-    `primitive haproxy ocf:quorate:haproxy params conf="${haproxyFile}" ${others} ${monitor}`,
+    `primitive haproxy ocf:quorate:haproxy params conf="${haproxyFile}" ${unfencedMeta} ${monitor}`,
     "clone proxies haproxy",
-    `primitive vip ${dialect.addressAgent} params ip=${SITE_ADDRESS} cidr_netmask=24 nic=eth0 ${address[profile] ?? ""} ${monitor}`,
+    `primitive vip ${dialect.addressAgent} params ip=${SITE_ADDRESS} cidr_netmask=24 nic=eth0 ${addressSettings[profile] ?? ""} ${monitor}`,
     "colocation vip-with-proxy inf: vip proxies",
     "order proxy-first Mandatory: proxies vip",
     `property stonith-enabled=${profile !== "unfenced"}${isTuned(profile) ? " dc-deadtime=2s" : ""}`,
@@ -39,7 +39,7 @@ function fenceDevice(lab: Lab): string {
   return `primitive power stonith:fence_lab params switch="${lab.powerDirectory}" pcmk_host_list="${MACHINE_NAMES.join(" ")}"`;
 }
 
-/** The lowest token at which corosync's derived link timers are stable. At 400 ms it drops healthy nodes. */
+/** The shortest token timeout at which corosync is stable. At 400 ms its link timers drop healthy nodes. */
 export const TUNED_TOKEN_MS = 500;
 
 export function dummyLines(

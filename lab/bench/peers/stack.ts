@@ -1,6 +1,8 @@
 /**
- * A stack is software that keeps an address on one of three machines, each running HAProxy in front of the same two web
- * servers. It is observed from outside, through the kernels' address tables and the prober.
+ * A stack is the software under comparison: Quorate, Pacemaker with corosync, or keepalived. Its job is to keep a
+ * floating address on one of three machines, each running HAProxy in front of the same two web servers.
+ *
+ * The benchmark observes a stack only from outside, through the kernels' address tables and a client's requests.
  */
 import type { Lab } from "../../lab.js";
 import type { Machine } from "../../namespaces/machine.js";

@@ -1,6 +1,6 @@
 /**
- * The test bed around a stack: a client that sends requests over new connections, ten long-lived connections, and a
- * watch on the holder of the address.
+ * Injects faults into a stack and measures their effect. The test bed consists of a client that sends requests over new
+ * connections, ten long-lived connections, and a sampler that records which machine holds the address.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ import { conflictSpans } from "./conflict-spans.js";
 import type { Metrics, Timeline } from "./outcome.js";
 import type { Stack } from "./stack.js";
 
-const HELD = 10;
+const HELD_CONNECTIONS = 10;
 /** TCP retransmissions back off exponentially, so a connection can stay silent well after the outage. */
 const HELD_TIMEOUT_MS: Millis = 10_000;
 /** An outage is over after this long without a failed request. Longer than the request timeout. */
@@ -28,14 +28,14 @@ const RECOVERED_MS: Millis = 3000;
 /** The failure-free time required before the next scenario, long enough for hung requests to time out. */
 const READY_MS: Millis = 1200;
 const TIMEOUT_MS: Millis = 60_000;
-/** Shorter gaps are only the request interval and scheduling noise. */
-const VISIBLE_MS: Millis = 50;
+/** The timeline omits shorter gaps, which are only the request interval and scheduling noise. */
+const MIN_VISIBLE_GAP_MS: Millis = 50;
 const POLL_MS: Millis = 50;
 
 export interface Fault {
-  readonly act: () => Promise<void>;
+  readonly inject: () => Promise<void>;
   /** Undoes the fault, no earlier than `afterMs` after its injection. */
-  readonly undo?: { readonly afterMs: Millis; readonly act: () => Promise<void> };
+  readonly undo?: { readonly afterMs: Millis; readonly run: () => Promise<void> };
 }
 
 export class Testbed {
@@ -62,7 +62,7 @@ export class Testbed {
   }
 
   /** Returns the machine that holds the address. */
-  active(): Machine {
+  activeMachine(): Machine {
     const name = this.watch.holder();
     const machine = this.stack.machines.find((each) => each.name === name);
     if (!machine) throw new LabError("no machine has the address");
@@ -86,29 +86,29 @@ export class Testbed {
   }
 
   /** Injects the fault and measures it from the client. Rejects if the service does not recover. */
-  async observe({ act, undo }: Fault): Promise<{ metrics: Metrics; timeline: Timeline }> {
-    const held = await HeldConnections.open(this.client, HELD, 80, [SITE_ADDRESS]);
+  async measureFault({ inject, undo }: Fault): Promise<{ metrics: Metrics; timeline: Timeline }> {
+    const held = await HeldConnections.open(this.client, HELD_CONNECTIONS, 80, [SITE_ADDRESS]);
     const fromMs = monotonicMs();
-    await act();
+    await inject();
     await this.waitForRecovery();
-    let backMs = monotonicMs();
+    let undoAtMs = monotonicMs();
     if (undo) {
-      await delay(Math.max(0, fromMs + undo.afterMs - backMs));
-      backMs = monotonicMs();
-      await undo.act();
+      await delay(Math.max(0, fromMs + undo.afterMs - undoAtMs));
+      undoAtMs = monotonicMs();
+      await undo.run();
       await this.waitForRecovery();
     }
     const fullWindow = { fromMs, toMs: monotonicMs() };
     const { failed, proberLateMs } = this.prober.measureSoFar(fullWindow);
-    const answering = await held.countResponding(HELD_TIMEOUT_MS);
+    const respondingCount = await held.countResponding(HELD_TIMEOUT_MS);
     await held.close();
     const metrics = {
-      downtime: this.prober.measureSoFar({ fromMs, toMs: backMs }).downtimeMs,
+      downtime: this.prober.measureSoFar({ fromMs, toMs: undoAtMs }).downtimeMs,
       ...(undo && {
-        downtimeAfterUndo: this.prober.measureSoFar({ fromMs: backMs, toMs: fullWindow.toMs }).downtimeMs,
+        downtimeAfterUndo: this.prober.measureSoFar({ fromMs: undoAtMs, toMs: fullWindow.toMs }).downtimeMs,
       }),
       failed,
-      broken: HELD - answering,
+      broken: HELD_CONNECTIONS - respondingCount,
       conflict: this.conflicts({ fromMs, toMs: monotonicMs() }).reduce((all, span) => all + span.toMs - span.fromMs, 0),
       clientDelay: proberLateMs,
     };
@@ -135,8 +135,9 @@ export class Testbed {
     const fromMs = monotonicMs();
     for (let now = fromMs; now < fromMs + TIMEOUT_MS + stableMs; now = monotonicMs()) {
       const results = this.prober.endedSince(now - stableMs);
-      const isAnswered = (this.prober.lastSuccess()?.endedMs ?? 0) > now - stableMs / 3;
-      if (now >= fromMs + stableMs && isAnswered && results.every(({ error }) => error === undefined)) return true;
+      const hasRecentSuccess = (this.prober.lastSuccess()?.endedMs ?? 0) > now - stableMs / 3;
+      if (now >= fromMs + stableMs && hasRecentSuccess && results.every(({ error }) => error === undefined))
+        return true;
       await delay(POLL_MS);
     }
     return false;
@@ -144,11 +145,11 @@ export class Testbed {
 
   private timeline(window: Window): Timeline {
     const gaps = gapsIn(this.prober.endedSince(window.fromMs), window);
-    const visibleGaps = gaps.filter(({ fromMs, toMs }) => toMs - fromMs >= VISIBLE_MS);
-    const since = (ms: Millis) => Math.round(ms - window.fromMs);
-    const sinceFault = ({ fromMs, toMs }: Window) => ({ fromMs: since(fromMs), toMs: since(toMs) });
+    const visibleGaps = gaps.filter(({ fromMs, toMs }) => toMs - fromMs >= MIN_VISIBLE_GAP_MS);
+    const relativeMs = (ms: Millis) => Math.round(ms - window.fromMs);
+    const sinceFault = ({ fromMs, toMs }: Window) => ({ fromMs: relativeMs(fromMs), toMs: relativeMs(toMs) });
     return {
-      durationMs: since(window.toMs),
+      durationMs: relativeMs(window.toMs),
       outages: visibleGaps.map(sinceFault),
       conflicts: this.conflicts(window).map(sinceFault),
     };

@@ -21,7 +21,7 @@ const SAMPLE_MS = 10;
 export function measureCommand(command: readonly string[], timeoutMs: number, signal: AbortSignal): Promise<Cost> {
   const [program = "", ...args] = command;
   return new Promise((resolve, reject) => {
-    const began = performance.now();
+    const startMs = performance.now();
     const env = { ...process.env, LC_ALL: "C" };
     const child = spawn(program, args, { stdio: "ignore", env, signal, killSignal: "SIGKILL" });
     let mib = 0;
@@ -29,21 +29,21 @@ export function measureCommand(command: readonly string[], timeoutMs: number, si
     const sampler = setInterval(() => {
       mib = Math.max(mib, peakMib(child.pid));
     }, SAMPLE_MS);
-    const limit = setTimeout(() => {
+    const timeoutTimer = setTimeout(() => {
       timedOut = true;
       child.kill("SIGKILL");
     }, timeoutMs);
-    const done = () => {
+    const clearTimers = () => {
       clearInterval(sampler);
-      clearTimeout(limit);
+      clearTimeout(timeoutTimer);
     };
     child.on("error", (error) => {
-      done();
+      clearTimers();
       reject(error);
     });
     child.on("exit", (code, killedBy) => {
-      const ms = performance.now() - began;
-      done();
+      const ms = performance.now() - startMs;
+      clearTimers();
       resolve({ ms, mib, status: timedOut ? { kind: "timed-out" } : toExitStatus(code, killedBy) });
     });
   });

@@ -5,7 +5,10 @@
 import { summarize } from "../series.js";
 import type { Cost, ExitStatus } from "./command-cost.js";
 
-/** The measurements for one size and mode: Node.js start-up alone, our command, and Pacemaker's. */
+/**
+ * The measurements for one cluster size and mode (`-R` or `-S`). `node` has the runs of an empty Node.js program,
+ * `ours` those of Quorate's crm_simulate, and `theirs` those of Pacemaker's.
+ */
 export interface Row {
   readonly size: string;
   readonly mode: string;
@@ -24,7 +27,7 @@ export interface Measured {
   readonly isLowerBound: boolean;
 }
 
-/** Returns the first unsuccessful status, else the successful one. Undefined if there are no runs. */
+/** Returns the status of the first run that failed or timed out, or else `succeeded`. Undefined without runs. */
 export function overallStatus(costs: readonly Cost[]): ExitStatus | undefined {
   return (costs.find(({ status }) => status.kind !== "succeeded") ?? costs[0])?.status;
 }

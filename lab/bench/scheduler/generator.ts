@@ -19,11 +19,11 @@ export interface ClusterSize {
 }
 
 export function generateCib(size: ClusterSize): string {
-  const stopped = readCib(cibAfter(size, { actions: [] }), "generated", { notes: false });
-  return cibAfter(size, runScheduler(toSchedulerInput(stopped, 0)).graph);
+  const stopped = readCib(buildCib(size, { actions: [] }), "generated", { notes: false });
+  return buildCib(size, runScheduler(toSchedulerInput(stopped, 0)).graph);
 }
 
-function cibAfter({ nodes, resources, constraints }: ClusterSize, executed: TransitionGraph): string {
+function buildCib({ nodes, resources, constraints }: ClusterSize, executedGraph: TransitionGraph): string {
   const names = Array.from({ length: nodes }, (_, index) => `node${index + 1}`);
   const blocks = Array.from({ length: Math.ceil(resources / 10) }, (_, block) => resourceBlock(block, nodes));
   const ids = blocks.flatMap((block) => block.map(({ id }) => id));
@@ -44,7 +44,7 @@ function cibAfter({ nodes, resources, constraints }: ClusterSize, executed: Tran
     ...names.flatMap((name, index) => [
       `<node_state id="${index + 1}" uname="${name}" in_ccm="true" crmd="online" join="member" expected="member">`,
       `<lrm id="${index + 1}"><lrm_resources>`,
-      ...historyXml(executed, name),
+      ...historyXml(executedGraph, name),
       "</lrm_resources></lrm></node_state>",
     ]),
     "</status></cib>",
@@ -64,7 +64,7 @@ function resourceBlock(block: number, nodes: number): readonly TopLevelResource[
   const instances = Math.max(1, Math.floor(nodes / 4));
   const meta = `<meta_attributes id="${id("clone")}-meta"><nvpair id="${id("clone")}-max" name="clone-max" value="${instances}"/></meta_attributes>`;
   return [
-    ...primitives.map((single) => ({ id: single, xml: primitive(single) })),
+    ...primitives.map((primitiveId) => ({ id: primitiveId, xml: primitive(primitiveId) })),
     { id: id("group"), xml: `<group id="${id("group")}">${members}</group>` },
     { id: id("clone"), xml: `<clone id="${id("clone")}">${meta}${primitive(`${id("clone")}p`)}</clone>` },
   ];
@@ -79,8 +79,8 @@ function primitive(id: string): string {
 function constraintsBetween(ids: readonly string[], nodes: readonly string[], count: number): readonly string[] {
   const random = new Lcg();
   return Array.from({ length: count }, (_, index) => {
-    const later = 1 + random.below(ids.length - 1);
-    const [rsc, other] = [ids[later], ids[random.below(later)]];
+    const dependentIndex = 1 + random.below(ids.length - 1);
+    const [rsc, other] = [ids[dependentIndex], ids[random.below(dependentIndex)]];
     switch (index % 3) {
       case 0:
         return `<rsc_location id="l${index}" rsc="${rsc}" node="${nodes[random.below(nodes.length)]}" score="${random.below(1000)}"/>`;

@@ -2,10 +2,10 @@
  * `npm run bench -- scheduler` compares our `crm_simulate` with Pacemaker's, if that is installed.
  *
  * Both run alternately on the same generated files, with `-R` (schedule) and `-S` (schedule and simulate). The
- * benchmark also times our scheduler warm, as in a daemon, and shows how time grows with nodes, resources and
- * constraints. A full run takes half an hour.
+ * benchmark also times our scheduler after JIT warm-up, as it runs in a daemon, and shows how time grows with nodes,
+ * resources and constraints. A full run takes half an hour.
  *
- * Exit code: 0; 1 if our command timed out or failed; 64 for a usage error.
+ * Exit code: 0 on success, 1 if our command timed out or failed, 64 for a usage error.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -18,14 +18,14 @@ import { type ClusterSize, generateCib } from "./generator.js";
 import { parseOptions, type SchedulerBenchOptions } from "./options.js";
 import { runRounds } from "./rounds.js";
 import { formatSize, GROWTHS, type Growth } from "./sizes.js";
-import { formatGrowth, formatRow, HEADER, LEGEND, short } from "./table.js";
+import { formatGrowth, formatRounded, formatRow, HEADER, LEGEND } from "./table.js";
 import { measureWarmScheduler } from "./warm.js";
 
-const OURS = fileURLToPath(new URL("../../../../bin/crm_simulate.js", import.meta.url));
+const QUORATE_SIMULATE = fileURLToPath(new URL("../../../../bin/crm_simulate.js", import.meta.url));
 /** Generous, so that our command always finishes. */
-const OURS_TIMEOUT_MS = 900_000;
+const QUORATE_TIMEOUT_MS = 900_000;
 const EXIT_TERMINATED = 128 + 15;
-const START_OF_NODE = { command: [process.execPath, "-e", "0"], timeoutMs: 10_000 };
+const NODE_STARTUP = { command: [process.execPath, "-e", "0"], timeoutMs: 10_000 };
 
 class SchedulerBench {
   readonly rows: Row[] = [];
@@ -44,7 +44,7 @@ class SchedulerBench {
     console.log(LEGEND);
   }
 
-  async grow(): Promise<void> {
+  async measureGrowth(): Promise<void> {
     for (const growth of GROWTHS) {
       const rows: Row[] = [];
       for (const size of growth.sizes) rows.push(await this.row(size, "-R"));
@@ -55,8 +55,8 @@ class SchedulerBench {
 
   /** Measures a size and mode once and caches the result. */
   private async row(size: ClusterSize, mode: string): Promise<Row> {
-    const known = this.rows.find((row) => row.size === formatSize(size) && row.mode === mode);
-    if (known) return known;
+    const cached = this.rows.find((row) => row.size === formatSize(size) && row.mode === mode);
+    if (cached) return cached;
     const row = await this.measure(size, mode);
     this.rows.push(row);
     return row;
@@ -66,8 +66,8 @@ class SchedulerBench {
     const { peer, repetitions, timeoutMs } = this.options;
     const file = this.cibFile(size);
     const contenders = [
-      START_OF_NODE,
-      { command: [process.execPath, OURS, "-x", file, mode], timeoutMs: OURS_TIMEOUT_MS },
+      NODE_STARTUP,
+      { command: [process.execPath, QUORATE_SIMULATE, "-x", file, mode], timeoutMs: QUORATE_TIMEOUT_MS },
       ...(peer ? [{ command: [peer, "-x", file, mode], timeoutMs }] : []),
     ];
     const [node = [], ours = [], theirs = []] = await runRounds(contenders, repetitions, this.signal);
@@ -87,12 +87,12 @@ async function main(options: SchedulerBenchOptions): Promise<number> {
   if (options.peer !== peer) console.log(`${options.peer} not found: measuring only Quorate`);
   const machine = { node: process.version, processors: availableParallelism(), loadBefore: loadavg()[0] ?? 0 };
   const peerVersion = peer && readVersion(peer);
-  console.log(`Node ${machine.node}; ${peerVersion || "no peer"}; load average: ${short(machine.loadBefore)}`);
+  console.log(`Node ${machine.node}; ${peerVersion || "no peer"}; load average: ${formatRounded(machine.loadBefore)}`);
   const directory = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   try {
     const bench = new SchedulerBench({ ...options, peer }, directory, abortOnSignal());
     await bench.compare();
-    if (options.growth) await bench.grow();
+    if (options.growth) await bench.measureGrowth();
     const rows = bench.rows.map((row) => ({
       ...row,
       ratio: { time: costRatio(row, "ms"), memory: costRatio(row, "mib") },

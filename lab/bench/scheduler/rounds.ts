@@ -6,7 +6,7 @@ export interface Contender {
   readonly timeoutMs: number;
 }
 
-/** No round starts later than this after the first. */
+/** No new round starts once this much time has passed. */
 export const TIME_LIMIT_MS = 30_000;
 
 /** Returns the costs of each contender, in order. A command that timed out or failed is not run again. */
@@ -15,13 +15,13 @@ export async function runRounds(
   maxRounds: number,
   signal: AbortSignal,
 ): Promise<readonly (readonly Cost[])[]> {
-  const began = performance.now();
+  const startMs = performance.now();
   const costs = contenders.map((): Cost[] => []);
-  for (let round = 0; round < maxRounds && (round === 0 || performance.now() - began < TIME_LIMIT_MS); round++) {
+  for (let round = 0; round < maxRounds && (round === 0 || performance.now() - startMs < TIME_LIMIT_MS); round++) {
     for (const [index, { command, timeoutMs }] of contenders.entries()) {
-      const own = costs[index];
-      if (own?.every(({ status }) => status.kind === "succeeded"))
-        own.push(await measureCommand(command, timeoutMs, signal));
+      const previousCosts = costs[index];
+      if (previousCosts?.every(({ status }) => status.kind === "succeeded"))
+        previousCosts.push(await measureCommand(command, timeoutMs, signal));
     }
   }
   return costs;

@@ -2,7 +2,7 @@
 import { InvalidArgumentError } from "commander";
 import type { ClusterSize } from "./generator.js";
 
-const CONSTRAINTS = 6;
+const DEFAULT_CONSTRAINTS = 6;
 
 export const DEFAULT_SIZES = "3x10,16x100,16x500,16x1000,32x5000";
 
@@ -11,7 +11,7 @@ export interface Growth {
   readonly sizes: readonly ClusterSize[];
 }
 
-const middle: ClusterSize = { nodes: 16, resources: 500, constraints: CONSTRAINTS };
+const BASE_SIZE: ClusterSize = { nodes: 16, resources: 500, constraints: DEFAULT_CONSTRAINTS };
 
 export const GROWTHS: readonly Growth[] = [
   varying("nodes", [4, 8, 16, 32]),
@@ -20,21 +20,25 @@ export const GROWTHS: readonly Growth[] = [
 ];
 
 function varying(dimension: keyof ClusterSize, values: readonly number[]): Growth {
-  return { dimension, sizes: values.map((value) => ({ ...middle, [dimension]: value })) };
+  return { dimension, sizes: values.map((value) => ({ ...BASE_SIZE, [dimension]: value })) };
 }
 
 /** Parses a list such as `16x1000,16x1000x20`. The third number is constraints per ten resources. */
 export function parseSizes(text: string): readonly ClusterSize[] {
-  return text.split(",").map((word) => {
-    const [, nodes, resources, constraints] = /^(\d+)x(\d+)(?:x(\d+))?$/.exec(word) ?? [];
+  return text.split(",").map((item) => {
+    const [, nodes, resources, constraints] = /^(\d+)x(\d+)(?:x(\d+))?$/.exec(item) ?? [];
     if (!nodes || !resources)
-      throw new InvalidArgumentError(`Expected NODESxRESOURCES or NODESxRESOURCESxCONSTRAINTS, got "${word}".`);
-    return { nodes: Number(nodes), resources: Number(resources), constraints: Number(constraints ?? CONSTRAINTS) };
+      throw new InvalidArgumentError(`Expected NODESxRESOURCES or NODESxRESOURCESxCONSTRAINTS, got "${item}".`);
+    return {
+      nodes: Number(nodes),
+      resources: Number(resources),
+      constraints: Number(constraints ?? DEFAULT_CONSTRAINTS),
+    };
   });
 }
 
 export function formatSize({ nodes, resources, constraints }: ClusterSize): string {
-  return `${nodes}x${resources}${constraints === CONSTRAINTS ? "" : `x${constraints}`}`;
+  return `${nodes}x${resources}${constraints === DEFAULT_CONSTRAINTS ? "" : `x${constraints}`}`;
 }
 
 /** Estimates `p` in time ~ n^p from the first and last known times. Undefined if fewer than two are known. */
@@ -42,11 +46,11 @@ export function growthExponent(
   { dimension, sizes }: Growth,
   times: readonly (number | undefined)[],
 ): number | undefined {
-  const known = sizes.flatMap((size, index) => {
+  const points = sizes.flatMap((size, index) => {
     const time = times[index];
     return time === undefined ? [] : [{ n: size[dimension], time }];
   });
-  const [first, last] = [known[0], known.at(-1)];
+  const [first, last] = [points[0], points.at(-1)];
   if (!first || !last || first === last) return undefined;
   return Math.log(last.time / first.time) / Math.log(last.n / first.n);
 }

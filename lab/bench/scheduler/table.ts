@@ -7,7 +7,7 @@ const WIDTHS = [12, 4, 7, 11, 11, 9, 7, 18, 7, 11, 11];
 
 export const HEADER = [
   "                       Quorate (whole command)                     Pacemaker                  Pacemaker / Quorate",
-  cells(["size", "mode", "rounds", "s", "s -Node", "ms warm", "MiB", "s", "MiB", "time", "memory"]),
+  formatCells(["size", "mode", "rounds", "s", "s -Node", "ms warm", "MiB", "s", "MiB", "time", "memory"]),
 ] as const;
 
 export const LEGEND = "Medians. s -Node: excluding Node.js start-up. ms warm: the scheduler alone, after JIT warm-up.";
@@ -15,18 +15,18 @@ export const LEGEND = "Medians. s -Node: excluding Node.js start-up. ms warm: th
 export function formatRow(row: Row): string {
   const rounds = String(Math.max(row.ours.length, row.theirs.length));
   const netMs = timeWithoutStartup(row);
-  return cells([
+  return formatCells([
     row.size,
     row.mode,
     rounds,
-    seconds(row.ours),
-    netMs === undefined ? "-" : short(netMs / 1000),
-    row.warmMs === undefined ? "" : short(row.warmMs),
-    mib(row.ours),
-    seconds(row.theirs),
-    mib(row.theirs),
-    times(costRatio(row, "ms")),
-    times(costRatio(row, "mib")),
+    formatSeconds(row.ours),
+    netMs === undefined ? "-" : formatRounded(netMs / 1000),
+    row.warmMs === undefined ? "" : formatRounded(row.warmMs),
+    formatMib(row.ours),
+    formatSeconds(row.theirs),
+    formatMib(row.theirs),
+    formatRatio(costRatio(row, "ms")),
+    formatRatio(costRatio(row, "mib")),
   ]);
 }
 
@@ -34,46 +34,46 @@ export function formatRow(row: Row): string {
 export function formatGrowth(growth: Growth, rows: readonly Row[]): readonly string[] {
   const programs = [
     ["ours, warm", rows.map(({ warmMs }) => warmMs)],
-    ["ours -R", rows.map(({ ours }) => exact(medianCost(ours, "ms")))],
-    ["Pacemaker's -R", rows.map(({ theirs }) => exact(medianCost(theirs, "ms")))],
+    ["ours -R", rows.map(({ ours }) => exactValue(medianCost(ours, "ms")))],
+    ["Pacemaker's -R", rows.map(({ theirs }) => exactValue(medianCost(theirs, "ms")))],
   ] as const;
   const column = (text: string) => text.padStart(14);
   return [
     "",
     `with ${growth.dimension}, ms`.padEnd(20) + growth.sizes.map((size) => column(formatSize(size))).join(""),
-    ...programs.map(([program, all]) => {
-      const exponent = growthExponent(growth, all);
-      const figures = all.map((ms) => column(ms === undefined ? "-" : short(ms))).join("");
+    ...programs.map(([program, timesMs]) => {
+      const exponent = growthExponent(growth, timesMs);
+      const figures = timesMs.map((ms) => column(ms === undefined ? "-" : formatRounded(ms))).join("");
       return `${program.padEnd(20)}${figures}${exponent === undefined ? "" : `   ~ n^${exponent.toFixed(1)}`}`;
     }),
   ];
 }
 
-function exact(found: Measured | undefined): number | undefined {
-  return found && !found.isLowerBound ? found.value : undefined;
+function exactValue(measured: Measured | undefined): number | undefined {
+  return measured && !measured.isLowerBound ? measured.value : undefined;
 }
 
-function seconds(costs: readonly Cost[]): string {
+function formatSeconds(costs: readonly Cost[]): string {
   const status = overallStatus(costs);
   if (!status) return "-";
   if (status.kind === "failed") return status.reason;
   const { value, isLowerBound } = medianCost(costs, "ms") ?? { value: Number.NaN, isLowerBound: false };
-  return isLowerBound ? `more than ${(value / 1000).toFixed(0)}` : short(value / 1000);
+  return isLowerBound ? `more than ${(value / 1000).toFixed(0)}` : formatRounded(value / 1000);
 }
 
 /** For a program that did not finish, shows its peak memory until then. */
-function mib(costs: readonly Cost[]): string {
+function formatMib(costs: readonly Cost[]): string {
   if (costs.length === 0) return "-";
   const peak = medianCost(costs, "mib")?.value ?? Math.max(...costs.map((cost) => cost.mib));
   return peak.toFixed(0);
 }
 
-function times(ratio: Measured | undefined): string {
+function formatRatio(ratio: Measured | undefined): string {
   if (!ratio) return "-";
-  return `${ratio.isLowerBound ? "over " : ""}${short(ratio.value)}`;
+  return `${ratio.isLowerBound ? "over " : ""}${formatRounded(ratio.value)}`;
 }
 
-function cells(texts: readonly string[]): string {
+function formatCells(texts: readonly string[]): string {
   return texts
     .map((text, column) => (column < 2 ? text.padEnd(WIDTHS[column] ?? 0) : text.padStart(WIDTHS[column] ?? 0)))
     .join("")
@@ -81,6 +81,6 @@ function cells(texts: readonly string[]): string {
 }
 
 /** Rounds to about three significant digits. */
-export function short(value: number): string {
+export function formatRounded(value: number): string {
   return value.toFixed(Math.abs(value) >= 100 ? 0 : Math.abs(value) >= 10 ? 1 : 2);
 }

@@ -40,8 +40,8 @@ class LifeCycle {
 
   async begin(runner: ScenarioRunner): Promise<void> {
     await runner.waitUntilWorking(this.scenario);
-    const { foundMs, recoveredMs } = await runner.breakAndRecover(this.scenario);
-    this.steps.push(formatSeconds(foundMs), formatSeconds(recoveredMs));
+    const { detectedMs, recoveredMs } = await runner.breakAndRecover(this.scenario);
+    this.steps.push(formatSeconds(detectedMs), formatSeconds(recoveredMs));
   }
 
   async failOver(runner: ScenarioRunner): Promise<void> {

@@ -25,19 +25,19 @@ const DEVICES = [
 ];
 
 describe("installed fence agents", { skip }, () => {
-  const known = new Map<string, MetadataLookup>();
+  const metadataByAgent = new Map<string, MetadataLookup>();
 
   before(async () => {
     const queue = [...AGENTS];
-    const work = async () => {
+    const worker = async () => {
       for (let agent = queue.shift(); agent; agent = queue.shift())
-        known.set(formatAgent(agent), await readAgentMetadata(agent, TIMEOUT_MS));
+        metadataByAgent.set(formatAgent(agent), await readAgentMetadata(agent, TIMEOUT_MS));
     };
-    await Promise.all(Array.from({ length: MAX_CONCURRENT }, work));
+    await Promise.all(Array.from({ length: MAX_CONCURRENT }, worker));
   });
 
   it("have readable metadata", () => {
-    const problems = [...known].flatMap(([name, result]) => {
+    const problems = [...metadataByAgent].flatMap(([name, result]) => {
       if (result.kind !== "metadata") return `${name}: ${result.kind === "unreadable" ? result.reason : "gone"}`;
       const { parameters, actions } = result.metadata;
       if (parameters.length === 0) return `${name}: no parameters`;
@@ -52,7 +52,9 @@ describe("installed fence agents", { skip }, () => {
   function checkDevice(device: string): readonly string[] {
     const result = parseCrmText(`primitive power stonith:${device}`, "f", { nodeIds: { lb1: 1, lb2: 2 } });
     assert.ok(result.kind === "ok", JSON.stringify(result));
-    return checkAgainstAgents(result.configuration, { known, installed: [] }).map(({ message }) => message);
+    return checkAgainstAgents(result.configuration, { known: metadataByAgent, installed: [] }).map(
+      ({ message }) => message,
+    );
   }
 
   it("accept typical parameters", () => {

@@ -46,8 +46,8 @@ test("reports the service as MASTER, BACKUP or FAULT, and ignores other resource
   skip: missing("curl"),
 }, async () => {
   const service = { service: "vip" };
-  const subject = async (event: Values, more: Values = {}) => {
-    const [mail] = await sendAlert({ ...START, ...event }, { ...service, ...more });
+  const subject = async (event: Values, attributes: Values = {}) => {
+    const [mail] = await sendAlert({ ...START, ...event }, { ...service, ...attributes });
     return mail?.replace("<ops@example.com>: ", "");
   };
   assert.equal(await subject({}), "lb1 changed to be MASTER");

@@ -26,8 +26,8 @@ after(async () => {
   rmSync(directory, { recursive: true });
 });
 
-function tmux(...words: readonly string[]): string {
-  return execFileSync("tmux", ["-S", join(directory, "tmux"), ...words], { encoding: "utf8" });
+function tmux(...args: readonly string[]): string {
+  return execFileSync("tmux", ["-S", join(directory, "tmux"), ...args], { encoding: "utf8" });
 }
 
 /** Opens an 80x24 terminal and types a command into its shell. */
@@ -38,11 +38,11 @@ function openTerminal(name: string, line: string): void {
 
 /** Waits until the screen matches `expected` and returns its contents. */
 async function waitForScreen(name: string, expected: RegExp): Promise<string> {
-  const until = Date.now() + 30_000;
+  const deadline = Date.now() + 30_000;
   for (;;) {
     const screen = tmux("capture-pane", "-p", "-t", name);
     if (expected.test(screen)) return screen;
-    assert.ok(Date.now() < until, `timed out waiting for ${expected}\n${screen}`);
+    assert.ok(Date.now() < deadline, `timed out waiting for ${expected}\n${screen}`);
     await delay(50);
   }
 }

@@ -24,8 +24,12 @@ beforeEach(() => {
   mkdirSync(tools);
   writeFileSync(join(tools, "attrd_updater"), `#!/bin/sh\necho "$*" >>"${updaterLog}"\n`);
   chmodSync(join(tools, "attrd_updater"), 0o755);
-  const plain = ping.environment.bind(ping);
-  ping.environment = (params) => ({ ...plain(params), PATH: `${tools}:${process.env.PATH}`, QUORATE_SOCKET: "yes" });
+  const baseEnvironment = ping.environment.bind(ping);
+  ping.environment = (params) => ({
+    ...baseEnvironment(params),
+    PATH: `${tools}:${process.env.PATH}`,
+    QUORATE_SOCKET: "yes",
+  });
 });
 afterEach(() => ping.dispose());
 
@@ -56,12 +60,9 @@ test("unreachable hosts fail the monitor only if failure_score is set", { skip }
 });
 
 test("a host is reachable if any of the attempts succeeds", { skip }, async () => {
-  const answersThirdTime = join(ping.directory, "tools", "ping");
-  writeFileSync(
-    answersThirdTime,
-    `#!/bin/sh\necho x >>"${updaterLog}.tries"\n[ "$(wc -l <"${updaterLog}.tries")" -ge 3 ]\n`,
-  );
-  chmodSync(answersThirdTime, 0o755);
+  const flakyPing = join(ping.directory, "tools", "ping");
+  writeFileSync(flakyPing, `#!/bin/sh\necho x >>"${updaterLog}.tries"\n[ "$(wc -l <"${updaterLog}.tries")" -ge 3 ]\n`);
+  chmodSync(flakyPing, 0o755);
   const values: string[] = [];
   for (const attempts of ["2", "3"]) {
     writeFileSync(`${updaterLog}.tries`, "");

@@ -1,4 +1,7 @@
-/** Scenarios with extra faults. To search for new bugs, run `npm run sim -- test/scenario --extra-faults 100`. */
+/**
+ * Runs scenarios with additional random faults. To search for new bugs, run `npm run sim -- test/scenario
+ * --extra-faults 100`.
+ */
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -35,7 +38,7 @@ test("the same seed injects the same extra faults", () => {
   assert.deepEqual(first?.trace(), second?.trace());
 });
 
-test("a broken core is caught", () => {
+test("extra faults expose a mutant that recovers resources before fencing", () => {
   const run = withExtraFaults(readScenario("resources/on-fail.scn"), findCore("recover-before-fencing"));
   const seeds = Array.from({ length: 30 }, (_, index) => index + 1);
   assert.ok(seeds.some((seed) => run(seed).violation?.rule.startsWith("S1")));

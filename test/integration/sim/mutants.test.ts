@@ -1,4 +1,4 @@
-/** Each mutant core must be caught by the invariant that it targets. */
+/** A mutant is a copy of the core with a deliberate bug. Each must violate the invariant that it targets. */
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { MUTANTS } from "../../../src/sim/fuzz/mutants.js";
@@ -7,7 +7,7 @@ import { testMutant } from "../../../src/sim/fuzz/mutation-testing.js";
 /** `npm run sim -- --mutants` allows up to 200 seeds per mutant. */
 const SEEDS = 20;
 
-describe("the invariants catch a core", () => {
+describe("the invariants catch a mutant", () => {
   for (const mutant of MUTANTS) {
     it(`that ${mutant.defect}`, async () => {
       const caught = await testMutant(mutant, { nodes: 3, minutes: 2 }, SEEDS, 1);
@@ -17,11 +17,5 @@ describe("the invariants catch a core", () => {
 });
 
 it("each invariant has a mutant", () => {
-  assert.deepEqual([...new Set(MUTANTS.map(({ invariant: promise }) => promise))].sort(), [
-    "S1",
-    "S2",
-    "S3",
-    "S4",
-    "S5",
-  ]);
+  assert.deepEqual([...new Set(MUTANTS.map(({ invariant }) => invariant))].sort(), ["S1", "S2", "S3", "S4", "S5"]);
 });

@@ -6,11 +6,11 @@ import { fuzz } from "../../../src/sim/fuzz/fuzz.js";
 import { runSeeds } from "../../../src/sim/fuzz/seed-pool.js";
 import { productionCore } from "../../../src/sim/node-core.js";
 
-const KIND = { nodes: 3, minutes: 1 };
+const SIMULATION = { nodes: 3, minutes: 1 };
 
 describe("one seed", () => {
   it("gives the same trace twice, and another seed gives a different one", () => {
-    const options: FuzzOptions = { ...KIND, seed: 42, diskLoss: true };
+    const options: FuzzOptions = { ...SIMULATION, seed: 42, diskLoss: true };
     const trace = fuzz(options, productionCore).trace();
     assert.ok(trace.length > 100);
     assert.deepEqual(fuzz(options, productionCore).trace(), trace);
@@ -21,23 +21,23 @@ describe("one seed", () => {
 describe("many seeds", () => {
   it("give the same traces in one thread and in two", async () => {
     const range = { from: 1, count: 6 };
-    const singleThreaded = await runSeeds(range, KIND, { workers: 1, core: "production" });
-    const spread = await runSeeds(range, KIND, { workers: 2, core: "production" });
-    assert.deepEqual(spread, singleThreaded);
+    const singleThreaded = await runSeeds(range, SIMULATION, { workers: 1, core: "production" });
+    const multiThreaded = await runSeeds(range, SIMULATION, { workers: 2, core: "production" });
+    assert.deepEqual(multiThreaded, singleThreaded);
     assert.equal(new Set(singleThreaded.map(({ digest }) => digest)).size, range.count);
   });
 
-  it("end with the lowest failing seed, whichever finishes first", async () => {
+  it("report the lowest failing seed, regardless of which worker finishes first", async () => {
     const range = { from: 1, count: 12 };
-    const singleThreaded = await runSeeds(range, KIND, { workers: 1, core: "acknowledge-alone" });
-    const spread = await runSeeds(range, KIND, { workers: 3, core: "acknowledge-alone" });
-    assert.deepEqual(spread, singleThreaded);
-    assert.ok(singleThreaded.slice(0, -1).every(({ violatedRule: broken }) => broken === undefined));
+    const singleThreaded = await runSeeds(range, SIMULATION, { workers: 1, core: "acknowledge-alone" });
+    const multiThreaded = await runSeeds(range, SIMULATION, { workers: 3, core: "acknowledge-alone" });
+    assert.deepEqual(multiThreaded, singleThreaded);
+    assert.ok(singleThreaded.slice(0, -1).every(({ violatedRule }) => violatedRule === undefined));
     assert.match(singleThreaded.at(-1)?.violatedRule ?? "", /^S2: /);
   });
 
   it("reject an unknown core", async () => {
-    const answer = runSeeds({ from: 1, count: 2 }, KIND, { workers: 2, core: "nonsense" });
-    await assert.rejects(answer, /unknown core nonsense/);
+    const result = runSeeds({ from: 1, count: 2 }, SIMULATION, { workers: 2, core: "nonsense" });
+    await assert.rejects(result, /unknown core nonsense/);
   });
 });

@@ -1,6 +1,6 @@
 /**
- * The two-node fencing race without a configured delay, 100 times for each of: a partition, a lost carrier, a power
- * cut. Exactly one node is fenced, once, and never the only one that can serve.
+ * Runs the two-node fencing race without a configured delay, 100 times each for a partition, a lost carrier and a power
+ * cut. Exactly one node must be fenced, once. If only one node can serve, that node must survive.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -19,8 +19,8 @@ interface Race {
   readonly holders: readonly string[];
 }
 
-/** Places services at random on a network with random jitter, then runs the scenario step `trouble`. */
-function race(seed: number, trouble: string, boot = "10s"): Race {
+/** Places services at random on a network with random jitter, then injects the fault given as a scenario step. */
+function runRace(seed: number, fault: string, boot = "10s"): Race {
   const random = new Random(seed, "race");
   const services = Array.from({ length: 1 + random.integer(4) }, (_, index) => `db${index}`);
   const text = [
@@ -31,20 +31,20 @@ function race(seed: number, trouble: string, boot = "10s"): Race {
     ...services.map((id) => `  location l-${id} ${id} 100: ${random.pick(NODES)}`),
     "run until=idle",
     `jitter ${random.integer(100)}ms`,
-    trouble,
+    fault,
     "run for=60s",
     ...services.map((id) => `holders ${id}`),
   ].join("\n");
   const lines = runScenario(text, productionCore, readConfiguration).text.split("\n");
-  const words = (pattern: RegExp) => lines.flatMap((line) => pattern.exec(line)?.[1] ?? []);
-  return { services, fenced: words(/^\| \S+\s+(\S+)\s+world\.power-cut/), holders: words(/^\| db\d+: (.*)/) };
+  const captures = (pattern: RegExp) => lines.flatMap((line) => pattern.exec(line)?.[1] ?? []);
+  return { services, fenced: captures(/^\| \S+\s+(\S+)\s+world\.power-cut/), holders: captures(/^\| db\d+: (.*)/) };
 }
 
 const seeds = Array.from({ length: RACES }, (_, index) => index + 1);
 
 test("after a partition, one node wins and runs all services", () => {
   const winners = seeds.map((seed) => {
-    const { fenced, holders, services } = race(seed, "partition alpha | beta");
+    const { fenced, holders, services } = runRace(seed, "partition alpha | beta");
     assert.equal(fenced.length, 1, `seed ${seed}: ${fenced}`);
     const winner = NODES.find((node) => node !== fenced[0]);
     assert.deepEqual(
@@ -57,14 +57,14 @@ test("after a partition, one node wins and runs all services", () => {
   assert.deepEqual([...new Set(winners)].sort(), NODES, "each node wins for some seeds");
 });
 
-for (const [trouble, step, boot] of [
+for (const [fault, step, boot] of [
   ["a node loses its carrier", "link-down VICTIM 0", "10s"],
   ["a node loses power", "crash VICTIM", "never"],
 ] as const) {
-  test(`${trouble}: the other one wins`, () => {
+  test(`${fault}: the other one wins`, () => {
     for (const seed of seeds) {
       const victim = NODES[seed % 2] ?? "";
-      const { fenced, holders, services } = race(seed, step.replace("VICTIM", victim), boot);
+      const { fenced, holders, services } = runRace(seed, step.replace("VICTIM", victim), boot);
       assert.deepEqual(fenced, [victim], `seed ${seed}`);
       assert.deepEqual(
         holders,

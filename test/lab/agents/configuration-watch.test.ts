@@ -15,10 +15,10 @@ const DEGRADED = 190;
 
 await inLab(import.meta.url, () => {
   for (const kind of SERVERS.filter((each) => each.watchesConfiguration)) {
-    const kindTest = (title: string, body: (subject: ServerUnderTest) => Promise<void>) =>
+    const testServer = (title: string, body: (subject: ServerUnderTest) => Promise<void>) =>
       serverTest(kind, title, body);
 
-    kindTest("a change is reloaded once two monitors have seen it", async (subject) => {
+    testServer("a change is reloaded once two monitors have seen it", async (subject) => {
       await start(subject);
       subject.configure("second");
       assert.deepEqual(await runMonitor(subject), 0);
@@ -28,7 +28,7 @@ await inLab(import.meta.url, () => {
       assert.equal((await subject.run("monitor")).stderr, "");
     });
 
-    kindTest("probes, and monitors with watch_conf=false, ignore a change", async (subject) => {
+    testServer("probes, and monitors with watch_conf=false, ignore a change", async (subject) => {
       await start(subject);
       subject.breakConfiguration();
       const unwatched: Params[] = [{ CRM_meta_interval: "0" }, { watch_conf: "false" }];
@@ -37,7 +37,7 @@ await inLab(import.meta.url, () => {
       }
     });
 
-    kindTest(
+    testServer(
       "an invalid file degrades the resource until it is fixed, and a restart uses the last good one",
       async (subject) => {
         await start(subject);
@@ -56,7 +56,7 @@ await inLab(import.meta.url, () => {
       },
     );
 
-    kindTest(
+    testServer(
       "a valid configuration that fails to load is rolled back, and not retried until it changes",
       async (subject) => {
         await start(subject);
@@ -64,13 +64,13 @@ await inLab(import.meta.url, () => {
         await once(portBlocker, "listening");
         const { port } = portBlocker.address() as { port: number };
         writeFileSync(subject.conf, kind.configuration(subject.directory, port, "moved"));
-        const short = { CRM_meta_timeout: "4000", CRM_meta_interval: "5000" };
-        assert.equal((await subject.run("reload", short)).rc, DEGRADED);
-        const { rc, reason } = await subject.run("monitor", short);
+        const shortTimeout = { CRM_meta_timeout: "4000", CRM_meta_interval: "5000" };
+        assert.equal((await subject.run("reload", shortTimeout)).rc, DEGRADED);
+        const { rc, reason } = await subject.run("monitor", shortTimeout);
         assert.equal(rc, DEGRADED);
         assert.match(reason, /started no new worker within 1 s of/);
         await waitForResponse(subject, "first"); // HAProxy itself pauses up to 2 s while it tries to bind
-        assert.equal((await subject.run("monitor", short)).rc, DEGRADED);
+        assert.equal((await subject.run("monitor", shortTimeout)).rc, DEGRADED);
         subject.configure("second");
         assert.deepEqual([await runMonitor(subject), await runMonitor(subject)], [0, 0]);
         await waitForResponse(subject, "second");

@@ -14,25 +14,25 @@ await inLab(import.meta.url, () => {
   const skip = thirdPartyAgents().length === 0 ? "no agents of other packages are installed" : singleUserSkipReason();
 
   test("agents of Debian's packages", { skip, concurrency: true }, async (context: TestContext) => {
-    const quick = SCENARIOS.filter(({ slow }) => !slow);
-    const runnable = quick.filter(({ skipReason }) => skipReason === false);
-    const each = (title: string, act: (scenario: AgentScenario) => Promise<void>) =>
-      Promise.all(runnable.map((scenario) => context.test(`${scenario.agent} ${title}`, () => act(scenario))));
-    for (const { agent, skipReason } of quick)
+    const fastScenarios = SCENARIOS.filter(({ slow }) => !slow);
+    const runnable = fastScenarios.filter(({ skipReason }) => skipReason === false);
+    const testEachScenario = (title: string, body: (scenario: AgentScenario) => Promise<void>) =>
+      Promise.all(runnable.map((scenario) => context.test(`${scenario.agent} ${title}`, () => body(scenario))));
+    for (const { agent, skipReason } of fastScenarios)
       if (skipReason) void context.test(agent, { skip: skipReason }, () => undefined);
 
     await overlaySystemDirectories();
     const runner = await ScenarioRunner.start(lab(), runnable);
-    await each("starts, and recovers from an injected fault", async (scenario) => {
+    await testEachScenario("starts, and recovers from an injected fault", async (scenario) => {
       await runner.waitUntilWorking(scenario);
       await runner.breakAndRecover(scenario);
     });
     await runner.failBusiestNode();
-    await each("survives a node failure", async (scenario) => {
+    await testEachScenario("survives a node failure", async (scenario) => {
       await runner.waitUntilWorking(scenario);
     });
     await runner.stopEverything();
-    await each("stops cleanly", async (scenario) => {
+    await testEachScenario("stops cleanly", async (scenario) => {
       assert.deepEqual(await runner.nodesStillServing(scenario), []);
     });
     assert.deepEqual(runner.cluster.unexpectedExits, []);

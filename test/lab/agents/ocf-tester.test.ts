@@ -10,22 +10,23 @@ import { inLab, openLabForFile } from "../support/in-lab.js";
 import { SERVERS, ServerUnderTest, singleUserSkipReason } from "./server-fixtures.js";
 
 /** When run as root, ocf-tester briefly switches to the user `nobody`. */
-const absent = missing("ocf-tester", "xmllint");
-const skip = absent || (singleUserSkipReason() && "ocf-tester needs the user nobody, which this user namespace lacks");
+const missingTools = missing("ocf-tester", "xmllint");
+const skip =
+  missingTools || (singleUserSkipReason() && "ocf-tester needs the user nobody, which this user namespace lacks");
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
-  const copy = mkdtempSync(join(tmpdir(), "quorate-agents-"));
+  const agentsCopy = mkdtempSync(join(tmpdir(), "quorate-agents-"));
 
   before(() => {
-    chmodSync(copy, 0o755);
-    cpSync(AGENTS, copy, { recursive: true });
+    chmodSync(agentsCopy, 0o755);
+    cpSync(AGENTS, agentsCopy, { recursive: true });
   });
-  after(() => rmSync(copy, { recursive: true }));
+  after(() => rmSync(agentsCopy, { recursive: true }));
 
   function command(agent: string, params: Params): string[] {
     const options = Object.entries(params).flatMap(([name, value]) => ["-o", `${name}=${value}`]);
-    return ["ocf-tester", "-n", "tested", ...options, join(copy, agent)];
+    return ["ocf-tester", "-n", "tested", ...options, join(agentsCopy, agent)];
   }
 
   function assertPassed({ code, stdout, stderr }: { code: number; stdout: string; stderr: string }): void {
@@ -39,7 +40,7 @@ await inLab(import.meta.url, () => {
     ["ping", { host_list: "127.0.0.1 ::1" }],
     ["process", { command: "sleep 1000" }],
   ] as const) {
-    test(`${agent} passes ocf-tester`, { skip: skip }, async () => {
+    test(`${agent} passes ocf-tester`, { skip }, async () => {
       const subject = new AgentUnderTest(agent, params);
       assertPassed(await run(command(agent, params), { env: { HA_RSCTMP: subject.directory } }));
       await subject.dispose();
@@ -54,7 +55,7 @@ await inLab(import.meta.url, () => {
     });
   }
 
-  test("vip passes ocf-tester", { skip: skip }, async () => {
+  test("vip passes ocf-tester", { skip }, async () => {
     const machine = lab().addMachine("node", "node");
     await machine.powerOn();
     await machine.runOrFail(["ip", "addr", "add", "fd00:18::11/64", "dev", "eth0", "nodad"]);

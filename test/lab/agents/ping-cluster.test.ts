@@ -33,17 +33,17 @@ await inLab(import.meta.url, () => {
       const cluster = await Cluster.start(lab(), { links: 2, prefix });
       const names = cluster.nodes.map((node) => node.name);
       await cluster.load(configuration(agent, host, lab().powerDirectory, names));
-      const up = await cluster.waitFor("the service runs and all nodes reach the host", (status) => {
+      const initial = await cluster.waitFor("the service runs and all nodes reach the host", (status) => {
         return activeNode(status, "web") !== undefined && names.every((name) => pingScore(status, name) === "100");
       });
-      const first = activeNode(up, "web") ?? "";
+      const firstHolder = activeNode(initial, "web") ?? "";
 
-      await lab().network.isolate(cluster.node(first).machine.port(1));
+      await lab().network.isolate(cluster.node(firstHolder).machine.port(1));
       const moved = await cluster.waitFor(
         "the service has moved",
-        (status) => ![undefined, first].includes(activeNode(status, "web")),
+        (status) => ![undefined, firstHolder].includes(activeNode(status, "web")),
       );
-      assert.equal(pingScore(moved, first), "0");
+      assert.equal(pingScore(moved, firstHolder), "0");
 
       for (const name of names) await lab().network.isolate(cluster.node(name).machine.port(1));
       await cluster.waitFor("the service is stopped", (status) => {
@@ -65,7 +65,7 @@ await inLab(import.meta.url, () => {
 function configuration(agent: string, host: string, powerDirectory: string, nodes: readonly string[]): string {
   const params = { host_list: host, multiplier: "100", dampen: "1s", attempts: "1", timeout: "1" };
   const monitor = { interval: "1s", timeout: "20s" };
-  const unreached = [
+  const noConnectivity = [
     { attribute: "pingd", operation: "not_defined" },
     { attribute: "pingd", operation: "lt", value: "1" },
   ];
@@ -75,7 +75,7 @@ function configuration(agent: string, host: string, powerDirectory: string, node
       web: { agent: "ocf:quorate:Dummy", op: { monitor: { interval: "10s", timeout: "20s" } } },
       reach: { clone: { ping: { agent, params, op: { monitor } } } },
     },
-    constraints: { reachable: { location: "web", rules: [{ score: "-INFINITY", or: unreached }] } },
+    constraints: { reachable: { location: "web", rules: [{ score: "-INFINITY", or: noConnectivity }] } },
   });
 }
 

@@ -24,7 +24,7 @@ class ProxyUnderTest extends ServerUnderTest {
     return { ...environment, ...(level === undefined ? {} : { OCF_CHECK_LEVEL: level }) };
   }
 
-  async backend(): Promise<Server> {
+  async startBackend(): Promise<Server> {
     const server = createServer(({ url }, response) => {
       if (url === "/never") server.emit("never");
       else response.end("backend");
@@ -43,11 +43,11 @@ class ProxyUnderTest extends ServerUnderTest {
   }
 
   useBackend(check = "check inter 100ms"): void {
-    const own = this.kind.configuration(this.directory, this.port, "own");
+    const baseConfiguration = this.kind.configuration(this.directory, this.port, "own");
     const proxying =
       this.kind.agent === "nginx"
-        ? own.replace("return 200 own;", `proxy_pass http://127.0.0.1:${BACKEND_PORT};`)
-        : own.replace(
+        ? baseConfiguration.replace("return 200 own;", `proxy_pass http://127.0.0.1:${BACKEND_PORT};`)
+        : baseConfiguration.replace(
             /http-request return.*/,
             `default_backend app\nbackend app\n  server one 127.0.0.1:${BACKEND_PORT} ${check}`,
           );
@@ -63,7 +63,7 @@ await inLab(import.meta.url, () => {
     proxyTest(kind, "start waits for the backend, and then the proxy serves", async (subject) => {
       const started = subject.run("start", { url: subject.url, backend_wait: "20" });
       await eventually("the proxy itself answers", async () => (await httpStatus(subject)) !== undefined);
-      await subject.backend();
+      await subject.startBackend();
       const { rc, stderr } = await started;
       assert.deepEqual([rc, stderr.includes("no backend")], [0, false]);
       assert.equal(await httpGet(subject.url), "backend");
@@ -80,7 +80,7 @@ await inLab(import.meta.url, () => {
       await subject.run("start", { ...url, backend_wait: "0" });
       await eventually("the proxy knows that it has no backend", async () => (await httpStatus(subject)) !== 200);
       assert.deepEqual(await codesByLevel(subject, url), { none: 1, 0: 0, 10: 0, 20: 1 });
-      await subject.backend();
+      await subject.startBackend();
       await eventually("the backend is used", async () => (await httpStatus(subject)) === 200);
       assert.deepEqual(await codesByLevel(subject, url), { none: 0, 0: 0, 10: 0, 20: 0 });
       for (const worker of listChildPids(subject.watchedPid())) process.kill(worker, "SIGSTOP");
@@ -90,7 +90,7 @@ await inLab(import.meta.url, () => {
     });
 
     proxyTest(kind, "the oldest workers beyond max_old_workers are terminated", async (subject) => {
-      const server = await subject.backend();
+      const server = await subject.startBackend();
       await subject.run("start", { backend_wait: "0" });
       const pid = subject.watchedPid();
       const held: { readonly closed: boolean }[] = [];
@@ -99,7 +99,7 @@ await inLab(import.meta.url, () => {
         assert.equal((await subject.run("reload", { max_old_workers: "9" })).rc, 0);
         await eventually(
           "nginx's old workers are shutting down",
-          () => listChildPids(pid).filter(isNewNginx).length <= 1,
+          () => listChildPids(pid).filter(isAcceptingWorker).length <= 1,
         );
       }
       await eventually("each held request keeps a worker", () => listChildPids(pid).length >= 4);
@@ -147,11 +147,11 @@ async function codesByLevel(subject: ProxyUnderTest, params: Params): Promise<Re
 }
 
 /** True if the worker still accepts connections, according to its process title. */
-function isNewNginx(pid: number): boolean {
+function isAcceptingWorker(pid: number): boolean {
   return /^nginx: worker process\0*$/.test(readFileSync(`/proc/${pid}/cmdline`, "utf8"));
 }
 
-/** A request that has reached the backend, which never answers it. */
+/** Sends a request that the backend never answers, and resolves once the backend has received it. */
 async function holdRequest(port: number, server: Server): Promise<{ readonly closed: boolean }> {
   const state = { closed: false };
   const socket = connect(port, "127.0.0.1");

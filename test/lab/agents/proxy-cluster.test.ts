@@ -38,16 +38,16 @@ await inLab(import.meta.url, () => {
     const directory = node.machine.pathInside("/run/proxy");
     mkdirSync(directory, { recursive: true });
     writeFileSync(join(directory, "proxy.cfg"), CONFIGURATION);
-    const up = (state: ClusterState) => state.status.nodes[node.name]?.attributes["servers-up.proxy.app"];
+    const serversUp = (state: ClusterState) => state.status.nodes[node.name]?.attributes["servers-up.proxy.app"];
     await cluster.load(resources());
     await cluster.waitFor("the proxy is running", (status) => activeNode(status, "proxy") === node.name);
-    await cluster.waitFor("the backend attribute is set", ({ state }) => up(state) === "1");
+    await cluster.waitFor("the backend attribute is set", ({ state }) => serversUp(state) === "1");
     assert.match(
       (await node.command("crm_mon", "-1")).stdout,
       new RegExp(`Proxy Backends:\\n  \\* Node: ${node.name}:\\n    \\* proxy\\.app: 1 of 2 servers up`),
     );
     await cluster.crm("resource", "stop", "proxy");
-    await cluster.waitFor("the backend attribute is deleted", ({ state }) => up(state) === undefined);
+    await cluster.waitFor("the backend attribute is deleted", ({ state }) => serversUp(state) === undefined);
     assert.deepEqual(cluster.unexpectedExits, []);
   });
 });

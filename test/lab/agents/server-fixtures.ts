@@ -1,6 +1,6 @@
 /**
- * Minimal server configurations for agent tests. Each answers GET / with a given word, on its own loopback port. A
- * broken configuration contains the directive `bogus`.
+ * Minimal server configurations for agent tests. Each server answers GET / with a given body, on its own loopback port.
+ * A broken configuration contains the directive `bogus`.
  */
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -35,7 +35,7 @@ frontend web
 `,
 };
 
-const TEMPORARY = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
+const NGINX_TEMP_PATHS = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
 
 const nginx: ServerKind = {
   agent: "nginx",
@@ -48,7 +48,7 @@ error_log ${directory}/error.log;
 events { worker_connections 64; }
 http {
   access_log off;
-  ${TEMPORARY.map((each) => `${each}_temp_path ${directory}/${each};`).join(" ")}
+  ${NGINX_TEMP_PATHS.map((each) => `${each}_temp_path ${directory}/${each};`).join(" ")}
   server { listen 127.0.0.1:${port}; location / { return 200 ${body}; } }
 }
 `,

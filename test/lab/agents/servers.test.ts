@@ -68,9 +68,9 @@ function isStopped(pid: number): boolean {
 
 await inLab(import.meta.url, () => {
   for (const kind of SERVERS) {
-    const kindTest = (title: string, body: TestBody) => serverTest(kind, title, body);
+    const testServer = (title: string, body: TestBody) => serverTest(kind, title, body);
 
-    kindTest("start, reload and stop are idempotent", async (subject) => {
+    testServer("start, reload and stop are idempotent", async (subject) => {
       const codes: number[] = [];
       for (const action of ["monitor", "start", "monitor", "start", "monitor", "reload", "monitor"]) {
         codes.push((await subject.run(action)).rc);
@@ -84,7 +84,7 @@ await inLab(import.meta.url, () => {
       assert.ok(!alive(pid));
     });
 
-    kindTest("start fails on an invalid configuration, with the server's error message", async (subject) => {
+    testServer("start fails on an invalid configuration, with the server's error message", async (subject) => {
       subject.breakConfiguration();
       for (const action of ["validate-all", "start"]) {
         const { rc, reason } = await subject.run(action);
@@ -95,7 +95,7 @@ await inLab(import.meta.url, () => {
       assert.equal((await subject.run("monitor")).rc, 7);
     });
 
-    kindTest("reload rejects an invalid configuration and keeps the old one", async (subject) => {
+    testServer("reload rejects an invalid configuration and keeps the old one", async (subject) => {
       const pid = await start(subject);
       subject.breakConfiguration();
       const { rc, reason } = await subject.run("reload");
@@ -106,7 +106,7 @@ await inLab(import.meta.url, () => {
       assert.equal((await subject.run("monitor")).rc, kind.watchesConfiguration ? DEGRADED : 0);
     });
 
-    kindTest("start reports a port that is already in use", async (subject) => {
+    testServer("start reports a port that is already in use", async (subject) => {
       const portBlocker = createServer().listen(subject.port, "127.0.0.1");
       await once(portBlocker, "listening");
       const { rc, reason } = await subject.run("start");
@@ -116,7 +116,7 @@ await inLab(import.meta.url, () => {
       assert.equal((await subject.run("monitor")).rc, 7);
     });
 
-    kindTest("after all processes are killed, monitor returns 7 and start works", async (subject) => {
+    testServer("after all processes are killed, monitor returns 7 and start works", async (subject) => {
       const pid = await start(subject);
       await sendSignal([pid, ...(await waitForWorkers(pid))], "SIGKILL");
       assert.equal((await subject.run("monitor")).rc, 7);
@@ -124,7 +124,7 @@ await inLab(import.meta.url, () => {
       assert.equal(await httpGet(subject.url), "first");
     });
 
-    kindTest(
+    testServer(
       "after the main process is killed, orphaned workers fail the monitor and start removes them",
       async (subject) => {
         const pid = await start(subject);
@@ -138,16 +138,16 @@ await inLab(import.meta.url, () => {
       },
     );
 
-    kindTest("a suspended server fails the monitor and can still be stopped", async (subject) => {
+    testServer("a suspended server fails the monitor and can still be stopped", async (subject) => {
       const pid = await start(subject);
-      const all = [pid, ...(await waitForWorkers(pid))];
-      await sendSignal(all, "SIGSTOP");
+      const allPids = [pid, ...(await waitForWorkers(pid))];
+      await sendSignal(allPids, "SIGSTOP");
       assert.equal((await subject.run("monitor")).rc, 1);
       assert.equal((await subject.run("stop")).rc, 0);
-      assert.deepEqual(all.filter(alive), []);
+      assert.deepEqual(allPids.filter(alive), []);
     });
 
-    kindTest(`suspended workers fail the monitor's ${kind.healthCheck} check`, async (subject) => {
+    testServer(`suspended workers fail the monitor's ${kind.healthCheck} check`, async (subject) => {
       const workers = await waitForWorkers(await start(subject));
       await sendSignal(workers, "SIGSTOP");
       const { rc, reason } = await subject.run("monitor");
@@ -157,7 +157,7 @@ await inLab(import.meta.url, () => {
       assert.equal((await subject.run("monitor")).rc, 0);
     });
 
-    kindTest("stop refuses new connections, and closes open ones after drain_timeout", async (subject) => {
+    testServer("stop refuses new connections, and closes open ones after drain_timeout", async (subject) => {
       const pid = await start(subject);
       const held = await holdConnection(subject.port);
       let open = true;
@@ -172,7 +172,7 @@ await inLab(import.meta.url, () => {
       await eventually("the held connection is closed", () => !open);
     });
 
-    kindTest("reload activates the new configuration without failing a request", async (subject) => {
+    testServer("reload activates the new configuration without failing a request", async (subject) => {
       await start(subject);
       let reloading = true;
       const reloads = (async () => {
@@ -191,7 +191,7 @@ await inLab(import.meta.url, () => {
       await eventually("the newest configuration answers", async () => (await httpGet(subject.url)) === "fourth");
     });
 
-    kindTest("a stale pid file that names an unrelated process is ignored", async (subject) => {
+    testServer("a stale pid file that names an unrelated process is ignored", async (subject) => {
       const state = join(subject.directory, "state");
       mkdirSync(state);
       const pidFile =
@@ -217,8 +217,10 @@ await inLab(import.meta.url, () => {
   });
 
   serverTest(haproxy, "without a stats socket, start warns and only the process is monitored", async (subject) => {
-    const bare = haproxy.configuration(subject.directory, subject.port, "first").replace(/.*stats socket.*\n/, "");
-    writeFileSync(subject.conf, bare);
+    const withoutSocket = haproxy
+      .configuration(subject.directory, subject.port, "first")
+      .replace(/.*stats socket.*\n/, "");
+    writeFileSync(subject.conf, withoutSocket);
     assert.match((await subject.run("start")).stderr, /no stats socket in /);
     assert.equal((await subject.run("monitor")).rc, 0);
   });

@@ -22,12 +22,12 @@ const ARGUMENTS = [
   "con=null",
   "con0=null,fd:1",
 ];
-const LIMIT_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 const skip = existsSync(KERNEL) ? false : "not installed: user-mode-linux, which Debian has for some processors only";
 
 test("vip works on a VLAN and on a bond", { skip }, async () => {
-  const { stdout } = await promisify(execFile)(KERNEL, [...ARGUMENTS, `init=${INIT}`], { timeout: LIMIT_MS });
+  const { stdout } = await promisify(execFile)(KERNEL, [...ARGUMENTS, `init=${INIT}`], { timeout: TIMEOUT_MS });
   const lines = stdout.split(/\r?\n/);
   for (const nic of ["card0.5", "bond0"])
     for (const ip of ["198.19.5.100", "fd00:19:5::100"]) {

@@ -27,7 +27,7 @@ await inLab(import.meta.url, () => {
       /not installed on this node.*systemd:other/,
     );
     await cluster.load(configuration(lab().powerDirectory, names, "systemd:web"));
-    const first = await running(undefined);
+    const first = await waitForUnit(undefined);
     const { machine } = cluster.node(first);
     assert.ok(existsSync(machine.pathInside("/run/systemd/system/web.service.d/50-quorate.conf")));
 
@@ -38,22 +38,27 @@ await inLab(import.meta.url, () => {
       "the unit is running again",
       (status) => activeNode(status, "web") === first && ![undefined, pid].includes(unitPid(machine)),
     );
-    const failed = Object.values(restarted.state.status.nodes[first]?.operations ?? {}).map((each) => each.exitReason);
-    assert.ok(failed.includes("web.service is failed (signal)"), JSON.stringify(failed));
+    const exitReasons = Object.values(restarted.state.status.nodes[first]?.operations ?? {}).map(
+      (each) => each.exitReason,
+    );
+    assert.ok(exitReasons.includes("web.service is failed (signal)"), JSON.stringify(exitReasons));
 
     await machine.cutPower();
-    const second = await running(first);
+    const second = await waitForUnit(first);
     await cluster.crm("resource", "stop", "web");
-    const last = cluster.node(second).machine;
+    const secondMachine = cluster.node(second).machine;
     await eventually("the unit is stopped and its drop-in is removed", () => {
-      return unitPid(last) === undefined && !existsSync(last.pathInside("/run/systemd/system/web.service.d"));
+      return (
+        unitPid(secondMachine) === undefined &&
+        !existsSync(secondMachine.pathInside("/run/systemd/system/web.service.d"))
+      );
     });
     assert.deepEqual(cluster.unexpectedExits, []);
 
-    async function running(notOn: string | undefined): Promise<string> {
+    async function waitForUnit(excludedNode: string | undefined): Promise<string> {
       const status = await cluster.waitFor(
         "the unit is running",
-        (each) => ![undefined, notOn].includes(activeNode(each, "web")),
+        (each) => ![undefined, excludedNode].includes(activeNode(each, "web")),
       );
       return activeNode(status, "web") ?? "";
     }
@@ -65,7 +70,7 @@ async function startSystemd(machine: Machine): Promise<void> {
   if (stdout) await once(stdout, "data");
 }
 
-/** The unit runs `sleep`, but so does a direct child of the machine's init. */
+/** Returns the pid of the unit's `sleep` process, ignoring the `sleep` that the machine's init runs. */
 function unitPid(machine: Machine): number | undefined {
   return machine.processes().find(({ name, parentPid }) => name === "sleep" && parentPid !== machine.initPid)?.pid;
 }

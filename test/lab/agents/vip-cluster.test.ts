@@ -112,10 +112,10 @@ await inLab(import.meta.url, () => {
   });
 
   /** Cancels the announcements that repeat for 30 s after a start, by removing their pid files. */
-  const endAnnouncing = () => holder.runOrFail(["find", "/run", "-name", "*.announcer", "-delete", "-print"]);
+  const cancelAnnouncements = () => holder.runOrFail(["find", "/run", "-name", "*.announcer", "-delete", "-print"]);
 
   async function expectAnnouncements(description: string, repair: () => Promise<void>): Promise<void> {
-    assert.equal((await endAnnouncing()).trim().split("\n").length, ADDRESSES.length);
+    assert.equal((await cancelAnnouncements()).trim().split("\n").length, ADDRESSES.length);
     const announcements = await Announcements.listen(client, ADDRESSES);
     const since = monotonicMs();
     await repair();
@@ -149,18 +149,18 @@ await inLab(import.meta.url, () => {
   });
 
   test("no node takes an address that another host uses, and the status and history name that host", async () => {
-    const taken = client.addresses[1] ?? "";
-    await cluster.crm("configure", "primitive", "double", "ocf:quorate:vip", `ip=${taken}`);
+    const clientAddress = client.addresses[1] ?? "";
+    await cluster.crm("configure", "primitive", "double", "ocf:quorate:vip", `ip=${clientAddress}`);
     await cluster.waitFor("start has failed on all nodes", (status) => {
       return failCounts(status).filter((name) => name.includes("double")).length === cluster.nodes.length;
     });
     await assertReported(/is in use by another host, 02:00:/);
-    assert.ok(!cluster.nodes.some(({ machine }) => holdsAddress(machine, taken)));
+    assert.ok(!cluster.nodes.some(({ machine }) => holdsAddress(machine, clientAddress)));
   });
 
   test("an address fails over when its interface is deleted, and the status and history show why", async () => {
     await holder.runOrFail(["ip", "link", "delete", "eth1"]);
-    lab().network.lost(holder.port(1));
+    lab().network.markPortDestroyed(holder.port(1));
     await cluster.waitFor(
       "the group has moved",
       (status) => ![undefined, holder.name].includes(activeNode(status, "web")),

@@ -14,8 +14,8 @@ interface Family {
   readonly name: string;
   readonly ip: string;
   readonly foreignIp: string;
-  readonly bits: string;
-  readonly network: string;
+  readonly hostPrefix: string;
+  readonly networkPrefix: string;
   /** Why announcements cannot be tested here; false when they can. */
   readonly announceSkipReason: string | false;
 }
@@ -29,16 +29,16 @@ const FAMILIES: readonly Family[] = [
     name: "IPv4",
     ip: "198.18.0.100",
     foreignIp: "198.19.0.100",
-    bits: "32",
-    network: "24",
+    hostPrefix: "32",
+    networkPrefix: "24",
     announceSkipReason: missing("arping"),
   },
   {
     name: "IPv6",
     ip: "fd00:18::100",
     foreignIp: "fd00:19::100",
-    bits: "128",
-    network: "64",
+    hostPrefix: "128",
+    networkPrefix: "64",
     announceSkipReason: noSendUa,
   },
 ];
@@ -71,8 +71,8 @@ await inLab(import.meta.url, () => {
     await Promise.all([node.powerOn(), neighbour.powerOn()]);
     await node.runOrFail(["ip", "addr", "add", "fd00:18::11/64", "dev", "eth0", "nodad"]);
     await neighbour.runOrFail(["ip", "addr", "add", "fd00:18::51/64", "dev", "eth0", "nodad"]);
-    await node.runOrFail(["ip", "link", "add", "spare", "type", "veth", "peer", "name", "eraps"]);
-    for (const nic of ["spare", "eraps"]) await node.runOrFail(["ip", "link", "set", nic, "up"]);
+    await node.runOrFail(["ip", "link", "add", "spare", "type", "veth", "peer", "name", "peer0"]);
+    for (const nic of ["spare", "peer0"]) await node.runOrFail(["ip", "link", "set", nic, "up"]);
   });
 
   async function vip(action: string, params: Params) {
@@ -81,7 +81,7 @@ await inLab(import.meta.url, () => {
     return { ...run, reason: /^ocf_exit_reason:(.*)$/m.exec(run.stderr)?.[1] ?? "" };
   }
 
-  async function codes(actions: readonly string[], params: Params): Promise<number[]> {
+  async function exitCodes(actions: readonly string[], params: Params): Promise<number[]> {
     const result: number[] = [];
     for (const action of actions) result.push((await vip(action, params)).code);
     return result;
@@ -101,30 +101,30 @@ await inLab(import.meta.url, () => {
     return (await neighbour.runOrFail(["ip", "neigh", "show", ip])).includes(DEAD_NODE_MAC);
   }
 
-  const announcerEnded = () => eventually("announcing ended", () => !node.processes().some(isAnnouncer));
+  const waitForAnnouncerExit = () => eventually("announcing ended", () => !node.processes().some(isAnnouncer));
   const isAnnouncer = (each: { command: string }) => /announce|arping|send_ua/.test(each.command);
 
   beforeEach(async () => {
     if (node) for (const { ip } of FAMILIES) await vip("stop", { ip });
   });
 
-  for (const { name, ip, foreignIp, bits, network, announceSkipReason } of FAMILIES) {
+  for (const { name, ip, foreignIp, hostPrefix, networkPrefix, announceSkipReason } of FAMILIES) {
     test(`${name}: start and stop are idempotent`, async () => {
       const actions = ["validate-all", "monitor", "start", "monitor", "start", "monitor", "stop", "monitor", "stop"];
-      assert.deepEqual(await codes(actions, { ip }), [0, 7, 0, 0, 0, 0, 0, 7, 0]);
+      assert.deepEqual(await exitCodes(actions, { ip }), [0, 7, 0, 0, 0, 0, 0, 7, 0]);
     });
 
     test(`${name}: finds the interface and the prefix length by itself`, async () => {
       await vip("start", { ip });
-      assert.ok((await listAddresses("eth0")).includes(`${ip}/${network}`));
+      assert.ok((await listAddresses("eth0")).includes(`${ip}/${networkPrefix}`));
     });
 
     test(`${name}: an address outside all local networks requires nic, and gets a host prefix`, async () => {
-      const lost = await vip("start", { ip: foreignIp });
-      assert.equal(lost.code, 1);
-      assert.match(lost.reason, new RegExp(`network of ${foreignIp}: .*set nic`));
+      const withoutNic = await vip("start", { ip: foreignIp });
+      assert.equal(withoutNic.code, 1);
+      assert.match(withoutNic.reason, new RegExp(`network of ${foreignIp}: .*set nic`));
       assert.equal((await vip("start", { ip: foreignIp, nic: "eth0" })).code, 0);
-      assert.ok((await listAddresses("eth0")).includes(`${foreignIp}/${bits}`));
+      assert.ok((await listAddresses("eth0")).includes(`${foreignIp}/${hostPrefix}`));
       await vip("stop", { ip: foreignIp });
     });
 
@@ -148,7 +148,7 @@ await inLab(import.meta.url, () => {
         "ip",
         "addr",
         "add",
-        `${ip}/${network}`,
+        `${ip}/${networkPrefix}`,
         "dev",
         "eth0",
         ...(name === "IPv6" ? ["nodad"] : []),
@@ -160,22 +160,22 @@ await inLab(import.meta.url, () => {
       assert.equal(await usesAddress(ip, "eth0"), false);
       assert.equal((await vip("start", { ip, conflict_wait: "0" })).code, 0, "conflict detection is disabled");
       await vip("stop", { ip });
-      await neighbour.runOrFail(["ip", "addr", "del", `${ip}/${network}`, "dev", "eth0"]);
+      await neighbour.runOrFail(["ip", "addr", "del", `${ip}/${networkPrefix}`, "dev", "eth0"]);
       assert.equal((await vip("start", { ip, conflict_wait: "1s" })).code, 0);
     });
 
     test(`${name}: stop removes the address from any interface`, async () => {
-      await node.runOrFail(["ip", "addr", "add", `${ip}/${bits}`, "dev", "spare"]);
+      await node.runOrFail(["ip", "addr", "add", `${ip}/${hostPrefix}`, "dev", "spare"]);
       assert.equal((await vip("stop", { ip, nic: "eth0" })).code, 0);
       assert.equal(await usesAddress(ip, "spare"), false);
     });
 
     test(`${name}: an address on the wrong interface fails the monitor, and start moves it`, async () => {
-      await node.runOrFail(["ip", "addr", "add", `${ip}/${bits}`, "dev", "spare"]);
+      await node.runOrFail(["ip", "addr", "add", `${ip}/${hostPrefix}`, "dev", "spare"]);
       const { code, reason } = await vip("monitor", { ip, nic: "eth0" });
       assert.equal(code, 1);
       assert.match(reason, /on the wrong interface, spare/);
-      assert.deepEqual(await codes(["start", "monitor"], { ip, nic: "eth0" }), [0, 0]);
+      assert.deepEqual(await exitCodes(["start", "monitor"], { ip, nic: "eth0" }), [0, 0]);
       assert.deepEqual([await usesAddress(ip, "spare"), await usesAddress(ip, "eth0")], [false, true]);
     });
 
@@ -193,7 +193,7 @@ await inLab(import.meta.url, () => {
       const withoutIp = async () => {
         const program = (await node.runOrFail(["sh", "-c", "command -v ip"])).trim();
         await node.runOrFail(["mount", "--bind", "/bin/false", program]);
-        return codes(["monitor", "stop", "start"], { ip }).finally(() => node.runOrFail(["umount", "-l", program]));
+        return exitCodes(["monitor", "stop", "start"], { ip }).finally(() => node.runOrFail(["umount", "-l", program]));
       };
       assert.deepEqual(await withoutIp(), [7, 0, 1]);
       await vip("start", { ip });
@@ -214,10 +214,12 @@ await inLab(import.meta.url, () => {
     await vip("start", { ip: ips.join(" ") });
     const countAfter = (ip: string, seconds: number) =>
       announcements.forAddress(ip).filter(({ atMs }) => atMs >= beforeStartMs + 1000 * seconds).length;
-    // A busy machine may delay an announcement, but none is early or missing.
-    const complete = (ip: string) => [30, 5, 1, 0].every((seconds, later) => countAfter(ip, seconds) > later);
-    await eventually("announcements after 0, 1, 5 and 30 s", () => ips.every(complete), 120_000);
-    await announcerEnded();
+    // A busy machine may delay an announcement, so count those at or after each due time: at least 1 after 30 s, 2
+    // after 5 s, and so on.
+    const allAnnounced = (ip: string) =>
+      [30, 5, 1, 0].every((seconds, laterCount) => countAfter(ip, seconds) > laterCount);
+    await eventually("announcements after 0, 1, 5 and 30 s", () => ips.every(allAnnounced), 120_000);
+    await waitForAnnouncerExit();
     announcements.stop();
   });
 
@@ -235,38 +237,38 @@ await inLab(import.meta.url, () => {
     await neighbour.runOrFail(["ping", "-c", "1", node.address]);
     const { code, reason } = await vip("monitor", { ip: "198.18.0.101" });
     await node.runOrFail(["sh", "-c", "echo 0 >limit"]);
-    assert.deepEqual(await codes(["monitor"], { ip: "198.18.0.101" }), [0], "0 is no limit");
+    assert.deepEqual(await exitCodes(["monitor"], { ip: "198.18.0.101" }), [0], "0 is no limit");
     await node.runOrFail(["umount", `${table}max`]);
     await node.runOrFail(["nft", "delete table ip t"]);
     assert.equal(code, 190);
     assert.match(reason, /conntrack table is nearly full \(\d+ of 1\).*: raise net.netfilter.nf_conntrack_max/);
-    assert.deepEqual(await codes(["monitor", "stop"], { ip: "198.18.0.101" }), [0, 0]);
+    assert.deepEqual(await exitCodes(["monitor", "stop"], { ip: "198.18.0.101" }), [0, 0]);
   });
 
   test("a resource with several addresses fails if one is missing, and names it", async () => {
     const ip = "198.18.0.101, 198.18.0.102 fd00:18::102";
-    assert.deepEqual(await codes(["validate-all", "monitor", "start", "monitor"], { ip }), [0, 7, 0, 0]);
+    assert.deepEqual(await exitCodes(["validate-all", "monitor", "start", "monitor"], { ip }), [0, 7, 0, 0]);
     for (const each of ["198.18.0.101/24", "198.18.0.102/24", "fd00:18::102/64"]) {
       assert.ok((await listAddresses("eth0")).includes(each), each);
     }
     await node.runOrFail(["ip", "addr", "del", "198.18.0.102/24", "dev", "eth0"]);
     const { code, reason } = await vip("monitor", { ip });
     assert.deepEqual([code, reason], [1, "198.18.0.102 is not on any interface"]);
-    assert.deepEqual(await codes(["start", "monitor", "stop", "monitor"], { ip }), [0, 0, 0, 7]);
+    assert.deepEqual(await exitCodes(["start", "monitor", "stop", "monitor"], { ip }), [0, 0, 0, 7]);
   });
 
-  for (const [kind, [create = "", ...more]] of Object.entries(STACKED)) {
+  for (const [kind, [create = "", ...setupCommands]] of Object.entries(STACKED)) {
     test(`works on a stacked interface (${kind})`, async (context) => {
       const nic = "eth0.5";
       const { code, stderr } = await node.run(["ip", ...create.split(" ")]);
       if (/Unknown device type|not supported/.test(stderr)) return context.skip(`this kernel has no ${kind}`);
       assert.equal(code, 0, stderr);
-      for (const line of more) await node.runOrFail(["ip", ...line.split(" ")]);
+      for (const line of setupCommands) await node.runOrFail(["ip", ...line.split(" ")]);
       await eventually("the interface has a carrier", async () => (await listAddresses(nic)).includes("UP"));
       for (const ip of ["198.19.5.100", "fd00:19:5::100"]) {
-        assert.deepEqual(await codes(["start", "monitor"], { ip, nic }), [0, 0]);
+        assert.deepEqual(await exitCodes(["start", "monitor"], { ip, nic }), [0, 0]);
         assert.ok(await usesAddress(ip, nic));
-        assert.deepEqual(await codes(["stop", "monitor"], { ip, nic }), [0, 7]);
+        assert.deepEqual(await exitCodes(["stop", "monitor"], { ip, nic }), [0, 7]);
       }
       await node.runOrFail(["ip", "link", "del", nic]);
       await node.runOrFail(["ip", "link", "set", "spare", "up"]);
@@ -280,7 +282,7 @@ await inLab(import.meta.url, () => {
     const { code, reason } = await vip("monitor", params);
     assert.equal(code, 1);
     assert.match(reason, /spare, which is down: run 'ip link set dev spare up'/);
-    assert.deepEqual(await codes(["stop", "monitor"], params), [0, 7]);
+    assert.deepEqual(await exitCodes(["stop", "monitor"], params), [0, 7]);
     await node.runOrFail(["ip", "link", "set", "spare", "up"]);
   });
 
@@ -297,9 +299,9 @@ await inLab(import.meta.url, () => {
   test("IPv6: the address is usable at once, and is never chosen as a source address", async () => {
     const ip = "fd00:18::101";
     await vip("start", { ip });
-    const shown = await node.runOrFail(["ip", "-6", "addr", "show", "to", ip]);
-    assert.match(shown, /deprecated/);
-    assert.doesNotMatch(shown, /tentative/);
+    const output = await node.runOrFail(["ip", "-6", "addr", "show", "to", ip]);
+    assert.match(output, /deprecated/);
+    assert.doesNotMatch(output, /tentative/);
     assert.match(await node.runOrFail(["ip", "-6", "route", "get", "fd00:18::51"]), /src fd00:18::11 /);
     await vip("stop", { ip });
   });

@@ -18,12 +18,19 @@ export function makeFreshDebian(): string {
   process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
   const root = join(directory, "root");
   run("debootstrap", "--variant=minbase", `--include=${PACKAGES.join(",")}`, "bookworm", root);
-  run("dpkg-deb", "--root-owner-group", "-Znone", "--build", nodejsIn(directory), join(root, "nodejs.deb"));
+  run(
+    "dpkg-deb",
+    "--root-owner-group",
+    "-Znone",
+    "--build",
+    createNodejsPackageTree(directory),
+    join(root, "nodejs.deb"),
+  );
   run("chroot", root, "dpkg", "--install", "/nodejs.deb");
   return root;
 }
 
-function nodejsIn(directory: string): string {
+function createNodejsPackageTree(directory: string): string {
   const tree = join(directory, "nodejs");
   for (const folder of ["DEBIAN", "usr/bin"]) mkdirSync(join(tree, folder), { recursive: true });
   copyFileSync(process.execPath, join(tree, "usr/bin/node"));

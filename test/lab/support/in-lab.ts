@@ -1,6 +1,6 @@
 /**
- * Runs the calling test file again inside new namespaces with inherited output, so that the runner sees its tests. If
- * namespaces are unavailable, reports one skipped test with the reason.
+ * Runs the calling test file again inside new namespaces, where `tests` defines its tests. The output is inherited, so
+ * the test runner sees the results. If namespaces are unavailable, reports one skipped test with the reason.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

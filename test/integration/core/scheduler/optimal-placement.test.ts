@@ -25,7 +25,7 @@ import {
 } from "../../../unit/core/scheduler/solve/problems.js";
 
 /** A resource of the configuration, and its first and last primitive in the reference problem. */
-interface Entry {
+interface GeneratedResource {
   readonly id: string;
   readonly first: Selector;
   readonly last: Selector;
@@ -39,7 +39,7 @@ class RandomCluster {
   private readonly builder: ProblemBuilder;
   private readonly resources: Resource[] = [];
   private readonly constraints: Constraint[] = [];
-  /** The primitive of each variable, and its node if it is cloned. */
+  /** For each variable of the reference problem: its primitive and, for a clone instance, its node. */
   private readonly instances: { id: string; demand: number; node?: number }[] = [];
   private readonly attributes: Record<string, string>[];
   private readonly running: RunningResources = new Set();
@@ -49,16 +49,16 @@ class RandomCluster {
     private readonly random: Random,
     nodeCount: number,
     size: number,
-    relations: number,
+    constraintCount: number,
   ) {
     this.nodes = range(nodeCount).map((node) => `n${node}`);
     this.attributes = this.nodes.map(() => ({}));
     this.builder = new ProblemBuilder(nodeCount);
-    const entries: Entry[] = [];
+    const entries: GeneratedResource[] = [];
     while (this.instances.length < size || entries.length < 2) entries.push(this.addResource(`r${entries.length}`));
-    for (const number of range(relations)) {
+    for (const number of range(constraintCount)) {
       const [a, b] = [random.pick(entries), random.pick(entries)];
-      if (a !== b) this.relate(`c${number}`, a, b);
+      if (a !== b) this.addConstraint(`c${number}`, a, b);
     }
     const strategy = random.pick(["default", "default", "default", "utilization", "balanced", "minimal"]);
     const available = this.nodes.map(() => 1 + random.integer(size + 2));
@@ -82,7 +82,7 @@ class RandomCluster {
     });
   }
 
-  /** Runs one transition, checks that it was the last, and returns what its actions left running. */
+  /** Runs one transition, asserts that no second one is needed, and returns the resulting placement. */
   transition(label: string): Placement {
     this.cluster = runTransition(this.cluster, this.running, undefined, (action) => {
       if (action.kind !== "resource") return;
@@ -90,9 +90,9 @@ class RandomCluster {
       if (action.operation === "demote") this.promotions.delete(`${action.resource}@${action.node}`);
     });
     assert.deepEqual(small.actionNames(small.scheduleFor(this.cluster)), [], `${label}: second transition`);
-    return this.instances.map(({ id, node: only }) => {
+    return this.instances.map(({ id, node: pinnedNode }) => {
       const node = this.nodes.findIndex(
-        (name, index) => (only ?? index) === index && this.running.has(`${id}@${name}`),
+        (name, index) => (pinnedNode ?? index) === index && this.running.has(`${id}@${name}`),
       );
       return node < 0 ? undefined : on(node, this.promotions.has(`${id}@n${node}`));
     });
@@ -102,7 +102,7 @@ class RandomCluster {
     this.cluster = small.withStatusAttributes(this.cluster, `n${node}`, { standby: `${standby}` });
   }
 
-  private addResource(id: string): Entry {
+  private addResource(id: string): GeneratedResource {
     const { random, builder } = this;
     const scores = this.nodes.map((node) => {
       const score = random.pick([0, 0, 0, 0, 10, 50, 100, -Infinity]);
@@ -127,7 +127,7 @@ class RandomCluster {
     variables.splice(-1, 1, { ...last, candidates: last.candidates.filter(({ node }) => at(scores, node) >= 0) });
   }
 
-  private addClone(id: string, scores: readonly number[]): Entry {
+  private addClone(id: string, scores: readonly number[]): GeneratedResource {
     const promotable = this.random.chance(0.5);
     const total = this.nodes.length - this.random.integer(2);
     const promotion = this.attributes.map((attributes, node) => {
@@ -137,8 +137,8 @@ class RandomCluster {
     });
     const child = this.addPrimitive(`${id}a`, range(this.nodes.length));
     this.resources.push(small.clone(id, child, { promotable: `${promotable}`, "clone-max": `${total}` }));
-    const all = this.builder.clone(promotable ? promotion : undefined, total, scores);
-    return { id, first: all, last: all, promotable };
+    const allInstances = this.builder.clone(promotable ? promotion : undefined, total, scores);
+    return { id, first: allInstances, last: allInstances, promotable };
   }
 
   private addPrimitive(id: string, nodes: readonly (number | undefined)[] = [undefined]): Primitive {
@@ -148,7 +148,7 @@ class RandomCluster {
   }
 
   /** Colocations may form cycles. Orders do not, because a cycle of orders blocks actions. */
-  private relate(id: string, dependent: Entry, primary: Entry): void {
+  private addConstraint(id: string, dependent: GeneratedResource, primary: GeneratedResource): void {
     if (primary.id < dependent.id && this.random.chance(0.25)) {
       this.constraints.push(small.order(primary.id, dependent.id, { id }));
       this.builder.require(dependent.first, primary.last);
@@ -165,29 +165,30 @@ class RandomCluster {
 test("5,000 small clusters are placed optimally, and every fifth also when a node leaves and returns", () => {
   for (const seed of range(5_000)) {
     const random = new Random(seed, "small cluster");
-    const subject = new RandomCluster(random, random.pick([2, 3, 3]), 3 + random.integer(3), random.integer(7));
-    const node = random.integer(subject.nodes.length);
+    const randomCluster = new RandomCluster(random, random.pick([2, 3, 3]), 3 + random.integer(3), random.integer(7));
+    const node = random.integer(randomCluster.nodes.length);
     let placement: Placement = [];
     const phases = seed % 5 === 0 ? [false, true, false] : [false];
     for (const [phase, standby] of phases.entries()) {
       const label = `seed ${seed}, phase ${phase}`;
-      const problem = nextProblem(subject.reference, placement, standby ? node : undefined);
-      subject.setStandby(node, standby);
-      placement = subject.transition(label);
+      const problem = nextProblem(randomCluster.reference, placement, standby ? node : undefined);
+      randomCluster.setStandby(node, standby);
+      placement = randomCluster.transition(label);
       assert.ok(isValid(problem, placement), `${label}: invalid`);
       assert.deepEqual(createScorer(problem)(placement), optimum(problem), `${label}: not optimal`);
     }
   }
 });
 
-test("a cluster that is too hard for the budget is placed validly, and needs no second transition", () => {
+test("a cluster that exhausts the search budget gets a valid placement, and needs no second transition", () => {
   let exhausted = 0;
   for (const seed of range(4)) {
-    const subject = new RandomCluster(new Random(seed, "hard cluster"), 5, 60, 60);
+    const randomCluster = new RandomCluster(new Random(seed, "hard cluster"), 5, 60, 60);
     for (const standby of [false, true]) {
-      subject.setStandby(1, standby);
-      if (runScheduler(snapshotToInput(small.toSnapshot(subject.cluster))).solution.exhausted.length > 0) exhausted++;
-      assert.ok(isValid(subject.reference, subject.transition(`seed ${seed}`)), `seed ${seed}: invalid`);
+      randomCluster.setStandby(1, standby);
+      if (runScheduler(snapshotToInput(small.toSnapshot(randomCluster.cluster))).solution.exhausted.length > 0)
+        exhausted++;
+      assert.ok(isValid(randomCluster.reference, randomCluster.transition(`seed ${seed}`)), `seed ${seed}: invalid`);
     }
   }
   assert.ok(exhausted > 0, "the clusters are no longer hard enough for this test");

@@ -2,8 +2,8 @@
  * Runs witness clients and the arbiter under random views, delays, losses, restarts and up to 1 % clock drift, and
  * checks that two disjoint views never hold a lease at the same time.
  *
- * Views are installed as in membership: each member promises an epoch higher than any it promised before. Only the
- * members learn of the new view, so the old DC may keep using its own indefinitely.
+ * Views are installed as in the membership protocol: each new view has a higher epoch than any that its members
+ * promised before. Only the members learn of the new view, so the old DC may keep using its old view indefinitely.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -24,9 +24,9 @@ import {
 import type { WitnessRequest, WitnessResponse } from "../../../../src/core/witness/messages.js";
 
 const NAMES: readonly NodeName[] = ["a", "b", "c", "d"];
-const TOKEN = 1000;
-const LONGEST_LEASE = 4000;
-const STEP = 10;
+const TOKEN_MS = 1000;
+const LONGEST_LEASE_MS = 4000;
+const STEP_MS = 10;
 
 interface Clock {
   readonly rate: number;
@@ -36,26 +36,26 @@ interface Clock {
 interface TestNode {
   readonly name: NodeName;
   readonly clock: Clock;
-  promised: number;
+  promisedEpoch: number;
   /** The view that the node is the DC or a member of. */
   view: View | undefined;
   client: WitnessClientState;
   frozen: boolean;
   /** Messages in flight on the node's connection, in order. */
-  questions: WitnessRequest[];
-  answers: WitnessResponse[];
+  requests: WitnessRequest[];
+  responses: WitnessResponse[];
 }
 
-/** The nodes whose requests or answers are not delivered during a step. */
+/** The nodes whose requests or responses are not delivered during a step. */
 interface DelayedTraffic {
-  readonly questions: readonly NodeName[];
-  readonly answers: readonly NodeName[];
+  readonly requests: readonly NodeName[];
+  readonly responses: readonly NodeName[];
 }
 
 type TestEvent =
   | { readonly kind: "advance"; readonly steps: number; readonly delayed: DelayedTraffic }
   | { readonly kind: "view"; readonly members: readonly NodeName[]; readonly dc: number }
-  | { readonly kind: "frozen" | "thawed" | "cut off"; readonly node: NodeName }
+  | { readonly kind: "frozen" | "thawed" | "disconnected"; readonly node: NodeName }
   | { readonly kind: "arbiter restarted" };
 
 class Simulation {
@@ -69,16 +69,16 @@ class Simulation {
     readonly arbiterClock: Clock,
     clocks: readonly Clock[],
   ) {
-    this.arbiter = createArbiter(LONGEST_LEASE, {}, this.read(arbiterClock));
+    this.arbiter = createArbiter(LONGEST_LEASE_MS, {}, this.localTime(arbiterClock));
     this.nodes = NAMES.map((name, index) => ({
       name,
       clock: clocks[index] as Clock,
-      promised: 0,
+      promisedEpoch: 0,
       view: undefined,
       client: INITIAL_WITNESS_CLIENT,
       frozen: false,
-      questions: [],
-      answers: [],
+      requests: [],
+      responses: [],
     }));
   }
 
@@ -94,64 +94,64 @@ class Simulation {
       case "thawed":
         this.node(event.node).frozen = event.kind === "frozen";
         return;
-      case "cut off":
+      case "disconnected":
         this.disconnect(this.node(event.node));
         return;
       case "arbiter restarted":
         for (const testNode of this.nodes) this.disconnect(testNode);
-        this.arbiter = createArbiter(LONGEST_LEASE, {}, this.read(this.arbiterClock));
+        this.arbiter = createArbiter(LONGEST_LEASE_MS, {}, this.localTime(this.arbiterClock));
         return;
     }
   }
 
   private advance(delayed: DelayedTraffic): void {
-    this.now += STEP;
+    this.now += STEP_MS;
     for (const testNode of this.nodes) {
-      if (!delayed.questions.includes(testNode.name)) this.deliverQueries(testNode);
+      if (!delayed.requests.includes(testNode.name)) this.deliverRequests(testNode);
       if (testNode.frozen) continue;
-      const answers = delayed.answers.includes(testNode.name) ? [] : testNode.answers.splice(0);
-      for (const answer of answers) this.step(testNode, { kind: "answered", answer });
+      const responses = delayed.responses.includes(testNode.name) ? [] : testNode.responses.splice(0);
+      for (const answer of responses) this.step(testNode, { kind: "answered", answer });
       if (
-        witnessClientDeadline(testNode.client, this.environment(testNode), this.read(testNode.clock)) <=
-        this.read(testNode.clock)
+        witnessClientDeadline(testNode.client, this.environment(testNode), this.localTime(testNode.clock)) <=
+        this.localTime(testNode.clock)
       ) {
         this.step(testNode, { kind: "tick" });
       }
     }
-    this.check();
+    this.assertNoDisjointHolders();
   }
 
   private install(names: readonly NodeName[], dc: number): void {
     const members = NAMES.filter((name) => names.includes(name)).map((name) => this.node(name));
     if (members.some((testNode) => testNode.frozen)) return;
-    const epoch = Math.max(...members.map((testNode) => testNode.promised)) + 1;
+    const epoch = Math.max(...members.map((testNode) => testNode.promisedEpoch)) + 1;
     const node = (members[dc % members.length] as TestNode).name;
     const view = {
       id: { epoch, node, incarnation: 1 },
       members: members.map(({ name }) => ({ node: name, incarnation: 1 })),
     };
     for (const testNode of members) {
-      testNode.promised = epoch;
+      testNode.promisedEpoch = epoch;
       testNode.view = view;
       this.step(testNode, { kind: "tick" });
     }
   }
 
-  private deliverQueries(testNode: TestNode): void {
-    for (const query of testNode.questions.splice(0)) {
-      const input = { kind: "request", cluster: "web", node: testNode.name, question: query } as const;
-      const { state, effects } = stepArbiter(this.arbiter, input, this.read(this.arbiterClock));
+  private deliverRequests(testNode: TestNode): void {
+    for (const request of testNode.requests.splice(0)) {
+      const input = { kind: "request", cluster: "web", node: testNode.name, question: request } as const;
+      const { state, effects } = stepArbiter(this.arbiter, input, this.localTime(this.arbiterClock));
       this.arbiter = state;
-      for (const effect of effects) if (effect.kind === "answer") testNode.answers.push(effect.answer);
+      for (const effect of effects) if (effect.kind === "answer") testNode.responses.push(effect.answer);
     }
   }
 
   /** Drops the messages in flight and reports the failure to the client. */
   private disconnect(testNode: TestNode): void {
-    testNode.questions = [];
-    testNode.answers = [];
+    testNode.requests = [];
+    testNode.responses = [];
     const input = { kind: "disconnected", cluster: "web", node: testNode.name } as const;
-    this.arbiter = stepArbiter(this.arbiter, input, this.read(this.arbiterClock)).state;
+    this.arbiter = stepArbiter(this.arbiter, input, this.localTime(this.arbiterClock)).state;
     const { number } = testNode.client;
     if (!testNode.frozen) this.step(testNode, { kind: "failed", number, why: "the connection broke" });
   }
@@ -161,10 +161,10 @@ class Simulation {
       testNode.client,
       input,
       this.environment(testNode),
-      this.read(testNode.clock),
+      this.localTime(testNode.clock),
     );
     testNode.client = state;
-    for (const effect of effects) if (effect.kind === "ask") testNode.questions.push(effect.question);
+    for (const effect of effects) if (effect.kind === "ask") testNode.requests.push(effect.question);
   }
 
   private environment(testNode: TestNode): WitnessClientEnvironment {
@@ -173,7 +173,7 @@ class Simulation {
     return {
       witness: { address: "198.18.0.9", port: 5403, algorithm, tieBreaker: { kind: "lowest" } },
       incarnation: 1,
-      tokenMs: TOKEN,
+      tokenMs: TOKEN_MS,
       nodeIds: Object.fromEntries(NAMES.map((name, index) => [name, index + 1])),
       revision: { epoch: 0, number: 0 },
       strict: false,
@@ -181,15 +181,15 @@ class Simulation {
     };
   }
 
-  private check(): void {
+  private assertNoDisjointHolders(): void {
     const holders = this.nodes.filter((each) =>
-      holdsVotes(each.client, this.environment(each).view, undefined, this.read(each.clock)),
+      holdsVotes(each.client, this.environment(each).view, undefined, this.localTime(each.clock)),
     );
     this.granted += holders.length;
-    for (const one of holders) {
+    for (const holder of holders) {
       for (const other of holders) {
-        const shared = memberNames(one.view).some((name) => memberNames(other.view).includes(name));
-        assert.ok(shared, `at ${this.now} both ${one.name} and ${other.name} count a lease`);
+        const viewsOverlap = memberNames(holder.view).some((name) => memberNames(other.view).includes(name));
+        assert.ok(viewsOverlap, `at ${this.now} both ${holder.name} and ${other.name} count a lease`);
       }
     }
   }
@@ -198,12 +198,12 @@ class Simulation {
     return this.nodes.find((each) => each.name === name) as TestNode;
   }
 
-  private read({ rate, offset }: Clock): number {
+  private localTime({ rate, offset }: Clock): number {
     return this.now * rate + offset;
   }
 }
 
-const NO_DELAY: DelayedTraffic = { questions: [], answers: [] };
+const NO_DELAY: DelayedTraffic = { requests: [], responses: [] };
 
 const clock = fc.record({
   rate: fc.constantFrom(0.99, 1, 1.01),
@@ -222,13 +222,16 @@ const anyEvent: fc.Arbitrary<TestEvent> = fc.oneof(
         fc.integer({ min: 20, max: 100 }),
         fc.integer({ min: 100, max: 350 }),
       ),
-      delayed: fc.record({ questions: usuallyNoNodes, answers: usuallyNoNodes }),
+      delayed: fc.record({ requests: usuallyNoNodes, responses: usuallyNoNodes }),
     }),
   },
   { weight: 4, arbitrary: fc.record({ kind: fc.constant("view" as const), members: someNodes, dc: fc.nat(3) }) },
   {
     weight: 2,
-    arbitrary: fc.record({ kind: fc.constantFrom("frozen", "thawed", "thawed", "cut off" as const), node: anyNode }),
+    arbitrary: fc.record({
+      kind: fc.constantFrom("frozen", "thawed", "thawed", "disconnected" as const),
+      node: anyNode,
+    }),
   },
   { weight: 1, arbitrary: fc.constant({ kind: "arbiter restarted" } as const) },
 );
@@ -264,7 +267,7 @@ test("after all faults are healed, the only view gets the votes within the longe
         for (const event of events) simulation.apply(event);
         for (const node of NAMES) simulation.apply({ kind: "thawed", node });
         simulation.apply({ kind: "view", members: NAMES, dc: 1 });
-        simulation.apply({ kind: "advance", steps: (1.1 * LONGEST_LEASE) / STEP, delayed: NO_DELAY });
+        simulation.apply({ kind: "advance", steps: (1.1 * LONGEST_LEASE_MS) / STEP_MS, delayed: NO_DELAY });
         simulation.granted = 0;
         simulation.apply({ kind: "advance", steps: 200, delayed: NO_DELAY });
         assert.equal(simulation.granted, 200, "the view must hold the votes at every step");

@@ -12,8 +12,8 @@ import { temporaryDirectory } from "../../../unit/daemon/temporary-directory.js"
 
 const skip = existsSync("/usr/sbin/fence_dummy") ? false : "the package fence-agents is not installed";
 
-function spec(change: Partial<FenceAgentSpec>): FenceAgentSpec {
-  return { device: "fence-all", agent: "fence_dummy", action: "status", timeoutMs: 20_000, params: {}, ...change };
+function spec(overrides: Partial<FenceAgentSpec>): FenceAgentSpec {
+  return { device: "fence-all", agent: "fence_dummy", action: "status", timeoutMs: 20_000, params: {}, ...overrides };
 }
 
 test("status reports off after a node is powered off", { skip }, async (context) => {
@@ -30,14 +30,19 @@ test("status reports off after a node is powered off", { skip }, async (context)
 });
 
 test("a fence device is active between start and stop", { skip }, async (context) => {
-  const run = temporaryDirectory(context);
-  const executor = new Executor(testPaths(run), NO_CALLBACKS);
+  const runDirectory = temporaryDirectory(context);
+  const executor = new Executor(testPaths(runDirectory), NO_CALLBACKS);
   context.after(() => executor.close());
-  const params = { type: "file", status_file: join(run, "power"), pcmk_host_list: "lb1", CRM_meta_timeout: "20000" };
-  const operate = async (operation: string, more: Partial<OperationSpec> = {}) => {
+  const params = {
+    type: "file",
+    status_file: join(runDirectory, "power"),
+    pcmk_host_list: "lb1",
+    CRM_meta_timeout: "20000",
+  };
+  const operate = async (operation: string, overrides: Partial<OperationSpec> = {}) => {
     const agent = { class: "stonith", type: "fence_dummy" } as const;
     const common = { resource: "fence-all", agent, operation, interval: 0, timeoutMs: 20_000, params };
-    const { kind, rc } = await executor.runOperation({ ...common, ...more });
+    const { kind, rc } = await executor.runOperation({ ...common, ...overrides });
     return `${kind} ${rc}`;
   };
   assert.equal(await operate("monitor"), "exited 7");

@@ -18,7 +18,7 @@ const skip = busSkipReason;
 interface Fixture {
   bus: PrivateBus;
   systemd: FakeSystemd;
-  readonly gone: string[];
+  readonly exitedResources: string[];
   readonly runtimeUnits: string;
   readonly run: (operation: string, type?: string, more?: { timeoutMs?: number; name?: AgentClass }) => Promise<string>;
   /** Restart the bus or the fake systemd after it has exited. */
@@ -36,10 +36,10 @@ async function setUp(context: TestContext, units: Readonly<Record<string, UnitPl
     QUORATE_SYSTEMD_RUN: runtimeUnits,
     QUORATE_INIT_D: directory,
   });
-  const gone: string[] = [];
+  const exitedResources: string[] = [];
   const executor = new Executor(testPaths(join(directory, "run")), {
     ...NO_CALLBACKS,
-    processGone: (resource) => gone.push(resource),
+    processGone: (resource) => exitedResources.push(resource),
   });
   const openBus = async () => {
     fixture.bus = await PrivateBus.open(socket);
@@ -50,7 +50,7 @@ async function setUp(context: TestContext, units: Readonly<Record<string, UnitPl
   const fixture: Fixture = {
     bus: await PrivateBus.open(socket),
     systemd: await FakeSystemd.open({ address, units, runtimeUnits }),
-    ...{ gone, runtimeUnits, openBus, openSystemd },
+    ...{ exitedResources, runtimeUnits, openBus, openSystemd },
     run: async (operation, type = "web", { timeoutMs = 60_000, name = "systemd" } = {}) => {
       const spec = { resource: type, agent: { class: name, type }, operation, interval: 0, timeoutMs, params: {} };
       const { kind, rc, exitReason } = await executor.runOperation(spec);
@@ -65,7 +65,7 @@ async function setUp(context: TestContext, units: Readonly<Record<string, UnitPl
   return fixture;
 }
 
-/** Time spent on bus calls then does not count against an operation's timeout; only waiting for the unit does. */
+/** Freezes the clock, so that slow bus calls do not count against an operation's timeout. Waiting for the unit does. */
 function freezeClock(context: TestContext): void {
   context.mock.method(performance, "now", () => 0);
   const { call } = SystemdBus.prototype;
@@ -153,19 +153,19 @@ test("a hanging stop times out", { skip }, async (context) => {
 test("a crashed unit is detected immediately, is not restarted by systemd, and can be started again", {
   skip,
 }, async (context) => {
-  const { run, systemd, gone } = await setUp(context, { "web.service": { restarts: true } });
+  const { run, systemd, exitedResources } = await setUp(context, { "web.service": { restarts: true } });
   assert.equal(await run("start"), "exited 0");
   systemd.unit("web.service").kill("SIGKILL");
-  await eventually("the exit is reported", () => gone.length === 1);
+  await eventually("the exit is reported", () => exitedResources.length === 1);
   assert.equal(await run("monitor"), "exited 7: web.service is failed (signal)");
   assert.equal(await run("start"), "exited 0");
 });
 
 test("a monitor reports a crash that systemd has not noticed yet", { skip }, async (context) => {
-  const { run, systemd, gone } = await setUp(context, { "web.service": { exitNoticeDelayMs: 300 } });
+  const { run, systemd, exitedResources } = await setUp(context, { "web.service": { exitNoticeDelayMs: 300 } });
   await run("start");
   systemd.unit("web.service").kill("SIGKILL");
-  await eventually("the exit is reported", () => gone.length === 1);
+  await eventually("the exit is reported", () => exitedResources.length === 1);
   assert.equal(await run("monitor"), "exited 7: web.service is failed (signal)");
 });
 

@@ -2,6 +2,6 @@
 import { test } from "node:test";
 import { fuzz } from "../../../fuzz/run.js";
 
-test("of 100,000 mostly corrupted datagrams and frames, exactly the authentic and fresh ones are delivered", async () => {
+test("fuzzing with 100,000 datagrams and frames delivers only the authentic and fresh ones", async () => {
   await fuzz(100_000, 20_251_121);
 });

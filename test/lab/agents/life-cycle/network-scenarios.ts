@@ -3,12 +3,12 @@ import { missing } from "../../../unit/resource-agents/agent-under-test.js";
 import { type AgentScenario, cloned, monitored, succeeds } from "./scenario.js";
 
 const ADDRESS = "198.18.0.110";
-const SOURCE = "198.18.0.111";
-const OUTSIDE = "198.19.0.1";
-const BLOCKED = "198.18.0.112";
+const SOURCE_ADDRESS = "198.18.0.111";
+const EXTERNAL_ADDRESS = "198.19.0.1";
+const BLOCKED_ADDRESS = "198.18.0.112";
 /** TCP as iptables lists it. With `tcp`, Debian's portblock agent does not recognise its own rule. */
 const PROTOCOL = "6";
-const RULE = ["INPUT", "-d", BLOCKED, "-p", "tcp", "-m", "multiport", "--dports", "8099", "-j", "DROP"];
+const RULE = ["INPUT", "-d", BLOCKED_ADDRESS, "-p", "tcp", "-m", "multiport", "--dports", "8099", "-j", "DROP"];
 
 export const NETWORK_SCENARIOS: readonly AgentScenario[] = [
   {
@@ -27,15 +27,16 @@ export const NETWORK_SCENARIOS: readonly AgentScenario[] = [
     resources: () => ({
       "source-group": {
         group: {
-          "source-address": monitored("ocf:heartbeat:IPaddr2", { ip: SOURCE, cidr_netmask: 24, nic: "eth0" }),
-          source: monitored("ocf:heartbeat:IPsrcaddr", { ipaddress: SOURCE, cidr_netmask: 24 }),
+          "source-address": monitored("ocf:heartbeat:IPaddr2", { ip: SOURCE_ADDRESS, cidr_netmask: 24, nic: "eth0" }),
+          source: monitored("ocf:heartbeat:IPsrcaddr", { ipaddress: SOURCE_ADDRESS, cidr_netmask: 24 }),
         },
       },
     }),
     prepare: async (machine, { neighbour }) => {
       await machine.runOrFail(["ip", "route", "add", "default", "via", neighbour]);
     },
-    isWorking: async (machine) => (await machine.runOrFail(["ip", "route", "get", OUTSIDE])).includes(`src ${SOURCE} `),
+    isWorking: async (machine) =>
+      (await machine.runOrFail(["ip", "route", "get", EXTERNAL_ADDRESS])).includes(`src ${SOURCE_ADDRESS} `),
     injectFault: async (machine) => {
       const [route = ""] = (await machine.runOrFail(["ip", "route", "show", "default"])).split("\n");
       await machine.runOrFail([
@@ -68,7 +69,7 @@ export const NETWORK_SCENARIOS: readonly AgentScenario[] = [
         protocol: PROTOCOL,
         portno: 8099,
         action: "unblock",
-        ip: BLOCKED,
+        ip: BLOCKED_ADDRESS,
       }),
     }),
     prepare: async (machine) => {
@@ -117,8 +118,8 @@ export const NETWORK_SCENARIOS: readonly AgentScenario[] = [
         repeat_interval: 1,
       }),
     prepare: async (machine) => {
-      await machine.runOrFail(["ip", "link", "add", "spare", "type", "veth", "peer", "name", "eraps"]);
-      for (const nic of ["spare", "eraps"]) await machine.runOrFail(["ip", "link", "set", nic, "up"]);
+      await machine.runOrFail(["ip", "link", "add", "spare", "type", "veth", "peer", "name", "peer0"]);
+      for (const nic of ["spare", "peer0"]) await machine.runOrFail(["ip", "link", "set", nic, "up"]);
     },
     isWorking: async (_machine, { attribute }) => attribute("ethmonitor-spare") === "1",
     injectFault: (machine) => machine.runOrFail(["ip", "link", "set", "spare", "down"]),

@@ -45,31 +45,34 @@ export class ScenarioRunner {
 
   /** Waits until the resource is working. Returns the milliseconds waited. */
   waitUntilWorking(scenario: AgentScenario): Promise<number> {
-    return this.until(`${scenario.agent} serves`, (status) => this.isWorking(scenario, status));
+    return this.pollUntil(`${scenario.agent} serves`, (status) => this.isWorking(scenario, status));
   }
 
   /** Injects the fault. Returns the time until the cluster detected it, and from then until recovery. */
-  async breakAndRecover(scenario: AgentScenario): Promise<{ readonly foundMs: number; readonly recoveredMs: number }> {
+  async breakAndRecover(
+    scenario: AgentScenario,
+  ): Promise<{ readonly detectedMs: number; readonly recoveredMs: number }> {
     const before = await this.cluster.waitFor("the status is available", () => true);
     const victim = this.cluster.nodes.find(({ name }) => name === primaryNode(activeInstances(scenario, before)));
     if (!victim) throw new Error(`${scenario.id} is not running`);
     const { machine, name } = victim;
     const failures = failCount(scenario, before, name);
     await scenario.injectFault(machine);
-    const foundMs = await this.until(`the fault of ${scenario.agent} is detected`, async (status) =>
+    const detectedMs = await this.pollUntil(`the fault of ${scenario.agent} is detected`, async (status) =>
       scenario.attributeFault
         ? scenario.attributeFault.isVisible(observe(scenario, status, name))
         : failCount(scenario, status, name) > failures,
     );
     await scenario.attributeFault?.repair(machine);
-    return { foundMs, recoveredMs: await this.waitUntilWorking(scenario) };
+    return { detectedMs, recoveredMs: await this.waitUntilWorking(scenario) };
   }
 
   /** Cuts the power of the node that runs the most resources. */
   async failBusiestNode(): Promise<void> {
     const status = await this.cluster.waitUntilSettled(TIMEOUT_MS);
-    const weight = (node: string) => this.scenarios.filter((each) => activeNode(status, each.id) === node).length;
-    const [victim] = [...this.cluster.nodes].sort((a, b) => weight(b.name) - weight(a.name));
+    const resourceCount = (node: string) =>
+      this.scenarios.filter((each) => activeNode(status, each.id) === node).length;
+    const [victim] = [...this.cluster.nodes].sort((a, b) => resourceCount(b.name) - resourceCount(a.name));
     await victim?.machine.cutPower();
   }
 
@@ -124,14 +127,17 @@ export class ScenarioRunner {
   }
 
   private async isWorking(scenario: AgentScenario, status: StatusModel): Promise<boolean> {
-    const on = activeInstances(scenario, status);
-    if (on.length !== expectedInstances(scenario, status) || on.some(({ pending, failed }) => pending || failed))
+    const instances = activeInstances(scenario, status);
+    if (
+      instances.length !== expectedInstances(scenario, status) ||
+      instances.some(({ pending, failed }) => pending || failed)
+    )
       return false;
-    if (scenario.clone === "promotable" && on.filter(isPromoted).length !== 1) return false;
-    const answers = on.map(({ node }) =>
+    if (scenario.clone === "promotable" && instances.filter(isPromoted).length !== 1) return false;
+    const results = instances.map(({ node }) =>
       scenario.isWorking(this.cluster.node(node).machine, observe(scenario, status, node)).catch(() => false),
     );
-    return (await Promise.all(answers)).every(Boolean);
+    return (await Promise.all(results)).every(Boolean);
   }
 
   private nextStatus(): Promise<StatusModel | undefined> {
@@ -142,11 +148,11 @@ export class ScenarioRunner {
     return this.pendingStatus;
   }
 
-  private async until(description: string, condition: (status: StatusModel) => Promise<boolean>): Promise<number> {
-    const from = monotonicMs();
-    while (monotonicMs() - from < TIMEOUT_MS) {
+  private async pollUntil(description: string, condition: (status: StatusModel) => Promise<boolean>): Promise<number> {
+    const startMs = monotonicMs();
+    while (monotonicMs() - startMs < TIMEOUT_MS) {
       const status = await this.nextStatus();
-      if (status && (await condition(status))) return monotonicMs() - from;
+      if (status && (await condition(status))) return monotonicMs() - startMs;
     }
     throw new Error(`timed out after ${TIMEOUT_MS} ms waiting until ${description}\n${await this.cluster.status()}`);
   }
@@ -173,8 +179,8 @@ function expectedInstances({ clone }: AgentScenario, status: StatusModel): numbe
 }
 
 /** The node of the promoted instance, or else of the first one. */
-function primaryNode(on: readonly ActiveView[]): string | undefined {
-  return (on.find(isPromoted) ?? on[0])?.node;
+function primaryNode(instances: readonly ActiveView[]): string | undefined {
+  return (instances.find(isPromoted) ?? instances[0])?.node;
 }
 
 function isPromoted({ role }: ActiveView): boolean {
@@ -188,6 +194,6 @@ function observe(scenario: AgentScenario, status: StatusModel, node: string): No
 
 function failCount({ id }: AgentScenario, status: StatusModel, node: string): number {
   const counts = Object.entries(status.state.status.nodes[node]?.attributes ?? {});
-  const own = counts.filter(([name]) => name.startsWith(`fail-count-${id}#`));
-  return own.reduce((sum, [, count]) => sum + (count === "INFINITY" ? 1_000_000 : Number(count)), 0);
+  const failCounts = counts.filter(([name]) => name.startsWith(`fail-count-${id}#`));
+  return failCounts.reduce((sum, [, count]) => sum + (count === "INFINITY" ? 1_000_000 : Number(count)), 0);
 }

@@ -70,7 +70,7 @@ export function promotable(id: string, agent: string, params: Params): Readonly<
 type Params = Readonly<Record<string, string | number>>;
 const MONITOR = { interval: "3s", timeout: "20s" };
 const OPERATIONS = { start: { timeout: "60s" }, stop: { timeout: "60s" } };
-/** The timeouts that the redis agent's metadata advises; it sleeps for up to 12 s in these actions. */
+/** The timeouts that the redis agent's metadata advises. That agent sleeps for up to 12 s in these actions. */
 const ROLE_OPERATIONS = { promote: { timeout: "120s" }, demote: { timeout: "120s" } };
 
 export async function succeeds(machine: Machine, ...argv: readonly string[]): Promise<boolean> {

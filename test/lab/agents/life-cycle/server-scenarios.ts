@@ -27,14 +27,14 @@ SetHandler server-status
 </Location>
 `;
 
-const TEMPORARY = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
+const NGINX_TEMP_PATHS = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
 const NGINX = `user root;
 pid /run/nginx/nginx.pid;
 error_log /run/nginx/error.log;
 events { worker_connections 64; }
 http {
   access_log off;
-  ${TEMPORARY.map((each) => `${each}_temp_path /run/nginx/${each};`).join(" ")}
+  ${NGINX_TEMP_PATHS.map((each) => `${each}_temp_path /run/nginx/${each};`).join(" ")}
   server { listen 127.0.0.1:8082; location /status { stub_status; } }
 }
 `;
@@ -83,7 +83,7 @@ export const SERVER_SCENARIOS: readonly AgentScenario[] = [
         client: "curl",
       }),
     }),
-    prepare: (machine) => write(machine, "/run/apache", "httpd.conf", APACHE),
+    prepare: (machine) => writeFileOn(machine, "/run/apache", "httpd.conf", APACHE),
     isWorking: (machine) => succeeds(machine, "curl", "-sf", "http://127.0.0.1:8081/server-status"),
     injectFault: async (machine) => killByName(machine, "apache2"),
   },
@@ -99,7 +99,7 @@ export const SERVER_SCENARIOS: readonly AgentScenario[] = [
         testclient: "curl",
       }),
     }),
-    prepare: (machine) => write(machine, "/run/nginx", "nginx.conf", NGINX),
+    prepare: (machine) => writeFileOn(machine, "/run/nginx", "nginx.conf", NGINX),
     isWorking: (machine) => succeeds(machine, "curl", "-sf", "http://127.0.0.1:8082/status"),
     injectFault: async (machine) => killByName(machine, "nginx"),
   },
@@ -144,7 +144,7 @@ export const SERVER_SCENARIOS: readonly AgentScenario[] = [
       promotable("cache", "ocf:heartbeat:redis", { config: "/run/redis/redis.conf", rundir: "/run/redis" }),
     prepare: async (machine) => {
       await createOwnedDirectory(machine, "redis", "/run/redis");
-      await write(machine, "/run/redis", "redis.conf", REDIS);
+      await writeFileOn(machine, "/run/redis", "redis.conf", REDIS);
     },
     isWorking: async (machine, { promoted }) =>
       (await machine.run(["redis-cli", "info", "replication"])).stdout.includes(
@@ -158,7 +158,7 @@ export const SERVER_SCENARIOS: readonly AgentScenario[] = [
     skipReason: missing("conntrackd"),
     clone: "promotable",
     resources: () => promotable("tracker", "ocf:heartbeat:conntrackd", { config: "/run/conntrackd/conntrackd.conf" }),
-    prepare: (machine) => write(machine, "/run/conntrackd", "conntrackd.conf", CONNTRACKD),
+    prepare: (machine) => writeFileOn(machine, "/run/conntrackd", "conntrackd.conf", CONNTRACKD),
     isWorking: (machine) => succeeds(machine, "conntrackd", "-C", "/run/conntrackd/conntrackd.conf", "-s"),
     // Not SIGKILL: that leaves the socket behind, so the agent would consider conntrackd running and never stop it.
     injectFault: (machine) => machine.runOrFail(["conntrackd", "-C", "/run/conntrackd/conntrackd.conf", "-k"]),
@@ -179,7 +179,7 @@ export const SERVER_SCENARIOS: readonly AgentScenario[] = [
   },
 ];
 
-async function write(machine: Machine, directory: string, name: string, text: string): Promise<void> {
+async function writeFileOn(machine: Machine, directory: string, name: string, text: string): Promise<void> {
   await machine.runOrFail(["sh", "-c", `mkdir -p ${directory} && cat >${directory}/${name}`], { input: text });
 }
 

@@ -14,7 +14,7 @@ function violations(history: Partial<History>): readonly (string | undefined)[] 
   return problems.map((problem) => problem.split(":")[0]);
 }
 
-const ROWS: readonly [what: string, writes: readonly Write[], final: string | undefined, violation?: string][] = [
+const CASES: readonly [title: string, writes: readonly Write[], final: string | undefined, violation?: string][] = [
   ["a committed write is present", [write("committed", "1")], "1"],
   ["an unknown write is present", [write("unknown", "1")], "1"],
   ["an unknown write is absent", [write("unknown", "1")], undefined],
@@ -30,9 +30,12 @@ const ROWS: readonly [what: string, writes: readonly Write[], final: string | un
   ],
 ];
 
-for (const [what, writes, final, violation] of ROWS) {
-  test(`${what}: ${violation ?? "accepted"}`, () => {
-    const found = violations({ writes: [BASELINE, ...writes], finalValues: { a: final ? { k: final } : {} } });
+for (const [title, writes, finalValue, violation] of CASES) {
+  test(`${title}: ${violation ?? "accepted"}`, () => {
+    const found = violations({
+      writes: [BASELINE, ...writes],
+      finalValues: { a: finalValue ? { k: finalValue } : {} },
+    });
     assert.deepEqual(found, violation ? [violation] : []);
   });
 }

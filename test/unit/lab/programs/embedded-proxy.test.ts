@@ -23,12 +23,14 @@ async function listen(server: Server): Promise<number> {
 }
 
 function webServer(name: string): Promise<number> {
-  const answer = (seenFrom: string) => `${name} to ${seenFrom}`;
-  return listen(createServer((request, response) => response.end(answer(String(request.headers["x-forwarded-for"])))));
+  const responseBody = (clientAddress: string) => `${name} to ${clientAddress}`;
+  return listen(
+    createServer((request, response) => response.end(responseBody(String(request.headers["x-forwarded-for"])))),
+  );
 }
 
 /** Returns a port without a listener. */
-async function deadPort(): Promise<number> {
+async function unusedPort(): Promise<number> {
   const server = createServer();
   const port = await listen(server);
   server.close();
@@ -36,34 +38,34 @@ async function deadPort(): Promise<number> {
 }
 
 async function startProxy(...backends: number[]): Promise<string> {
-  const port = await deadPort();
+  const port = await unusedPort();
   const endpoints = backends.map((each) => `127.0.0.1:${each}`);
   proxies.push(spawn(process.execPath, [PROGRAM, String(port), ...endpoints], { stdio: "inherit" }));
   const url = `http://127.0.0.1:${port}/`;
   for (let tries = 0; tries < 1000; tries++, await delay(10)) {
-    const up = await fetch(url, { headers: { connection: "close" } }).catch(() => undefined);
-    if (up) return url;
+    const response = await fetch(url, { headers: { connection: "close" } }).catch(() => undefined);
+    if (response) return url;
   }
   throw new Error("the proxy did not start");
 }
 
-async function page(url: string): Promise<string> {
+async function fetchPage(url: string): Promise<string> {
   return (await fetch(url, { headers: { connection: "close" } })).text();
 }
 
 test("requests alternate between the servers and carry X-Forwarded-For", async () => {
   const url = await startProxy(await webServer("web1"), await webServer("web2"));
-  const pages = [await page(url), await page(url)].sort();
+  const pages = [await fetchPage(url), await fetchPage(url)].sort();
   assert.deepEqual(pages, ["web1 to 127.0.0.1", "web2 to 127.0.0.1"]);
 });
 
 test("a dead web server is skipped", async () => {
-  const url = await startProxy(await deadPort(), await webServer("web2"));
-  assert.deepEqual([await page(url), await page(url)], ["web2 to 127.0.0.1", "web2 to 127.0.0.1"]);
+  const url = await startProxy(await unusedPort(), await webServer("web2"));
+  assert.deepEqual([await fetchPage(url), await fetchPage(url)], ["web2 to 127.0.0.1", "web2 to 127.0.0.1"]);
 });
 
 test("the proxy returns 503 if no web server is up", async () => {
-  const url = await startProxy(await deadPort());
+  const url = await startProxy(await unusedPort());
   const response = await fetch(url);
   assert.equal(response.status, 503);
   assert.equal(await response.text(), "no web server answers\n");

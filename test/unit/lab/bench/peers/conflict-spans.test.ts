@@ -3,13 +3,13 @@ import { test } from "node:test";
 import { conflictSpans } from "../../../../../lab/bench/peers/conflict-spans.js";
 
 test("consecutive samples merge into one span, and a long gap starts a new one", () => {
-  const at = (...times: readonly number[]) => times.map((atMs) => ({ atMs }));
+  const samplesAt = (...times: readonly number[]) => times.map((atMs) => ({ atMs }));
   assert.deepEqual(conflictSpans([]), []);
-  assert.deepEqual(conflictSpans(at(100)), [{ fromMs: 50, toMs: 100 }]);
-  assert.deepEqual(conflictSpans(at(100, 300, 700)), [{ fromMs: 50, toMs: 700 }]);
-  const apart = [
+  assert.deepEqual(conflictSpans(samplesAt(100)), [{ fromMs: 50, toMs: 100 }]);
+  assert.deepEqual(conflictSpans(samplesAt(100, 300, 700)), [{ fromMs: 50, toMs: 700 }]);
+  const separateSpans = [
     { fromMs: 50, toMs: 300 },
     { fromMs: 8950, toMs: 9000 },
   ];
-  assert.deepEqual(conflictSpans(at(100, 300, 9000)), apart, "one node held the address in between");
+  assert.deepEqual(conflictSpans(samplesAt(100, 300, 9000)), separateSpans, "one node held the address in between");
 });

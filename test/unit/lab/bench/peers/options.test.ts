@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseOptions, remainingTurns } from "../../../../../lab/bench/peers/options.js";
+import { parseOptions, remainingBatches } from "../../../../../lab/bench/peers/options.js";
 
 test("a name also selects all names that extend it after a dash", () => {
   const { letters, contenders } = parseOptions(["--only", "A,C", "--stacks", "keepalived,quorate-tuned"]);
@@ -18,14 +18,16 @@ test("invalid values are rejected by name", () => {
 });
 
 test("completed scenarios are not run again", () => {
-  const order = parseOptions(["--only", "C,A", "--stacks", "quorate-tuned,keepalived-tuned", "--runs", "2"]);
-  const before = [
+  const options = parseOptions(["--only", "C,A", "--stacks", "quorate-tuned,keepalived-tuned", "--runs", "2"]);
+  const previousResults = [
     { contender: "quorate-tuned", run: 1, scenario: "C" },
     { contender: "keepalived-tuned", run: 1, scenario: "C" },
     { contender: "keepalived-tuned", run: 1, scenario: "A" },
   ].map((each) => ({ ...each, load: 0, metrics: {} }));
   assert.deepEqual(
-    remainingTurns(order, before).map(({ run, contender, left }) => `${run} ${contender.name} ${left.join()}`),
+    remainingBatches(options, previousResults).map(
+      ({ run, contender, pendingScenarios }) => `${run} ${contender.name} ${pendingScenarios.join()}`,
+    ),
     ["1 quorate-tuned A,A-DC", "2 quorate-tuned C,A,A-DC", "2 keepalived-tuned C,A"],
   );
 });

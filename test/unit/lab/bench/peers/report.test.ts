@@ -12,7 +12,7 @@ const result = (contender: string, run: number, metrics: Metrics): RunResult => 
   metrics,
 });
 
-const ALL: readonly RunResult[] = [
+const RESULTS: readonly RunResult[] = [
   result("quorate-default", 1, { downtime: 1000 }),
   result("quorate-tuned", 1, { downtime: 500 }),
   result("pacemaker-tuned", 1, { downtime: 2500 }),
@@ -22,13 +22,13 @@ const ALL: readonly RunResult[] = [
 ];
 
 test("a stack is compared with Quorate in the same profile, and failed runs are listed separately", () => {
-  const [table] = buildTables(ALL);
+  const [table] = buildTables(RESULTS);
   assert.deepEqual(table?.rows, [
     { contender: "quorate-default", median: 2000, min: 1000, max: 3000, n: 2, ratio: 1 },
     { contender: "quorate-tuned", median: 500, min: 500, max: 500, n: 2, ratio: 1 },
     { contender: "pacemaker-tuned", median: 2500, min: 2500, max: 2500, n: 1, ratio: 5 },
   ]);
-  const lines = formatReport(ALL, new Map([["A", "power cut"]]));
+  const lines = formatReport(RESULTS, new Map([["A", "power cut"]]));
   assert.match(lines[0] ?? "", /load .*: 1.50 \[1.00..2.00\]/);
   assert.ok(lines.includes("  pacemaker-tuned, run 2: not recovered within 60 s"), lines.join("\n"));
 });
@@ -49,7 +49,7 @@ test("the timeline shows the run with the median outage, and no stack that never
     ...result("quorate-default", index + 1, { downtime }),
     timeline: { durationMs: 1000, outages: [{ fromMs: 0, toMs: downtime }], conflicts: [{ fromMs: 500, toMs: 1000 }] },
   }));
-  const svg = timelineSvg([...withTimeline, ...ALL.slice(-1)], new Map([["A", "cable < 1 m"]]));
+  const svg = timelineSvg([...withTimeline, ...RESULTS.slice(-1)], new Map([["A", "cable < 1 m"]]));
   // 300 of 1000 ms, on a width of 800.
   assert.match(svg, /width="240.0" height="13" fill="#c33"/);
   assert.match(svg, /width="400.0" height="5" fill="#e90"/, "two nodes had the address in the second half");

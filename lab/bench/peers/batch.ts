@@ -1,5 +1,5 @@
 /**
- * `turn.js DIRECTORY CONTENDER LETTER...` runs scenarios on one stack. Must be started with `runIsolated`.
+ * `batch.js DIRECTORY CONTENDER LETTER...` runs scenarios on one stack. Must be started with `runIsolated`.
  *
  * Each outcome is appended to DIRECTORY/outcomes as a line of JSON. After a failure the state of the stack is unknown,
  * so the program exits and the caller runs the remaining scenarios in a new lab.
@@ -19,7 +19,7 @@ function report(outcome: Outcome): void {
   appendFileSync(join(directory, "outcomes"), `${JSON.stringify(outcome)}\n`);
 }
 
-async function build(): Promise<Testbed> {
+async function buildTestbed(): Promise<Testbed> {
   const contender = CONTENDERS.find((each) => each.name === name);
   if (!contender) throw new Error(`unknown stack: ${name}`);
   const lab = await Lab.open({ directory });
@@ -30,7 +30,7 @@ async function runScenarios(): Promise<void> {
   let testbed: Testbed | undefined;
   for (const scenario of letters) {
     try {
-      testbed ??= await build();
+      testbed ??= await buildTestbed();
       await testbed.restore();
       report({ scenario, ...(await findScenario(scenario).run(testbed)) });
     } catch (error) {
