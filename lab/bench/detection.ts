@@ -23,7 +23,7 @@ export const detection = defineBench(
   "time from a power cut to the new view on all survivors",
   {
     tokens: { description: "token timeout in ms", defaults: [250, 500, 1000], min: 50, max: 60_000 },
-    repetitions: { description: "power cuts per token and role", defaults: [10], min: 1, max: 50 },
+    repetitions: { description: "power cuts per token timeout and role", defaults: [10], min: 1, max: 50 },
     nodes: { description: "cluster size", defaults: [3], min: 3, max: 32 },
   },
   async (lab, { tokens, repetitions: [repetitions = 10], nodes: [nodes = 3] }, log) => {

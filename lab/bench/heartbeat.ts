@@ -52,7 +52,7 @@ export const heartbeat = defineBench(
     const missedRevisions = Math.min(revisions, HISTORY_LIMIT);
     await measure(`${resources} resources started`, () => cluster.load(dummyResources(lab, names, resources)));
     await measure(`${revisions} revisions`, () => writeRevisions(dc, revisions));
-    await measure(`a node leaves and catches up on ${missedRevisions} more`, async () => {
+    await measure(`a node leaves and catches up on ${missedRevisions} revisions`, async () => {
       await follower.stopDaemon(TIMEOUT_MS);
       await writeRevisions(dc, missedRevisions);
       follower.startDaemon();

@@ -47,7 +47,7 @@ const EXIT_TERMINATED = 128 + 15;
 async function launch(options: BenchOptions): Promise<number> {
   const reason = labToolsMissing() ?? whyLabUnavailable();
   if (reason) {
-    console.error(`no lab can be made here: ${reason}`);
+    console.error(`cannot create a lab: ${reason}`);
     return 1;
   }
   const directory = mkdtempSync(join(tmpdir(), "quorate-bench-"));

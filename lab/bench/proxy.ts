@@ -92,7 +92,8 @@ class ProxyTrial {
     );
     trial.configure();
     await cluster.load(trial.resources());
-    if (!(await trial.prober.firstSuccess(monotonicMs(), TIMEOUT_MS))) throw new Error(`${context.name} never served`);
+    if (!(await trial.prober.firstSuccess(monotonicMs(), TIMEOUT_MS)))
+      throw new Error(`${context.name} did not start serving`);
     await cluster.waitUntilSettled(TIMEOUT_MS);
     return trial;
   }
@@ -117,7 +118,8 @@ class ProxyTrial {
       await machine.runOrFail(["sh", "-c", `kill -s KILL -- -$(cat /run/proxy/${this.context.name}.pid)`]);
       const failure = await this.prober.firstFailure(fromMs, TIMEOUT_MS);
       const firstSuccess = failure && (await this.prober.firstSuccess(failure.sentMs, TIMEOUT_MS));
-      if (!firstSuccess) throw new Error(`${this.context.name} did not ${failure ? "come back" : "die"}`);
+      if (!firstSuccess)
+        throw new Error(`${this.context.name} did not ${failure ? "recover" : "stop serving when killed"}`);
       values.push(firstSuccess.endedMs - fromMs);
       this.context.log(
         `${this.context.name}: kill ${values.length} of ${count}: ${Math.round(firstSuccess.endedMs - fromMs)} ms`,

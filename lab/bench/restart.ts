@@ -23,7 +23,7 @@ const SERVICE_RESOURCES = ["vip", "web"] as const;
 export const restart = defineBench(
   "a daemon is killed and restarted by its supervisor without affecting the service",
   {
-    repetitions: { description: "kills", defaults: [30], min: 1, max: 1000 },
+    repetitions: { description: "number of daemon kills", defaults: [30], min: 1, max: 1000 },
     token: { description: "token timeout in ms", defaults: [1000], min: 50, max: 60_000 },
     delay: { description: "the supervisor's restart delay in ms", defaults: [100], min: 0, max: 60_000 },
     nodes: { description: "cluster size", defaults: [3], min: 2, max: 9 },
@@ -46,7 +46,7 @@ export const restart = defineBench(
     await watch.close();
     return {
       series: [
-        { label: "kill to the new view everywhere", unit: "ms", values: times },
+        { label: "kill to new view on all nodes", unit: "ms", values: times },
         { label: "failed requests", unit: `of ${outage.requests}`, values: [outage.failed] },
         { label: "longest gap between responses", unit: "ms", values: [outage.downtimeMs] },
       ],

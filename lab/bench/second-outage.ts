@@ -22,7 +22,7 @@ const CASES = [
 ];
 
 export const secondOutage = defineBench(
-  "power cuts at a short token: does the service fail a second time?",
+  "power cuts with a short token timeout: checks for a second outage after the failover",
   {
     cases: {
       description: CASES.map(({ name }, index) => `${index + 1}: ${name}`).join("; "),
@@ -31,7 +31,7 @@ export const secondOutage = defineBench(
       max: CASES.length,
     },
     repetitions: { description: "power cuts per case", defaults: [10], min: 1, max: 1000 },
-    watch: { description: "seconds after each recovery", defaults: [10], min: 1, max: 300 },
+    watch: { description: "seconds to watch after each recovery", defaults: [10], min: 1, max: 300 },
     token: { description: "token timeout in ms", defaults: [200], min: 100, max: 60_000 },
   },
   async (lab, { cases, repetitions: [repetitions = 0], watch: [seconds = 0], token: [tokenMs] }, log) => {

@@ -76,7 +76,7 @@ async function checkProxy(site: Site): Promise<void> {
   await delay(200);
   const others = [await servedBy("/"), await servedBy("/")];
   const busyServer = await slowRequest;
-  site.expect("a busy server gets new requests (leastconn)", others.includes(busyServer), false);
+  site.expect("new requests sent to the busy server (leastconn)", others.includes(busyServer), false);
 
   const web1 = site.servers[0];
   await web1?.runOrFail(["touch", UNHEALTHY_FILE]);

@@ -123,7 +123,7 @@ export class ClientFrameFuzz {
     const bytes = encodeFrame({ kind: "request", id: 99, request: { kind: "get-state" } });
     this.send(bytes.subarray(0, bytes.length - 1));
     assert.deepEqual(this.forwarded, []);
-    this.tally.count("a torn frame: dropped");
+    this.tally.count("a partial frame: dropped");
     this.disconnect();
   }
 

@@ -153,7 +153,7 @@ export class PeerFrameFuzz {
     const bytes = encodeFrame(this.helloAccepted ? this.dataFrame(this.session.receivedUpTo + 1) : this.helloFrame());
     this.send(bytes.subarray(0, bytes.length - 1));
     assert.deepEqual([this.delivered.length, this.isClosed()], [0, false], "a partial frame has no effect");
-    this.tally.count("a torn frame: dropped");
+    this.tally.count("a partial frame: dropped");
     this.disconnect();
   }
 

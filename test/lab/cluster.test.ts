@@ -137,7 +137,7 @@ await inLab(import.meta.url, () => {
     if ((await servingNode()) === dc) await cluster.crm("resource", "move", "site", other);
     const serving = activeNode(
       await cluster.waitFor(
-        "the DC does not serve",
+        "web runs on a node other than the DC",
         (current) => ![undefined, dc].includes(activeNode(current, "web")),
       ),
       "web",
@@ -145,7 +145,7 @@ await inLab(import.meta.url, () => {
     const before = fenceCount(await cluster.waitUntilSettled(), dc);
     const outage = await measureDuring(async () => {
       await cluster.node(dc).machine.cutPower();
-      await cluster.waitFor("another DC, and the old one fenced", (current) => {
+      await cluster.waitFor("a new DC has fenced the old one", (current) => {
         return current.state.dc !== dc && fenceCount(current, dc) === before + 1;
       });
     });

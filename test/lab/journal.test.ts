@@ -82,7 +82,7 @@ await inLab(import.meta.url, () => {
     await cluster.load(siteConfiguration(lab(), names));
     const victim = activeNode(await cluster.waitUntilSettled(), "web") ?? "";
     await cluster.node(victim).machine.cutPower();
-    await cluster.waitFor("fenced and replaced", (model) => {
+    await cluster.waitFor("the node is fenced and web has moved", (model) => {
       return fenceCount(model, victim) === 1 && ![undefined, victim].includes(activeNode(model, "web"));
     });
     await cluster.waitUntilSettled();

@@ -25,7 +25,7 @@ await inLab(import.meta.url, () => {
     await machine.powerOn();
     machine.spawn(["sh", "-c", "setsid sleep 1000 & setsid sleep 1000 & wait"], "ignore");
     const sleepers = () => machine.processes().filter((each) => each.command === "sleep 1000").length;
-    await eventually("two sleepers", () => sleepers() === 2);
+    await eventually("both sleep processes are running", () => sleepers() === 2);
     writeFileSync(join(machine.disk, "kept"), "still here");
     const before = machine.processes().map((each) => each.pid);
     assert.ok(before.length >= 4, `${before}`);

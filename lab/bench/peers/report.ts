@@ -76,7 +76,7 @@ function loadLine(allResults: readonly RunResult[]): string {
   const summary = load
     ? `${formatNumber(load.median)} [${formatNumber(load.min)}..${formatNumber(load.max)}]`
     : "unknown";
-  return `host load before each turn: ${summary}; Pacemaker throttles itself above the CPU count, which mainly affects H`;
+  return `host load before each run: ${summary}; Pacemaker throttles itself above the CPU count, which mainly affects H`;
 }
 
 function tableLines({ metric, rows }: Table): readonly string[] {

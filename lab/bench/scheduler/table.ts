@@ -7,10 +7,10 @@ const WIDTHS = [12, 4, 7, 11, 11, 9, 7, 18, 7, 11, 11];
 
 export const HEADER = [
   "                       Quorate (whole command)                     Pacemaker                  Pacemaker / Quorate",
-  formatCells(["size", "mode", "rounds", "s", "s -Node", "ms warm", "MiB", "s", "MiB", "time", "memory"]),
+  formatCells(["size", "mode", "rounds", "total s", "net s", "warm ms", "MiB", "total s", "MiB", "time", "memory"]),
 ] as const;
 
-export const LEGEND = "Medians. s -Node: excluding Node.js start-up. ms warm: the scheduler alone, after JIT warm-up.";
+export const LEGEND = "Medians. net s: total minus Node.js start-up. warm ms: the scheduler alone, after JIT warm-up.";
 
 export function formatRow(row: Row): string {
   const rounds = String(Math.max(row.ours.length, row.theirs.length));
@@ -33,14 +33,14 @@ export function formatRow(row: Row): string {
 /** Formats each program's time at each size, with the estimated growth exponent. */
 export function formatGrowth(growth: Growth, rows: readonly Row[]): readonly string[] {
   const programs = [
-    ["ours, warm", rows.map(({ warmMs }) => warmMs)],
-    ["ours -R", rows.map(({ ours }) => exactValue(medianCost(ours, "ms")))],
+    ["Quorate, warm", rows.map(({ warmMs }) => warmMs)],
+    ["Quorate's -R", rows.map(({ ours }) => exactValue(medianCost(ours, "ms")))],
     ["Pacemaker's -R", rows.map(({ theirs }) => exactValue(medianCost(theirs, "ms")))],
   ] as const;
   const column = (text: string) => text.padStart(14);
   return [
     "",
-    `with ${growth.dimension}, ms`.padEnd(20) + growth.sizes.map((size) => column(formatSize(size))).join(""),
+    `ms by ${growth.dimension}`.padEnd(20) + growth.sizes.map((size) => column(formatSize(size))).join(""),
     ...programs.map(([program, timesMs]) => {
       const exponent = growthExponent(growth, timesMs);
       const figures = timesMs.map((ms) => column(ms === undefined ? "-" : formatRounded(ms))).join("");

@@ -189,7 +189,7 @@ class Simulation {
     for (const holder of holders) {
       for (const other of holders) {
         const viewsOverlap = memberNames(holder.view).some((name) => memberNames(other.view).includes(name));
-        assert.ok(viewsOverlap, `at ${this.now} both ${holder.name} and ${other.name} count a lease`);
+        assert.ok(viewsOverlap, `at ${this.now} both ${holder.name} and ${other.name} hold a lease`);
       }
     }
   }
