@@ -47,11 +47,7 @@ async function testLifecycle(machine: Machine, baseTree: string): Promise<void> 
   assert.match(await sh("crm --version"), /^crm \d+\.\d+\.\d+/);
   assert.match(await sh("ls /usr/lib/quorate/dist/bundles"), /^crm\.cjs$/m, "the command bundles are installed");
   assert.equal(await sh(CHECK_UNITS), "");
-  assert.equal(
-    await runningDaemon(machine),
-    "the daemon does not start without a configuration",
-    "it has no configuration yet",
-  );
+  assert.equal(await runningDaemon(machine), "", "the daemon does not start without a configuration");
 
   await sh(
     "cat >/etc/quorate/quorate.yaml",
