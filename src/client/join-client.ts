@@ -25,6 +25,7 @@ const RESPONSE_LIMITS = { maxBytes: 1024 * 1024, timeoutMs: 30_000 };
 
 export type JoinResponse = Exclude<JoinFrame, { kind: "request" }>;
 
+/** No connection to the member that issued the token could be established. */
 export class MemberUnreachable extends Error {}
 
 /**

@@ -18,8 +18,8 @@ import { type ClusterClient, NotConnected } from "./cluster-client.js";
 type Connect = () => Promise<ClusterClient>;
 
 /**
- * Sends a request, with retries, and returns its final result. Connection failures are returned as refusals.
- * `since` is the latest version of the configuration that the caller has seen.
+ * Sends a request, with retries, and returns its final result. Connection failures are returned as refusals. `since` is
+ * the latest version of the configuration that the caller has seen; the DC uses it to recognise a duplicate.
  */
 export async function submit(connect: Connect, request: Request, since: RevisionVersion): Promise<Response> {
   const id = randomBytes(9).toString("base64url");

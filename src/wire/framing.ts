@@ -8,6 +8,7 @@ export const MAX_FRAME_BYTES = 64 * 1024 * 1024;
 
 const LENGTH_BYTES = 4;
 
+/** Prepends the length to a payload. */
 export function frame(payload: Uint8Array): Buffer {
   const framed = Buffer.allocUnsafe(LENGTH_BYTES + payload.length);
   framed.writeUInt32BE(payload.length, 0);

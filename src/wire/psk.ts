@@ -44,6 +44,7 @@ export function pskClientAs(cluster: string, name: string, psk: Uint8Array): Con
   return pskClient(`${cluster}/${name}/${keyId(psk)}`, psk);
 }
 
+/** Parses `CLUSTER/NAME/KEY-ID`. Returns undefined if the text is malformed. */
 export function parseIdentity(text: string): PskIdentity | undefined {
   const [cluster, name, id, ...rest] = text.split("/");
   return cluster && name && id && rest.length === 0 ? { cluster, name, keyId: id } : undefined;

@@ -1,4 +1,4 @@
-/** Settings whose effect reaches beyond the object that holds them. Making one needs `write cib`. */
+/** Detects privileged settings, whose effect reaches beyond the object that holds them. They require `write cib`. */
 import { type AttributeSet, allResources, type Configuration, type Values } from "../cib/configuration.js";
 import { TRACE_DIRECTORY } from "../cib/options/tracing.js";
 import { isAclEnabled } from "./rules.js";

@@ -1,5 +1,5 @@
 /**
- * The part of a configuration that unprivileged readers see: what is needed to compute status and placement.
+ * The part of a configuration that unprivileged readers see: only the fields needed to compute status and placement.
  *
  * The result is built from allow-lists, so a field or option that is added later is hidden until listed here.
  */
@@ -67,7 +67,7 @@ export const publicConfiguration = memoize((configuration: Configuration): Confi
   };
 });
 
-/** The filter for permanent and transient node attributes. Those that a rule or constraint tests are public. */
+/** The filter for permanent and transient node attributes. Attributes that a rule or constraint tests are public. */
 export const publicAttributes = memoize((configuration: Configuration): Filter => {
   const levels = configuration.fencingTopology.map(({ targetAttribute }) => targetAttribute?.name);
   const names = new Set([...ATTRIBUTES, ...levels, ...testedAttributes(configuration)]);

@@ -4,6 +4,7 @@
  */
 import type { Millis } from "../model/duration.js";
 
+/** A bucket holds at most BURST tokens, and gains one every REFILL_MS. */
 const BURST = 10;
 const REFILL_MS: Millis = 3_600_000;
 
@@ -12,7 +13,7 @@ export class RefusalBudget {
 
   /**
    * Returns the message to journal, or undefined if the budget is used up. Callers whose name is not proven share one
-   * bucket. `now` is monotonic.
+   * bucket. `now` is monotonic time in milliseconds.
    */
   admit(caller: { readonly name: string; readonly isProven: boolean }, message: string, now: Millis) {
     const key = caller.isProven ? caller.name : "";

@@ -20,8 +20,8 @@ export function valueMask(values: Iterable<string>): Mask {
 }
 
 /**
- * Masks the revision's secrets and the parameters that are named like credentials. It keeps them out of logs and off
- * administrators' screens; protection from other users does not depend on it (projection.ts).
+ * Returns a function that masks the revision's secrets and the parameters that are named like credentials. Masking
+ * keeps them out of logs and off administrators' screens. Protection from other users comes from projection.ts instead.
  */
 export const credentialMask = memoize(({ configuration, secrets = {} }: Revision): Mask => {
   const values = Object.values(secrets).flatMap((each) => Object.values(each));

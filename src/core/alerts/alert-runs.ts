@@ -37,6 +37,7 @@ export interface AlertRun {
 }
 
 export interface AlertContext {
+  /** The time of the event, in milliseconds since 1970. */
   readonly time: number;
   /** The Quorate version. */
   readonly version: string;
@@ -55,6 +56,7 @@ const SUBJECTS: Readonly<Record<AlertEvent["kind"], AlertSubject>> = {
 const DEFAULT_SUBJECTS: readonly AlertSubject[] = ["nodes", "fencing", "resources"];
 const NO_RECIPIENT: AlertRecipient = { value: "", attributes: {}, meta: {} };
 
+/** Returns one agent invocation for each recipient of each enabled alert that selects the event. */
 export function alertRuns(alerts: readonly Alert[], event: AlertEvent, context: AlertContext): readonly AlertRun[] {
   const runs = alerts
     .filter((alert) => selects(alert, event))

@@ -10,7 +10,10 @@ export function isCliConstraint(constraint: Constraint): constraint is LocationC
   return constraint.kind === "location" && /^cli-(prefer|ban|standby)-/.test(constraint.id);
 }
 
-/** Creates a `cli-prefer` constraint if `score` is positive, and a `cli-ban` constraint otherwise. */
+/**
+ * Creates a `cli-prefer` constraint if `score` is positive, and a `cli-ban` constraint otherwise. `until` is the expiry
+ * time in ISO 8601 format.
+ */
 export function cliConstraint(
   resource: ResourceId,
   node: NodeName,

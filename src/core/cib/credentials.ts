@@ -39,6 +39,7 @@ export interface JoinTokenInfo {
 export interface JoinTokenRecord extends JoinTokenInfo {
   /** 32 hexadecimal digits. */
   readonly secret: string;
+  /** Milliseconds since 1970, by the DC's clock. */
   readonly created: number;
   /** The nodes in `usedBy` that have not been members yet. They may repeat their join. */
   readonly pending: readonly NodeName[];

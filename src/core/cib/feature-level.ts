@@ -22,7 +22,7 @@ export function supportedLevel(features: readonly Feature[] = FEATURES): number 
   return features.at(-1)?.level ?? BASE_FEATURE_LEVEL;
 }
 
-/** The feature with the highest level that a revision, or a draft of one, uses. Undefined if level 1 suffices. */
+/** The highest-level feature that a stored or proposed revision uses. Undefined if level 1 suffices. */
 export function newestFeatureUsed(revision: object, features: readonly Feature[] = FEATURES): Feature | undefined {
   return features.findLast(({ path }) => hasValueAt(revision, path));
 }

@@ -19,6 +19,7 @@ export interface IncomingMigration {
   readonly operations: readonly string[];
 }
 
+/** A migration that may have reached `node` without its records showing it. */
 export interface UnconfirmedMigration {
   readonly node: NodeName;
   /** The keys of the target's outdated records for the resource. */
@@ -64,7 +65,7 @@ export function arrivedDuringStop(
  * The unconfirmed migrations that a new view inherits. There are two cases:
  * - The source has since run another operation on the resource, such as a stop. The scheduler uses only that latest
  *   record, which does not show the migration.
- * - The target was probed before the resource arrived, and may have missed the order to probe again.
+ * - The target was probed before the resource arrived, and may have missed the request to probe again.
  */
 export function unconfirmedAtViewChange(nodes: Nodes): readonly UnconfirmedMigration[] {
   return Object.values(nodes).flatMap((source) => {

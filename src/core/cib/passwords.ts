@@ -32,6 +32,7 @@ export function restoreSecrets(configuration: Configuration, base: Configuration
 /** `owner` is the id of a resource, template or alert, followed by the set's index if the value is in a set. */
 type Replace = (owner: string, name: string, value: string) => string;
 
+/** Applies `replace` to every parameter of the resources, templates and alerts. */
 export function mapParams(configuration: Configuration, replace: Replace): Configuration {
   const { resources, templates, alerts } = configuration;
   return {

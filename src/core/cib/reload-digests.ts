@@ -12,10 +12,12 @@ const DIGEST_OPERATIONS = ["start", "migrate_from", "monitor"] as const;
 /** Operations whose digests are also outdated by a reload. */
 const ROLE_OPERATIONS = ["promote", "demote"] as const;
 
+/** Whether the record is a successful `reload-agent` operation. */
 export function isReload({ operation, outcome, rc }: OperationRecord): boolean {
   return operation === "reload-agent" && outcome === "complete" && rc === OcfRc.ok;
 }
 
+/** Copies the reload's digests to the record of the operation that started the resource, and clears the others. */
 export function applyReload(operations: Operations, reload: OperationRecord): Operations {
   const { resource, digest, restartDigest, restartNames } = reload;
   const keys = [...DIGEST_OPERATIONS, ...ROLE_OPERATIONS].map((operation) => operationKey(resource, operation, 0));

@@ -19,7 +19,7 @@ export interface RevisionVersion {
 export interface Revision {
   readonly version: RevisionVersion;
   readonly author: string;
-  /** Milliseconds since the epoch, by the clock of the DC that wrote the revision. */
+  /** Milliseconds since 1970, by the clock of the DC that wrote the revision. */
   readonly time: number;
   readonly comment: string;
   /** The lowest feature level that can store this revision (feature-level.ts). Absent means level 1. */

@@ -67,6 +67,7 @@ export function secretNames(configuration: Configuration, resource: ResourceId):
   return Object.keys(params).filter((name) => params[name] === SECRET_PLACEHOLDER);
 }
 
+/** Applies a change to one secret parameter. Returns the new configuration and any new secrets, or a refusal. */
 export function changeSecret(
   { configuration, secrets = {} }: ConfigurationWithSecrets,
   { resource, name, change, value }: SecretChange,

@@ -28,6 +28,7 @@ export const MAX_FENCING_RECORDS = 100;
 /** A retried request is recognised as a duplicate only while its id is among this many recent ones. */
 const KEPT_REQUEST_IDS = 100;
 
+/** Applies the changes in order. `self` is the local node, whose own operation records take precedence. */
 export function applyChanges(status: ClusterStatus, changes: readonly StatusChange[], self: NodeName): ClusterStatus {
   return changes.reduce((before, change) => applyChange(before, change, self), status);
 }
@@ -125,6 +126,7 @@ export type StatusChange =
   | { readonly kind: "leases"; readonly status?: LeaseStatus }
   | { readonly kind: "watchdog"; readonly node: NodeName; readonly watchdogMs: Millis };
 
+/** The changes that remove these attributes and operation records from a node's status. */
 export function clearingChanges(node: NodeName, { attributes, operations }: RecordsToClear): readonly StatusChange[] {
   return [
     ...(attributes.length > 0 ? [{ kind: "attributes" as const, node, set: {}, remove: attributes }] : []),

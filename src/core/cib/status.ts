@@ -33,7 +33,7 @@ export interface ClusterStatus {
 export interface LeaseStatus {
   /** True once the address leases of all absent nodes have expired. */
   readonly over: boolean;
-  /** The time by which all leases have certainly expired, on the DC's wall clock. */
+  /** The time by which all leases have certainly expired, in milliseconds since 1970 by the DC's clock. */
   readonly until: number;
 }
 
@@ -84,7 +84,7 @@ export interface NodeStatus {
   readonly operations: Readonly<Record<string, OperationRecord>>;
 }
 
-/** The grace period for an exited daemon to restart, on the DC's wall clock. */
+/** The grace period for an exited daemon to restart, in milliseconds since 1970 by the DC's clock. */
 export interface RestartGrace {
   readonly since: number;
   readonly until: number;
@@ -108,7 +108,7 @@ export interface OperationRecord {
   /** The exit code that the scheduler expected: 0, 7 (not running) or 8 (promoted). */
   readonly expectedRc: ExitCode;
   readonly exitReason: string;
-  /** When this exit code was first returned, on the node's wall clock. */
+  /** When this exit code was first returned, in milliseconds since 1970 by the node's clock. */
   readonly lastRcChange: number;
   readonly execMs: Millis;
   readonly queueMs: Millis;
@@ -137,9 +137,9 @@ export interface FencingRecord {
   readonly reason: string;
   /** For display: the attempts so far, any errors, and what happens next. */
   readonly progress: string;
-  /** Wall-clock time of completion, or of the request while it is pending. */
+  /** The time of completion, or of the request while it is pending, in milliseconds since 1970. */
   readonly time: number;
-  /** During watchdog fencing: the time by which the target has certainly reset, on the DC's wall clock. */
+  /** During watchdog fencing: the time by which the target has certainly reset, in milliseconds since 1970. */
   readonly until?: number;
   /** How long the device took, if fencing succeeded. */
   readonly tookMs?: Millis;

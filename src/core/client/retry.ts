@@ -21,7 +21,7 @@ export interface Submission {
   readonly id: string;
   /** A version of the configuration that the client saw before the first attempt. */
   readonly since: RevisionVersion;
-  /** Monotonic time from which no retry begins. */
+  /** The monotonic time in milliseconds after which no retry begins. */
   readonly retryUntil: number;
   /** The error of the first attempt that may have been applied. Absent if none can have been. */
   readonly uncertainError?: string;
@@ -39,6 +39,7 @@ export type RetryStep =
   /** Send `nextAttempt(submission)` after RETRY_PAUSE_MS. */
   | { readonly kind: "retry"; readonly submission: Submission };
 
+/** The request to send. A write that the DC deduplicates gets the submission's id. */
 export function nextAttempt({ request, id, since, uncertainError }: Submission): Request {
   if (!["revision", "status"].includes(REQUEST_CLASSES[request.kind])) return request;
   return { ...request, attempt: uncertainError === undefined ? { id } : { id, retrySince: since } };
@@ -51,7 +52,7 @@ export function responseTimeout({ kind }: Request): Millis | undefined {
 
 type Failure = Extract<AttemptResult, { kind: "refused" | "not-sent" | "no-answer" }>;
 
-/** Decides whether to retry after an attempt. `now` is monotonic time. */
+/** Decides whether to retry after an attempt. `now` is monotonic time in milliseconds. */
 export function afterAttempt(previous: Submission, result: AttemptResult, now: number): RetryStep {
   if (result.kind !== "refused" && result.kind !== "not-sent" && result.kind !== "no-answer") {
     return { kind: "finished", response: result };

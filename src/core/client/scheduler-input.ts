@@ -4,7 +4,7 @@ import { nodeIdsByName } from "../cib/membership-config.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { type ClusterSnapshot, leaseInput } from "../scheduler/snapshot.js";
 
-/** The result does not contain the values of secrets. `now` is wall-clock time. */
+/** The result does not contain the values of secrets. `now` is in milliseconds since 1970. */
 export function extractSchedulerInput(
   { revision, status, layout, quorate }: ClusterState,
   now: number,

@@ -211,6 +211,7 @@ function handlePowerCheck(
   return then(logged, (updated) => runNextAction(updated, resetCommand(attempt), env, now));
 }
 
+/** Continues an attempt whose fencing delay has elapsed. */
 export function handleDelayExpired(
   state: FencerState,
   attempt: FencingAttempt,

@@ -44,6 +44,7 @@ export function runOrQueueCommand(
   );
 }
 
+/** Whether attempts on other targets have used up the device's `pcmk_action_limit`. */
 export function isBusy({ attempts }: FencerState, attempt: FencingAttempt, device: FenceDevice): boolean {
   const others = Object.values(attempts).filter(
     ({ request, phase }) =>

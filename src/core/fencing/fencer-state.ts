@@ -1,4 +1,4 @@
-/** The fencer's state, inputs and effects. */
+/** The fencer's state, inputs and effects. Points in time are monotonic and in milliseconds. */
 
 import type { Configuration } from "../cib/configuration.js";
 import type { ClusterStatus, FencingAction, FencingRecord } from "../cib/status.js";
@@ -132,7 +132,7 @@ export function withAttempt(state: FencerState, attempt: FencingAttempt): Fencer
   return { ...state, attempts: { ...state.attempts, [attempt.request.target]: attempt } };
 }
 
-/** Runs `more` on the state of `result` and concatenates the effects. */
+/** Runs `nextStep` on the state of `result` and concatenates the effects. */
 export function then(result: FencerStep, more: (state: FencerState) => FencerStep): FencerStep {
   const next = more(result.state);
   return { state: next.state, effects: [...result.effects, ...next.effects] };

@@ -59,7 +59,7 @@ function handleInput(state: FencerState, input: FencerInput, env: FencerEnvironm
   }
 }
 
-/** The monotonic time at which the fencer next needs a `time` input, or Infinity. */
+/** The monotonic time in milliseconds at which the fencer next needs a `time` input, or Infinity. */
 export function fencerDeadline(state: FencerState): number {
   const deadlines = Object.values(state.attempts).flatMap(({ phase }) => ("until" in phase ? [phase.until] : []));
   return Math.min(Number.POSITIVE_INFINITY, ...deadlines);
@@ -70,7 +70,7 @@ export function resetFencer(state: FencerState): FencerState {
   return { ...newFencer(state.randomSeed), nextId: state.nextId };
 }
 
-/** The next monotonic time at which a retry backoff ends, or Infinity. */
+/** The next monotonic time in milliseconds at which a retry backoff ends, or Infinity. */
 export function nextRetryTime(state: FencerState, now: number): number {
   const later = Object.values(state.retryState)
     .map((retry) => retry.notBefore)

@@ -184,7 +184,7 @@ function fencingRecord(
   return tookMs === undefined ? record : { ...record, tookMs };
 }
 
-/** The duration of the confirming action. A power check is not an action and has none. */
+/** The duration of the confirming action in milliseconds. A power check is not an action and has none. */
 function actionDuration({ phase }: FencingAttempt, { mono }: Now): number | undefined {
   return phase.kind === "running" && phase.command.kind !== "power-check" ? mono - phase.since : undefined;
 }

@@ -2,13 +2,14 @@
  * Decides which node fences first when two nodes lose contact and both may act (`two_node`, or
  * `no-quorum-policy=ignore`).
  *
- * In: what both nodes knew before they lost contact. Out: this node's delay, which always differs from the peer's.
+ * In: the state that both nodes knew before they lost contact. Out: this node's delay, which always differs from the
+ * peer's.
  * Never: a delay is added to one that an administrator configured, except by the last rule below.
  *
  * - The busier node goes first: compare the sum of resource priorities, then the number of resources.
- * - Delays are multiples of a step. A step is one token, by which the nodes may differ in detecting the split, plus the
- *   time for the peer's fencing to take effect: twice the last measured duration, at most 2 s. If the nodes disagree on
- *   which is busier (a resource was moving), their delays still differ by at least one step.
+ * - Delays are multiples of a step. A step is one token timeout, by which the nodes may differ in detecting the split,
+ *   plus the time for the peer's fencing to take effect: twice the last measured duration, at most 2 s. If the nodes
+ *   disagree on which is busier (a resource was moving), their delays still differ by at least one step.
  * - A node with no carrier on any link cannot tell whether the peer is down. Regardless of configured delays it waits
  *   for `stonith-timeout`, by which time a healthy peer has fenced it.
  */
@@ -49,6 +50,7 @@ const TYPICAL_FENCING_MS = 2000;
 /** Steps to wait, indexed by [lower id, higher id]. Two nodes never get the same value, even if they disagree. */
 const DELAY_STEPS = { ahead: [0, 1], behind: [2, 1] } as const;
 
+/** The delays that this node must add up and wait for before it fences the peer. Empty if it may fence at once. */
 export function raceDelay({
   own,
   other,

@@ -37,10 +37,10 @@ import { type Cause, cause } from "../model/trace.js";
 /** The device name in fencing records, as in Pacemaker. */
 export const WATCHDOG = "watchdog";
 
-/** The membership lease in tokens: long enough for a heartbeat round trip and several lost heartbeats. */
+/** The membership lease in token timeouts: long enough for a heartbeat round trip and several lost heartbeats. */
 const LEASE_TOKENS = 1.5;
 const CLOCK_DRIFT_FACTOR = 1.05;
-/** The device must outlast a view change, which takes up to three tokens and renews no leases. */
+/** The device must outlast a view change, which takes up to three token timeouts and renews no leases. */
 const MIN_DEVICE_TIMEOUT_TOKENS = 4;
 
 export interface WatchdogTiming {

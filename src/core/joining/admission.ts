@@ -28,7 +28,7 @@ export function admitNode(membership: MembershipConfig, { node, addresses }: Joi
   return { kind: "refused", code: "already-exists", message };
 }
 
-/** A third node ends `two_node`, and with it `wait_for_all`: after a power failure, two of three nodes suffice. */
+/** A third node turns off `two_node` and `wait_for_all`, so that two of three nodes can start after a power failure. */
 function disableTwoNode({ quorum }: MembershipConfig): readonly MembershipEdit[] {
   return quorum.twoNode ? [{ kind: "quorum", set: { two_node: "false", wait_for_all: "false" }, remove: [] }] : [];
 }

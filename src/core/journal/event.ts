@@ -68,6 +68,7 @@ export type JournalEvent =
       readonly version: RevisionVersion;
       readonly author: string;
       readonly comment: string;
+      /** When the revision was written, in milliseconds since 1970. */
       readonly time: number;
       /** The revision was written on the losing side of a partition. It stays in the history but is not applied. */
       readonly orphaned: boolean;

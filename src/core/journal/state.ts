@@ -16,7 +16,7 @@ export interface JournalState {
   readonly quorate: boolean;
   /** The entries whose write to disk has not started. */
   readonly unwritten: readonly JournalEntry[];
-  /** Monotonic time of the last write. */
+  /** Monotonic time of the last write, in milliseconds. */
   readonly writtenAt: number;
   /** The links whose failure was recorded, so that their recovery is recorded too. */
   readonly downLinks: readonly string[];
@@ -44,7 +44,7 @@ export interface JournalWriter {
   readonly nextNumber: number;
   /** The entries that have not been sent to the members yet. */
   readonly unsent: readonly JournalEntry[];
-  /** Monotonic time of the last send. */
+  /** Monotonic time of the last send, in milliseconds. */
   readonly sentAt: number;
   /** The `decided` entry of the running transition. */
   readonly transition?: EntryId;
@@ -79,7 +79,7 @@ export function newJournal(entries: readonly JournalEntry[], notes: readonly Jou
   };
 }
 
-/** Answers a `get-journal` request. */
+/** Answers a `get-journal` request: the newest `limit` entries at or after `since` (milliseconds since 1970). */
 export function newestEntries(
   { entries }: Pick<JournalState, "entries">,
   { since = 0, limit = KEPT_ENTRIES }: { readonly since?: number; readonly limit?: number },

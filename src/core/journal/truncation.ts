@@ -10,7 +10,9 @@ export interface TextLimits {
   readonly names: number;
 }
 
+/** The limits for requests that passed the access check. */
 export const PERMITTED_LIMITS: TextLimits = { text: 2000, name: 255, names: 32 };
+/** The limits for denied requests, which any local user can cause. */
 export const DENIED_LIMITS: TextLimits = { text: 200, name: 64, names: 4 };
 
 export function truncate(text: string, length: number): string {

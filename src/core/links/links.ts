@@ -34,6 +34,7 @@ const RECOVERY_ROUNDS = HEARTBEATS_PER_TOKEN;
 /** The fraction of the heartbeat interval that must pass before a new round starts. */
 const MIN_ROUND_FRACTION = 0.95;
 
+/** A round so long ago that every timeout has expired. */
 const NEVER = -PEER_TIMEOUT_ROUNDS;
 
 export interface LinksState {
@@ -43,7 +44,7 @@ export interface LinksState {
   /** The number of heartbeats that this node has sent. */
   readonly sent: number;
   readonly round: number;
-  /** Monotonic time at which the round began. */
+  /** Monotonic time in milliseconds at which the round began. */
   readonly roundAt: number;
   /** Each peer's index in the arrays below. */
   readonly ranks: Readonly<Record<NodeName, number>>;
@@ -70,8 +71,9 @@ interface PeerLinks {
   /** The numbers of the links on which the peer does not receive this node's heartbeats. */
   readonly downAtPeer: readonly number[];
   readonly up: readonly boolean[];
-  /** The wall-clock time at which `up` last changed. */
+  /** When `up` last changed, in milliseconds since 1970. */
   readonly since: readonly number[];
+  /** The links that carry messages, preferred first. */
   readonly route: readonly number[];
 }
 
@@ -106,7 +108,7 @@ function updateState(state: LinksState, changes: Partial<LinksState>): LinksStat
   return Object.assign(copy, changes);
 }
 
-/** `mono` and `wall` are the current time. All links are down until a heartbeat arrives. */
+/** `mono` and `wall` are the current time in milliseconds (see `Now`). All links are down until a heartbeat arrives. */
 export function createLinks(self: NodeName, config: MembershipConfig, mono: number, wall: number): LinksState {
   const count = linkCount(config);
   const names = sortedKeys(config.nodes).filter((name) => name !== self);

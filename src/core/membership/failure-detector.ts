@@ -257,7 +257,7 @@ function reachablePeers(state: MembershipState, now: number): readonly Member[] 
   return sameMembers(reachable, state.reachable) ? state.reachable : reachable;
 }
 
-/** `now` is monotonic time, and `silence` the longest accepted time since a heartbeat, both in milliseconds. */
+/** The reachable peers whose last heartbeat is less than `maxSilenceMs` old. */
 export function reachableWithin(state: MembershipState, now: number, silence: number): readonly Member[] {
   return state.reachable.filter(({ node }) => silenceMs(state, node, now) < silence);
 }

@@ -84,7 +84,7 @@ const ISOLATION_TOKENS = 1;
 /** How long a node without a view waits for the coordinator's proposal before it forms a view of its own. */
 const COORDINATOR_TIMEOUT_TOKENS = 2;
 
-/** `epoch` is the highest epoch that was persisted before this start. `now` is monotonic time, as throughout. */
+/** `epoch` is the highest epoch that was persisted before this start. Every `now` is monotonic milliseconds. */
 export function createMembership(settings: MembershipSettings, epoch: number, now: number): MembershipState {
   const roster = buildRoster(settings);
   return {
@@ -158,7 +158,7 @@ export function stepMembership(state: MembershipState, input: MembershipInput, n
   }
 }
 
-/** The time at which the state machine next needs a `time` input. */
+/** The monotonic time in milliseconds at which the state machine next needs a `time` input. */
 export function membershipDeadline(state: MembershipState): number {
   if (state.left) return Number.POSITIVE_INFINITY;
   let deadline = Math.min(state.nextHeartbeatAt, state.reviewAt, state.nextTimeoutAt);

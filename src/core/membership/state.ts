@@ -1,4 +1,9 @@
-/** The state, inputs and effects of the membership state machine, and shared helpers. Times are monotonic. */
+/**
+ * The state, inputs and effects of the membership state machine, and shared helpers.
+ *
+ * Points in time are monotonic and in milliseconds. A "token" is the token timeout (`tokenMs`), as in corosync. A node
+ * is "acting" while it may work in its installed view. A "review" re-evaluates timeouts and proposals.
+ */
 
 import { compareNames, type NodeName, sortedKeys } from "../model/names.js";
 import type { Step } from "../model/step.js";
@@ -92,6 +97,7 @@ export interface MembershipState {
   readonly highestEpoch: number;
   /** The last installed view. */
   readonly view: View | undefined;
+  /** This node may work in `view`. False from the start of a view change until the next view is installed. */
   readonly acting: boolean;
   /** False if the last attempt to persist an epoch failed. */
   readonly eligible: boolean;
@@ -120,7 +126,9 @@ export interface MembershipState {
   readonly graceUntil: number;
   /** Since when this node has had neither an active view nor a view change in progress. */
   readonly idleSince: number;
+  /** Consecutive rejected proposals, which determine the backoff. */
   readonly failures: number;
+  /** The end of the backoff: no view is proposed before this time. */
   readonly notBefore: number;
   /** Peers that did not answer a proposal in time, and until when proposals omit them. */
   readonly skippedUntil: Readonly<Record<NodeName, number>>;
@@ -133,14 +141,16 @@ export interface MembershipState {
   readonly persistingIncarnation: boolean;
   /** The incarnation of a second daemon with this node's name, kept so that the error is logged once. */
   readonly duplicateIncarnation: number | undefined;
+  /** When the last review ran, and when the next one is due. */
   readonly reviewedAt: number;
   readonly reviewAt: number;
+  /** This node has left the cluster or is restarting, and ignores all further input. */
   readonly left: boolean;
 }
 
 /**
- * Copies the state with changes. This runs for every heartbeat, and the explicit field list is ten times faster than `{
- * ...state }`, which V8 stops optimizing once states are created in many places.
+ * Copies the state with changes. This runs for every heartbeat, and the explicit field list is ten times faster than an
+ * object spread, which V8 stops optimizing once states are created in many places.
  */
 export function updateState(state: MembershipState, changes: Partial<MembershipState>): MembershipState {
   const copy: MembershipState = {
@@ -274,6 +284,7 @@ export function scheduleReview(state: MembershipState, at: number): MembershipSt
   return at < state.reviewAt ? updateState(state, { reviewAt: at }) : state;
 }
 
+/** Stops acting in the current view, and logs the given event as the reason. */
 export function stopActing(
   state: MembershipState,
   { name, fields, text: reason }: Omit<TraceEvent, "level">,
@@ -288,7 +299,7 @@ export function trace(level: TraceLevel, name: TraceName, fields: TraceFields, t
   return { kind: "trace", event: { name, level, fields, text } };
 }
 
-/** Runs `more` on the state of `result` and concatenates the effects. */
+/** Runs `nextStep` on the state of `result` and concatenates the effects. */
 export function then(result: MembershipStep, more: (state: MembershipState) => MembershipStep): MembershipStep {
   const next = more(result.state);
   if (result.effects.length === 0) return next;

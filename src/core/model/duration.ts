@@ -1,6 +1,7 @@
 /** Parses and formats durations: `20s`, `500ms`, `2min`, `1h`, ISO 8601 (`PT10S`), or a bare number of seconds. */
 import { DAY, fixedLength, parseIsoDuration } from "./iso8601.js";
 
+/** A duration or a point in time, in milliseconds. */
 export type Millis = number;
 
 const UNITS: Readonly<Record<string, number>> = {

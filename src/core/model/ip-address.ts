@@ -8,7 +8,7 @@ export interface IpAddress {
   readonly canonical: string;
 }
 
-/** Undefined for anything else, also for an address with a prefix length (`/24`) or an interface (`%eth0`). */
+/** Parses an IPv4 or IPv6 address. Undefined if it is malformed or has a prefix length (`/24`) or zone (`%eth0`). */
 export function parseIpAddress(text: string): IpAddress | undefined {
   if (isIpv4(text)) return { family: 4, canonical: text };
   const groups = ipv6Groups(text);

@@ -1,7 +1,8 @@
 /** The error with which the cluster rejects a request. */
 
 /**
- * Each code has a CLI exit status. All but `outcome-unknown` mean that this attempt was not and will not be applied.
+ * All codes except `outcome-unknown` mean that this attempt was not and will not be applied. The numbers are the
+ * corresponding exit codes of the command-line tools.
  */
 export type RefusalCode =
   | "outcome-unknown" // 112

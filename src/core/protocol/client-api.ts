@@ -75,7 +75,7 @@ export type RequestBody =
   /** Returns the `ClusterState` that the status tools display. */
   | { readonly kind: "get-state" }
   | { readonly kind: "get-history" }
-  /** Returns the newest `limit` entries of this node's journal that are not older than `since` (wall clock). */
+  /** Returns the newest `limit` entries of this node's journal at or after `since` (milliseconds since 1970). */
   | { readonly kind: "get-journal"; readonly since?: number; readonly limit?: number }
   /**
    * Replaces the whole configuration. If `base` is given, fails when the configuration has changed since that version.

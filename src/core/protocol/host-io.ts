@@ -53,7 +53,7 @@ export type NodeInput =
   | { readonly kind: "scheduler-finished"; readonly correlationId: number; readonly result: SchedulerResult }
   /** Completes the watchdog action `open`. `error` is present if it failed. */
   | { readonly kind: "watchdog-opened"; readonly error?: string }
-  /** Completes the `query-witness` effect with the same question number. */
+  /** Completes the `query-witness` effect whose request has this `number`. */
   | { readonly kind: "witness-query-finished"; readonly number: number; readonly outcome: WitnessQueryOutcome }
   /** The main process of a running resource has exited, so the resource must be monitored immediately. */
   | { readonly kind: "process-exited"; readonly resource: ResourceId }

@@ -36,7 +36,7 @@ export interface QuorumResult {
   readonly need: number;
   /** As in `2 of 3 votes` or `1 of 2 votes (two_node)`. */
   readonly note: string;
-  /** The same as `note` in codes, for trace events: the count and the rules that applied, as in `1/2`, `two_node`. */
+  /** A machine-readable form of `note` for trace events: the count and the rules that applied (`1/2`, `two_node`). */
   readonly codes: readonly string[];
 }
 

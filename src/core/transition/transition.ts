@@ -16,6 +16,7 @@ export interface Transition {
   readonly graph: TransitionGraph;
   /** Treat as immutable: copy it before changing it. */
   readonly progress: Progress;
+  /** The graph has actions that still run after an abort (clone notifications). */
   readonly hasUrgent: boolean;
   /** The reason for the abort, if the transition was aborted. */
   readonly aborted?: string;

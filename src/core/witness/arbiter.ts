@@ -79,15 +79,15 @@ export type ArbiterEffect =
   | { readonly kind: "answer"; readonly cluster: string; readonly node: NodeName; readonly answer: WitnessResponse }
   | { readonly kind: "trace"; readonly cluster: string; readonly event: TraceEvent };
 
-/** A node counts as alive if its last request is more recent than this. */
+/** A node counts as alive if its last request is less than this many token timeouts old. */
 const LIVENESS_TOKENS = 0.6;
-/** How long a request is deferred in case a preferred partition also asks. */
+/** How long a request is deferred, in token timeouts, in case a preferred partition also asks. */
 const RIVAL_WAIT_TOKENS = 0.5;
-/** Far more than the number of views that can follow each other within one lease. */
+/** An upper bound on stored leases, far above the number of views that can follow each other within one lease. */
 const MAX_LEASES = 64;
 /** Silent nodes are removed after this long, which bounds the state that a client with the key can leave behind. */
 const NODE_EXPIRY_TOKENS = 10;
-/** Far more than any cluster has. */
+/** An upper bound on stored nodes, far above the size of any real cluster. */
 const MAX_NODES = 256;
 
 export function createArbiter(longestLeaseMs: Millis, oldest: MinRevisions, now: Millis): ArbiterState {

@@ -24,6 +24,7 @@ import type { WitnessRequest, WitnessResponse } from "./messages.js";
 export interface WitnessClientState {
   /** The sequence number of the last request. */
   readonly number: number;
+  /** Monotonic time at which the next request is due. */
   readonly nextAt: Millis;
   /** Address and port of the witness. */
   readonly endpoint?: string;
@@ -112,6 +113,7 @@ export function awaitsVotes(
   return undecided && now < verdictDeadline(state, tokenMs);
 }
 
+/** The monotonic time at which the client next needs a `tick` input, or Infinity. */
 export function witnessClientDeadline(
   state: WitnessClientState,
   { witness, tokenMs }: WitnessClientEnvironment,
@@ -170,6 +172,7 @@ function dropStaleState(
   return { ...rest, ...leased, ...(view ? { wanted: { ...requestSubject(view, change), since: now } } : {}) };
 }
 
+/** The view that a request asks votes for, and the revision that the witness must persist. */
 interface RequestSubject {
   readonly view?: ViewId;
   readonly change?: RevisionVersion;

@@ -62,7 +62,7 @@ const statusChange = union<StatusChange>({
   leases: { status: optional(leaseStatus) },
 });
 
-/** The messages that peers really send; see `peerMessage` for the others. */
+/** The messages that peers send. The two excluded kinds are produced only by decoding (see `peerMessage`). */
 export type SentMessage = Exclude<PeerMessage, { kind: "unreadable-revision" | "unreadable-request" }>;
 
 const sentMessage = union<SentMessage>({

@@ -1,6 +1,5 @@
 /**
- * Parses the permissions of an ACL role, such as `write meta:vip:target-role`, `read cib` or `deny
- * xpath://nvpair[@name='password']`.
+ * Parses the permissions of an ACL role, such as `write meta:vip:target-role`, `read cib` or `deny xpath://nvpair`.
  *
  * A permission selects CIB elements with an XPath. The short forms, from crmsh's manual ("role"), expand to one.
  */

@@ -228,6 +228,7 @@ function clearPins(configuration: Configuration, edit: Extract<Edit, { kind: "cl
   return editSucceeded({ ...configuration, constraints }, message);
 }
 
+/** A single change to the configuration, as a client requests it. */
 export type Edit =
   | {
       readonly kind: "property";
@@ -276,7 +277,10 @@ export type Edit =
       /** Limits the constraint to the promoted role. */
       readonly role?: "Promoted";
     }
-  /** Removes those constraints: all, or only the ones for `node` or expired by `expiredBy` (wall clock). */
+  /**
+   * Removes `cli-prefer` and `cli-ban` constraints: all of them, or only those for `node`, or only those that had
+   * expired at `expiredBy` (milliseconds since 1970).
+   */
   | {
       readonly kind: "clear-locations";
       readonly resource: ResourceId;

@@ -75,7 +75,7 @@ function rewriteConstraint(constraint: Constraint, rename: Renaming): Constraint
   }
 }
 
-/** Overwrites fields of `whole`. Returns undefined if any new value is undefined. */
+/** Overwrites fields of `target`. Returns undefined if any new value is undefined. */
 function assignAll<T extends object, P extends Partial<{ [K in keyof T]: T[K] | undefined }>>(
   fields: P,
   target: T,

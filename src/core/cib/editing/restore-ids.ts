@@ -13,6 +13,7 @@ import type {
 } from "../configuration.js";
 import { allResources, formatLevelTarget } from "../configuration.js";
 
+/** Returns `configuration` with each element that differs from `base` only in omitted ids replaced by the original. */
 export function restoreIds(configuration: Configuration, base: Configuration): Configuration {
   const { templates, alerts } = configuration;
   const known = new Map(allResources(base).map((resource) => [resource.id, resource]));

@@ -80,7 +80,10 @@ export function writtenValue(spec: OptionSpec, values: Values): string | undefin
   return name === undefined ? undefined : values[name];
 }
 
-/** The typed value of an option. An invalid value, which an earlier release may have stored, counts as the default. */
+/**
+ * The typed value of an option; durations are milliseconds. An invalid value, which an earlier release may have stored,
+ * counts as the default.
+ */
 export function readOption<Spec extends OptionSpec, Name extends Spec["name"]>(
   table: readonly Spec[],
   values: Values,
@@ -95,6 +98,7 @@ export function readOption<Spec extends OptionSpec, Name extends Spec["name"]>(
   return (value ?? (defaultValue === "" ? undefined : parseValue(kind, defaultValue))) as OptionValue<Spec, Name>;
 }
 
+/** Returns why `text` is not a valid value of this type, or undefined if it is valid. */
 export function checkValue(value: ValueKind, text: string): ValueProblem | undefined {
   return parseValue(value, text) === undefined
     ? { expected: describeExpected(value), ...hintFor(value, text) }

@@ -14,6 +14,7 @@ export interface Issue {
   readonly unsupported?: true;
 }
 
+/** Collects the issues that validation finds. */
 export class Issues {
   readonly list: Issue[] = [];
 

@@ -19,7 +19,7 @@ export const LIMITS = {
   nameLength: 255,
   /** Linux refuses to start a program with an environment variable above 128 KiB. */
   valueBytes: 64 * KIB,
-  /** One primitive with all that it inherits, which becomes the environment of its agent. */
+  /** One primitive with everything that it inherits, which becomes the environment of its agent. */
   resourceBytes: 512 * KIB,
   /** The sum of `resourceBytes` over all instances: a transition carries the parameters in every action. */
   expandedBytes: 16 * MIB,
@@ -41,6 +41,7 @@ export const LIMITS = {
 /** Approximates the tags and lengths that an encoding adds to each value. */
 const VALUE_OVERHEAD = 4;
 
+/** The length of the text in bytes when encoded as UTF-8. */
 export function utf8Length(text: string): number {
   let bytes = text.length;
   for (let index = 0; index < text.length; index++) {
@@ -86,6 +87,7 @@ export function limitIssues(configuration: Configuration, nodeCount: number): re
   return issues.list;
 }
 
+/** Reports an error if `actual` exceeds `limit`. `subject` completes the phrase "too many ...". */
 type Check = (path: readonly string[], subject: string, actual: number, limit: number) => void;
 
 function checkResources(check: Check, configuration: Configuration, nodeCount: number): void {

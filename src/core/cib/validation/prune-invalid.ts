@@ -24,6 +24,7 @@ export interface PruneResult {
   readonly removed: readonly Issue[];
 }
 
+/** Removes invalid elements until the configuration is valid or a pass makes no progress. */
 export function pruneInvalid(configuration: Configuration, context: ValidationContext): PruneResult {
   const removed: Issue[] = [];
   let remaining = configuration;

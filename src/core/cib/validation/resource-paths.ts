@@ -1,3 +1,4 @@
+/** Lists resources with their paths in the cluster YAML document, for use in validation issues. */
 import type { Clone, Configuration, Resource } from "../configuration.js";
 import type { Path } from "../path.js";
 
