@@ -56,7 +56,7 @@ export class ClusterClient {
     socket.on("data", (chunk: Buffer) => this.read(chunk));
     socket.on("error", (error) => this.disconnect(`lost the connection to the daemon at ${path}: ${error.message}`));
     socket.on("close", () => this.disconnect(`the daemon at ${path} closed the connection; it may be shutting down`));
-    this.send({ kind: "hello", ...PROTOCOL, user: userName(), proof: createProof(path) });
+    this.send({ kind: "hello", ...PROTOCOL, user: userName(), proof: createProofDirectory(path) });
   }
 
   /** Throws NotConnected. */
@@ -265,11 +265,11 @@ function errorCode(error: unknown): string | undefined {
 /**
  * Creates the proof directory and returns its name, or "" on failure. Readers need a proof only if ACLs are enabled.
  */
-function createProof(socket: string): string {
+function createProofDirectory(socketFile: string): string {
   const proof = randomUUID();
   const isCreated = PROOF_DIRECTORIES.some((directory) => {
     try {
-      mkdirSync(join(dirname(socket), directory, proof), { mode: 0o700 });
+      mkdirSync(join(dirname(socketFile), directory, proof), { mode: 0o700 });
       return true;
     } catch {
       return false;

@@ -35,11 +35,11 @@ export class MemberUnreachable extends Error {}
 export async function requestJoin(token: JoinToken, joiningNode: JoiningNode): Promise<JoinResponse> {
   const errors: string[] = [];
   for (const [link, address] of token.addresses.entries()) {
-    const from = joiningNode.addresses[link];
+    const localAddress = joiningNode.addresses[link];
     const socket =
-      from === undefined
+      localAddress === undefined
         ? undefined
-        : await connectToMember(token, address, from).catch((error: Error) => {
+        : await connectToMember(token, address, localAddress).catch((error: Error) => {
             errors.push(`${address}: ${error.message}`);
           });
     if (socket) return sendJoinRequest(socket, joiningNode);
@@ -81,8 +81,8 @@ function connectToMember(token: JoinToken, host: string, localAddress: string): 
     });
     socket.on("error", (error: NodeJS.ErrnoException) => {
       clearTimeout(timeout);
-      const rejected = `the token is unknown, expired or revoked (${NEW_TOKEN_HINT})`;
-      reject(error.code?.startsWith("ERR_SSL_") ? new Error(rejected) : error);
+      const rejectionMessage = `the token is unknown, expired or revoked (${NEW_TOKEN_HINT})`;
+      reject(error.code?.startsWith("ERR_SSL_") ? new Error(rejectionMessage) : error);
     });
   });
 }

@@ -25,14 +25,14 @@ export async function submit(connect: Connect, request: Request, since: Revision
   const id = randomBytes(9).toString("base64url");
   let submission: Submission = { request, id, since, retryUntil: performance.now() + RETRY_WINDOW_MS };
   for (;;) {
-    const step = afterAttempt(submission, await attempt(connect, nextAttempt(submission)), performance.now());
+    const step = afterAttempt(submission, await sendAttempt(connect, nextAttempt(submission)), performance.now());
     if (step.kind === "finished") return step.response;
     submission = step.submission;
     await delay(RETRY_PAUSE_MS);
   }
 }
 
-async function attempt(connect: Connect, request: Request): Promise<AttemptResult> {
+async function sendAttempt(connect: Connect, request: Request): Promise<AttemptResult> {
   let client: ClusterClient | undefined;
   try {
     client = await connect();

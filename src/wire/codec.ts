@@ -32,19 +32,19 @@ export interface Codec<T> {
   readonly fromWire: (wire: unknown) => T;
 }
 
-export type Fields<T> = { readonly [K in keyof T]-?: Codec<T[K]> };
+export type FieldCodecs<T> = { readonly [K in keyof T]-?: Codec<T[K]> };
 type WireObject = Readonly<Record<string, unknown>>;
 
 /** Any string. An absent field is decoded as "", because protobuf omits empty strings. */
 export const text: Codec<string> = {
   toWire: (value) => value,
-  fromWire: (wire) => (wire === undefined || wire === null ? "" : expect(wire, isString, "a string")),
+  fromWire: (wire) => (wire === undefined || wire === null ? "" : expectType(wire, isString, "a string")),
 };
 
 /** A non-empty string, such as a node name. */
 export const name: Codec<string> = {
   toWire: (value) => value,
-  fromWire: (wire) => expect(wire, (value): value is string => isString(value) && value !== "", "a name"),
+  fromWire: (wire) => expectType(wire, (value): value is string => isString(value) && value !== "", "a name"),
 };
 
 export const flag: Codec<boolean> = {
@@ -55,18 +55,18 @@ export const flag: Codec<boolean> = {
 /** Any finite number, such as a score or a duration. */
 export const number: Codec<number> = {
   toWire: (value) => value,
-  fromWire: (wire) => expect(wire ?? 0, isFiniteNumber, "a finite number"),
+  fromWire: (wire) => expectType(wire ?? 0, isFiniteNumber, "a finite number"),
 };
 
 /** A non-negative safe integer, such as an epoch or a sequence number. */
 export const count: Codec<number> = {
   toWire: (value) => value,
-  fromWire: (wire) => expect(wire ?? 0, isCount, "a non-negative integer"),
+  fromWire: (wire) => expectType(wire ?? 0, isCount, "a non-negative integer"),
 };
 
 export const bytes: Codec<Uint8Array> = {
   toWire: (value) => value,
-  fromWire: (wire) => expect(wire ?? new Uint8Array(), (value) => value instanceof Uint8Array, "bytes"),
+  fromWire: (wire) => expectType(wire ?? new Uint8Array(), (value) => value instanceof Uint8Array, "bytes"),
 };
 
 /**
@@ -117,7 +117,7 @@ export function list<T>(codec: Codec<T>): Codec<readonly T[]> {
 export function optionalItems<T>(codec: Codec<T>): Codec<T | undefined> {
   return optional({
     toWire: (items) => ({ items: codec.toWire(items) }),
-    fromWire: (wire) => decodeField(expect(wire, isObject, "a message"), "items", codec),
+    fromWire: (wire) => decodeField(expectType(wire, isObject, "a message"), "items", codec),
   });
 }
 
@@ -136,7 +136,7 @@ export function dictionary<T>(codec: Codec<T>): Codec<Readonly<Record<string, T>
 }
 
 /** An object with fixed fields, encoded as a message with fields of the same names. */
-export function record<T extends object>(fields: Fields<T>): Codec<T> {
+export function record<T extends object>(fields: FieldCodecs<T>): Codec<T> {
   const codecs = Object.entries(fields) as [string, Codec<unknown>][];
   return {
     toWire: (value) => {
@@ -148,7 +148,7 @@ export function record<T extends object>(fields: Fields<T>): Codec<T> {
       return wire;
     },
     fromWire: (wire) => {
-      const source = expect(wire, isObject, "a message");
+      const source = expectType(wire, isObject, "a message");
       if (strictMode) rejectUnknownFields(source, fields);
       const value: Record<string, unknown> = {};
       for (const [field, codec] of codecs) {
@@ -189,13 +189,13 @@ function rejectUnknownFields(source: WireObject, fields: object): void {
   }
 }
 
-type Variants<T extends { kind: string }> = {
-  readonly [K in T["kind"]]: Fields<Omit<Extract<T, { kind: K }>, "kind">>;
+type VariantCodecs<T extends { kind: string }> = {
+  readonly [K in T["kind"]]: FieldCodecs<Omit<Extract<T, { kind: K }>, "kind">>;
 };
 
 /** A union discriminated by `kind`, encoded as a oneof. The kind `write-revision` is the member `writeRevision`. */
-export function union<T extends { readonly kind: string }>(variants: Variants<T>): Codec<T> {
-  const members = (Object.entries(variants) as [string, Fields<object>][]).map(([kind, fields]) => {
+export function union<T extends { readonly kind: string }>(variants: VariantCodecs<T>): Codec<T> {
+  const members = (Object.entries(variants) as [string, FieldCodecs<object>][]).map(([kind, fields]) => {
     return { kind, field: camelCase(kind), codec: record<object>(fields) };
   });
   const byKind = new Map(members.map((member) => [member.kind, member]));
@@ -206,7 +206,7 @@ export function union<T extends { readonly kind: string }>(variants: Variants<T>
       return { [member.field]: member.codec.toWire(value) };
     },
     fromWire: (wire) => {
-      const source = expect(wire, isObject, "a message");
+      const source = expectType(wire, isObject, "a message");
       const present = members.filter(({ field }) => Object.hasOwn(source, field) && source[field] != null);
       const [member] = present;
       if (!member || present.length > 1) throw new DecodeError(member ? "more than one kind" : "unknown kind");
@@ -218,7 +218,7 @@ export function union<T extends { readonly kind: string }>(variants: Variants<T>
 /** One variant of a union, in a position where no other can occur. Its `kind` is not encoded. */
 export function variant<T extends { readonly kind: string }>(
   kind: T["kind"],
-  fields: Fields<Omit<T, "kind">>,
+  fields: FieldCodecs<Omit<T, "kind">>,
 ): Codec<T> {
   const codec = record<Omit<T, "kind">>(fields);
   return { toWire: codec.toWire as Codec<T>["toWire"], fromWire: (wire) => ({ kind, ...codec.fromWire(wire) }) as T };
@@ -242,7 +242,7 @@ function camelCase(kind: string): string {
   return kind.replace(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
 }
 
-function expect<T>(wire: unknown, isValid: (value: unknown) => value is T, description: string): T {
+function expectType<T>(wire: unknown, isValid: (value: unknown) => value is T, description: string): T {
   if (!isValid(wire)) throw new DecodeError(`expected ${description}`);
   return wire;
 }

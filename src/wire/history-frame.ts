@@ -6,7 +6,7 @@ import { revision } from "./codecs/revision.js";
 import { MAX_FRAME_BYTES } from "./framing.js";
 
 /** Tags of length-delimited fields in proto/: ServerFrame.response, ServerResponse.response and Response.history. */
-const [FRAME_RESPONSE, RESPONSE_BODY, HISTORY] = [(1 << 3) | 2, (2 << 3) | 2, (3 << 3) | 2];
+const [FRAME_RESPONSE_TAG, RESPONSE_BODY_TAG, HISTORY_TAG] = [(1 << 3) | 2, (2 << 3) | 2, (3 << 3) | 2];
 const ENVELOPE_BYTES = 64;
 
 export class HistoryFrameEncoder {
@@ -25,9 +25,9 @@ export class HistoryFrameEncoder {
 
   /** The ServerFrame that answers request `id`. Concatenating protobuf messages concatenates their repeated fields. */
   finish(id: number): Uint8Array {
-    const writer = protobuf.Writer.create().uint32(FRAME_RESPONSE).fork();
+    const writer = protobuf.Writer.create().uint32(FRAME_RESPONSE_TAG).fork();
     quorate.ServerResponse.encode({ id }, writer);
-    writer.uint32(RESPONSE_BODY).fork().uint32(HISTORY).bytes(Buffer.concat(this.parts));
+    writer.uint32(RESPONSE_BODY_TAG).fork().uint32(HISTORY_TAG).bytes(Buffer.concat(this.parts));
     return writer.ldelim().ldelim().finish();
   }
 }

@@ -9,24 +9,29 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** The values of `model` that differ in `readBack`, by dotted path. Normally there are none. */
 export function valuesLostInCib(model: Configuration, readBack: Configuration): ReadonlyMap<string, unknown> {
-  const found = new Map<string, unknown>();
+  const lostValues = new Map<string, unknown>();
   const { xmlNotes: _, ...effective } = model;
-  compare(effective, readBack, [], found);
-  return found;
+  collectDifferences(effective, readBack, [], lostValues);
+  return lostValues;
 }
 
-function compare(model: unknown, readBack: unknown, path: readonly string[], found: Map<string, unknown>): void {
+function collectDifferences(
+  model: unknown,
+  readBack: unknown,
+  path: readonly string[],
+  lostValues: Map<string, unknown>,
+): void {
   if (model === readBack) return;
   if (!isContainer(model) || !isContainer(readBack)) {
-    found.set(path.join("."), model);
+    lostValues.set(path.join("."), model);
     return;
   }
-  const [ours, theirs] = [normalize(model ?? {}), normalize(readBack ?? {})];
-  for (const key of new Set([...Object.keys(ours), ...Object.keys(theirs)])) {
+  const [modelFields, readBackFields] = [normalize(model ?? {}), normalize(readBack ?? {})];
+  for (const key of new Set([...Object.keys(modelFields), ...Object.keys(readBackFields)])) {
     // Conversion to a CIB generates missing ids.
-    if (key === "id" && !ours.id) continue;
-    const id = Array.isArray(model) && (ours[key] as Fields | undefined)?.id;
-    compare(ours[key], theirs[key], [...path, id ? String(id) : key], found);
+    if (key === "id" && !modelFields.id) continue;
+    const id = Array.isArray(model) && (modelFields[key] as Fields | undefined)?.id;
+    collectDifferences(modelFields[key], readBackFields[key], [...path, id ? String(id) : key], lostValues);
   }
 }
 
@@ -49,10 +54,10 @@ const PLAIN_FIELDS = {
 /** A single set without a rule is read back as plain values, and means the same. */
 function normalize(fields: Fields): Fields {
   let result = fields;
-  for (const [sets, plain] of Object.entries(PLAIN_FIELDS)) {
-    const [only, ...others]: readonly AttributeSet[] = Array.isArray(fields[sets]) ? fields[sets] : [];
-    if (only && !only.rule && others.length === 0 && Object.keys(fields[plain] ?? {}).length === 0)
-      result = { ...result, [sets]: undefined, [plain]: only.values };
+  for (const [setsField, plainField] of Object.entries(PLAIN_FIELDS)) {
+    const [firstSet, ...otherSets]: readonly AttributeSet[] = Array.isArray(fields[setsField]) ? fields[setsField] : [];
+    if (firstSet && !firstSet.rule && otherSets.length === 0 && Object.keys(fields[plainField] ?? {}).length === 0)
+      result = { ...result, [setsField]: undefined, [plainField]: firstSet.values };
   }
   return result;
 }

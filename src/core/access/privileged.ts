@@ -9,8 +9,8 @@ export const PRIVILEGED_ATTRIBUTES: readonly string[] = ["terminate", "shutdown"
 /** Describes the first privileged setting that `after` adds, as in "set trace-directory of db to /tmp". */
 export function privilegedChange(before: Configuration, after: Configuration): string | undefined {
   if (!isAclEnabled(after)) return "turn off enable-acl";
-  const known = new Set(privilegedSettings(before));
-  return privilegedSettings(after).find((setting) => !known.has(setting));
+  const existingSettings = new Set(privilegedSettings(before));
+  return privilegedSettings(after).find((setting) => !existingSettings.has(setting));
 }
 
 function privilegedSettings(configuration: Configuration): readonly string[] {
@@ -33,6 +33,8 @@ function describeSettings(
   plain: Values,
   sets: readonly AttributeSet[] = [],
 ): readonly string[] {
-  const all = [plain, ...sets.map(({ values }) => values)];
-  return all.flatMap((values) => (values[name] === undefined ? [] : [`set ${name} of ${owner} to ${values[name]}`]));
+  const valueSets = [plain, ...sets.map(({ values }) => values)];
+  return valueSets.flatMap((values) =>
+    values[name] === undefined ? [] : [`set ${name} of ${owner} to ${values[name]}`],
+  );
 }

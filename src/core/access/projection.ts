@@ -28,7 +28,7 @@ export interface Projection {
 }
 
 /** The projection for clients of the read-only socket. */
-export const PUBLIC: Projection = {
+export const PUBLIC_PROJECTION: Projection = {
   configuration: publicConfiguration,
   attributes: (attributes, configuration) => publicAttributes(configuration)(attributes),
   comment: () => "",
@@ -36,7 +36,7 @@ export const PUBLIC: Projection = {
 };
 
 /** Responses that report the outcome of the reader's own request are returned unchanged. */
-export function project(response: Response, projection: Projection): Response {
+export function projectResponse(response: Response, projection: Projection): Response {
   switch (response.kind) {
     case "state":
       return { kind: "state", state: projectState(response.state, projection) };

@@ -26,15 +26,15 @@ import { OBSCURED } from "../cib/passwords.js";
 import { SECRET_PLACEHOLDER } from "../cib/secret-values.js";
 import { mapValues, memoize, pick } from "../model/records.js";
 
-type Filter = (values: Values) => Values;
+type ValueFilter = (values: Values) => Values;
 
 /** Returns a filter that keeps only the named options. */
-function keepOnly(names: readonly string[]): Filter {
+function keepOnly(names: readonly string[]): ValueFilter {
   return (values) => Object.fromEntries(Object.entries(values).filter(([name]) => names.includes(name)));
 }
 
 /** Keeps every name, because it can matter that a value is set, but shows only the public values. */
-function obscureUnless(isPublic: (name: string) => boolean): Filter {
+function obscureUnless(isPublic: (name: string) => boolean): ValueFilter {
   return (values) =>
     mapValues(values, (value, name) => (isPublic(name) || value === SECRET_PLACEHOLDER ? value : OBSCURED));
 }
@@ -44,8 +44,8 @@ const meta = keepOnly([...RESOURCE_META, ...CLONE_META].map(({ name }) => name))
 const operationOptions = keepOnly(OPERATION_OPTIONS.map(({ name }) => name).filter((name) => name !== "description"));
 
 /** Node attributes that the scheduler or the status display interprets. */
-const ATTRIBUTES = ["standby", "maintenance", "shutdown", "terminate", "site-name", "pingd", "#node-unfenced"];
-const ATTRIBUTE_PREFIXES = ["#health", "master-", "servers-up.", "servers-down."];
+const PUBLIC_ATTRIBUTES = ["standby", "maintenance", "shutdown", "terminate", "site-name", "pingd", "#node-unfenced"];
+const PUBLIC_ATTRIBUTE_PREFIXES = ["#health", "master-", "servers-up.", "servers-down."];
 
 /** Every local user can see these with `ip address` anyway. */
 const ADDRESS_AGENTS = ["vip", "IPaddr", "IPaddr2"];
@@ -59,7 +59,7 @@ export const publicConfiguration = memoize((configuration: Configuration): Confi
     ...(propertySets && { propertySets: filterSets(propertySets, properties) }),
     nodes: mapValues(nodes, (node) => publicNode(node, publicAttributes(configuration))),
     resources: resources.map(publicResource),
-    ...(templates && { templates: templates.map((each) => ({ kind: each.kind, ...publicBody(each) })) }),
+    ...(templates && { templates: templates.map((each) => ({ kind: each.kind, ...publicDefinition(each) })) }),
     rscDefaults: meta(configuration.rscDefaults),
     ...(rscDefaultSets && { rscDefaultSets: filterSets(rscDefaultSets, meta) }),
     opDefaults: operationOptions(configuration.opDefaults),
@@ -68,30 +68,30 @@ export const publicConfiguration = memoize((configuration: Configuration): Confi
 });
 
 /** The filter for permanent and transient node attributes. Attributes that a rule or constraint tests are public. */
-export const publicAttributes = memoize((configuration: Configuration): Filter => {
-  const levels = configuration.fencingTopology.map(({ targetAttribute }) => targetAttribute?.name);
-  const names = new Set([...ATTRIBUTES, ...levels, ...testedAttributes(configuration)]);
+export const publicAttributes = memoize((configuration: Configuration): ValueFilter => {
+  const levelAttributes = configuration.fencingTopology.map(({ targetAttribute }) => targetAttribute?.name);
+  const names = new Set([...PUBLIC_ATTRIBUTES, ...levelAttributes, ...testedAttributes(configuration)]);
   return obscureUnless(
     (name) =>
       names.has(name) ||
-      ATTRIBUTE_PREFIXES.some((prefix) => name.startsWith(prefix)) ||
+      PUBLIC_ATTRIBUTE_PREFIXES.some((prefix) => name.startsWith(prefix)) ||
       failureAttributeResource(name) !== undefined,
   );
 });
 
 /** Collects the attribute names that rules and constraints test. Rules can occur anywhere, so the search is generic. */
-function testedAttributes(part: unknown): readonly unknown[] {
-  if (typeof part !== "object" || part === null) return [];
-  const { kind, attribute, scoreAttribute, nodeAttribute } = part as Readonly<Record<string, unknown>>;
-  const own = kind === undefined ? [] : [attribute ?? scoreAttribute ?? nodeAttribute];
-  return [...own, ...Object.values(part).flatMap(testedAttributes)];
+function testedAttributes(value: unknown): readonly unknown[] {
+  if (typeof value !== "object" || value === null) return [];
+  const { kind, attribute, scoreAttribute, nodeAttribute } = value as Readonly<Record<string, unknown>>;
+  const directlyTested = kind === undefined ? [] : [attribute ?? scoreAttribute ?? nodeAttribute];
+  return [...directlyTested, ...Object.values(value).flatMap(testedAttributes)];
 }
 
-function filterSets(sets: readonly AttributeSet[], filter: Filter): readonly AttributeSet[] {
+function filterSets(sets: readonly AttributeSet[], filter: ValueFilter): readonly AttributeSet[] {
   return sets.map((set) => ({ ...pick(set, "id", "score", "rule"), values: filter(set.values) }));
 }
 
-function publicNode(node: NodeConfig, filter: Filter): NodeConfig {
+function publicNode(node: NodeConfig, filter: ValueFilter): NodeConfig {
   return {
     ...pick(node, "type", "utilization", "utilizationSets"),
     attributes: filter(node.attributes),
@@ -110,15 +110,15 @@ function publicChild(resource: Primitive | Group): Primitive | Group {
 }
 
 function publicPrimitive(primitive: Primitive): Primitive {
-  return { ...pick(primitive, "kind", "template"), ...publicBody(primitive) };
+  return { ...pick(primitive, "kind", "template"), ...publicDefinition(primitive) };
 }
 
-function publicBody(body: Primitive | Template): Omit<Template, "kind"> {
+function publicDefinition(definition: Primitive | Template): Omit<Template, "kind"> {
   return {
-    ...pick(body, "agent", "utilization", "utilizationSets"),
+    ...pick(definition, "agent", "utilization", "utilizationSets"),
     params: {},
-    ...publicOptions(body, publicParamNames(body)),
-    operations: body.operations.map(publicOperation),
+    ...publicOptions(definition, publicParamNames(definition)),
+    operations: definition.operations.map(publicOperation),
   };
 }
 
@@ -127,9 +127,9 @@ function publicParamNames({ agent }: Primitive | Template): readonly string[] {
   return ADDRESS_AGENTS.includes(agent.type) ? ADDRESS_PARAMS : [];
 }
 
-type Options = Pick<Group, "id" | "params" | "paramSets" | "meta" | "metaSets">;
+type ResourceOptions = Pick<Group, "id" | "params" | "paramSets" | "meta" | "metaSets">;
 
-function publicOptions(owner: Options, paramNames: readonly string[]): Options {
+function publicOptions(owner: ResourceOptions, paramNames: readonly string[]): ResourceOptions {
   const params = obscureUnless((name) => paramNames.includes(name));
   return {
     id: owner.id,

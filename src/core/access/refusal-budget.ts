@@ -17,8 +17,8 @@ export class RefusalBudget {
    */
   admit(caller: { readonly name: string; readonly isProven: boolean }, message: string, now: Millis) {
     const key = caller.isProven ? caller.name : "";
-    const { tokens: before, at, skipped } = this.buckets.get(key) ?? { tokens: BURST, at: now, skipped: 0 };
-    const tokens = Math.min(BURST, before + (now - at) / REFILL_MS);
+    const { tokens: storedTokens, at, skipped } = this.buckets.get(key) ?? { tokens: BURST, at: now, skipped: 0 };
+    const tokens = Math.min(BURST, storedTokens + (now - at) / REFILL_MS);
     if (tokens < 1) {
       this.buckets.set(key, { tokens, at: now, skipped: skipped + 1 });
       return undefined;

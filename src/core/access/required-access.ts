@@ -102,10 +102,10 @@ function suggestXPath(
 ): string {
   const { name, id, rsc, uname } = element?.attributes ?? {};
   if (element?.tag === "nvpair") {
-    const last = `nvpair[@name='${name}']`;
-    if (owner?.tag === "crm_config") return `//crm_config//${last}`;
-    if (owner?.tag === "node") return `//nodes/node/${set?.tag}/${last}`;
-    if (owner?.attributes.id) return `//*[@id='${owner.attributes.id}']/${set?.tag}/${last}`;
+    const nvpairStep = `nvpair[@name='${name}']`;
+    if (owner?.tag === "crm_config") return `//crm_config//${nvpairStep}`;
+    if (owner?.tag === "node") return `//nodes/node/${set?.tag}/${nvpairStep}`;
+    if (owner?.attributes.id) return `//*[@id='${owner.attributes.id}']/${set?.tag}/${nvpairStep}`;
   }
   if (element?.tag === "rsc_location" && rsc !== undefined) return `//rsc_location[@rsc='${rsc}']`;
   if (uname !== undefined) return `//nodes/node[@uname='${uname}']`;

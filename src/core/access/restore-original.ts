@@ -17,8 +17,10 @@ function restoreValue(filtered: unknown, roundTripped: unknown, original: unknow
   if (isList(filtered) && isList(roundTripped) && isList(original))
     return restoreList(filtered, roundTripped, original);
   if (!isRecord(filtered) || !isRecord(roundTripped) || !isRecord(original)) return filtered;
-  const kept = Object.entries(filtered).filter(([key]) => Object.hasOwn(original, key));
-  return Object.fromEntries(kept.map(([key, value]) => [key, restoreValue(value, roundTripped[key], original[key])]));
+  const originalEntries = Object.entries(filtered).filter(([key]) => Object.hasOwn(original, key));
+  return Object.fromEntries(
+    originalEntries.map(([key, value]) => [key, restoreValue(value, roundTripped[key], original[key])]),
+  );
 }
 
 function restoreList(

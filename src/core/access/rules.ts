@@ -13,7 +13,7 @@ import { clusterProperty } from "../cib/options/registry.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { keyedChildren } from "./cib-element.js";
 
-const UNRESTRICTED = ["root", "hacluster"];
+const UNRESTRICTED_USERS = ["root", "hacluster"];
 
 export function isAclEnabled(configuration: Configuration): boolean {
   return clusterProperty(configuration, "enable-acl");
@@ -21,11 +21,11 @@ export function isAclEnabled(configuration: Configuration): boolean {
 
 /** The permissions of all of a user's roles. Undefined if the user is unrestricted. */
 export function userPermissions(user: string, configuration: Configuration): readonly Permission[] | undefined {
-  if (UNRESTRICTED.includes(user) || !isAclEnabled(configuration)) return undefined;
+  if (UNRESTRICTED_USERS.includes(user) || !isAclEnabled(configuration)) return undefined;
   const { aclTargets = [], aclRoles = [] } = configuration;
   const { roles = [] } = aclTargets.find(({ id }) => id === user) ?? {};
-  const texts = aclRoles.filter(({ id }) => roles.includes(id)).flatMap(({ permissions }) => permissions);
-  return texts.map(parsePermission).filter((each) => "kind" in each);
+  const permissionTexts = aclRoles.filter(({ id }) => roles.includes(id)).flatMap(({ permissions }) => permissions);
+  return permissionTexts.map(parsePermission).filter((each) => "kind" in each);
 }
 
 const PRECEDENCE: readonly PermissionKind[] = ["deny", "write", "read"];
@@ -38,16 +38,20 @@ interface AclScope {
 
 const ROOT_SCOPE: AclScope = { chain: [], access: "deny" };
 
-function enter(permissions: readonly Permission[], { chain: parent, access }: AclScope, element: CibElement): AclScope {
+function childScope(
+  permissions: readonly Permission[],
+  { chain: parent, access }: AclScope,
+  element: CibElement,
+): AclScope {
   const chain = [...parent, element];
-  const own = permissions.filter(({ xpath }) => selects(xpath, chain)).map(({ kind }) => kind);
-  return { chain, access: PRECEDENCE.find((kind) => own.includes(kind)) ?? access };
+  const matchingKinds = permissions.filter(({ xpath }) => selects(xpath, chain)).map(({ kind }) => kind);
+  return { chain, access: PRECEDENCE.find((kind) => matchingKinds.includes(kind)) ?? access };
 }
 
 /** The access to the element at a path of tags, such as `"cib", "status"`. */
 export function accessAt(permissions: readonly Permission[], ...tags: readonly string[]): PermissionKind {
   const elements = tags.map((tag): CibElement => ({ tag, attributes: {}, children: [] }));
-  return elements.reduce((scope, element) => enter(permissions, scope, element), ROOT_SCOPE).access;
+  return elements.reduce((scope, element) => childScope(permissions, scope, element), ROOT_SCOPE).access;
 }
 
 /** Attributes that identify an element. They stay visible on a denied element that has readable descendants. */
@@ -66,14 +70,14 @@ function filterElement(
   parent: AclScope,
   element: CibElement,
 ): CibElement | undefined {
-  const scope = enter(permissions, parent, element);
+  const scope = childScope(permissions, parent, element);
   const children = element.children.flatMap((child) => filterElement(permissions, scope, child) ?? []);
-  const same =
-    children.length === element.children.length && children.every((each, at) => each === element.children[at]);
-  if (scope.access !== "deny") return same ? element : { ...element, children };
+  const isUnchanged =
+    children.length === element.children.length && children.every((each, index) => each === element.children[index]);
+  if (scope.access !== "deny") return isUnchanged ? element : { ...element, children };
   if (children.length === 0) return undefined;
-  const shown = Object.entries(element.attributes).filter(([name]) => IDENTITY_ATTRIBUTES.includes(name));
-  return { ...element, attributes: Object.fromEntries(shown), children };
+  const identityAttributes = Object.entries(element.attributes).filter(([name]) => IDENTITY_ATTRIBUTES.includes(name));
+  return { ...element, attributes: Object.fromEntries(identityAttributes), children };
 }
 
 /** Finds the first changed element that the permissions do not allow writing, and returns its path from the root. */
@@ -82,35 +86,38 @@ export function findDeniedChange(
   before: CibElement,
   after: CibElement,
 ): readonly CibElement[] | undefined {
-  const bound = permissions.flatMap((permission) => bindToObjects(permission, before));
-  return findDenied(bound, { above: ROOT_SCOPE, element: before }, { above: ROOT_SCOPE, element: after });
+  const boundPermissions = permissions.flatMap((permission) => bindToObjects(permission, before));
+  return findDenied(boundPermissions, { above: ROOT_SCOPE, element: before }, { above: ROOT_SCOPE, element: after });
 }
 
 /** Resources keep their identity when they move into or out of a group or clone. */
-const RESOURCES = ["primitive", "group", "clone"];
+const RESOURCE_TAGS = ["primitive", "group", "clone"];
 /** Constraints may be created under a permission that names only their id, such as `write ref:cli-prefer-vip`. */
-const CONSTRAINTS = ["rsc_location", "rsc_colocation", "rsc_order"];
+const CONSTRAINT_TAGS = ["rsc_location", "rsc_colocation", "rsc_order"];
 
 /**
  * Binds a write permission for "any element with this id" to the elements that have the id now. The author of a change
  * chooses the ids of new elements, so `write ref:x` would otherwise cover a set named x on any other object.
  */
 function bindToObjects(permission: Permission, cib: CibElement): readonly Permission[] {
-  const [first, ...rest] = permission.xpath;
-  const byId = first?.tag === "*" && first.conditions.some(({ name, value }) => name === "id" && value !== undefined);
-  if (permission.kind !== "write" || !byId) return [permission];
-  const existing = selectedChains([first], [], cib).map((chain): XPath => {
-    const last = { ...first, tag: chain.at(-1)?.tag ?? "" };
-    return RESOURCES.includes(last.tag) ? [last] : [...chain.slice(0, -1).map(stepTo), { ...last, deep: false }];
+  const [firstStep, ...laterSteps] = permission.xpath;
+  const selectsById =
+    firstStep?.tag === "*" && firstStep.conditions.some(({ name, value }) => name === "id" && value !== undefined);
+  if (permission.kind !== "write" || !selectsById) return [permission];
+  const existingPaths = selectedChains([firstStep], [], cib).map((chain): XPath => {
+    const boundStep = { ...firstStep, tag: chain.at(-1)?.tag ?? "" };
+    return RESOURCE_TAGS.includes(boundStep.tag)
+      ? [boundStep]
+      : [...chain.slice(0, -1).map(stepTo), { ...boundStep, deep: false }];
   });
-  const heads = existing.length > 0 ? existing : CONSTRAINTS.map((tag) => [{ ...first, tag }]);
-  return heads.map((head) => ({ kind: "write", xpath: [...head, ...rest] }));
+  const prefixes = existingPaths.length > 0 ? existingPaths : CONSTRAINT_TAGS.map((tag) => [{ ...firstStep, tag }]);
+  return prefixes.map((prefix) => ({ kind: "write", xpath: [...prefix, ...laterSteps] }));
 }
 
 function selectedChains(xpath: XPath, parent: readonly CibElement[], element: CibElement): CibElement[][] {
   const chain = [...parent, element];
-  const below = element.children.flatMap((child) => selectedChains(xpath, chain, child));
-  return selects(xpath, chain) ? [chain, ...below] : below;
+  const descendantChains = element.children.flatMap((child) => selectedChains(xpath, chain, child));
+  return selects(xpath, chain) ? [chain, ...descendantChains] : descendantChains;
 }
 
 function stepTo({ tag, attributes: { id } }: CibElement): XPath[number] {
@@ -120,8 +127,8 @@ function stepTo({ tag, attributes: { id } }: CibElement): XPath[number] {
 /** Whether `write ref:ID` would cover this element in a change of `cib`. */
 export function isCoveredById(chain: readonly CibElement[], cib: CibElement): boolean {
   const step = chain.map(stepTo).at(-1);
-  const byId: Permission = { kind: "write", xpath: step ? [{ ...step, deep: true, tag: "*" }] : [] };
-  return bindToObjects(byId, cib).some(({ xpath }) => selects(xpath, chain));
+  const refPermission: Permission = { kind: "write", xpath: step ? [{ ...step, deep: true, tag: "*" }] : [] };
+  return bindToObjects(refPermission, cib).some(({ xpath }) => selects(xpath, chain));
 }
 
 interface DiffSide {
@@ -135,38 +142,38 @@ function findDenied(
   after: DiffSide,
 ): readonly CibElement[] | undefined {
   const scopes = [before, after].flatMap(({ above: parent, element }) =>
-    element ? [enter(permissions, parent, element)] : [],
+    element ? [childScope(permissions, parent, element)] : [],
   );
-  const refused = scopes.find(({ access }) => access !== "write");
+  const deniedScope = scopes.find(({ access }) => access !== "write");
   if (
-    refused &&
+    deniedScope &&
     !(before.element && after.element
       ? isShallowEqual(before.element, after.element)
       : isPureContainer(before.element ?? after.element))
   )
-    return refused.chain;
-  const [old, current] = [before, after].map(({ element }) => keyedChildren(element?.children ?? []));
-  const [first = ROOT_SCOPE, last = first] = scopes;
-  for (const key of new Set([...(old?.keys() ?? []), ...(current?.keys() ?? [])])) {
-    const found = findDenied(
+    return deniedScope.chain;
+  const [oldChildren, newChildren] = [before, after].map(({ element }) => keyedChildren(element?.children ?? []));
+  const [beforeScope = ROOT_SCOPE, afterScope = beforeScope] = scopes;
+  for (const key of new Set([...(oldChildren?.keys() ?? []), ...(newChildren?.keys() ?? [])])) {
+    const deniedChain = findDenied(
       permissions,
-      { above: first, element: old?.get(key) },
-      { above: last, element: current?.get(key) },
+      { above: beforeScope, element: oldChildren?.get(key) },
+      { above: afterScope, element: newChildren?.get(key) },
     );
-    if (found) return found;
+    if (deniedChain) return deniedChain;
   }
   return undefined;
 }
 
 /** Compares attributes and the relative order of the children that both sides have, but not the children's content. */
 function isShallowEqual(before: CibElement, after: CibElement): boolean {
-  const [old, current] = [before, after].map(({ children }) => [...keyedChildren(children).keys()]);
-  const kept = old?.filter((key) => current?.includes(key));
+  const [oldKeys, newKeys] = [before, after].map(({ children }) => [...keyedChildren(children).keys()]);
+  const commonKeys = oldKeys?.filter((key) => newKeys?.includes(key));
   return (
     deepEqual(before.attributes, after.attributes) &&
     deepEqual(
-      kept,
-      current?.filter((key) => old?.includes(key)),
+      commonKeys,
+      newKeys?.filter((key) => oldKeys?.includes(key)),
     )
   );
 }

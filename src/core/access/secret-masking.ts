@@ -8,15 +8,17 @@ import { memoize } from "../model/records.js";
 import type { Response } from "../protocol/client-api.js";
 
 /** Shorter values occur in ordinary text, which masking would garble while giving the value away. */
-const MIN_LENGTH = 4;
+const MIN_MASKED_LENGTH = 4;
 const CREDENTIAL_NAME = /passw|secret|token|community/i;
 
 type Mask = (text: string) => string;
 
 /** Returns a function that obscures every occurrence of the values, longest first. */
 export function valueMask(values: Iterable<string>): Mask {
-  const sorted = [...new Set(values)].filter(({ length }) => length >= MIN_LENGTH).sort((a, b) => b.length - a.length);
-  return (text) => text && sorted.reduce((rest, value) => rest.replaceAll(value, OBSCURED), text);
+  const sorted = [...new Set(values)]
+    .filter(({ length }) => length >= MIN_MASKED_LENGTH)
+    .sort((a, b) => b.length - a.length);
+  return (text) => text && sorted.reduce((masked, value) => masked.replaceAll(value, OBSCURED), text);
 }
 
 /**

@@ -59,7 +59,7 @@ const NO_RECIPIENT: AlertRecipient = { value: "", attributes: {}, meta: {} };
 /** Returns one agent invocation for each recipient of each enabled alert that selects the event. */
 export function alertRuns(alerts: readonly Alert[], event: AlertEvent, context: AlertContext): readonly AlertRun[] {
   const runs = alerts
-    .filter((alert) => selects(alert, event))
+    .filter((alert) => selectsEvent(alert, event))
     .flatMap((alert) => {
       const recipients = alert.recipients.length > 0 ? alert.recipients : [NO_RECIPIENT];
       return recipients.map((recipient) => ({ alert, recipient, meta: { ...alert.meta, ...recipient.meta } }));
@@ -89,8 +89,9 @@ export function alertRuns(alerts: readonly Alert[], event: AlertEvent, context: 
 
 /** Exports each field as both `CRM_alert_NAME` and the legacy `CRM_notify_NAME`. */
 export function alertVariables(fields: Values): Values {
-  const named = (prefix: string) => Object.entries(fields).map(([name, value]) => [`${prefix}${name}`, value] as const);
-  return Object.fromEntries([...named("CRM_alert_"), ...named("CRM_notify_")]);
+  const withPrefix = (prefix: string) =>
+    Object.entries(fields).map(([name, value]) => [`${prefix}${name}`, value] as const);
+  return Object.fromEntries([...withPrefix("CRM_alert_"), ...withPrefix("CRM_notify_")]);
 }
 
 /** A one-line summary of the event. */
@@ -108,7 +109,7 @@ export function describeEvent(event: AlertEvent): string {
   }
 }
 
-function selects({ select = DEFAULT_SUBJECTS, selectAttributes }: Alert, event: AlertEvent): boolean {
+function selectsEvent({ select = DEFAULT_SUBJECTS, selectAttributes }: Alert, event: AlertEvent): boolean {
   if (!select.includes(SUBJECTS[event.kind])) return false;
   return event.kind !== "attribute" || (selectAttributes?.includes(event.name) ?? true);
 }
@@ -142,9 +143,9 @@ function eventFields(event: AlertEvent): Values {
 }
 
 function describeFencing({ target, action, origin, delegate, state, progress }: FencingRecord): string {
-  const by = delegate === "" ? "" : ` by ${delegate}`;
+  const delegateClause = delegate === "" ? "" : ` by ${delegate}`;
   const result = state === "succeeded" ? "OK" : progress || "failed";
-  return `Operation ${action} of ${target}${by} for ${origin}: ${result}`;
+  return `Operation ${action} of ${target}${delegateClause} for ${origin}: ${result}`;
 }
 
 function operationFields(record: OperationRecord): Values {

@@ -198,7 +198,7 @@ export interface OperationConfig {
 }
 
 /** Options common to all kinds of resource. */
-interface Options {
+interface ResourceOptions {
   readonly params: Values;
   readonly paramSets?: readonly AttributeSet[];
   readonly meta: Values;
@@ -206,7 +206,7 @@ interface Options {
   readonly description?: string;
 }
 
-export interface Primitive extends Options {
+export interface Primitive extends ResourceOptions {
   readonly kind: "primitive";
   readonly id: ResourceId;
   readonly agent: AgentName;
@@ -221,7 +221,7 @@ export interface Template extends Omit<Primitive, "kind" | "template"> {
   readonly kind: "template";
 }
 
-export interface Group extends Partial<Options> {
+export interface Group extends Partial<ResourceOptions> {
   readonly kind: "group";
   readonly id: ResourceId;
   readonly members: readonly Primitive[];
@@ -229,7 +229,7 @@ export interface Group extends Partial<Options> {
 }
 
 /** A clone is promotable if its `promotable` meta-attribute is true. */
-export interface Clone extends Partial<Options> {
+export interface Clone extends Partial<ResourceOptions> {
   readonly kind: "clone";
   readonly id: ResourceId;
   readonly child: Primitive | Group;
@@ -427,8 +427,8 @@ export function parseAgent(text: string): AgentName | undefined {
   const [first = "", second, third, ...rest] = text.split(":");
   if (rest.length > 0 || [first, second, third].includes("")) return undefined;
   if (second === undefined) return { class: "ocf", provider: "heartbeat", type: first };
-  const other = AGENT_CLASSES.find((name) => name === first && name !== "ocf");
-  if (other && third === undefined) return { class: other, type: second };
+  const nonOcfClass = AGENT_CLASSES.find((name) => name === first && name !== "ocf");
+  if (nonOcfClass && third === undefined) return { class: nonOcfClass, type: second };
   if (first === "ocf") return { class: "ocf", provider: third ? second : "heartbeat", type: third ?? second };
   return undefined;
 }

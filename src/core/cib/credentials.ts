@@ -71,13 +71,13 @@ export function knownKeys(keys: ClusterKeys | undefined): readonly ClusterKey[] 
 }
 
 /**
- * The keyring of a node that has been using `own`, which at startup comes from the key file. The revision overrides an
+ * The keyring of a node that has been using `localKey`, initially from the key file. The revision overrides an
  * outdated key. A key that the revision does not know was installed by an administrator, and overrides the revision.
  */
-export function resolveKeyring(keys: ClusterKeys | undefined, own: ClusterKey): Keyring {
-  if (!keys || !knownKeys(keys).includes(own)) return { current: own };
+export function resolveKeyring(keys: ClusterKeys | undefined, localKey: ClusterKey): Keyring {
+  if (!keys || !knownKeys(keys).includes(localKey)) return { current: localKey };
   // Some node has already activated the next key, so every node accepts it.
-  if (own === keys.next) return { current: own, alternate: keys.current };
+  if (localKey === keys.next) return { current: localKey, alternate: keys.current };
   const alternate = keys.next ?? keys.previous;
   return { current: keys.current, ...(alternate && { alternate }) };
 }

@@ -35,7 +35,7 @@ export interface Orphan {
 }
 
 export function findRevision(history: readonly Revision[], version: RevisionVersion): Revision | undefined {
-  return history.find((known) => isSameVersion(known.version, version));
+  return history.find((revision) => isSameVersion(revision.version, version));
 }
 
 /** Builds a history from revisions in any order: sorted, bounded and never empty. The later of two duplicates wins. */

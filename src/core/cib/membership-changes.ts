@@ -7,12 +7,12 @@ import { quorumValues } from "./options/quorum-options.js";
 /** Returns phrases such as `votes of lb1: 1 -> 3` and `two_node: true -> false`. Ignores `standing`. */
 export function describeMembershipChanges(before: MembershipConfig, after: MembershipConfig): readonly string[] {
   const names = sortedNames(new Set([...sortedKeys(before.nodes), ...sortedKeys(after.nodes)]));
-  const old = quorumValues(before.quorum);
-  const current = quorumValues(after.quorum);
-  const options = sortedNames(new Set([...Object.keys(old), ...Object.keys(current)]));
+  const oldValues = quorumValues(before.quorum);
+  const newValues = quorumValues(after.quorum);
+  const options = sortedNames(new Set([...Object.keys(oldValues), ...Object.keys(newValues)]));
   return [
     ...names.flatMap((name) => nodeDifferences(name, before.nodes[name], after.nodes[name])),
-    ...options.flatMap((name) => describeChange(name, old[name] ?? "default", current[name] ?? "default")),
+    ...options.flatMap((name) => describeChange(name, oldValues[name] ?? "default", newValues[name] ?? "default")),
   ];
 }
 

@@ -26,37 +26,37 @@ export interface UnconfirmedMigration {
   readonly operations: readonly string[];
 }
 
-type Nodes = Readonly<Record<NodeName, NodeStatus>>;
+type NodeStatuses = Readonly<Record<NodeName, NodeStatus>>;
 
 /** The migrations from `source` whose target has completed no operation on the resource since. */
-function unacknowledgedMigrations(nodes: Nodes, source: NodeStatus): readonly UnconfirmedMigration[] {
-  return Object.values(source.operations).flatMap((sent) => {
-    const target = sent.operation === "migrate_to" ? sent.migrateTarget : undefined;
-    const known = target === undefined ? undefined : nodes[target];
-    if (target === undefined || !known) return [];
-    const operations = recordKeys(known, sent.resource);
-    const hasActed = (key: string) => completedAfter(sent, known.operations[key] as OperationRecord);
+function migrationsWithoutLaterResult(nodes: NodeStatuses, source: NodeStatus): readonly UnconfirmedMigration[] {
+  return Object.values(source.operations).flatMap((migration) => {
+    const target = migration.operation === "migrate_to" ? migration.migrateTarget : undefined;
+    const targetStatus = target === undefined ? undefined : nodes[target];
+    if (target === undefined || !targetStatus) return [];
+    const operations = clearableRecordKeys(targetStatus, migration.resource);
+    const hasActed = (key: string) => completedAfter(migration, targetStatus.operations[key] as OperationRecord);
     return operations.length === 0 || operations.some(hasActed) ? [] : [{ node: target, operations }];
   });
 }
 
 /** The unconfirmed migrations of a source that will not report again, including those probed before they arrived. */
-export function unconfirmedFromSource(nodes: Nodes, source: NodeStatus): readonly UnconfirmedMigration[] {
+export function unconfirmedFromSource(nodes: NodeStatuses, source: NodeStatus): readonly UnconfirmedMigration[] {
   return [
-    ...unacknowledgedMigrations(nodes, source),
-    ...Object.values(source.operations).flatMap((sent) => arrivedAfterProbe(nodes, sent)),
+    ...migrationsWithoutLaterResult(nodes, source),
+    ...Object.values(source.operations).flatMap((migration) => arrivedAfterProbe(nodes, migration)),
   ];
 }
 
 /** Finished migrations that may have arrived while `target` was stopping the resource. */
 export function arrivedDuringStop(
-  nodes: Nodes,
+  nodes: NodeStatuses,
   target: NodeName,
   resource: ResourceId,
 ): readonly UnconfirmedMigration[] {
   const key = operationKey(resource, "migrate_to", 0);
-  const sent = Object.values(nodes).flatMap(({ operations }) => operations[key] ?? []);
-  return sent
+  const migrations = Object.values(nodes).flatMap(({ operations }) => operations[key] ?? []);
+  return migrations
     .filter(({ migrateTarget, outcome }) => migrateTarget === target && outcome !== "pending")
     .flatMap((each) => arrivedAfterProbe(nodes, each));
 }
@@ -67,33 +67,33 @@ export function arrivedDuringStop(
  *   record, which does not show the migration.
  * - The target was probed before the resource arrived, and may have missed the request to probe again.
  */
-export function unconfirmedAtViewChange(nodes: Nodes): readonly UnconfirmedMigration[] {
+export function unconfirmedAtViewChange(nodes: NodeStatuses): readonly UnconfirmedMigration[] {
   return Object.values(nodes).flatMap((source) => {
-    const all = Object.entries(source.operations);
+    const sourceRecords = Object.entries(source.operations);
     // Filter first: few of possibly tens of thousands of records are migrations, and the new view waits for this.
-    const sent = all.filter(([, each]) => each.operation === "migrate_to");
-    const isSuperseded = ([, { resource, callId }]: (typeof sent)[number]) =>
-      all.some(([, other]) => other.resource === resource && other.callId > callId);
-    const superseded = Object.fromEntries(sent.filter(isSuperseded));
+    const migrations = sourceRecords.filter(([, each]) => each.operation === "migrate_to");
+    const isSuperseded = ([, { resource, callId }]: (typeof migrations)[number]) =>
+      sourceRecords.some(([, other]) => other.resource === resource && other.callId > callId);
+    const superseded = Object.fromEntries(migrations.filter(isSuperseded));
     // A source outside the view cannot report the result of a pending migration until it rejoins.
     const isOutsideView = source.state !== "member";
-    const ended = sent.filter(
+    const ended = migrations.filter(
       ([key, { outcome }]) => isOutsideView || outcome !== "pending" || Object.hasOwn(superseded, key),
     );
-    const unacknowledged = unacknowledgedMigrations(nodes, { ...source, operations: superseded });
-    return [...unacknowledged, ...ended.flatMap(([, each]) => arrivedAfterProbe(nodes, each))];
+    const withoutLaterResult = migrationsWithoutLaterResult(nodes, { ...source, operations: superseded });
+    return [...withoutLaterResult, ...ended.flatMap(([, each]) => arrivedAfterProbe(nodes, each))];
   });
 }
 
 /** The unconfirmed migrations to `target`. Checked before that node leaves the cluster. */
-export function unconfirmedAtTarget(nodes: Nodes, target: NodeName): readonly UnconfirmedMigration[] {
+export function unconfirmedAtTarget(nodes: NodeStatuses, target: NodeName): readonly UnconfirmedMigration[] {
   return Object.values(nodes).flatMap((source) =>
-    unacknowledgedMigrations(nodes, source).filter(({ node }) => node === target),
+    migrationsWithoutLaterResult(nodes, source).filter(({ node }) => node === target),
   );
 }
 
 /** The unconfirmed migrations to this node. `nodes` must contain this node's own, authoritative records. */
-export function incomingMigrations(self: NodeName, nodes: Nodes): readonly IncomingMigration[] {
+export function incomingMigrations(self: NodeName, nodes: NodeStatuses): readonly IncomingMigration[] {
   return Object.entries(nodes).flatMap(([node, source]) =>
     unconfirmedFromSource(nodes, source)
       .filter((arrival) => arrival.node === self)
@@ -106,9 +106,9 @@ export function incomingMigrations(self: NodeName, nodes: Nodes): readonly Incom
  * restarted, or had cleared them for a shutdown when the network split.
  */
 export function migrationsUnknownToSource(
-  nodes: Nodes,
+  nodes: NodeStatuses,
   target: NodeName,
-  sent: readonly IncomingMigration[],
+  incoming: readonly IncomingMigration[],
 ): readonly UnconfirmedMigration[] {
   const isUnknownToSource = ({ node, incarnation, operations }: IncomingMigration) => {
     const source = nodes[node];
@@ -118,70 +118,77 @@ export function migrationsUnknownToSource(
       return operation === "migrate_to" && migrateTarget === target && resources.includes(resource);
     });
   };
-  return sent.filter(isUnknownToSource).map(({ operations }) => ({ node: target, operations }));
+  return incoming.filter(isUnknownToSource).map(({ operations }) => ({ node: target, operations }));
 }
 
 /**
  * For a migration that ended outside this view: the target's later records are outdated if they are all stops, or
  * monitors that did not find the resource, because those may have run before it arrived.
  */
-function arrivedAfterProbe(nodes: Nodes, sent: OperationRecord): readonly UnconfirmedMigration[] {
-  return arrivedAfterRecords(nodes, sent, ({ operation, outcome, rc }) => {
+function arrivedAfterProbe(nodes: NodeStatuses, migration: OperationRecord): readonly UnconfirmedMigration[] {
+  return arrivedAfterRecords(nodes, migration, ({ operation, outcome, rc }) => {
     return operation === "stop" || (operation === "monitor" && (outcome === "pending" || rc === OcfRc.notRunning));
   });
 }
 
 /** For a migration that has just ended: any monitor or stop on the target since it began is outdated. */
-export function unconfirmedOnCompletion(nodes: Nodes, sent: OperationRecord): readonly UnconfirmedMigration[] {
-  return arrivedAfterRecords(nodes, sent, ({ operation }) => operation === "monitor" || operation === "stop");
+export function unconfirmedOnCompletion(
+  nodes: NodeStatuses,
+  migration: OperationRecord,
+): readonly UnconfirmedMigration[] {
+  return arrivedAfterRecords(nodes, migration, ({ operation }) => operation === "monitor" || operation === "stop");
 }
 
 /** Reports the migration if the target has newer records for the resource and all of them are inconclusive. */
 function arrivedAfterRecords(
-  nodes: Nodes,
+  nodes: NodeStatuses,
   { operation, migrateTarget: target, resource, callId }: OperationRecord,
   isInconclusive: (operation: OperationRecord) => boolean,
 ): readonly UnconfirmedMigration[] {
-  const known = operation === "migrate_to" && target !== undefined ? nodes[target] : undefined;
-  if (target === undefined || !known) return [];
-  const operations = recordKeys(known, resource);
-  const newer = operations.flatMap((key) => known.operations[key] ?? []).filter((each) => each.callId > callId);
-  return newer.length > 0 && newer.every(isInconclusive) ? [{ node: target, operations }] : [];
+  const targetStatus = operation === "migrate_to" && target !== undefined ? nodes[target] : undefined;
+  if (target === undefined || !targetStatus) return [];
+  const operations = clearableRecordKeys(targetStatus, resource);
+  const newerRecords = operations
+    .flatMap((key) => targetStatus.operations[key] ?? [])
+    .filter((each) => each.callId > callId);
+  return newerRecords.length > 0 && newerRecords.every(isInconclusive) ? [{ node: target, operations }] : [];
 }
 
 /** The resources with a pending migration to `target` that no monitor has found there, including from lost nodes. */
-export function pendingMigrationsTo(nodes: Nodes, target: NodeName): readonly ResourceId[] {
-  const own = Object.values(nodes[target]?.operations ?? {});
+export function pendingMigrationsTo(nodes: NodeStatuses, target: NodeName): readonly ResourceId[] {
+  const targetRecords = Object.values(nodes[target]?.operations ?? {});
   const wasFound = ({ resource, callId }: OperationRecord) =>
-    own.some((each) => {
+    targetRecords.some((each) => {
       return each.resource === resource && each.callId > callId && each.operation === "monitor" && each.rc === OcfRc.ok;
     });
   return Object.values(nodes).flatMap(({ operations }) =>
     Object.values(operations)
       .filter((each) => each.operation === "migrate_to" && each.migrateTarget === target && each.outcome === "pending")
-      .filter((sent) => !wasFound(sent))
+      .filter((migration) => !wasFound(migration))
       .map(({ resource }) => resource),
   );
 }
 
 /** Whether `target` may be running a migrated resource on which it has completed no operation since. */
-export function mayHaveArrived(nodes: Nodes, target: NodeName): boolean {
-  const own = Object.values(nodes[target]?.operations ?? {});
-  const sent = Object.values(nodes).flatMap(({ operations }) =>
+export function mayHaveArrived(nodes: NodeStatuses, target: NodeName): boolean {
+  const targetRecords = Object.values(nodes[target]?.operations ?? {});
+  const migrations = Object.values(nodes).flatMap(({ operations }) =>
     Object.values(operations).filter(
       ({ operation, migrateTarget }) => operation === "migrate_to" && migrateTarget === target,
     ),
   );
-  return sent.some((each) => !own.some((other) => other.resource === each.resource && completedAfter(each, other)));
+  return migrations.some(
+    (each) => !targetRecords.some((other) => other.resource === each.resource && completedAfter(each, other)),
+  );
 }
 
 /** A pending operation does not count, because its node may never have received it. */
-function completedAfter(sent: OperationRecord, { callId, outcome }: OperationRecord): boolean {
-  return callId > sent.callId && outcome !== "pending";
+function completedAfter(migration: OperationRecord, { callId, outcome }: OperationRecord): boolean {
+  return callId > migration.callId && outcome !== "pending";
 }
 
 /** The keys of a node's records for a resource, except pending operations other than monitors. */
-function recordKeys({ operations }: NodeStatus, resource: ResourceId): readonly string[] {
+function clearableRecordKeys({ operations }: NodeStatus, resource: ResourceId): readonly string[] {
   const isClearable = (each: OperationRecord | undefined) =>
     each?.resource === resource && (each.outcome !== "pending" || each.operation === "monitor");
   return sortedNames(Object.keys(operations).filter((key) => isClearable(operations[key])));

@@ -3,7 +3,7 @@ import { type ExitCode, OcfRc } from "../model/ocf.js";
 import type { Values } from "./configuration.js";
 import type { OperationRecord } from "./status.js";
 
-type Result = Pick<OperationRecord, "operation" | "interval" | "outcome" | "rc" | "expectedRc">;
+type ResultFields = Pick<OperationRecord, "operation" | "interval" | "outcome" | "rc" | "expectedRc">;
 
 export function isProbe(record: Pick<OperationRecord, "operation" | "interval">): boolean {
   return record.operation === "monitor" && record.interval === 0;
@@ -34,7 +34,7 @@ export function leavesRecord({ operation }: Pick<OperationRecord, "operation">):
  * Whether the operation failed. A probe succeeds whether or not the resource is running, and "not installed" counts as
  * not running (Pacemaker Administration, "How Are OCF Return Codes Interpreted?").
  */
-export function isFailedOperation(record: Result): boolean {
+export function isFailedOperation(record: ResultFields): boolean {
   if (record.outcome === "pending") return false;
   if (isProbe(record)) return !isKnownState(record) && record.rc !== OcfRc.notInstalled;
   if (record.outcome !== "complete") return true;
@@ -47,9 +47,11 @@ export function isDegraded({ outcome, rc }: OperationRecord): boolean {
 }
 
 /** Whether the result says that the resource is running, promoted or stopped. */
-function isKnownState({ outcome, rc }: Result): boolean {
-  const plain = withoutDegraded(rc);
-  return outcome === "complete" && (plain === OcfRc.ok || plain === OcfRc.notRunning || plain === OcfRc.promoted);
+function isKnownState({ outcome, rc }: ResultFields): boolean {
+  const healthyRc = withoutDegraded(rc);
+  return (
+    outcome === "complete" && (healthyRc === OcfRc.ok || healthyRc === OcfRc.notRunning || healthyRc === OcfRc.promoted)
+  );
 }
 
 /** Maps a degraded exit code to its healthy equivalent. A degraded resource is reported but not recovered. */

@@ -14,26 +14,26 @@ export function isSecretName(name: string): boolean {
 export function obscureSecrets(configuration: Configuration, isSecret = isSecretName): Configuration {
   const obscured = mapParams(configuration, (_id, name, value) => (isSecret(name) ? OBSCURED : value));
   const { xmlNotes } = configuration;
-  return xmlNotes ? { ...obscured, xmlNotes: xmlNotes.map(obscuredNote) } : obscured;
+  return xmlNotes ? { ...obscured, xmlNotes: xmlNotes.map(obscureNote) } : obscured;
 }
 
 /** Restores obscured values from `base`. A value that `base` lacks stays obscured, and validation refuses it. */
 export function restoreSecrets(configuration: Configuration, base: Configuration): Configuration {
-  const known = new Map<string, string>();
+  const passwords = new Map<string, string>();
   mapParams(base, (owner, name, value) => {
-    if (isSecretName(name)) known.set(`${owner} ${name}`, value);
+    if (isSecretName(name)) passwords.set(`${owner} ${name}`, value);
     return value;
   });
   return mapParams(configuration, (owner, name, value) => {
-    return isSecretName(name) && value === OBSCURED ? (known.get(`${owner} ${name}`) ?? value) : value;
+    return isSecretName(name) && value === OBSCURED ? (passwords.get(`${owner} ${name}`) ?? value) : value;
   });
 }
 
 /** `owner` is the id of a resource, template or alert, followed by the set's index if the value is in a set. */
-type Replace = (owner: string, name: string, value: string) => string;
+type ParamReplacer = (owner: string, name: string, value: string) => string;
 
 /** Applies `replace` to every parameter of the resources, templates and alerts. */
-export function mapParams(configuration: Configuration, replace: Replace): Configuration {
+export function mapParams(configuration: Configuration, replace: ParamReplacer): Configuration {
   const { resources, templates, alerts } = configuration;
   return {
     ...configuration,
@@ -43,7 +43,7 @@ export function mapParams(configuration: Configuration, replace: Replace): Confi
   };
 }
 
-function mapResource(resource: Resource, replace: Replace): Resource {
+function mapResource(resource: Resource, replace: ParamReplacer): Resource {
   switch (resource.kind) {
     case "primitive":
       return mapOwnParams(resource, replace);
@@ -54,7 +54,7 @@ function mapResource(resource: Resource, replace: Replace): Resource {
   }
 }
 
-function mapAlert(alert: Alert, replace: Replace): Alert {
+function mapAlert(alert: Alert, replace: ParamReplacer): Alert {
   const { id, attributes, recipients } = alert;
   return {
     ...alert,
@@ -66,11 +66,11 @@ function mapAlert(alert: Alert, replace: Replace): Alert {
   };
 }
 
-function mapChild(child: Clone["child"], replace: Replace): Clone["child"] {
+function mapChild(child: Clone["child"], replace: ParamReplacer): Clone["child"] {
   return child.kind === "primitive" ? mapOwnParams(child, replace) : mapGroup(child, replace);
 }
 
-function mapGroup(group: Group, replace: Replace): Group {
+function mapGroup(group: Group, replace: ParamReplacer): Group {
   return { ...mapOwnParams(group, replace), members: group.members.map((member) => mapOwnParams(member, replace)) };
 }
 
@@ -80,33 +80,38 @@ interface WithParams {
   readonly paramSets?: readonly AttributeSet[];
 }
 
-function mapOwnParams<T extends WithParams>(owner: T, replace: Replace): T {
+function mapOwnParams<T extends WithParams>(owner: T, replace: ParamReplacer): T {
   const { id, params, paramSets } = owner;
   return {
     ...owner,
     ...(params ? { params: mapValueSet(params, id, replace) } : {}),
     ...(paramSets
-      ? { paramSets: paramSets.map((set, at) => ({ ...set, values: mapValueSet(set.values, `${id} ${at}`, replace) })) }
+      ? {
+          paramSets: paramSets.map((set, index) => ({
+            ...set,
+            values: mapValueSet(set.values, `${id} ${index}`, replace),
+          })),
+        }
       : {}),
   };
 }
 
-function mapValueSet(values: Values, owner: string, replace: Replace): Values {
+function mapValueSet(values: Values, owner: string, replace: ParamReplacer): Values {
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, replace(owner, name, value)]));
 }
 
 /** XML notes contain the text of duplicate and referenced parameters, so they can contain passwords too. */
-function obscuredNote(note: XmlNote): XmlNote {
-  const obscured = <T extends { readonly xml?: string }>(child: T): T =>
-    child.xml === undefined ? child : { ...child, xml: child.xml.replace(/<nvpair [^>]*>/g, obscuredPair) };
+function obscureNote(note: XmlNote): XmlNote {
+  const obscureChild = <T extends { readonly xml?: string }>(child: T): T =>
+    child.xml === undefined ? child : { ...child, xml: child.xml.replace(/<nvpair [^>]*>/g, obscureNvpair) };
   return {
     ...note,
-    ...(note.children ? { children: note.children.map(obscured) } : {}),
-    ...(note.without ? { without: note.without.map(obscured) } : {}),
+    ...(note.children ? { children: note.children.map(obscureChild) } : {}),
+    ...(note.without ? { without: note.without.map(obscureChild) } : {}),
   };
 }
 
-function obscuredPair(pair: string): string {
+function obscureNvpair(pair: string): string {
   const [, name = ""] = / name="([^"]*)"/.exec(pair) ?? [];
   return isSecretName(name) ? pair.replace(/ value="[^"]*"/, ` value="${OBSCURED}"`) : pair;
 }

@@ -21,11 +21,11 @@ export function isReload({ operation, outcome, rc }: OperationRecord): boolean {
 export function applyReload(operations: Operations, reload: OperationRecord): Operations {
   const { resource, digest, restartDigest, restartNames } = reload;
   const keys = [...DIGEST_OPERATIONS, ...ROLE_OPERATIONS].map((operation) => operationKey(resource, operation, 0));
-  const known = keys.filter((key) => operations[key]);
-  const changed = known.map((key, index) => {
+  const existingKeys = keys.filter((key) => operations[key]);
+  const updatedEntries = existingKeys.map((key, index) => {
     const { restartDigest: _digest, restartNames: _names, ...record } = operations[key] as OperationRecord;
-    const parameters = index === 0 ? { digest, restartDigest, restartNames } : { digest: "" };
-    return [key, { ...record, ...parameters }] as const;
+    const digests = index === 0 ? { digest, restartDigest, restartNames } : { digest: "" };
+    return [key, { ...record, ...digests }] as const;
   });
-  return { ...operations, ...Object.fromEntries(changed) };
+  return { ...operations, ...Object.fromEntries(updatedEntries) };
 }

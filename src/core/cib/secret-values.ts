@@ -43,16 +43,19 @@ export function referencedSecrets(
   configuration: Configuration,
   secrets: SecretValues = {},
 ): { readonly secrets?: SecretValues; readonly missing?: string } {
-  const used: Record<ResourceId, Record<string, string>> = {};
+  const usedSecrets: Record<ResourceId, Record<string, string>> = {};
   let missing: string | undefined;
   mapParams(configuration, (owner, name, value) => {
     if (value !== SECRET_PLACEHOLDER) return value;
     const secret = lookUpSecret(secrets, owner, name);
     if (secret === undefined) missing ??= `${name} of ${owner}`;
-    else used[owner] = { ...used[owner], [name]: secret };
+    else usedSecrets[owner] = { ...usedSecrets[owner], [name]: secret };
     return value;
   });
-  return { ...(Object.keys(used).length > 0 ? { secrets: used } : {}), ...(missing === undefined ? {} : { missing }) };
+  return {
+    ...(Object.keys(usedSecrets).length > 0 ? { secrets: usedSecrets } : {}),
+    ...(missing === undefined ? {} : { missing }),
+  };
 }
 
 export function lookUpSecret(secrets: SecretValues = {}, owner: string, name: string): string | undefined {
@@ -62,8 +65,8 @@ export function lookUpSecret(secrets: SecretValues = {}, owner: string, name: st
 
 /** The names of a resource's secret parameters. */
 export function secretNames(configuration: Configuration, resource: ResourceId): readonly string[] {
-  const found = allResources(configuration).find(({ id }) => id === resource);
-  const params = found?.kind === "primitive" ? found.params : {};
+  const definition = allResources(configuration).find(({ id }) => id === resource);
+  const params = definition?.kind === "primitive" ? definition.params : {};
   return Object.keys(params).filter((name) => params[name] === SECRET_PLACEHOLDER);
 }
 
@@ -72,30 +75,31 @@ export function changeSecret(
   { configuration, secrets = {} }: ConfigurationWithSecrets,
   { resource, name, change, value }: SecretChange,
 ): ReturnType<typeof applyEdit> & { readonly secrets?: SecretValues } {
-  const found = allResources(configuration).find(({ id }) => id === resource);
-  const written = found?.kind === "primitive" ? found.params[name] : undefined;
+  const definition = allResources(configuration).find(({ id }) => id === resource);
+  const configuredValue = definition?.kind === "primitive" ? definition.params[name] : undefined;
   const secret = lookUpSecret(secrets, resource, name);
-  const refused = (code: "invalid" | "no-such-object", message: string) =>
-    ({ kind: "refused", code, message }) as const;
-  const edited = (set: Values, remove: readonly string[] = []) =>
+  const refuse = (code: "invalid" | "no-such-object", message: string) => ({ kind: "refused", code, message }) as const;
+  const editParams = (set: Values, remove: readonly string[] = []) =>
     applyEdit(configuration, { kind: "resource-params", resource, set, remove }, []);
   const stash = (text: string) => ({
-    ...edited({ [name]: SECRET_PLACEHOLDER }),
+    ...editParams({ [name]: SECRET_PLACEHOLDER }),
     secrets: { ...secrets, [resource]: { ...secrets[resource], [name]: text } },
   });
   switch (change) {
     case "set":
       // No agent could be started with such a value in its environment, not even to stop the resource.
       if (value !== undefined && (utf8Length(value) > LIMITS.valueBytes || value.includes("\0")))
-        return refused("invalid", `the value of ${name} must have at most ${LIMITS.valueBytes} bytes and no NUL`);
-      return value === undefined ? refused("invalid", `the value of ${name} is missing`) : stash(value);
+        return refuse("invalid", `the value of ${name} must have at most ${LIMITS.valueBytes} bytes and no NUL`);
+      return value === undefined ? refuse("invalid", `the value of ${name} is missing`) : stash(value);
     case "stash":
-      if (written === SECRET_PLACEHOLDER) return refused("invalid", `${name} of ${resource} is already a secret`);
-      if (found && written === undefined) return refused("no-such-object", `${resource} has no parameter ${name}`);
-      return stash(written ?? "");
+      if (configuredValue === SECRET_PLACEHOLDER)
+        return refuse("invalid", `${name} of ${resource} is already a secret`);
+      if (definition && configuredValue === undefined)
+        return refuse("no-such-object", `${resource} has no parameter ${name}`);
+      return stash(configuredValue ?? "");
     case "unstash":
     case "delete":
-      if (found && secret === undefined) return refused("no-such-object", `${name} of ${resource} is not a secret`);
-      return change === "delete" ? edited({}, [name]) : edited({ [name]: secret ?? "" });
+      if (definition && secret === undefined) return refuse("no-such-object", `${name} of ${resource} is not a secret`);
+      return change === "delete" ? editParams({}, [name]) : editParams({ [name]: secret ?? "" });
   }
 }

@@ -59,11 +59,11 @@ function applyChange(status: ClusterStatus, change: StatusChange, self: NodeName
     case "quorum":
       return { ...status, quorum: change.status };
     case "scheduler": {
-      const { schedulerError: _before, ...rest } = status;
+      const { schedulerError: _previous, ...rest } = status;
       return change.error === undefined ? rest : { ...rest, schedulerError: change.error };
     }
     case "leases": {
-      const { leases: _before, ...rest } = status;
+      const { leases: _previous, ...rest } = status;
       return change.status ? { ...rest, leases: change.status } : rest;
     }
     case "watchdog":
@@ -84,15 +84,15 @@ function changeNode(status: ClusterStatus, name: NodeName, change: (node: NodeSt
 function withOperation(
   node: NodeStatus,
   change: Extract<StatusChange, { kind: "operation" }>,
-  own: boolean,
+  isLocalNode: boolean,
 ): NodeStatus {
   const { key, record } = change;
-  const known = node.operations[key];
-  const isLast = key === operationKey(record.resource, record.operation, record.interval);
-  const isOutdated = known && (own ? known.callId >= record.callId : known.callId > record.callId);
-  if (isLast && isOutdated) return node;
+  const existing = node.operations[key];
+  const isRegularKey = key === operationKey(record.resource, record.operation, record.interval);
+  const isOutdated = existing && (isLocalNode ? existing.callId >= record.callId : existing.callId > record.callId);
+  if (isRegularKey && isOutdated) return node;
   const operations = { ...node.operations, [key]: record };
-  return { ...node, operations: isLast && isReload(record) ? applyReload(operations, record) : operations };
+  return { ...node, operations: isRegularKey && isReload(record) ? applyReload(operations, record) : operations };
 }
 
 function withAttributes(
@@ -107,9 +107,9 @@ function withAttributes(
 
 function withFencing(before: readonly FencingRecord[], record: FencingRecord): readonly FencingRecord[] {
   const others = before.filter((other) => other.id !== record.id);
-  const later = others.findIndex((other) => other.time > record.time);
-  const at = later < 0 ? others.length : later;
-  return [...others.slice(0, at), record, ...others.slice(at)].slice(-MAX_FENCING_RECORDS);
+  const firstLaterIndex = others.findIndex((other) => other.time > record.time);
+  const insertIndex = firstLaterIndex < 0 ? others.length : firstLaterIndex;
+  return [...others.slice(0, insertIndex), record, ...others.slice(insertIndex)].slice(-MAX_FENCING_RECORDS);
 }
 
 /** One change to the status. Changes carry absolute values, so applying one twice is harmless. */

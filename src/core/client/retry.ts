@@ -50,7 +50,7 @@ export function responseTimeout({ kind }: Request): Millis | undefined {
   return kind === "force-operation" || kind === "query-device" ? undefined : RESPONSE_TIMEOUT_MS;
 }
 
-type Failure = Extract<AttemptResult, { kind: "refused" | "not-sent" | "no-answer" }>;
+type AttemptFailure = Extract<AttemptResult, { kind: "refused" | "not-sent" | "no-answer" }>;
 
 /** Decides whether to retry after an attempt. `now` is monotonic time in milliseconds. */
 export function afterAttempt(previous: Submission, result: AttemptResult, now: number): RetryStep {
@@ -68,14 +68,14 @@ export function afterAttempt(previous: Submission, result: AttemptResult, now: n
   return { kind: "finished", response: { kind: "refused", code: "outcome-unknown", message } };
 }
 
-function classifyFailure(request: Request, failure: Failure): RefusalCode {
+function classifyFailure(request: Request, failure: AttemptFailure): RefusalCode {
   const isRead = REQUEST_CLASSES[request.kind] === "read";
   if (failure.kind === "refused") return isRead && failure.code === "outcome-unknown" ? "try-again" : failure.code;
   return failure.kind === "no-answer" && !isRead ? "outcome-unknown" : "not-connected";
 }
 
 /** A missing daemon or quorum is reported at once, unless waiting for it could resolve an unknown outcome. */
-function mayRetry({ request, uncertainError }: Submission, failure: Failure, code: RefusalCode): boolean {
+function mayRetry({ request, uncertainError }: Submission, failure: AttemptFailure, code: RefusalCode): boolean {
   const isTransient = code === "not-connected" || code === "try-again";
   if (uncertainError === undefined) return isTransient && failure.kind === "refused";
   return (

@@ -44,9 +44,9 @@ function planLevels(state: FencerState, attempt: FencingAttempt, env: FencerEnvi
   const { target, action } = attempt.request;
   const devices = fenceDevices(env.configuration);
   const canFence = ({ id }: FenceDevice) => checkDeviceTarget(state, devices, id, target).kind === "yes";
-  const unfencing = devices.filter((device) => action === "on" && device.unfences && canFence(device));
-  if (unfencing.length > 0) {
-    const ids = unfencing.map(({ id }) => id);
+  const unfencingDevices = devices.filter((device) => action === "on" && device.unfences && canFence(device));
+  if (unfencingDevices.length > 0) {
+    const ids = unfencingDevices.map(({ id }) => id);
     return { ...attempt, levels: [planLevel(1, ids, action, devices)], mayQueryDevices: false };
   }
   const topology = findTopologyLevels(env.configuration, target);
@@ -110,9 +110,9 @@ function queryNextDevice(state: FencerState, attempt: FencingAttempt, env: Fence
 }
 
 function failureCause(attempt: FencingAttempt, env: FencerEnvironment): Cause {
-  const devices = attempt.failures.length > 0 ? attempt.failures : [noDeviceCause(attempt, env)];
-  const watchdog = watchdogUnusableCause(attempt, env);
-  return joinCauses(watchdog === undefined ? devices : [...devices, watchdog]);
+  const deviceCauses = attempt.failures.length > 0 ? attempt.failures : [noDeviceCause(attempt, env)];
+  const watchdogCause = watchdogUnusableCause(attempt, env);
+  return joinCauses(watchdogCause === undefined ? deviceCauses : [...deviceCauses, watchdogCause]);
 }
 
 function noDeviceCause({ request: { target } }: FencingAttempt, env: FencerEnvironment): Cause {
@@ -139,15 +139,15 @@ function startDelay(
   const { value, seed } = nextRandom(state.randomSeed);
   const deviceDelayMs = deviceDelay(device.params, target, value);
   const deviceDelayParam = `pcmk_delay_${device.params.pcmk_delay_max === undefined ? "base" : "max"}`;
-  const all = [
+  const activeDelays = [
     { ms: deviceDelayMs, code: deviceDelayParam, reason: deviceDelayParam },
     ...(attempt.delayedDevices.length === 0 ? delays : []),
   ].filter(({ ms }) => ms > 0);
-  const total = all.reduce((sum, { ms }) => sum + ms, 0);
-  if (total === 0) return undefined;
-  const description = all.map(({ ms, reason }) => `${reason}: ${formatDuration(ms)}`).join(", ");
-  const codes = all.map(({ ms, code }) => causeCode(code, formatDuration(ms)));
-  const fields = { target, device: device.id, delay: formatDuration(total), because: codes };
+  const totalMs = activeDelays.reduce((sum, { ms }) => sum + ms, 0);
+  if (totalMs === 0) return undefined;
+  const description = activeDelays.map(({ ms, reason }) => `${reason}: ${formatDuration(ms)}`).join(", ");
+  const codes = activeDelays.map(({ ms, code }) => causeCode(code, formatDuration(ms)));
+  const fields = { target, device: device.id, delay: formatDuration(totalMs), because: codes };
   const started: FencerStep = {
     state: { ...state, randomSeed: seed },
     effects: [
@@ -155,12 +155,12 @@ function startDelay(
         "info",
         "fencing.delayed",
         fields,
-        `Delaying fencing of ${target} with ${device.id} by up to ${formatDuration(total)} (${description})`,
+        `Delaying fencing of ${target} with ${device.id} by up to ${formatDuration(totalMs)} (${description})`,
       ),
     ],
   };
   const waiting: FencingAttempt = { ...attempt, delayedDevices: [...attempt.delayedDevices, device.id] };
-  return then(started, (updated) => checkPowerDuringDelay(updated, waiting, device, now.mono + total, env, now));
+  return then(started, (updated) => checkPowerDuringDelay(updated, waiting, device, now.mono + totalMs, env, now));
 }
 
 function checkPowerDuringDelay(
@@ -197,7 +197,7 @@ function handlePowerCheck(
 ): FencerStep {
   const { target } = attempt.request;
   if (!isOff(result)) return waitUntil(state, attempt, until, env, now);
-  const logged: FencerStep = {
+  const traceStep: FencerStep = {
     state,
     effects: [
       trace(
@@ -208,7 +208,7 @@ function handlePowerCheck(
       ),
     ],
   };
-  return then(logged, (updated) => runNextAction(updated, resetCommand(attempt), env, now));
+  return then(traceStep, (updated) => runNextAction(updated, resetCommand(attempt), env, now));
 }
 
 /** Continues an attempt whose fencing delay has elapsed. */
@@ -314,8 +314,8 @@ function handleQueryResult(
 ): FencerStep {
   const { device, action } = command;
   const { target } = attempt.request;
-  const answered = isValidAnswer(action, result);
-  if (!answered && canRetry(attempt, command, result, env)) {
+  const isAnswered = isValidAnswer(action, result);
+  if (!isAnswered && canRetry(attempt, command, result, env)) {
     return retryCommand(
       state,
       attempt,
@@ -333,10 +333,10 @@ function handleQueryResult(
     result,
     `${device} cannot ${action === "list" ? "list its targets" : `report the power state of ${target}`}: ${describeFailure(result)}`,
   );
-  const logged: FencerStep = {
+  const traceStep: FencerStep = {
     state: { ...state, answers },
     effects: [
-      answered
+      isAnswered
         ? trace(
             "info",
             "fencing.device-targets",
@@ -346,13 +346,13 @@ function handleQueryResult(
         : trace("error", "fencing.query-failed", { target, cause: failure }, failure.text),
     ],
   };
-  const failures = answered ? attempt.failures : [...attempt.failures, failure];
+  const failures = isAnswered ? attempt.failures : [...attempt.failures, failure];
   const unplanned: FencingAttempt = { ...resetCommand(attempt), levels: undefined, failures };
-  return then(logged, (updated) => replan(withAttempt(updated, unplanned), unplanned, device, env, now));
+  return then(traceStep, (updated) => planQueriedDevice(withAttempt(updated, unplanned), unplanned, device, env, now));
 }
 
 /** Plans a level for the device that just answered a query. All earlier devices have already failed. */
-function replan(
+function planQueriedDevice(
   state: FencerState,
   attempt: FencingAttempt,
   device: ResourceId,
@@ -372,16 +372,17 @@ function handleActionSuccess(
   env: FencerEnvironment,
   now: Now,
 ): FencerStep {
-  const [level, ...remaining] = attempt.levels ?? [];
+  const [level, ...laterLevels] = attempt.levels ?? [];
   if (!level) return { state, effects: [] };
-  const rest = level.steps.slice(1);
+  const remainingSteps = level.steps.slice(1);
   const succeeded: FencingAttempt = {
     ...attempt,
-    levels: [{ ...level, steps: rest }, ...remaining],
+    levels: [{ ...level, steps: remainingSteps }, ...laterLevels],
     tries: 0,
     triedOn: [],
   };
-  const isPoweredOff = !succeeded.successReported && attempt.request.action !== "on" && rest[0]?.action === "on";
+  const isPoweredOff =
+    !succeeded.successReported && attempt.request.action !== "on" && remainingSteps[0]?.action === "on";
   const reported = isPoweredOff
     ? reportPoweredOff(state, succeeded, now)
     : { state: withAttempt(state, succeeded), effects: [] };
@@ -414,8 +415,8 @@ function canRetry(
   const device = fenceDevices(env.configuration).find(({ id }) => id === command.device);
   if (!device || attempt.tries + 1 >= maxTries(device, command.action)) return false;
   if (result.kind !== "timed-out") return true;
-  const last = attempt.phase.kind === "running" ? [attempt.phase.node] : [];
-  const tried = [...attempt.triedOn, ...last];
+  const lastExecutor = attempt.phase.kind === "running" ? [attempt.phase.node] : [];
+  const tried = [...attempt.triedOn, ...lastExecutor];
   return candidateExecutors(device, attempt.request.target, command.action, env).some((node) => !tried.includes(node));
 }
 
@@ -427,13 +428,17 @@ function retryCommand(
   env: FencerEnvironment,
   now: Now,
 ): FencerStep {
-  const last = attempt.phase.kind === "running" ? [attempt.phase.node] : [];
-  const repeated: FencingAttempt = { ...attempt, tries: attempt.tries + 1, triedOn: [...attempt.triedOn, ...last] };
-  const logged: FencerStep = {
-    state: withAttempt(state, repeated),
+  const lastExecutor = attempt.phase.kind === "running" ? [attempt.phase.node] : [];
+  const retried: FencingAttempt = {
+    ...attempt,
+    tries: attempt.tries + 1,
+    triedOn: [...attempt.triedOn, ...lastExecutor],
+  };
+  const traceStep: FencerStep = {
+    state: withAttempt(state, retried),
     effects: [trace("error", "fencing.retrying", { cause: failure }, `${failure.text}; trying again`)],
   };
-  return then(logged, (updated) => runCommand(updated, repeated, command, env, now));
+  return then(traceStep, (updated) => runCommand(updated, retried, command, env, now));
 }
 
 function failLevel(
@@ -446,14 +451,14 @@ function failLevel(
   if (attempt.successReported) return abandonPowerOn(state, attempt, failure);
   const levels = attempt.levels?.slice(1) ?? [];
   const remaining: FencingAttempt = { ...resetCommand(attempt), levels, failures: [...attempt.failures, failure] };
-  const more = levels.length > 0 || hasUnqueriedDevice(state, remaining, env);
-  const logged: FencerStep = {
+  const hasFallback = levels.length > 0 || hasUnqueriedDevice(state, remaining, env);
+  const traceStep: FencerStep = {
     state: withAttempt(state, remaining),
-    effects: more
+    effects: hasFallback
       ? [trace("error", "fencing.next-device", { cause: failure }, `${failure.text}; trying the next device`)]
       : [],
   };
-  return then(logged, (updated) => runNextAction(updated, remaining, env, now));
+  return then(traceStep, (updated) => runNextAction(updated, remaining, env, now));
 }
 
 function hasUnqueriedDevice(
@@ -461,9 +466,9 @@ function hasUnqueriedDevice(
   { mayQueryDevices, request }: FencingAttempt,
   { configuration }: FencerEnvironment,
 ): boolean {
-  const unknown = ({ id, ...rest }: FenceDevice) =>
+  const needsQuery = ({ id, ...rest }: FenceDevice) =>
     checkTarget({ id, ...rest }, request.target, state.answers[id]).kind === "ask";
-  return mayQueryDevices && fenceDevices(configuration).some(unknown);
+  return mayQueryDevices && fenceDevices(configuration).some(needsQuery);
 }
 
 /** Resets the per-command fields before the next command. */

@@ -45,7 +45,7 @@ export function buildAgentSpec(
     agent: device.agent,
     action: agentAction(device.params, action),
     timeoutMs: actionTimeout(device.params, action) ?? stonithTimeout(configuration),
-    params: { ...targetParams(device.params, target), ...agentParams(device.params), ...nodeName(target?.node) },
+    params: { ...targetParams(device.params, target), ...agentParams(device.params), ...nodeNameParam(target?.node) },
   };
 }
 
@@ -105,13 +105,13 @@ function targetParams({ pcmk_host_argument: argument }: Values, target: { readon
 
 /** The device's parameters, without those that only the cluster interprets. */
 function agentParams(params: Values): Values {
-  return Object.fromEntries(Object.entries(params).filter(([name]) => !isForCluster(name)));
+  return Object.fromEntries(Object.entries(params).filter(([name]) => !isClusterParam(name)));
 }
 
-function isForCluster(name: string): boolean {
+function isClusterParam(name: string): boolean {
   return name.startsWith("pcmk_") || name.startsWith("CRM_meta_") || name === "OCF_CHECK_LEVEL";
 }
 
-function nodeName(nodename: NodeName | undefined): Values {
+function nodeNameParam(nodename: NodeName | undefined): Values {
   return nodename === undefined ? {} : { nodename };
 }

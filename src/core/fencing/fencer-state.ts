@@ -133,8 +133,8 @@ export function withAttempt(state: FencerState, attempt: FencingAttempt): Fencer
 }
 
 /** Runs `nextStep` on the state of `result` and concatenates the effects. */
-export function then(result: FencerStep, more: (state: FencerState) => FencerStep): FencerStep {
-  const next = more(result.state);
+export function then(result: FencerStep, nextStep: (state: FencerState) => FencerStep): FencerStep {
+  const next = nextStep(result.state);
   return { state: next.state, effects: [...result.effects, ...next.effects] };
 }
 

@@ -46,13 +46,13 @@ function handleInput(state: FencerState, input: FencerInput, env: FencerEnvironm
       return handleAgentResult(state, input.correlationId, input.result, env, now);
     case "changed":
       return then(resendCommands({ ...state, answers: {} }, env, now), (next) =>
-        then(retryLostCommands(next, env, now), (later) => updateWatchdogWaits(later, env, now)),
+        then(retryLostCommands(next, env, now), (updated) => updateWatchdogWaits(updated, env, now)),
       );
     case "scheduled":
       return cancelUnneededAttempts(state, input.targets, now);
     case "time":
       return then(timeOutCommands(state, env, now), (next) =>
-        then(expireDelays(next, env, now), (later) => updateWatchdogWaits(later, env, now)),
+        then(expireDelays(next, env, now), (updated) => updateWatchdogWaits(updated, env, now)),
       );
     default:
       return assertNever(input);
@@ -72,10 +72,10 @@ export function resetFencer(state: FencerState): FencerState {
 
 /** The next monotonic time in milliseconds at which a retry backoff ends, or Infinity. */
 export function nextRetryTime(state: FencerState, now: number): number {
-  const later = Object.values(state.retryState)
+  const retryTimes = Object.values(state.retryState)
     .map((retry) => retry.notBefore)
-    .filter((at) => at > now);
-  return Math.min(Number.POSITIVE_INFINITY, ...later);
+    .filter((time) => time > now);
+  return Math.min(Number.POSITIVE_INFINITY, ...retryTimes);
 }
 
 function handleRequest(state: FencerState, fenceRequest: FenceRequest, env: FencerEnvironment, now: Now): FencerStep {
@@ -204,7 +204,7 @@ function resendCommands(state: FencerState, env: FencerEnvironment, now: Now): F
   const { members, status } = env;
   const attempts = Object.values(state.attempts);
   const isPending = ({ id }: FencingAttempt) =>
-    status.fencing.some((known) => known.id === id && known.state === "pending");
+    status.fencing.some((record) => record.id === id && record.state === "pending");
   const records = attempts
     .filter((attempt) => !attempt.successReported && !isPending(attempt))
     .map((attempt) => ({ kind: "record" as const, record: pendingRecord(attempt, env, now) }));
@@ -232,8 +232,10 @@ function timeOutCommands(state: FencerState, env: FencerEnvironment, now: Now): 
 }
 
 function expireDelays(state: FencerState, env: FencerEnvironment, now: Now): FencerStep {
-  const due = Object.values(state.attempts).filter(({ phase }) => phase.kind === "delayed" && phase.until <= now.mono);
-  return due.reduce<FencerStep>(
+  const expired = Object.values(state.attempts).filter(
+    ({ phase }) => phase.kind === "delayed" && phase.until <= now.mono,
+  );
+  return expired.reduce<FencerStep>(
     (result, attempt) => then(result, (next) => handleDelayExpired(next, attempt, env, now)),
     {
       state,

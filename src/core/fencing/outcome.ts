@@ -62,8 +62,8 @@ function recordFencing(
   target: NodeName,
   { mono }: Now,
 ): FencerState["recentFencings"] {
-  const before = recentFencings[target];
-  const count = before && mono - before.at < REPEAT_WINDOW_MS ? before.count + 1 : 1;
+  const previous = recentFencings[target];
+  const count = previous && mono - previous.at < REPEAT_WINDOW_MS ? previous.count + 1 : 1;
   return { ...recentFencings, [target]: { count, at: mono } };
 }
 
@@ -109,9 +109,9 @@ export function failAttempt(
   const { target } = attempt.request;
   const key = retryKey(attempt.request);
   const count = (state.retryState[key]?.count ?? 0) + 1;
-  const max = clusterProperty(env.configuration, "stonith-max-attempts");
+  const maxAttempts = clusterProperty(env.configuration, "stonith-max-attempts");
   const backoffMs =
-    count >= max ? EXHAUSTED_BACKOFF_MS : Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS * 2 ** (count - 1));
+    count >= maxAttempts ? EXHAUSTED_BACKOFF_MS : Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS * 2 ** (count - 1));
   const retryHint = `retrying in ${backoffMs / 1000} s, or run \`crm node fence ${target}\` to retry now`;
   const verb = attempt.request.action === "on" ? "unfenced" : "fenced";
   const fields = { action: attempt.request.action, target, attempt: count, retry: formatDuration(backoffMs), cause };
@@ -149,13 +149,13 @@ export function cancelAttempt(state: FencerState, attempt: FencingAttempt, cause
 
 /** Clears the retry backoff and the repeated-fencing delay of a node, for a manual fencing request. */
 export function resetBackoff(state: FencerState, node: NodeName): FencerState {
-  const { [node]: _old, ...recentFencings } = state.recentFencings;
+  const { [node]: _cleared, ...recentFencings } = state.recentFencings;
   return { ...clearRetryState(state, node), recentFencings };
 }
 
 /** Clears the retry backoff of a node, for both fencing and unfencing. */
 function clearRetryState(state: FencerState, node: NodeName): FencerState {
-  const { [node]: _old, [`${node} on`]: _older, ...retryState } = state.retryState;
+  const { [node]: _cleared, [`${node} on`]: _clearedUnfencing, ...retryState } = state.retryState;
   return { ...state, retryState };
 }
 
@@ -201,6 +201,8 @@ function describeConfirmation(attempt: FencingAttempt): string {
 /** Removes the attempt and drops negative query results, so that the next attempt queries those devices again. */
 function withoutAttempt(state: FencerState, target: NodeName): FencerState {
   const { [target]: _done, ...attempts } = state.attempts;
-  const answers = Object.fromEntries(Object.entries(state.answers).map(([id, known]) => [id, positiveAnswers(known)]));
+  const answers = Object.fromEntries(
+    Object.entries(state.answers).map(([id, deviceAnswers]) => [id, positiveAnswers(deviceAnswers)]),
+  );
   return { ...state, attempts, answers };
 }

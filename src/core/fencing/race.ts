@@ -61,23 +61,23 @@ export function raceDelay({
   timeoutMs,
 }: RaceInput): readonly FencingDelay[] {
   const higherId = own.id > other.id ? 1 : 0;
-  const behind = runsMore(other, own) || (!runsMore(own, other) && higherId === 1);
-  const steps = DELAY_STEPS[behind ? "behind" : "ahead"][higherId];
-  const step = tokenMs + Math.ceil(Math.min(TYPICAL_FENCING_MS, 2 * (lastFencingMs ?? TYPICAL_FENCING_MS)));
+  const peerGoesFirst = isBusier(other, own) || (!isBusier(own, other) && higherId === 1);
+  const stepCount = DELAY_STEPS[peerGoesFirst ? "behind" : "ahead"][higherId];
+  const stepMs = tokenMs + Math.ceil(Math.min(TYPICAL_FENCING_MS, 2 * (lastFencingMs ?? TYPICAL_FENCING_MS)));
   return [
     ...(noCarrier ? [{ ms: timeoutMs, code: "no-carrier", reason: "this node's links have no carrier" }] : []),
-    ...(steps > 0 && !delayConfigured
+    ...(stepCount > 0 && !delayConfigured
       ? [
           {
-            ms: steps * step,
-            code: behind ? "peer-preferred" : "tie-break",
-            reason: behind ? "the peer has precedence" : "tie-break against mutual fencing",
+            ms: stepCount * stepMs,
+            code: peerGoesFirst ? "peer-preferred" : "tie-break",
+            reason: peerGoesFirst ? "the peer has precedence" : "tie-break against mutual fencing",
           },
         ]
       : []),
   ];
 }
 
-function runsMore(one: RaceNode, other: RaceNode): boolean {
-  return one.priority === other.priority ? one.running > other.running : one.priority > other.priority;
+function isBusier(node: RaceNode, other: RaceNode): boolean {
+  return node.priority === other.priority ? node.running > other.running : node.priority > other.priority;
 }

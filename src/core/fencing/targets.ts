@@ -66,8 +66,8 @@ export function withAnswer(
 ): DeviceAnswers {
   const exited = result.kind === "exited";
   if (action === "list") return { ...before, listed: exited && result.rc === 0 ? parseList(result.output) : [] };
-  const known = exited && (result.rc === POWER_ON || result.rc === POWER_OFF);
-  return { ...before, statuses: { ...before?.statuses, [target]: known } };
+  const hasPowerState = exited && (result.rc === POWER_ON || result.rc === POWER_OFF);
+  return { ...before, statuses: { ...before?.statuses, [target]: hasPowerState } };
 }
 
 export function isValidAnswer(action: "list" | "status", { kind, rc }: FenceAgentResult): boolean {
@@ -81,7 +81,7 @@ export function isOff({ kind, rc }: FenceAgentResult): boolean {
 
 /** Keeps only the positive results, so that failed and negative queries are repeated. */
 export function positiveAnswers({ listed, statuses = {} }: DeviceAnswers): DeviceAnswers {
-  const canFence = Object.fromEntries(Object.entries(statuses).filter(([, known]) => known));
+  const canFence = Object.fromEntries(Object.entries(statuses).filter(([, hasPowerState]) => hasPowerState));
   return { ...(listed && listed.length > 0 ? { listed } : {}), statuses: canFence };
 }
 

@@ -32,13 +32,13 @@ export function findTopologyLevels(
   target: NodeName,
 ): readonly FencingLevel[] | undefined {
   const levels = configuration.fencingTopology;
-  const first =
+  const matchingLevel =
     levels.find((level) => level.target === target) ??
     levels.find((level) => level.targetPattern !== undefined && compilePattern(level.targetPattern)?.test(target)) ??
     levels.find((level) => hasAttribute(configuration, target, level));
-  if (!first) return undefined;
-  const own = levels.filter((level) => formatLevelTarget(level) === formatLevelTarget(first));
-  return own.sort((a, b) => a.index - b.index);
+  if (!matchingLevel) return undefined;
+  const targetLevels = levels.filter((level) => formatLevelTarget(level) === formatLevelTarget(matchingLevel));
+  return targetLevels.sort((a, b) => a.index - b.index);
 }
 
 function hasAttribute(configuration: Configuration, node: NodeName, { targetAttribute }: FencingLevel): boolean {
@@ -56,12 +56,12 @@ export function planLevel(
 ): PlannedLevel {
   if (ids.length === 1 || action !== "reboot") return { index, steps: ids.map((device) => ({ device, action })) };
   const staysOff = (id: ResourceId) => devices.some((device) => device.id === id && rebootsAsOff(device));
-  const on = ids.filter((id) => !staysOff(id));
+  const devicesToPowerOn = ids.filter((id) => !staysOff(id));
   return {
     index,
     steps: [
       ...ids.map((device) => ({ device, action: "off" as const })),
-      ...on.map((device) => ({ device, action: "on" as const })),
+      ...devicesToPowerOn.map((device) => ({ device, action: "on" as const })),
     ],
   };
 }

@@ -69,7 +69,7 @@ export function minWatchdogTimeout(deviceMs: Millis, tokenMs: Millis): Millis {
  * Returns the reason why watchdog fencing is unsafe or unusable with these settings, or undefined if they are valid.
  */
 export function checkWatchdogTiming({ deviceMs, tokenMs, timeoutMs, twoNode }: WatchdogTiming): Cause | undefined {
-  const device = `a watchdog timeout of ${formatDuration(deviceMs)}`;
+  const deviceText = `a watchdog timeout of ${formatDuration(deviceMs)}`;
   if (twoNode)
     return cause(
       "two-node",
@@ -80,14 +80,14 @@ export function checkWatchdogTiming({ deviceMs, tokenMs, timeoutMs, twoNode }: W
     return cause(
       "device-timeout-too-short",
       [deviceMs, MIN_DEVICE_TIMEOUT_TOKENS * tokenMs],
-      `${device} would reset a healthy node: with a token of ${formatDuration(tokenMs)} it must be at least ${formatDuration(MIN_DEVICE_TIMEOUT_TOKENS * tokenMs)}`,
+      `${deviceText} would reset a healthy node: with a token of ${formatDuration(tokenMs)} it must be at least ${formatDuration(MIN_DEVICE_TIMEOUT_TOKENS * tokenMs)}`,
     );
   }
-  const needed = minWatchdogTimeout(deviceMs, tokenMs);
-  if (timeoutMs >= needed) return undefined;
+  const minTimeoutMs = minWatchdogTimeout(deviceMs, tokenMs);
+  if (timeoutMs >= minTimeoutMs) return undefined;
   return cause(
     "timeout-too-short",
-    [timeoutMs, `needs=${needed}`],
-    `stonith-watchdog-timeout is ${formatDuration(timeoutMs)}, but ${device} requires at least ${formatDuration(needed)}`,
+    [timeoutMs, `needs=${minTimeoutMs}`],
+    `stonith-watchdog-timeout is ${formatDuration(timeoutMs)}, but ${deviceText} requires at least ${formatDuration(minTimeoutMs)}`,
   );
 }

@@ -21,10 +21,10 @@ export type Admission =
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
 export function admitNode(membership: MembershipConfig, { node, addresses }: JoiningNode): Admission {
-  const known = Object.hasOwn(membership.nodes, node) ? membership.nodes[node] : undefined;
-  if (!known) return { kind: "new", edits: [...disableTwoNode(membership), { kind: "add-node", node, addresses }] };
-  if (known.addresses.join() === addresses.join()) return { kind: "known" };
-  const message = `${node} is already a cluster node, at ${known.addresses.join(", ")}: change this machine's host name, or remove that node with: crm cluster remove ${node}`;
+  const existing = Object.hasOwn(membership.nodes, node) ? membership.nodes[node] : undefined;
+  if (!existing) return { kind: "new", edits: [...disableTwoNode(membership), { kind: "add-node", node, addresses }] };
+  if (existing.addresses.join() === addresses.join()) return { kind: "known" };
+  const message = `${node} is already a cluster node, at ${existing.addresses.join(", ")}: change this machine's host name, or remove that node with: crm cluster remove ${node}`;
   return { kind: "refused", code: "already-exists", message };
 }
 

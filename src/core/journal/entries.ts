@@ -10,30 +10,33 @@ export const KEPT_ENTRIES = 1000;
 
 /** Returns the received entries that belong in the replica and are not yet in it, sorted and without duplicates. */
 export function selectNewEntries(
-  known: readonly JournalEntry[],
+  replica: readonly JournalEntry[],
   received: readonly JournalEntry[],
 ): readonly JournalEntry[] {
-  if (isSortedAndNewer(known, received)) return received;
+  if (isSortedAndNewer(replica, received)) return received;
   const sorted = [...received].sort((a, b) => compareEntryIds(a.id, b.id));
   return sorted.filter(({ id }, index) => {
     const previous = sorted[index - 1];
-    return belongsInReplica(known, id) && (!previous || compareEntryIds(previous.id, id) < 0);
+    return belongsInReplica(replica, id) && (!previous || compareEntryIds(previous.id, id) < 0);
   });
 }
 
 /** Merges `added`, which must come from `selectNewEntries`, and drops the oldest entries beyond KEPT_ENTRIES. */
-export function mergeEntries(known: readonly JournalEntry[], added: readonly JournalEntry[]): readonly JournalEntry[] {
+export function mergeEntries(
+  replica: readonly JournalEntry[],
+  added: readonly JournalEntry[],
+): readonly JournalEntry[] {
   const [first] = added;
-  const last = known.at(-1);
+  const last = replica.at(-1);
   const inOrder = !first || !last || compareEntryIds(last.id, first.id) < 0;
-  const all = [...known, ...added];
-  if (!inOrder) all.sort((a, b) => compareEntryIds(a.id, b.id));
-  return all.length > KEPT_ENTRIES ? all.slice(-KEPT_ENTRIES) : all;
+  const merged = [...replica, ...added];
+  if (!inOrder) merged.sort((a, b) => compareEntryIds(a.id, b.id));
+  return merged.length > KEPT_ENTRIES ? merged.slice(-KEPT_ENTRIES) : merged;
 }
 
 /** The common case: the received entries are sorted and newer than all known ones. */
-function isSortedAndNewer(known: readonly JournalEntry[], received: readonly JournalEntry[]): boolean {
-  let last = known.at(-1)?.id;
+function isSortedAndNewer(replica: readonly JournalEntry[], received: readonly JournalEntry[]): boolean {
+  let last = replica.at(-1)?.id;
   for (const { id } of received) {
     if (last && compareEntryIds(last, id) >= 0) return false;
     last = id;
@@ -41,11 +44,11 @@ function isSortedAndNewer(known: readonly JournalEntry[], received: readonly Jou
   return true;
 }
 
-function belongsInReplica(known: readonly JournalEntry[], id: EntryId): boolean {
-  const position = findPosition(known, id);
-  const existing = known[position];
+function belongsInReplica(replica: readonly JournalEntry[], id: EntryId): boolean {
+  const position = findPosition(replica, id);
+  const existing = replica[position];
   if (existing && compareEntryIds(existing.id, id) === 0) return false;
-  return position > 0 || known.length < KEPT_ENTRIES;
+  return position > 0 || replica.length < KEPT_ENTRIES;
 }
 
 /** Binary search for the index of the first entry that is not older than `id`. */

@@ -27,32 +27,33 @@ export function toSpans(entries: readonly JournalEntry[]): readonly JournalSpan[
 /** Returns the parts of `offered` that `known` does not cover. Accepts any order, but is fastest on sorted input. */
 export function subtractSpans(offered: readonly JournalSpan[], known: readonly JournalSpan[]): readonly JournalSpan[] {
   const missing: JournalSpan[] = [];
-  let next = 0;
+  let knownIndex = 0;
   for (const offer of offered) {
-    let candidate = known[next];
-    while (candidate && compareViewIds(candidate.view, offer.view) < 0) candidate = known[++next];
+    let candidate = known[knownIndex];
+    while (candidate && compareViewIds(candidate.view, offer.view) < 0) candidate = known[++knownIndex];
     if (
       candidate &&
       candidate.first === offer.first &&
       candidate.last === offer.last &&
       sameViewId(candidate.view, offer.view)
     )
-      next += 1;
+      knownIndex += 1;
     else missing.push(...uncoveredParts(offer, known));
   }
   return missing;
 }
 
 function uncoveredParts(offer: JournalSpan, known: readonly JournalSpan[]): readonly JournalSpan[] {
-  let rest: JournalSpan[] = [offer];
-  for (const span of known) if (sameViewId(span.view, offer.view)) rest = rest.flatMap((part) => cutOut(part, span));
-  return rest;
+  let uncovered: JournalSpan[] = [offer];
+  for (const span of known)
+    if (sameViewId(span.view, offer.view)) uncovered = uncovered.flatMap((range) => subtractSpan(range, span));
+  return uncovered;
 }
 
-function cutOut(part: JournalSpan, { first, last }: JournalSpan): JournalSpan[] {
-  if (last < part.first || first > part.last) return [part];
-  const before = first > part.first ? [{ ...part, last: first - 1 }] : [];
-  const after = last < part.last ? [{ ...part, first: last + 1 }] : [];
+function subtractSpan(range: JournalSpan, { first, last }: JournalSpan): JournalSpan[] {
+  if (last < range.first || first > range.last) return [range];
+  const before = first > range.first ? [{ ...range, last: first - 1 }] : [];
+  const after = last < range.last ? [{ ...range, first: last + 1 }] : [];
   return [...before, ...after];
 }
 

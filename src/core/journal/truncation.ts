@@ -22,11 +22,11 @@ export function truncate(text: string, length: number): string {
 
 export function truncateCommand(command: CommandSummary, limits: TextLimits): CommandSummary {
   const { request, names, comment, ...subject } = command;
-  const name = (text: string) => truncate(text, limits.name);
+  const truncateName = (text: string) => truncate(text, limits.name);
   return {
-    ...mapValues(subject, name),
+    ...mapValues(subject, truncateName),
     request,
-    names: [...names.slice(0, limits.names).map(name), ...(names.length > limits.names ? ["…"] : [])],
+    names: [...names.slice(0, limits.names).map(truncateName), ...(names.length > limits.names ? ["…"] : [])],
     comment: truncate(comment, limits.text),
   };
 }

@@ -86,7 +86,7 @@ export interface LinksStep {
   readonly effects: readonly LinksEffect[];
 }
 
-const NONE: readonly never[] = [];
+const EMPTY: readonly never[] = [];
 
 /** Copies the state with changes. Fields are listed for speed, as in `updateState` of membership/state.ts. */
 function updateState(state: LinksState, changes: Partial<LinksState>): LinksState {
@@ -124,23 +124,23 @@ export function createLinks(self: NodeName, config: MembershipConfig, mono: numb
     incarnations: new Array(names.length).fill(0),
     numbers: new Array(names.length).fill(-1),
     peers,
-    downLinks: NONE,
-    lastReachable: NONE,
+    downLinks: EMPTY,
+    lastReachable: EMPTY,
     statuses: peers.flatMap(linkStatuses),
   };
 }
 
 function newPeer(name: NodeName, config: MembershipConfig, count: number, wall: number): PeerLinks {
-  const each = <T>(value: T): T[] => new Array(count).fill(value);
+  const perLink = <T>(value: T): T[] => new Array(count).fill(value);
   return {
     name,
     addresses: config.nodes[name]?.addresses ?? [],
-    receiving: each(false),
-    recoveringSince: each(0),
-    downAtPeer: NONE,
-    up: each(false),
-    since: each(wall),
-    route: each(0).map((_, link) => link),
+    receiving: perLink(false),
+    recoveringSince: perLink(0),
+    downAtPeer: EMPTY,
+    up: perLink(false),
+    since: perLink(wall),
+    route: perLink(0).map((_, link) => link),
   };
 }
 
@@ -154,29 +154,29 @@ export function applyMembershipConfig(
   const fresh = createLinks(state.self, config, mono, wall);
   const { sent, round, roundAt } = state;
   if (fresh.count !== state.count) return { ...fresh, sent };
-  const kept = fresh.peers.map((peer) => ({ peer, rank: state.ranks[peer.name] }));
-  const peers = kept.map(({ peer, rank }) => {
+  const peersWithOldRank = fresh.peers.map((peer) => ({ peer, rank: state.ranks[peer.name] }));
+  const peers = peersWithOldRank.map(({ peer, rank }) => {
     return rank === undefined ? peer : { ...(state.peers[rank] as PeerLinks), addresses: peer.addresses };
   });
-  const carry = (table: readonly number[], rank: number | undefined, otherwise: number) =>
-    rank === undefined ? otherwise : (table[rank] ?? otherwise);
+  const carryOver = (table: readonly number[], rank: number | undefined, fallback: number) =>
+    rank === undefined ? fallback : (table[rank] ?? fallback);
   return withPeers(
     {
       ...fresh,
       sent,
       round,
       roundAt,
-      lastReceivedRound: kept.flatMap(({ rank }) => {
+      lastReceivedRound: peersWithOldRank.flatMap(({ rank }) => {
         return Array.from({ length: state.count }, (_, link) => {
-          return carry(
+          return carryOver(
             state.lastReceivedRound,
             rank === undefined ? undefined : rank * state.count + link,
             round + NEVER,
           );
         });
       }),
-      incarnations: kept.map(({ rank }) => carry(state.incarnations, rank, 0)),
-      numbers: kept.map(({ rank }) => carry(state.numbers, rank, -1)),
+      incarnations: peersWithOldRank.map(({ rank }) => carryOver(state.incarnations, rank, 0)),
+      numbers: peersWithOldRank.map(({ rank }) => carryOver(state.numbers, rank, -1)),
     },
     peers,
   );
@@ -191,18 +191,20 @@ export function handleLinkHeartbeat(
   wall: number,
 ): LinksStep & { readonly isNew: boolean } {
   const rank = state.ranks[from];
-  if (state.count === 1 || rank === undefined) return { state, effects: NONE, isNew: true };
-  const known = state.incarnations[rank] as number;
+  if (state.count === 1 || rank === undefined) return { state, effects: EMPTY, isNew: true };
+  const knownIncarnation = state.incarnations[rank] as number;
   const { incarnation, number } = heartbeat;
   // A heartbeat from an earlier incarnation says nothing about the links now. Membership will discard it.
-  if (incarnation < known) return { state, effects: NONE, isNew: true };
+  if (incarnation < knownIncarnation) return { state, effects: EMPTY, isNew: true };
   const recorded = recordReceipt(state, rank, link, wall);
-  if (incarnation === known && number <= (state.numbers[rank] as number)) {
+  if (incarnation === knownIncarnation && number <= (state.numbers[rank] as number)) {
     return { state: recorded.state, effects: recorded.effects, isNew: false };
   }
   const numbers = recorded.state.numbers.with(rank, number);
   const incarnations =
-    incarnation === known ? recorded.state.incarnations : recorded.state.incarnations.with(rank, incarnation);
+    incarnation === knownIncarnation
+      ? recorded.state.incarnations
+      : recorded.state.incarnations.with(rank, incarnation);
   const next = updateState(recorded.state, { numbers, incarnations });
   const updated = updatePeer(next, rank, { downAtPeer: linksDownAtPeer(state.self, heartbeat) }, wall);
   return { state: updated.state, effects: [...recorded.effects, ...updated.effects], isNew: true };
@@ -218,7 +220,7 @@ export function handleHeartbeatSent(
   const sent = updateState(state, { sent: state.sent + 1 });
   if (state.count === 1) return updateSingleLink(sent, reachable, now.wall);
   if (now.mono - state.roundAt < (MIN_ROUND_FRACTION * tokenMs) / HEARTBEATS_PER_TOKEN)
-    return { state: sent, effects: NONE };
+    return { state: sent, effects: EMPTY };
   let next = updateState(sent, { round: state.round + 1, roundAt: now.mono });
   const effects: LinksEffect[] = [];
   for (let rank = 0; rank < next.peers.length; rank++) {
@@ -230,34 +232,34 @@ export function handleHeartbeatSent(
 }
 
 function updateSingleLink(state: LinksState, reachable: readonly Member[], wall: number): LinksStep {
-  if (reachable === state.lastReachable) return { state, effects: NONE };
+  if (reachable === state.lastReachable) return { state, effects: EMPTY };
   const names = new Set(reachable.map((member) => member.node));
   const step = (before: LinksState, peer: PeerLinks, rank: number) =>
     updatePeer(before, rank, { receiving: [names.has(peer.name)] }, wall).state;
-  return { state: updateState(state.peers.reduce(step, state), { lastReachable: reachable }), effects: NONE };
+  return { state: updateState(state.peers.reduce(step, state), { lastReachable: reachable }), effects: EMPTY };
 }
 
 function linksDownAtPeer(self: NodeName, { downLinks }: Heartbeat): readonly number[] {
   for (const entry of downLinks) if (entry.node === self) return entry.links;
-  return NONE;
+  return EMPTY;
 }
 
 function recordReceipt(state: LinksState, rank: number, link: number, wall: number): LinksStep {
   const peer = state.peers[rank] as PeerLinks;
   if (!peer.receiving.includes(true)) return restoreAllLinks(state, rank, peer, wall);
-  const at = rank * state.count + link;
-  const last = state.lastReceivedRound[at];
-  if (last === undefined || last === state.round || link >= state.count) return { state, effects: NONE };
-  const recorded = updateState(state, { lastReceivedRound: state.lastReceivedRound.with(at, state.round) });
-  if (peer.receiving[link] || state.round - last < LINK_TIMEOUT_ROUNDS) return { state: recorded, effects: NONE };
+  const slot = rank * state.count + link;
+  const lastRound = state.lastReceivedRound[slot];
+  if (lastRound === undefined || lastRound === state.round || link >= state.count) return { state, effects: EMPTY };
+  const recorded = updateState(state, { lastReceivedRound: state.lastReceivedRound.with(slot, state.round) });
+  if (peer.receiving[link] || state.round - lastRound < LINK_TIMEOUT_ROUNDS) return { state: recorded, effects: EMPTY };
   const recovering = { ...peer, recoveringSince: peer.recoveringSince.with(link, state.round) };
-  return { state: updateState(recorded, { peers: state.peers.with(rank, recovering) }), effects: NONE };
+  return { state: updateState(recorded, { peers: state.peers.with(rank, recovering) }), effects: EMPTY };
 }
 
 function restoreAllLinks(state: LinksState, rank: number, peer: PeerLinks, wall: number): LinksStep {
-  const first = rank * state.count;
-  const lastReceivedRound = state.lastReceivedRound.map((last, at) =>
-    at >= first && at < first + state.count ? state.round : last,
+  const firstSlot = rank * state.count;
+  const lastReceivedRound = state.lastReceivedRound.map((lastRound, slot) =>
+    slot >= firstSlot && slot < firstSlot + state.count ? state.round : lastRound,
   );
   return updatePeer(
     updateState(state, { lastReceivedRound }),
@@ -270,15 +272,15 @@ function restoreAllLinks(state: LinksState, rank: number, peer: PeerLinks, wall:
 /** Determines, at the end of a round, on which links the peer is being received. */
 function evaluateLinks(state: LinksState, rank: number): readonly boolean[] {
   const { receiving, recoveringSince } = state.peers[rank] as PeerLinks;
-  const missed = receiving.map(
+  const missedRounds = receiving.map(
     (_, link) => state.round - (state.lastReceivedRound[rank * state.count + link] as number),
   );
-  if (missed.every((rounds) => rounds >= LINK_TIMEOUT_ROUNDS)) {
-    return missed.every((rounds) => rounds >= PEER_TIMEOUT_ROUNDS) ? receiving.map(() => false) : receiving;
+  if (missedRounds.every((rounds) => rounds >= LINK_TIMEOUT_ROUNDS)) {
+    return missedRounds.every((rounds) => rounds >= PEER_TIMEOUT_ROUNDS) ? receiving.map(() => false) : receiving;
   }
   return receiving.map((received, link) => {
     return (
-      (missed[link] as number) < LINK_TIMEOUT_ROUNDS &&
+      (missedRounds[link] as number) < LINK_TIMEOUT_ROUNDS &&
       (received || state.round - (recoveringSince[link] as number) >= RECOVERY_ROUNDS)
     );
   });
@@ -294,7 +296,7 @@ function updatePeer(
   const before = state.peers[rank] as PeerLinks;
   const receiving = reuseIfEqual(before.receiving, change.receiving);
   const downAtPeer = reuseIfEqual(before.downAtPeer, change.downAtPeer);
-  if (receiving === before.receiving && downAtPeer === before.downAtPeer) return { state, effects: NONE };
+  if (receiving === before.receiving && downAtPeer === before.downAtPeer) return { state, effects: EMPTY };
   const up = reuseIfEqual(
     before.up,
     receiving.map((received, link) => received && !downAtPeer.includes(link)),
@@ -305,10 +307,10 @@ function updatePeer(
   );
   const route = reuseIfEqual(before.route, selectRoute(up));
   const after: PeerLinks = { ...before, receiving, downAtPeer, up, since, route };
-  const routed: readonly LinksEffect[] =
-    route === before.route ? NONE : [{ kind: "route", peer: before.name, links: route }];
+  const routeEffects: readonly LinksEffect[] =
+    route === before.route ? EMPTY : [{ kind: "route", peer: before.name, links: route }];
   const next = withPeers(state, state.peers.with(rank, after));
-  return { state: next, effects: [...describeChange(before, after), ...routed] };
+  return { state: next, effects: [...traceLinkChanges(before, after), ...routeEffects] };
 }
 
 function reuseIfEqual<T>(before: readonly T[], after: readonly T[] = before): readonly T[] {
@@ -322,16 +324,16 @@ function selectRoute(up: readonly boolean[]): readonly number[] {
 }
 
 /** Logs changes of single links. Membership logs the loss or return of a whole peer. */
-function describeChange(before: PeerLinks, after: PeerLinks): readonly LinksEffect[] {
-  if (!before.receiving.includes(true) || !after.receiving.includes(true)) return NONE;
+function traceLinkChanges(before: PeerLinks, after: PeerLinks): readonly LinksEffect[] {
+  if (!before.receiving.includes(true) || !after.receiving.includes(true)) return EMPTY;
   return after.up.flatMap((up, link): LinksEffect[] => {
     if (up === before.up[link]) return [];
-    const where = `link ${link} to ${after.name} (${after.addresses[link]})`;
+    const linkText = `link ${link} to ${after.name} (${after.addresses[link]})`;
     const reason = after.receiving[link] ? `${after.name} receives no heartbeats on it` : "no heartbeats arrive on it";
     const fields = { link, peer: after.name, address: after.addresses[link] };
-    if (up) return [trace("info", "links.up", fields, `${where} is up again`)];
+    if (up) return [trace("info", "links.up", fields, `${linkText} is up again`)];
     const direction = after.receiving[link] ? "outbound" : "inbound";
-    return [trace("warn", "links.down", { ...fields, direction }, `${where} is down: ${reason}`)];
+    return [trace("warn", "links.down", { ...fields, direction }, `${linkText} is down: ${reason}`)];
   });
 }
 
@@ -340,17 +342,17 @@ function trace(level: TraceLevel, name: TraceName, fields: TraceFields, text: st
 }
 
 function withPeers(state: LinksState, peers: readonly PeerLinks[]): LinksState {
-  const silent = peers.flatMap(({ name, receiving }) => {
+  const partlyDown = peers.flatMap(({ name, receiving }) => {
     const links = receiving.flatMap((received, link) => (received ? [] : [link]));
     return links.length > 0 && links.length < receiving.length ? [{ node: name, links }] : [];
   });
-  const downLinks = silent.length === 0 ? NONE : silent;
+  const downLinks = partlyDown.length === 0 ? EMPTY : partlyDown;
   return updateState(state, { peers, downLinks, statuses: peers.flatMap(linkStatuses) });
 }
 
 function linkStatuses({ name, addresses, up, since }: PeerLinks): readonly LinkStatus[] {
-  return up.map((works, link) => {
-    return { peer: name, link, address: addresses[link] ?? "", up: works, since: since[link] ?? 0 };
+  return up.map((isUp, link) => {
+    return { peer: name, link, address: addresses[link] ?? "", up: isUp, since: since[link] ?? 0 };
   });
 }
 

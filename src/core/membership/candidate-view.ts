@@ -32,17 +32,22 @@ export function findCandidateView(
   { indirect, proposal }: IndirectEvidence,
 ): readonly Member[] {
   const { self, incarnation } = state.settings;
-  const everyone = [...reachable, { node: self, incarnation }].sort((a, b) => compareNames(a.node, b.node));
-  const all = rankSet(state, everyone);
+  const selfAndReachable = [...reachable, { node: self, incarnation }].sort((a, b) => compareNames(a.node, b.node));
+  const memberSet = rankSet(state, selfAndReachable);
   const reachability = reachabilityByRank(state, reachable, proposal);
-  const fullyConnected = everyone.every(
-    ({ node }) => differenceSize(all, reachability[rankOf(state, node)] ?? []) <= 1,
+  const fullyConnected = selfAndReachable.every(
+    ({ node }) => differenceSize(memberSet, reachability[rankOf(state, node)] ?? []) <= 1,
   );
-  if (fullyConnected && indirect.length === 0) return everyone;
-  const others = [...everyone, ...indirect];
+  if (fullyConnected && indirect.length === 0) return selfAndReachable;
+  const allCandidates = [...selfAndReachable, ...indirect];
   const links = bidirectionalLinks(withIndirectNodes(state, reachability, indirect));
-  const ownClique = cliqueContaining(rankOf(state, self), rankSet(state, others), links, preference(state, others));
-  const clique = everyone.filter(({ node }) => node === self || has(ownClique, rankOf(state, node)));
+  const ownClique = cliqueContaining(
+    rankOf(state, self),
+    rankSet(state, allCandidates),
+    links,
+    buildPreference(state, allCandidates),
+  );
+  const clique = selfAndReachable.filter(({ node }) => node === self || has(ownClique, rankOf(state, node)));
   const view = membersIfConnected(state, reachable, reachability);
   return view && view.length >= clique.length ? view : clique;
 }
@@ -67,11 +72,11 @@ function membersIfConnected(
 ): readonly Member[] | undefined {
   const members = state.acting && state.view ? state.view.members : EMPTY;
   if (members.length < 2) return undefined;
-  const all = rankSet(state, members);
+  const memberSet = rankSet(state, members);
   const connected = members.every(
     (member) =>
       (member.node === state.settings.self || reachable.some((other) => sameMember(other, member))) &&
-      differenceSize(all, reachability[rankOf(state, member.node)] ?? EMPTY) <= 1,
+      differenceSize(memberSet, reachability[rankOf(state, member.node)] ?? EMPTY) <= 1,
   );
   return connected ? members : undefined;
 }
@@ -103,9 +108,9 @@ function reachabilityByRank(
   reachable: readonly Member[],
   proposal: View | undefined,
 ): readonly NodeSet[] {
-  const local = rankSet(state, reachable);
+  const localReachability = rankSet(state, reachable);
   return state.roster.nodes.map((node) => {
-    if (node === state.settings.self) return local;
+    if (node === state.settings.self) return localReachability;
     const reachability = state.peers[node]?.reachableRanks ?? EMPTY;
     return node === proposal?.id.node ? intersection(reachability, rankSet(state, proposal.members)) : reachability;
   });
@@ -138,31 +143,31 @@ function bidirectionalLinks(reachability: readonly NodeSet[]): readonly NodeSet[
   return links;
 }
 
-function preference(state: MembershipState, members: readonly Member[]): CliquePreference {
-  const leading = leadingView(state, members);
-  const kept = rankSet(state, membersLastIn(state, leading, members));
-  return { kept, first: leading && rankOf(state, leading.node) };
+function buildPreference(state: MembershipState, members: readonly Member[]): CliquePreference {
+  const commonView = mostCommonLastView(state, members);
+  const kept = rankSet(state, membersLastIn(state, commonView, members));
+  return { kept, first: commonView && rankOf(state, commonView.node) };
 }
 
 export function chooseCoordinator(state: MembershipState, clique: readonly Member[]): NodeName {
-  const leading = leadingView(state, clique);
-  if (leading && clique.some(({ node }) => node === leading.node)) return leading.node;
-  const followers = membersLastIn(state, leading, clique);
-  const [lowest] = followers.length > 0 ? byId(state, followers) : byId(state, clique);
+  const commonView = mostCommonLastView(state, clique);
+  if (commonView && clique.some(({ node }) => node === commonView.node)) return commonView.node;
+  const followers = membersLastIn(state, commonView, clique);
+  const [lowest] = followers.length > 0 ? sortByNodeId(state, followers) : sortByNodeId(state, clique);
   return lowest ?? state.settings.self;
 }
 
-function byId(state: MembershipState, members: readonly Member[]): readonly NodeName[] {
+function sortByNodeId(state: MembershipState, members: readonly Member[]): readonly NodeName[] {
   return members.map(({ node }) => node).sort((a, b) => rankOf(state, a) - rankOf(state, b));
 }
 
 /** The view that most of `members` were last in; the newer one wins a tie. */
-function leadingView(state: MembershipState, members: readonly Member[]): ViewId | undefined {
+function mostCommonLastView(state: MembershipState, members: readonly Member[]): ViewId | undefined {
   const views: { readonly id: ViewId; followers: number }[] = [];
   for (const { node } of members) {
     const id = lastViewId(state, node);
-    const known = views.find((view) => sameViewId(view.id, id));
-    if (known) known.followers += 1;
+    const tally = views.find((view) => sameViewId(view.id, id));
+    if (tally) tally.followers += 1;
     else if (id) views.push({ id, followers: 1 });
   }
   return views.sort((a, b) => b.followers - a.followers || compareViewIds(b.id, a.id))[0]?.id;

@@ -29,10 +29,10 @@ export function* partitionIntoCliques(
   links: readonly NodeSet[],
   preference: CliquePreference,
 ): Generator<NodeSet> {
-  for (let rest = nodes; sizeOf(rest) > 0; ) {
-    const clique = largestClique(rest, links, preference);
+  for (let remaining = nodes; sizeOf(remaining) > 0; ) {
+    const clique = largestClique(remaining, links, preference);
     yield clique;
-    rest = rest.map((bits, word) => bits & ~(clique[word] ?? 0));
+    remaining = remaining.map((bits, word) => bits & ~(clique[word] ?? 0));
   }
 }
 
@@ -65,20 +65,20 @@ function linkedWith(candidates: NodeSet, node: number, links: readonly NodeSet[]
 
 /** The node with the most missing links (the highest rank wins a tie), or undefined if `nodes` is a clique. */
 function mostIsolated(nodes: NodeSet, links: readonly NodeSet[]): number | undefined {
-  let worst: number | undefined;
-  let most = 0;
+  let mostIsolatedNode: number | undefined;
+  let mostMissing = 0;
   for (let node = 0; node < links.length; node++) {
     if (!has(nodes, node)) continue;
     const missing = differenceSize(nodes, links[node] ?? []) - 1;
-    if (missing > 0 && missing >= most) [worst, most] = [node, missing];
+    if (missing > 0 && missing >= mostMissing) [mostIsolatedNode, mostMissing] = [node, missing];
   }
-  return worst;
+  return mostIsolatedNode;
 }
 
 /** Compares two cliques of equal size. */
 function isBetter(a: NodeSet, b: NodeSet, { kept, first }: CliquePreference): boolean {
-  const more = sizeOf(intersection(a, kept)) - sizeOf(intersection(b, kept));
-  if (more !== 0) return more > 0;
+  const keptDifference = sizeOf(intersection(a, kept)) - sizeOf(intersection(b, kept));
+  if (keptDifference !== 0) return keptDifference > 0;
   if (first !== undefined && has(a, first) !== has(b, first)) return has(a, first);
   return compareSets(a, b) < 0;
 }

@@ -55,59 +55,70 @@ export function recordHeartbeat(
   now: number,
 ): HeartbeatOutcome {
   const rank = state.roster.ranks[from];
-  const known = state.peers[from];
-  if (rank === undefined || (known && heartbeat.incarnation < known.incarnation)) return { state, review: "none" };
-  const late = now - (state.lastHeartbeatAt[rank] ?? NEVER) >= overdueAfter(state);
+  const previous = state.peers[from];
+  if (rank === undefined || (previous && heartbeat.incarnation < previous.incarnation))
+    return { state, review: "none" };
+  const wasOverdue = now - (state.lastHeartbeatAt[rank] ?? NEVER) >= overdueAfter(state);
   const lastHeartbeatAt = [...state.lastHeartbeatAt];
   lastHeartbeatAt[rank] = now;
-  if (known && isUnchanged(state, known, heartbeat)) {
-    return { state: updateState(state, { lastHeartbeatAt }), review: late ? "soon" : "none" };
+  if (previous && isUnchanged(state, previous, heartbeat)) {
+    return { state: updateState(state, { lastHeartbeatAt }), review: wasOverdue ? "soon" : "none" };
   }
-  const peer = buildPeer(state, known, heartbeat, now);
-  const restarted = known?.incarnation !== peer.incarnation;
+  const peer = buildPeer(state, previous, heartbeat, now);
+  const restarted = previous?.incarnation !== peer.incarnation;
   const peers = restarted ? applyPeerRestart(state, from, peer.incarnation) : state.peers;
   const next: MembershipState = updateState(state, {
     lastHeartbeatAt,
     peers: { ...peers, [from]: peer },
     highestEpoch: Math.max(state.highestEpoch, heartbeat.epoch, heartbeat.view?.epoch ?? 0),
-    candidateStale: state.candidateStale || restarted || affectsCandidateView(peer, known),
+    candidateStale: state.candidateStale || restarted || affectsCandidateView(peer, previous),
   });
-  return { state: next, review: reviewUrgency(state.settings.self, peer, restarted ? undefined : known, late) };
+  return {
+    state: next,
+    review: reviewUrgency(state.settings.self, peer, restarted ? undefined : previous, wasOverdue),
+  };
 }
 
-function affectsCandidateView(peer: Peer, known: Peer): boolean {
-  return peer.reachable !== known.reachable || peer.acting !== known.acting || !sameViewId(peer.view, known.view);
+function affectsCandidateView(peer: Peer, previous: Peer): boolean {
+  return (
+    peer.reachable !== previous.reachable || peer.acting !== previous.acting || !sameViewId(peer.view, previous.view)
+  );
 }
 
-function reviewUrgency(self: NodeName, peer: Peer, known: Peer | undefined, late: boolean): HeartbeatOutcome["review"] {
-  if (!known) return "soon";
-  if (peer.acting !== known.acting || peer.eligible !== known.eligible || !sameViewId(peer.view, known.view))
+function reviewUrgency(
+  self: NodeName,
+  peer: Peer,
+  previous: Peer | undefined,
+  wasOverdue: boolean,
+): HeartbeatOutcome["review"] {
+  if (!previous) return "soon";
+  if (peer.acting !== previous.acting || peer.eligible !== previous.eligible || !sameViewId(peer.view, previous.view))
     return "now";
-  const overdueChanged = includesNode(peer.overdue, self) !== includesNode(known.overdue, self);
-  return late || overdueChanged || peer.reachable !== known.reachable || includesNode(peer.unreachable, self)
+  const overdueChanged = includesNode(peer.overdue, self) !== includesNode(previous.overdue, self);
+  return wasOverdue || overdueChanged || peer.reachable !== previous.reachable || includesNode(peer.unreachable, self)
     ? "soon"
     : "none";
 }
 
-function isUnchanged(state: MembershipState, known: Peer, heartbeat: Heartbeat): boolean {
+function isUnchanged(state: MembershipState, previous: Peer, heartbeat: Heartbeat): boolean {
   return (
-    known.incarnation === heartbeat.incarnation &&
-    known.acting === heartbeat.inView &&
-    known.eligible === heartbeat.eligible &&
-    known.epoch === heartbeat.epoch &&
+    previous.incarnation === heartbeat.incarnation &&
+    previous.acting === heartbeat.inView &&
+    previous.eligible === heartbeat.eligible &&
+    previous.epoch === heartbeat.epoch &&
     heartbeat.epoch <= state.highestEpoch &&
-    (known.outOfViewSince === Number.POSITIVE_INFINITY) === isActiveInOwnView(state, heartbeat) &&
-    sameViewId(known.view, heartbeat.view) &&
-    sameMembers(known.reachable, heartbeat.reachable) &&
-    sameMembers(known.unreachable, heartbeat.unreachable) &&
-    known.overdue.length === 0 &&
+    (previous.outOfViewSince === Number.POSITIVE_INFINITY) === isActiveInOwnView(state, heartbeat) &&
+    sameViewId(previous.view, heartbeat.view) &&
+    sameMembers(previous.reachable, heartbeat.reachable) &&
+    sameMembers(previous.unreachable, heartbeat.unreachable) &&
+    previous.overdue.length === 0 &&
     heartbeat.overdue.length === 0
   );
 }
 
-function buildPeer(state: MembershipState, known: Peer | undefined, heartbeat: Heartbeat, now: number): Peer {
+function buildPeer(state: MembershipState, previous: Peer | undefined, heartbeat: Heartbeat, now: number): Peer {
   const { incarnation, view, inView: acting, eligible, overdue } = heartbeat;
-  const sameIncarnation = known?.incarnation === incarnation ? known : undefined;
+  const sameIncarnation = previous?.incarnation === incarnation ? previous : undefined;
   const reachable =
     sameIncarnation && sameMembers(sameIncarnation.reachable, heartbeat.reachable)
       ? sameIncarnation.reachable
@@ -144,9 +155,10 @@ function isActiveInOwnView(
 
 function knownIncarnationRanks(state: MembershipState, reachable: readonly Member[]): NodeSet {
   const { roster, settings, peers } = state;
-  const known = (node: NodeName) => (node === settings.self ? settings.incarnation : peers[node]?.incarnation);
+  const knownIncarnation = (node: NodeName) =>
+    node === settings.self ? settings.incarnation : peers[node]?.incarnation;
   const ranks = reachable.flatMap(({ node, incarnation }) =>
-    known(node) === incarnation ? (roster.ranks[node] ?? EMPTY) : EMPTY,
+    knownIncarnation(node) === incarnation ? (roster.ranks[node] ?? EMPTY) : EMPTY,
   );
   return setFromRanks(ranks, roster.nodes.length);
 }
@@ -171,11 +183,17 @@ export function updateRoster(state: MembershipState, nodeIds: Readonly<Record<No
   const settings = { ...state.settings, nodeIds };
   const roster = buildRoster(settings);
   const lastHeartbeatAt = roster.nodes.map((node) => state.lastHeartbeatAt[state.roster.ranks[node] ?? -1] ?? NEVER);
-  const listed = Object.entries(state.peers).filter(([node]) => Object.hasOwn(nodeIds, node));
+  const remainingPeers = Object.entries(state.peers).filter(([node]) => Object.hasOwn(nodeIds, node));
   const members = state.acting && state.view ? memberNames(state.view) : [];
   const allSeen = state.allSeen || roster.nodes.every((node) => members.includes(node));
-  const next = updateState(state, { settings, roster, lastHeartbeatAt, allSeen, peers: Object.fromEntries(listed) });
-  const peers = listed.map(([node, peer]) => [
+  const next = updateState(state, {
+    settings,
+    roster,
+    lastHeartbeatAt,
+    allSeen,
+    peers: Object.fromEntries(remainingPeers),
+  });
+  const peers = remainingPeers.map(([node, peer]) => [
     node,
     { ...peer, reachableRanks: knownIncarnationRanks(next, peer.reachable) },
   ]);
@@ -200,10 +218,10 @@ export function detectFailures(before: MembershipState, now: number): Membership
 
 function updateCandidateView(state: MembershipState, now: number): MembershipState {
   const candidate = candidateWithoutDecliners(state, state.reachable, indirectlyReachable(state, now));
-  const same = sameMembers(candidate, state.candidate);
+  const isSame = sameMembers(candidate, state.candidate);
   return updateState(state, {
-    candidate: same ? state.candidate : candidate,
-    candidateSince: same ? state.candidateSince : now,
+    candidate: isSame ? state.candidate : candidate,
+    candidateSince: isSame ? state.candidateSince : now,
     coordinator: chooseCoordinator(state, candidate),
     candidateStale: false,
   });
@@ -250,41 +268,43 @@ function reachablePeers(state: MembershipState, now: number): readonly Member[] 
     while (index < state.reachable.length && (state.reachable[index] as Member).node < node) index += 1;
     const peer = state.peers[node];
     if (!peer || !isAlive(state, node, peer, now)) continue;
-    const known = state.reachable[index];
-    const same = known?.node === node && known.incarnation === peer.incarnation;
-    reachable.push(same ? known : { node, incarnation: peer.incarnation });
+    const previous = state.reachable[index];
+    const isSame = previous?.node === node && previous.incarnation === peer.incarnation;
+    reachable.push(isSame ? previous : { node, incarnation: peer.incarnation });
   }
   return sameMembers(reachable, state.reachable) ? state.reachable : reachable;
 }
 
 /** The reachable peers whose last heartbeat is less than `maxSilenceMs` old. */
-export function reachableWithin(state: MembershipState, now: number, silence: number): readonly Member[] {
-  return state.reachable.filter(({ node }) => silenceMs(state, node, now) < silence);
+export function reachableWithin(state: MembershipState, now: number, maxSilenceMs: number): readonly Member[] {
+  return state.reachable.filter(({ node }) => silenceMs(state, node, now) < maxSilenceMs);
 }
 
 function isAlive(state: MembershipState, node: NodeName, peer: Peer, now: number): boolean {
   if (!peer.eligible || peer.gone || isExcluded(state, node)) return false;
-  const silence = silenceMs(state, node, now);
+  const silentMs = silenceMs(state, node, now);
   const { tokenMs } = state.settings;
-  if (silence < tokenMs) return true;
+  if (silentMs < tokenMs) return true;
   // The extended timeout only keeps a peer reachable. An unreachable peer must send a heartbeat to return.
-  const known = state.reachable.some((member) => member.node === node && member.incarnation === peer.incarnation);
-  return known && silence < EXTENDED_TIMEOUT_TOKENS * tokenMs && now - lastSeenByOthers(state, node) < tokenMs;
+  const wasReachable = state.reachable.some(
+    (member) => member.node === node && member.incarnation === peer.incarnation,
+  );
+  return wasReachable && silentMs < EXTENDED_TIMEOUT_TOKENS * tokenMs && now - lastSeenByOthers(state, node) < tokenMs;
 }
 
 /** The latest time at which another peer, by its own report, received a heartbeat from `node`. */
 function lastSeenByOthers(state: MembershipState, node: NodeName): number {
   const rank = state.roster.ranks[node] ?? 0;
-  let last = NEVER;
+  let lastSeenAt = NEVER;
   for (const observer of state.reachable) {
     const { reachableRanks: reachesNode = EMPTY, overdue = EMPTY } = state.peers[observer.node] ?? {};
     if (observer.node === node || !has(reachesNode, rank)) continue;
     const reportedAt = state.lastHeartbeatAt[state.roster.ranks[observer.node] ?? -1] ?? NEVER;
     const silentMs =
       overdue.find((entry) => entry.node === node)?.silentMs ?? state.settings.tokenMs / HEARTBEATS_PER_TOKEN;
-    last = Math.max(last, reportedAt - silentMs);
+    lastSeenAt = Math.max(lastSeenAt, reportedAt - silentMs);
   }
-  return last;
+  return lastSeenAt;
 }
 
 function unreachablePeers(state: MembershipState, reachable: readonly Member[]): readonly Member[] {
@@ -297,10 +317,10 @@ function unreachablePeers(state: MembershipState, reachable: readonly Member[]):
 
 /** The peers that get extra heartbeats, because their heartbeats are overdue here or ours are overdue there. */
 function urgentPeers(state: MembershipState, reachable: readonly Member[], now: number): readonly NodeName[] {
-  const limit = overdueAfter(state);
+  const overdueMs = overdueAfter(state);
   const { self } = state.settings;
   const urgent = reachable.filter(
-    ({ node }) => silenceMs(state, node, now) >= limit || includesNode(state.peers[node]?.overdue ?? EMPTY, self),
+    ({ node }) => silenceMs(state, node, now) >= overdueMs || includesNode(state.peers[node]?.overdue ?? EMPTY, self),
   );
   return urgent.length === 0 ? EMPTY : urgent.slice(0, MAX_URGENT_PEERS).map((member) => member.node);
 }
@@ -314,30 +334,30 @@ function nextTimeout(state: MembershipState, reachable: readonly Member[], now: 
 
 function peerTimeout(state: MembershipState, node: NodeName, now: number): number {
   const { tokenMs } = state.settings;
-  const silence = silenceMs(state, node, now);
-  const lastHeartbeatAt = now - silence;
-  if (silence < overdueAfter(state)) return lastHeartbeatAt + overdueAfter(state);
-  if (silence < tokenMs) return lastHeartbeatAt + tokenMs;
+  const silentMs = silenceMs(state, node, now);
+  const lastHeartbeatAt = now - silentMs;
+  if (silentMs < overdueAfter(state)) return lastHeartbeatAt + overdueAfter(state);
+  if (silentMs < tokenMs) return lastHeartbeatAt + tokenMs;
   return Math.min(lastHeartbeatAt + EXTENDED_TIMEOUT_TOKENS * tokenMs, lastSeenByOthers(state, node) + tokenMs);
 }
 
 /** The `overdue` list for this node's heartbeats. */
 export function overduePeers(state: MembershipState, now: number): readonly Overdue[] {
-  const limit = overdueAfter(state);
-  const overdue = state.reachable.filter(({ node }) => silenceMs(state, node, now) >= limit);
+  const overdueMs = overdueAfter(state);
+  const overdue = state.reachable.filter(({ node }) => silenceMs(state, node, now) >= overdueMs);
   if (overdue.length === 0) return EMPTY;
   return overdue.map(({ node }) => ({ node, silentMs: Math.floor(silenceMs(state, node, now)) }));
 }
 
 function traceReachability(state: MembershipState, reachable: readonly Member[]): MembershipEffect[] {
-  const without = (members: readonly Member[], others: readonly Member[]) =>
+  const namesNotIn = (members: readonly Member[], others: readonly Member[]) =>
     members.filter((member) => !others.includes(member)).map((member) => member.node);
-  const lost = without(state.reachable, reachable).map((node) => {
+  const lostEvents = namesNotIn(state.reachable, reachable).map((node) => {
     const condition = state.peers[node]?.gone ? "gone" : "silent";
     return trace("debug", `membership.peer-${condition}`, { node }, `${node} is ${condition}`);
   });
-  const found = without(reachable, state.reachable).map((node) =>
+  const reachableEvents = namesNotIn(reachable, state.reachable).map((node) =>
     trace("debug", "membership.peer-up", { node }, `${node} is reachable`),
   );
-  return [...lost, ...found];
+  return [...lostEvents, ...reachableEvents];
 }

@@ -68,12 +68,12 @@ export function withoutExpiredLeases(
   let { nodes } = status;
   for (const [node, announced] of Object.entries(faults)) {
     const expired = announced.filter(({ kind }) => kind === "lease").map(({ subject }) => subject);
-    const row = nodes[node];
-    if (!row || expired.length === 0) continue;
-    const kept = Object.entries(row.operations).filter(
+    const nodeStatus = nodes[node];
+    if (!nodeStatus || expired.length === 0) continue;
+    const keptOperations = Object.entries(nodeStatus.operations).filter(
       ([, { resource, outcome, rc }]) => !expired.includes(resource) || outcome !== "complete" || rc !== OcfRc.ok,
     );
-    nodes = { ...nodes, [node]: { ...row, operations: Object.fromEntries(kept) } };
+    nodes = { ...nodes, [node]: { ...nodeStatus, operations: Object.fromEntries(keptOperations) } };
   }
   return nodes === status.nodes ? status : { ...status, nodes };
 }

@@ -34,13 +34,15 @@ const FLAP_RESET_TOKENS = 100;
 
 /** Counts a flap for each node that the new view drops, and records when earlier flappers rejoined. */
 export function countFlaps(state: MembershipState, view: View, now: number): MembershipState["flaps"] {
-  const before = memberNames(state.view);
-  const rejoined = memberNames(view).filter((node) => state.flaps[node] && !before.includes(node));
+  const previousMembers = memberNames(state.view);
+  const rejoined = memberNames(view).filter((node) => state.flaps[node] && !previousMembers.includes(node));
   const dropped = droppedNodes(state, view).filter((node) => !hasFlappedSinceInstall(state, node));
   const flaps = addFlaps(state, dropped, now);
   if (rejoined.length === 0) return flaps;
-  const since = rejoined.flatMap((node) => (flaps[node] ? [[node, { ...flaps[node], rejoinedAt: now }]] : []));
-  return { ...flaps, ...Object.fromEntries(since) };
+  const rejoinedEntries = rejoined.flatMap((node) =>
+    flaps[node] ? [[node, { ...flaps[node], rejoinedAt: now }]] : [],
+  );
+  return { ...flaps, ...Object.fromEntries(rejoinedEntries) };
 }
 
 /**
@@ -76,10 +78,10 @@ function hasFlappedSinceInstall({ flaps, installedAt }: MembershipState, node: N
 
 function addFlaps(state: MembershipState, dropped: readonly NodeName[], now: number): MembershipState["flaps"] {
   if (dropped.length === 0) return state.flaps;
-  const recently = now - FLAP_RESET_TOKENS * state.settings.tokenMs;
+  const resetBefore = now - FLAP_RESET_TOKENS * state.settings.tokenMs;
   const counted = dropped.map((node) => {
-    const before = state.flaps[node];
-    const count = before && before.rejoinedAt > recently ? before.count + 1 : 1;
+    const previous = state.flaps[node];
+    const count = previous && previous.rejoinedAt > resetBefore ? previous.count + 1 : 1;
     return [node, { count, rejoinedAt: now, stableSince: Number.POSITIVE_INFINITY }] as const;
   });
   return { ...state.flaps, ...Object.fromEntries(counted) };
@@ -88,21 +90,22 @@ function addFlaps(state: MembershipState, dropped: readonly NodeName[], now: num
 /** The nodes that dropped out. If half or more are missing, this node is the one that dropped out, so none count. */
 function droppedNodes(state: MembershipState, view: View): readonly NodeName[] {
   const members = memberNames(view);
-  const before = memberNames(state.view);
-  const missing = before.filter((node) => !members.includes(node));
-  return 2 * missing.length >= before.length ? [] : missing.filter((node) => !state.peers[node]?.gone);
+  const previousMembers = memberNames(state.view);
+  const missing = previousMembers.filter((node) => !members.includes(node));
+  return 2 * missing.length >= previousMembers.length ? [] : missing.filter((node) => !state.peers[node]?.gone);
 }
 
 /** Tracks since when each flapping node has been in the candidate view with regular heartbeats. */
 export function updateProbation(state: MembershipState, now: number): MembershipState {
-  const gap = MAX_GAP_HEARTBEATS * heartbeatInterval(state);
+  const maxGapMs = MAX_GAP_HEARTBEATS * heartbeatInterval(state);
   let flaps: Record<NodeName, FlapRecord> | undefined;
   for (const node in state.flaps) {
-    const before = state.flaps[node];
-    if (!before) continue;
-    const stable = silenceMs(state, node, now) < gap && state.candidate.some((member) => member.node === node);
-    const stableSince = stable ? Math.min(before.stableSince, now) : Number.POSITIVE_INFINITY;
-    if (stableSince !== before.stableSince) flaps = { ...(flaps ?? state.flaps), [node]: { ...before, stableSince } };
+    const previous = state.flaps[node];
+    if (!previous) continue;
+    const stable = silenceMs(state, node, now) < maxGapMs && state.candidate.some((member) => member.node === node);
+    const stableSince = stable ? Math.min(previous.stableSince, now) : Number.POSITIVE_INFINITY;
+    if (stableSince !== previous.stableSince)
+      flaps = { ...(flaps ?? state.flaps), [node]: { ...previous, stableSince } };
   }
   return flaps ? updateState(state, { flaps }) : state;
 }

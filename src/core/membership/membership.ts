@@ -212,8 +212,8 @@ function handleHeartbeat(state: MembershipState, from: NodeName, heartbeat: Hear
   const { state: next, review: urgency } = recordHeartbeat(state, from, heartbeat, now);
   if (shouldCoalesceHeartbeat(next, now)) return review(updateState(next, { nextHeartbeatAt: now }), now);
   if (urgency === "none") return { state: next, effects: NO_EFFECTS };
-  const due = urgency === "now" ? now : state.reviewedAt + scaledInterval(state, REVIEW_GAP_TOKENS_PER_NODE);
-  return due <= now ? review(next, now) : { state: scheduleReview(next, due), effects: NO_EFFECTS };
+  const dueAt = urgency === "now" ? now : state.reviewedAt + scaledInterval(state, REVIEW_GAP_TOKENS_PER_NODE);
+  return dueAt <= now ? review(next, now) : { state: scheduleReview(next, dueAt), effects: NO_EFFECTS };
 }
 
 /** Aligns heartbeats across a small cluster: nodes that send at the same time wake each other less often. */
@@ -296,21 +296,21 @@ function review(state: MembershipState, now: number): MembershipStep {
   const viewChecked = then(detected, (next) => leaveStaleView(next, now));
   const attemptChecked = then(viewChecked, (next) => dropStaleAttempt(next, now));
   const incarnationChecked = then(attemptChecked, (next) => checkIncarnation(next, now));
-  const decided = then(incarnationChecked, (next) => considerProposing(next, now));
-  return sendHeartbeatIfDue(state, decided, now);
+  const proposalStep = then(incarnationChecked, (next) => considerProposing(next, now));
+  return sendHeartbeatIfDue(state, proposalStep, now);
 }
 
 /** Stops acting if a member of this view has moved on to a newer view without this node. */
 function leaveStaleView(state: MembershipState, now: number): MembershipStep {
   const view = state.view;
   if (!state.acting || !view) return { state, effects: [] };
-  const newest = Math.max(view.id.epoch, state.promised);
-  const ahead = view.members.find(({ node }) => {
+  const newestEpoch = Math.max(view.id.epoch, state.promised);
+  const memberAhead = view.members.find(({ node }) => {
     const peer = state.peers[node];
-    return peer?.acting && !peer.gone && peer.view && peer.view.epoch > newest;
+    return peer?.acting && !peer.gone && peer.view && peer.view.epoch > newestEpoch;
   });
-  if (!ahead) return { state, effects: [] };
-  const { node } = ahead;
+  if (!memberAhead) return { state, effects: [] };
+  const { node } = memberAhead;
   return stopActing(
     state,
     { name: "membership.outdated", fields: { ahead: node }, text: `${node} is in a newer view` },
@@ -325,19 +325,19 @@ function considerProposing(initial: MembershipState, now: number): MembershipSte
   const state = countOutOfViewMembers(updateProbation(initial, now), outOfViewMembers(initial, now), now);
   if (state.coordinator !== state.settings.self) return waitForCoordinator(state, now);
   const { proposed, state: next } = selectMembers(state, now);
-  const due = proposalDue(next, proposed, now);
-  if (due === undefined) return { state: next, effects: [] };
-  if (due > now) return { state: scheduleReview(next, due), effects: [] };
+  const dueAt = proposalDue(next, proposed, now);
+  if (dueAt === undefined) return { state: next, effects: [] };
+  if (dueAt > now) return { state: scheduleReview(next, dueAt), effects: [] };
   return prepareProposal(next, proposed, now);
 }
 
 /** The members that have not been acting in the coordinator's view for too long. */
 function outOfViewMembers(state: MembershipState, now: number): readonly NodeName[] {
   if (!state.acting) return [];
-  const limit = now - OUT_OF_VIEW_TOKENS * state.settings.tokenMs;
+  const cutoff = now - OUT_OF_VIEW_TOKENS * state.settings.tokenMs;
   return memberNames(state.view).filter((node) => {
     const since = state.peers[node]?.outOfViewSince ?? Number.POSITIVE_INFINITY;
-    return Math.max(since, state.installedAt) <= limit;
+    return Math.max(since, state.installedAt) <= cutoff;
   });
 }
 
@@ -352,23 +352,25 @@ function selectMembers(
   const { self } = state.settings;
   const members = memberNames(state.view);
   const unconnected = state.view ? state.exclusions.unconnected : [];
-  const present = (node: NodeName) =>
+  const isAvailable = (node: NodeName) =>
     members.includes(node) || (silenceMs(state, node, now) < overdueAfter(state) && !unconnected.includes(node));
   const responsive = state.candidate.filter(
-    ({ node }) => node === self || ((state.skippedUntil[node] ?? NEVER) <= now && present(node)),
+    ({ node }) => node === self || ((state.skippedUntil[node] ?? NEVER) <= now && isAvailable(node)),
   );
   // Nodes whose probation ends at about the same time join together.
-  const soon = now + JOIN_BATCH_TOKENS * state.settings.tokenMs;
-  const stable = responsive.filter(({ node }) => admissionTime(state, node) <= soon);
+  const admitBefore = now + JOIN_BATCH_TOKENS * state.settings.tokenMs;
+  const stable = responsive.filter(({ node }) => admissionTime(state, node) <= admitBefore);
   if (2 * stable.length <= state.roster.nodes.length) return { proposed: responsive, state };
-  const next = Math.min(...responsive.map(({ node }) => admissionTime(state, node)).filter((time) => time > soon));
-  return { proposed: stable, state: scheduleReview(state, next) };
+  const nextAdmissionAt = Math.min(
+    ...responsive.map(({ node }) => admissionTime(state, node)).filter((time) => time > admitBefore),
+  );
+  return { proposed: stable, state: scheduleReview(state, nextAdmissionAt) };
 }
 
 /** When to propose, or undefined if the view needs no change. Failures are handled at once; joins are batched. */
 function proposalDue(state: MembershipState, proposed: readonly Member[], now: number): number | undefined {
   const { tokenMs, nodeIds } = state.settings;
-  const complete = proposed.length === Object.keys(nodeIds).length;
+  const hasAllNodes = proposed.length === Object.keys(nodeIds).length;
   const notBefore = state.notBefore;
   const batchEnd = state.candidateSince + JOIN_BATCH_TOKENS * tokenMs;
   const isolated = proposed.length === 1 && state.reachable.length > 0;
@@ -380,7 +382,7 @@ function proposalDue(state: MembershipState, proposed: readonly Member[], now: n
     );
   }
   if (!state.acting || !state.view) {
-    return Math.max(notBefore, complete ? Math.min(batchEnd, state.graceUntil) : state.graceUntil);
+    return Math.max(notBefore, hasAllNodes ? Math.min(batchEnd, state.graceUntil) : state.graceUntil);
   }
   const lost = state.view.members.filter((member) => !proposed.some((other) => sameMember(member, other)));
   const silent = lost.filter((member) => !state.reachable.some((other) => other.node === member.node));
@@ -426,9 +428,9 @@ function earliestOutOfView(state: MembershipState, members: readonly Member[]): 
 /** Waits for the coordinator, with a timeout: without any view, this node could never stop its resources. */
 function waitForCoordinator(state: MembershipState, now: number): MembershipStep {
   if (state.acting) return { state, effects: [] };
-  const due =
+  const dueAt =
     Math.max(state.idleSince, state.graceUntil, state.notBefore) + COORDINATOR_TIMEOUT_TOKENS * state.settings.tokenMs;
-  if (now < due) return { state: scheduleReview(state, due), effects: [] };
+  if (now < dueAt) return { state: scheduleReview(state, dueAt), effects: [] };
   return prepareProposal(state, [{ node: state.settings.self, incarnation: state.settings.incarnation }], now);
 }
 

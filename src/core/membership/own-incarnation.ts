@@ -24,17 +24,17 @@ export function isIncarnationStale(state: MembershipState): boolean {
 
 export function checkIncarnation(state: MembershipState, now: number): MembershipStep {
   if (state.persistingIncarnation) return { state, effects: [] };
-  const higher = findHigherIncarnation(state, (peer) => peer.unreachable);
-  if (higher === undefined) return checkDuplicateDaemon(state, now);
-  const due = Math.max(state.startedAt + state.settings.tokenMs, state.notBefore);
-  if (now < due) return { state: scheduleReview(state, due), effects: [] };
+  const higherIncarnation = findHigherIncarnation(state, (peer) => peer.unreachable);
+  if (higherIncarnation === undefined) return checkDuplicateDaemon(state, now);
+  const dueAt = Math.max(state.startedAt + state.settings.tokenMs, state.notBefore);
+  if (now < dueAt) return { state: scheduleReview(state, dueAt), effects: [] };
   const { incarnation } = state.settings;
-  const text = `peers remember a higher incarnation of this node (${higher} > ${incarnation}): its state directory was reset or its clock is wrong`;
+  const text = `peers remember a higher incarnation of this node (${higherIncarnation} > ${incarnation}): its state directory was reset or its clock is wrong`;
   return {
     state: updateState(state, { persistingIncarnation: true }),
     effects: [
-      trace("warn", "membership.incarnation-stale", { incarnation, known: higher }, text),
-      { kind: "persist-incarnation", incarnation: higher },
+      trace("warn", "membership.incarnation-stale", { incarnation, known: higherIncarnation }, text),
+      { kind: "persist-incarnation", incarnation: higherIncarnation },
     ],
   };
 }
@@ -59,9 +59,9 @@ export function handleIncarnationPersisted(
 
 function checkDuplicateDaemon(state: MembershipState, now: number): MembershipStep {
   const duplicate = findHigherIncarnation(state, (peer) => peer.reachable);
-  const due = state.startedAt + PREDECESSOR_TIMEOUT_TOKENS * state.settings.tokenMs;
+  const dueAt = state.startedAt + PREDECESSOR_TIMEOUT_TOKENS * state.settings.tokenMs;
   if (duplicate === undefined || duplicate === state.duplicateIncarnation) return { state, effects: [] };
-  if (now < due) return { state: scheduleReview(state, due), effects: [] };
+  if (now < dueAt) return { state: scheduleReview(state, dueAt), effects: [] };
   const text = `another daemon is running with this node's name (incarnation ${duplicate}): stop one of them`;
   return {
     state: updateState(state, { duplicateIncarnation: duplicate }),
@@ -76,12 +76,12 @@ function findHigherIncarnation(
 ): number | undefined {
   const { self, incarnation } = state.settings;
   const rank = state.roster.ranks[self] ?? 0;
-  let higher: number | undefined;
+  let higherIncarnation: number | undefined;
   for (const { node } of state.reachable) {
     const peer = state.peers[node];
     if (!peer || has(peer.reachableRanks, rank)) continue;
     const reported = list(peer).find((member) => member.node === self)?.incarnation;
-    if (reported !== undefined && reported > (higher ?? incarnation)) higher = reported;
+    if (reported !== undefined && reported > (higherIncarnation ?? incarnation)) higherIncarnation = reported;
   }
-  return higher;
+  return higherIncarnation;
 }

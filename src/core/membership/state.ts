@@ -300,8 +300,8 @@ export function trace(level: TraceLevel, name: TraceName, fields: TraceFields, t
 }
 
 /** Runs `nextStep` on the state of `result` and concatenates the effects. */
-export function then(result: MembershipStep, more: (state: MembershipState) => MembershipStep): MembershipStep {
-  const next = more(result.state);
+export function then(result: MembershipStep, nextStep: (state: MembershipState) => MembershipStep): MembershipStep {
+  const next = nextStep(result.state);
   if (result.effects.length === 0) return next;
   return { state: next.state, effects: [...result.effects, ...next.effects] };
 }

@@ -120,8 +120,8 @@ export function handleRejection(
   const attempt = state.attempt;
   if (attempt.kind !== "collecting" || !sameViewId(attempt.view.id, id)) return { state, effects: [] };
   const rank = state.candidate.findIndex((member) => member.node === state.settings.self);
-  const tokens = Math.min(MAX_BACKOFF_TOKENS, ((rank + 1) / (2 * HEARTBEATS_PER_TOKEN)) * 2 ** state.failures);
-  const retryAt = now + tokens * state.settings.tokenMs;
+  const backoffTokens = Math.min(MAX_BACKOFF_TOKENS, ((rank + 1) / (2 * HEARTBEATS_PER_TOKEN)) * 2 ** state.failures);
+  const retryAt = now + backoffTokens * state.settings.tokenMs;
   const text = `proposal ${formatViewId(id)} refused by ${from}`;
   const next: MembershipState = updateState(state, {
     attempt: { kind: "none" },
@@ -131,14 +131,14 @@ export function handleRejection(
     notBefore: retryAt,
     ...(promised < id.epoch ? recordDecline(state, from, attempt.view) : {}),
   });
-  const logged: MembershipStep = {
+  const traceStep: MembershipStep = {
     state: scheduleReview(next, retryAt),
     effects: [trace("info", "membership.proposal-rejected", { view: formatViewId(id), by: from }, text)],
   };
   // Without any view, this node could not stop its resources while it keeps retrying.
   return next.failures >= MAX_REJECTIONS
-    ? then(logged, (alone) => prepareProposal(alone, [selfMember(alone)], now))
-    : logged;
+    ? then(traceStep, (updated) => prepareProposal(updated, [selfMember(updated)], now))
+    : traceStep;
 }
 
 /** Records a rejection that was not caused by the epoch: the peer prefers its current view. */
@@ -184,8 +184,10 @@ function includesSelf(view: View, { self, incarnation }: MembershipSettings): bo
  */
 function wouldAbandonPeers(state: MembershipState, view: View, now: number): boolean {
   if (!state.acting || !state.view || view.members.length > state.view.members.length) return false;
-  const fresh = reachableWithin(state, now, overdueAfter(state));
-  const connected = intactView(state, fresh, view) ?? findCandidateView(state, fresh, { indirect: [], proposal: view });
+  const recentlyReachable = reachableWithin(state, now, overdueAfter(state));
+  const connected =
+    intactView(state, recentlyReachable, view) ??
+    findCandidateView(state, recentlyReachable, { indirect: [], proposal: view });
   return connected.some(
     (member) =>
       state.view?.members.some((other) => sameMember(member, other)) &&
@@ -224,7 +226,7 @@ function handleEpochWriteFailure(state: MembershipState, error: string, now: num
     idleSince: now,
     notBefore: retryAt,
   });
-  const logged = state.eligible
+  const traceEffects = state.eligible
     ? [
         trace(
           "error",
@@ -236,7 +238,7 @@ function handleEpochWriteFailure(state: MembershipState, error: string, now: num
     : [];
   return {
     state: scheduleReview(next, retryAt),
-    effects: [...logged, { kind: "send-heartbeat", to: otherNodes(state) }],
+    effects: [...traceEffects, { kind: "send-heartbeat", to: otherNodes(state) }],
   };
 }
 
@@ -256,7 +258,7 @@ function install(state: MembershipState, view: View, allSeen: boolean, now: numb
   const lost = state.view?.members.filter((member) => !view.members.some((other) => other.node === member.node)) ?? [];
   const text = `view ${formatViewId(view.id)}: ${formatMembers(view.members)}${lost.length ? ` (without ${formatMembers(lost)})` : ""}`;
   const flaps = countFlaps(state, view, now);
-  const alone = view.members.length === 1;
+  const isAlone = view.members.length === 1;
   const installed: MembershipState = updateState(state, {
     candidateStale: true,
     peers,
@@ -266,8 +268,8 @@ function install(state: MembershipState, view: View, allSeen: boolean, now: numb
     installedAt: now,
     allSeen: state.allSeen || allSeen,
     attempt: { kind: "none" },
-    failures: alone ? state.failures : 0,
-    notBefore: alone ? state.notBefore : now,
+    failures: isAlone ? state.failures : 0,
+    notBefore: isAlone ? state.notBefore : now,
     reviewedAt: now,
     // Review at once, in case a node joined or failed during the view change.
     reviewAt: now,
@@ -318,12 +320,12 @@ export function dropStaleAttempt(state: MembershipState, now: number): Membershi
     case "promising":
     case "promised": {
       const proposer = attempt.view.id.node;
-      const gone = !state.reachable.some((member) => member.node === proposer);
-      if (!gone && now < attempt.deadline) return { state, effects: [] };
-      if (!gone && isPersistingEpoch(state, proposer, attempt.view) && now < attempt.maxDeadline)
+      const isProposerGone = !state.reachable.some((member) => member.node === proposer);
+      if (!isProposerGone && now < attempt.deadline) return { state, effects: [] };
+      if (!isProposerGone && isPersistingEpoch(state, proposer, attempt.view) && now < attempt.maxDeadline)
         return extendDeadline(state, attempt, now);
-      const fields = { view: formatViewId(attempt.view.id), cause: gone ? "proposer-gone" : "timeout" };
-      const text = `abandoning proposed view ${formatViewId(attempt.view.id)}: ${gone ? `${proposer} is gone` : "it was not installed in time"}`;
+      const fields = { view: formatViewId(attempt.view.id), cause: isProposerGone ? "proposer-gone" : "timeout" };
+      const text = `abandoning proposed view ${formatViewId(attempt.view.id)}: ${isProposerGone ? `${proposer} is gone` : "it was not installed in time"}`;
       return {
         state: updateState(state, { attempt: { kind: "none" }, idleSince: now }),
         effects: [trace("info", "membership.promise-expired", fields, text)],
@@ -339,7 +341,9 @@ function dropStaleProposal(
   attempt: Extract<ViewChangeAttempt, { kind: "collecting" }>,
   now: number,
 ): MembershipStep {
-  const lost = attempt.view.members.filter((m) => !state.candidate.some((b) => sameMember(b, m)));
+  const lost = attempt.view.members.filter(
+    (member) => !state.candidate.some((candidate) => sameMember(candidate, member)),
+  );
   if (lost.length > 0) {
     const text = `proposal ${formatViewId(attempt.view.id)} dropped: lost ${formatMembers(lost)}`;
     const fields = { view: formatViewId(attempt.view.id), lost: lost.map(({ node }) => node) };

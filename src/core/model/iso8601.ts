@@ -11,7 +11,7 @@ const CLOCK = /(?<hour>\d\d)(?::?(?<minute>\d\d)(?::?(?<second>\d\d)(?:[.,]\d+)?
 const OFFSET = /Z|(?<sign>[+-])(?<offsetHour>[01]\d|2[0-4])(?::?(?<offsetMinute>[0-5]\d))?/;
 const TIMESTAMP = new RegExp(`^${DATE.source}(?:(?:T| +)${CLOCK.source} *(?:${OFFSET.source})?|Z)?$`, "i");
 
-type Parts = Readonly<Record<string, string | undefined>>;
+type MatchGroups = Readonly<Record<string, string | undefined>>;
 
 /**
  * Parses a calendar (`2026-03-01`), ordinal (`2026-060`) or week date (`2026-W09-7`) in basic or extended format, with
@@ -29,31 +29,31 @@ export function parseTime(text: string): number | undefined {
 }
 
 /** A nonexistent date overflows into another one, so each result is checked by converting it back. */
-function parseDate({ year, month, day, ordinal, week, weekday = "1" }: Parts): number | undefined {
+function parseDate({ year, month, day, ordinal, week, weekday = "1" }: MatchGroups): number | undefined {
   if (week !== undefined) {
     // January 4 is always in week 1.
-    const anchor = midnight(Number(year), 1, 4);
+    const anchor = midnightUtc(Number(year), 1, 4);
     const time = anchor + (Number(week) - 1) * WEEK + (Number(weekday) - calendarFields(anchor).weekdays) * DAY;
     return calendarFields(time).weeks === Number(week) ? time : undefined;
   }
-  const time = midnight(Number(year), Number(month ?? 1), Number(day ?? ordinal));
+  const time = midnightUtc(Number(year), Number(month ?? 1), Number(day ?? ordinal));
   const { years, months } = calendarFields(time);
   return years === Number(year) && (month === undefined || months === Number(month)) ? time : undefined;
 }
 
 /** Allows a leap second, and 24:00:00 for the end of the day. */
-function parseClock({ hour = "0", minute = "0", second = "0" }: Parts): number | undefined {
+function parseClock({ hour = "0", minute = "0", second = "0" }: MatchGroups): number | undefined {
   const time = Number(hour) * HOUR + Number(minute) * MINUTE + Number(second) * SECOND;
   return Number(minute) < 60 && Number(second) <= 60 && time <= DAY ? time : undefined;
 }
 
 /** Avoids `Date.UTC`, which maps the years 0 to 99 into the 20th century. */
-function midnight(year: number, month: number, day: number): number {
+function midnightUtc(year: number, month: number, day: number): number {
   return new Date(0).setUTCFullYear(year, month - 1, day);
 }
 
 function dayOfYear(date: Date): number {
-  return Math.floor((date.getTime() - midnight(date.getUTCFullYear(), 1, 1)) / DAY) + 1;
+  return Math.floor((date.getTime() - midnightUtc(date.getUTCFullYear(), 1, 1)) / DAY) + 1;
 }
 
 /** The components of a time, named and numbered as in Pacemaker Explained, "Date Specifications". */
@@ -90,8 +90,8 @@ function moonPhase(time: number): number {
 /** Adds calendar months, clamping the day to the end of a shorter month. Infinite beyond the range of `Date`. */
 export function addMonths(time: number, count: number): number {
   const { years, months, monthdays } = calendarFields(time);
-  const day = Math.min(midnight(years, months + count, monthdays), midnight(years, months + count + 1, 0));
-  return Number.isNaN(day) ? count * Number.POSITIVE_INFINITY : day + time - midnight(years, months, monthdays);
+  const day = Math.min(midnightUtc(years, months + count, monthdays), midnightUtc(years, months + count + 1, 0));
+  return Number.isNaN(day) ? count * Number.POSITIVE_INFINITY : day + time - midnightUtc(years, months, monthdays);
 }
 
 /** The components of a duration, named as in Pacemaker Explained, "Durations". */
@@ -103,7 +103,7 @@ const DURATION =
   /^P(?=.)(?:(\d+)Y)?(?:(\d+)M)?(?:(\d+)W)?(?:(\d+)D)?(?:T(?=.))?(?:(\d+)H)?(?:(?<=[TH])(\d+)M)?(?:(\d+)S)?$/;
 
 /** Builds a duration from decimal strings by field name. Absent fields are 0. */
-export function calendarDuration(fields: Parts): CalendarDuration {
+export function calendarDuration(fields: MatchGroups): CalendarDuration {
   return Object.fromEntries(DURATION_FIELDS.map((name) => [name, Number(fields[name] ?? 0)])) as CalendarDuration;
 }
 

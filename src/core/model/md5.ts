@@ -14,8 +14,8 @@ interface Workspace {
 }
 
 /** Allocating a buffer takes longer than hashing a short text, so texts up to this length share one. */
-const SHORT_TEXT = 1024;
-const SHARED = workspaceFor(SHORT_TEXT);
+const SHORT_TEXT_LENGTH = 1024;
+const SHARED_WORKSPACE = workspaceFor(SHORT_TEXT_LENGTH);
 
 /** A UTF-16 code unit takes at most 3 bytes, and the padding at most 72. */
 function workspaceFor(length: number): Workspace {
@@ -24,7 +24,7 @@ function workspaceFor(length: number): Workspace {
 }
 
 export function md5(text: string): string {
-  const workspace = text.length <= SHORT_TEXT ? SHARED : workspaceFor(text.length);
+  const workspace = text.length <= SHORT_TEXT_LENGTH ? SHARED_WORKSPACE : workspaceFor(text.length);
   const size = writePadded(text, workspace);
   const state: [number, number, number, number] = [0x67452301, 0xefcdab89 | 0, 0x98badcfe | 0, 0x10325476];
   for (let block = 0; block < size; block += 64) mixBlock(state, workspace.view, block);
@@ -36,7 +36,11 @@ function mixBlock(state: [number, number, number, number], view: DataView, block
   for (let step = 0; step < 64; step++) {
     const round = step >> 4;
     const sum =
-      (a + choose(round, b, c, d) + (SINES[step] ?? 0) + view.getInt32(block + 4 * wordIndex(round, step), true)) | 0;
+      (a +
+        roundFunction(round, b, c, d) +
+        (SINES[step] ?? 0) +
+        view.getInt32(block + 4 * wordIndex(round, step), true)) |
+      0;
     const shift = SHIFTS[round * 4 + (step & 3)] ?? 0;
     const rotated = (sum << shift) | (sum >>> (32 - shift));
     // Destructuring would allocate an array in every step.
@@ -51,7 +55,7 @@ function mixBlock(state: [number, number, number, number], view: DataView, block
   state[3] = (state[3] + d) | 0;
 }
 
-function choose(round: number, b: number, c: number, d: number): number {
+function roundFunction(round: number, b: number, c: number, d: number): number {
   if (round === 0) return (b & c) | (~b & d);
   if (round === 1) return (d & b) | (~d & c);
   if (round === 2) return b ^ c ^ d;

@@ -21,22 +21,22 @@ export function nearestName(word: string, candidates: Iterable<string>): string 
 
 /** The restricted Damerau-Levenshtein distance, with three rows of its table at a time. */
 function editDistance(from: string, to: string): number {
-  let beforeLast: number[] = [];
-  let last = Array.from({ length: to.length + 1 }, (_, column) => column);
+  let twoRowsBack: number[] = [];
+  let previousRow = Array.from({ length: to.length + 1 }, (_, column) => column);
   for (let row = 1; row <= from.length; row++) {
-    const current = [row];
+    const currentRow = [row];
     for (let column = 1; column <= to.length; column++) {
       const same = from[row - 1] === to[column - 1];
       const swapped = row > 1 && column > 1 && from[row - 1] === to[column - 2] && from[row - 2] === to[column - 1];
-      current[column] = Math.min(
-        (last[column] ?? 0) + 1,
-        (current[column - 1] ?? 0) + 1,
-        (last[column - 1] ?? 0) + (same ? 0 : 1),
-        swapped ? (beforeLast[column - 2] ?? 0) + 1 : Number.POSITIVE_INFINITY,
+      currentRow[column] = Math.min(
+        (previousRow[column] ?? 0) + 1,
+        (currentRow[column - 1] ?? 0) + 1,
+        (previousRow[column - 1] ?? 0) + (same ? 0 : 1),
+        swapped ? (twoRowsBack[column - 2] ?? 0) + 1 : Number.POSITIVE_INFINITY,
       );
     }
-    beforeLast = last;
-    last = current;
+    twoRowsBack = previousRow;
+    previousRow = currentRow;
   }
-  return last[to.length] ?? 0;
+  return previousRow[to.length] ?? 0;
 }

@@ -51,20 +51,24 @@ export function runSchedulerJob(job: SchedulerJob): SchedulerResult {
 }
 
 /** Refuses a move that is impossible, or that the next scheduler run would undo unless a constraint is added. */
-function checkMove(before: ScheduleInput, move: Move): Refusal | undefined {
+function checkMove(input: ScheduleInput, move: Move): Refusal | undefined {
   const id = move.resource;
-  const run = runScheduler({ ...before, oneShotRequests: [...before.oneShotRequests, move] });
-  const moved = { ...applyGraph(run.input, run.graph).input, oneShotRequests: before.oneShotRequests };
-  const nodes = activeNodes(moved, id);
-  if (move.to !== undefined ? !nodes.includes(move.to) : move.from !== undefined && nodes.includes(move.from)) {
-    const where = move.to === undefined ? `leave ${move.from}` : `run on ${move.to}`;
+  const run = runScheduler({ ...input, oneShotRequests: [...input.oneShotRequests, move] });
+  const movedInput = { ...applyGraph(run.input, run.graph).input, oneShotRequests: input.oneShotRequests };
+  const nodesAfterMove = activeNodes(movedInput, id);
+  if (
+    move.to !== undefined
+      ? !nodesAfterMove.includes(move.to)
+      : move.from !== undefined && nodesAfterMove.includes(move.from)
+  ) {
+    const goal = move.to === undefined ? `leave ${move.from}` : `run on ${move.to}`;
     const reason =
       verificationError(run) ?? (placementReasons(run, id, move.to).join("; ") || "no other node scores higher");
-    return { code: "unsafe", message: `${id} cannot ${where} now: ${reason}` };
+    return { code: "unsafe", message: `${id} cannot ${goal} now: ${reason}` };
   }
-  const after = activeNodes(applyGraph(moved, runScheduler(moved).graph).input, id);
-  if (after.join(" ") === nodes.join(" ")) return undefined;
-  const message = `${id} would move straight back to ${after.join(" ")}, which the configuration prefers: add --pin to keep it on the new node`;
+  const nodesAfterNextRun = activeNodes(applyGraph(movedInput, runScheduler(movedInput).graph).input, id);
+  if (nodesAfterNextRun.join(" ") === nodesAfterMove.join(" ")) return undefined;
+  const message = `${id} would move straight back to ${nodesAfterNextRun.join(" ")}, which the configuration prefers: add --pin to keep it on the new node`;
   return { code: "unsafe", message };
 }
 

@@ -120,8 +120,8 @@ export class StatusEditor {
 
   clearHistory({ node: name, resource, scope }: ClearAction): void {
     const node = this.node(name);
-    const counters = resourceFailureAttributes(node.state.attributes, resource);
-    const attributes = Object.entries(node.state.attributes).filter(([key]) => !counters.includes(key));
+    const failureAttributeNames = resourceFailureAttributes(node.state.attributes, resource);
+    const attributes = Object.entries(node.state.attributes).filter(([key]) => !failureAttributeNames.includes(key));
     node.state = { ...node.state, attributes: Object.fromEntries(attributes) };
     if (scope === "failures") this.removeRecords(name, resource, isLastFailure);
     else node.histories.delete(resource);

@@ -41,21 +41,21 @@ function nextVoters(
   members: readonly NodeName[],
   windowElapsed: boolean,
 ): readonly NodeName[] {
-  const present = members.filter((node) => Object.hasOwn(config.nodes, node));
-  const shrinks = config.quorum.lastManStanding && windowElapsed;
-  return sortedNames(new Set(shrinks ? present : [...votersOf(config), ...present]));
+  const configuredMembers = members.filter((node) => Object.hasOwn(config.nodes, node));
+  const dropsAbsentNodes = config.quorum.lastManStanding && windowElapsed;
+  return sortedNames(new Set(dropsAbsentNodes ? configuredMembers : [...votersOf(config), ...configuredMembers]));
 }
 
 function votersReason(config: MembershipConfig, after: readonly NodeName[]): readonly Cause[] {
   const before = votersOf(config);
   const removed = before.filter((node) => !after.includes(node));
   const added = after.filter((node) => !before.includes(node));
-  const rule = config.quorum.lastManStanding ? "last_man_standing: " : "";
+  const prefix = config.quorum.lastManStanding ? "last_man_standing: " : "";
   return [
     ...(removed.length > 0
-      ? [cause("voters-removed", [removed], `${rule}removed ${removed.join(" ")} from the voters`)]
+      ? [cause("voters-removed", [removed], `${prefix}removed ${removed.join(" ")} from the voters`)]
       : []),
-    ...(added.length > 0 ? [cause("voters-added", [added], `${rule}added ${added.join(" ")} to the voters`)] : []),
+    ...(added.length > 0 ? [cause("voters-added", [added], `${prefix}added ${added.join(" ")} to the voters`)] : []),
   ];
 }
 
@@ -81,10 +81,10 @@ function withStanding(
   tieBreaker: NodeName | undefined,
 ): MembershipConfig {
   const rule = config.quorum.autoTieBreaker;
-  const first = rule?.kind === "nodes" ? rule.nodes[0] : undefined;
+  const defaultTieBreaker = rule?.kind === "nodes" ? rule.nodes[0] : undefined;
   const standing: QuorumStanding = {
     ...(voters.length < Object.keys(config.nodes).length ? { voters } : {}),
-    ...(tieBreaker !== undefined && tieBreaker !== first ? { tieBreaker } : {}),
+    ...(tieBreaker !== undefined && tieBreaker !== defaultTieBreaker ? { tieBreaker } : {}),
   };
   return Object.keys(standing).length > 0 ? { ...config, standing } : config;
 }

@@ -61,16 +61,16 @@ function addNode(config: MembershipConfig, edit: Extract<MembershipEdit, { kind:
   const { node, addresses, votes = 1, id = nextId(config) } = edit;
   if (Object.hasOwn(config.nodes, node)) return editRefused("already-exists", `${node} is already a cluster node`);
   const nodes = { ...config.nodes, [node]: { id, addresses, votes } };
-  const turnsOff = config.quorum.twoNode && Object.keys(nodes).length > 2;
-  const keepsWaitForAll = config.quorum.waitForAll ? " (wait_for_all stays on)" : "";
+  const disablesTwoNode = config.quorum.twoNode && Object.keys(nodes).length > 2;
+  const waitForAllNote = config.quorum.waitForAll ? " (wait_for_all stays on)" : "";
   const standing = { ...config.standing, voters: votersOf(config) };
-  const next = withVotes(
+  const next = withQuorumOptions(
     { ...config, nodes, standing },
-    turnsOff ? { ...config.quorum, twoNode: false } : config.quorum,
+    disablesTwoNode ? { ...config.quorum, twoNode: false } : config.quorum,
   );
   return editSucceeded(
     next,
-    turnsOff ? [`two_node was turned off because it requires exactly two nodes${keepsWaitForAll}`] : [],
+    disablesTwoNode ? [`two_node was turned off because it requires exactly two nodes${waitForAllNote}`] : [],
   );
 }
 
@@ -82,20 +82,27 @@ function nextId({ nodes }: MembershipConfig): number {
 function removeNode(config: MembershipConfig, node: NodeName): MembershipEditResult {
   if (!Object.hasOwn(config.nodes, node)) return unknownNode(node);
   const { [node]: removed, ...nodes } = config.nodes;
-  const breaker = withoutTieBreaker(config.quorum, node);
-  const turnsOff = breaker.quorum.twoNode && Object.keys(nodes).length < 2;
-  const quorum = turnsOff ? { ...breaker.quorum, twoNode: false } : breaker.quorum;
+  const tieBreakerEdit = withoutTieBreaker(config.quorum, node);
+  const disablesTwoNode = tieBreakerEdit.quorum.twoNode && Object.keys(nodes).length < 2;
+  const quorum = disablesTwoNode ? { ...tieBreakerEdit.quorum, twoNode: false } : tieBreakerEdit.quorum;
   const { standing, ...rest } = config;
   const voters = standing?.voters?.filter((voter) => voter !== node);
   const tieBreaker = standing?.tieBreaker === node ? undefined : standing?.tieBreaker;
-  const allCount = voters?.length === Object.keys(nodes).length;
-  const kept = { ...(voters && !allCount ? { voters } : {}), ...(tieBreaker === undefined ? {} : { tieBreaker }) };
-  const next = { ...rest, nodes, ...(Object.keys(kept).length > 0 ? { standing: kept } : {}) };
+  const allNodesVote = voters?.length === Object.keys(nodes).length;
+  const remainingStanding = {
+    ...(voters && !allNodesVote ? { voters } : {}),
+    ...(tieBreaker === undefined ? {} : { tieBreaker }),
+  };
+  const next = {
+    ...rest,
+    nodes,
+    ...(Object.keys(remainingStanding).length > 0 ? { standing: remainingStanding } : {}),
+  };
   const notes = [
-    ...breaker.notes,
-    ...(turnsOff ? ["two_node was turned off because it requires exactly two nodes"] : []),
+    ...tieBreakerEdit.notes,
+    ...(disablesTwoNode ? ["two_node was turned off because it requires exactly two nodes"] : []),
   ];
-  return editSucceeded(withVotes(next, reduceExpectedVotes(quorum, removed?.votes ?? 0)), notes);
+  return editSucceeded(withQuorumOptions(next, reduceExpectedVotes(quorum, removed?.votes ?? 0)), notes);
 }
 
 /** Subtracts a removed node's votes from an explicit expected_votes. */
@@ -129,17 +136,17 @@ function ruleWithout(rule: TieBreaker, node: NodeName): TieBreaker {
 }
 
 function changeNode(config: MembershipConfig, node: NodeName, changes: Partial<MembershipNode>): MembershipEditResult {
-  const known = Object.hasOwn(config.nodes, node) ? config.nodes[node] : undefined;
-  if (!known) return unknownNode(node);
-  const next = { ...config, nodes: { ...config.nodes, [node]: { ...known, ...changes } } };
-  return editSucceeded(changes.votes === undefined ? next : withVotes(next, config.quorum));
+  const existing = Object.hasOwn(config.nodes, node) ? config.nodes[node] : undefined;
+  if (!existing) return unknownNode(node);
+  const next = { ...config, nodes: { ...config.nodes, [node]: { ...existing, ...changes } } };
+  return editSucceeded(changes.votes === undefined ? next : withQuorumOptions(next, config.quorum));
 }
 
 /**
  * Sets the quorum options after the votes changed. Unsets expected_votes unless it exceeds the sum of the nodes' votes,
  * which must have been deliberate.
  */
-function withVotes(config: MembershipConfig, quorum: QuorumOptions): MembershipConfig {
+function withQuorumOptions(config: MembershipConfig, quorum: QuorumOptions): MembershipConfig {
   const sum = sortedKeys(config.nodes).reduce((total, node) => total + (config.nodes[node]?.votes ?? 0), 0);
   const { expectedVotes, ...rest } = quorum;
   return { ...config, quorum: expectedVotes !== undefined && expectedVotes <= sum ? rest : quorum };
@@ -152,12 +159,12 @@ function changeOptions(
   edit: Extract<MembershipEdit, { kind: "quorum" }>,
 ): MembershipEditResult {
   const values = editedQuorumValues(config, edit.set, edit.remove);
-  const { options, problems: complaints } = readQuorumOptions(values, config.nodes);
-  if (complaints.length > 0) return editRefused("invalid", complaints.map(formatProblem).join("; "));
+  const { options, problems } = readQuorumOptions(values, config.nodes);
+  if (problems.length > 0) return editRefused("invalid", problems.map(formatProblem).join("; "));
   const keepsWaitForAll =
     config.quorum.twoNode && !options.twoNode && options.waitForAll && edit.set.wait_for_all === undefined;
-  const turnsOff = config.quorum.lastManStanding && !options.lastManStanding;
-  const next = { ...(turnsOff ? restoreAllVoters(config) : config), quorum: options };
+  const disablesLastManStanding = config.quorum.lastManStanding && !options.lastManStanding;
+  const next = { ...(disablesLastManStanding ? restoreAllVoters(config) : config), quorum: options };
   return editSucceeded(next, keepsWaitForAll ? ["wait_for_all stays on"] : []);
 }
 

@@ -34,13 +34,13 @@ type ReportProblem = (option: QuorumOption, message: string) => void;
 function checkQuorumOptions(config: MembershipConfig): readonly MembershipProblem[] {
   const { quorum } = config;
   const votes = sortedKeys(config.nodes).map((node) => config.nodes[node]?.votes ?? 0);
-  const weighted = votes.some((each) => each !== 1);
+  const hasWeightedVotes = votes.some((each) => each !== 1);
   const problems: MembershipProblem[] = [];
   const report: ReportProblem = (option, message) => problems.push({ about: { kind: "quorum", option }, message });
   checkExpectedVotes(quorum, votes, report);
   if (quorum.twoNode) checkTwoNode(quorum, votes, report);
-  if (quorum.witness) checkWitness(quorum, quorum.witness, weighted, report);
-  if (quorum.lastManStanding && weighted) {
+  if (quorum.witness) checkWitness(quorum, quorum.witness, hasWeightedVotes, report);
+  if (quorum.lastManStanding && hasWeightedVotes) {
     report("last_man_standing", "last_man_standing needs every node to have one vote");
   }
   return [...problems, ...checkTieBreakerNodes(config)];
@@ -61,24 +61,29 @@ function checkTwoNode(quorum: QuorumOptions, votes: readonly number[], report: R
   if (quorum.expectedVotes !== undefined && quorum.expectedVotes > 2) {
     report("expected_votes", `expected_votes is ${quorum.expectedVotes}, but with two_node it must be 2`);
   }
-  const clash = "cannot be combined with two_node, which makes each node quorate on its own";
-  if (quorum.autoTieBreaker) report("auto_tie_breaker", `auto_tie_breaker ${clash}`);
-  if (quorum.lastManStanding) report("last_man_standing", `last_man_standing ${clash}`);
+  const conflictText = "cannot be combined with two_node, which makes each node quorate on its own";
+  if (quorum.autoTieBreaker) report("auto_tie_breaker", `auto_tie_breaker ${conflictText}`);
+  if (quorum.lastManStanding) report("last_man_standing", `last_man_standing ${conflictText}`);
   if (quorum.witness) report("witness", "a witness cannot be combined with two_node; turn two_node off");
 }
 
-function checkWitness(quorum: QuorumOptions, witness: WitnessOptions, weighted: boolean, report: ReportProblem): void {
+function checkWitness(
+  quorum: QuorumOptions,
+  witness: WitnessOptions,
+  hasWeightedVotes: boolean,
+  report: ReportProblem,
+): void {
   if (quorum.autoTieBreaker) {
     report("auto_tie_breaker", "auto_tie_breaker cannot be combined with a witness, which breaks ties itself");
   }
   if (quorum.lastManStanding) {
-    const instead = "use witness_algorithm: lms";
-    report("last_man_standing", `last_man_standing cannot be combined with a witness: ${instead}`);
+    const advice = "use witness_algorithm: lms";
+    report("last_man_standing", `last_man_standing cannot be combined with a witness: ${advice}`);
   }
   if (witness.tieBreaker.kind === "nodes" && witness.tieBreaker.nodes.length > 1) {
     report("witness_tie_breaker", "witness_tie_breaker must be lowest, highest or one node");
   }
-  if (witness.algorithm === "ffsplit" && weighted) {
+  if (witness.algorithm === "ffsplit" && hasWeightedVotes) {
     report("witness_algorithm", "witness_algorithm ffsplit needs every node to have one vote");
   }
 }
@@ -103,17 +108,18 @@ function checkNodes(config: MembershipConfig): readonly MembershipProblem[] {
   const names = sortedKeys(nodes);
   const [first] = names;
   if (first === undefined) return [{ about: { kind: "nodes" }, message: "a cluster must have at least one node" }];
-  const links = nodes[first]?.addresses ?? [];
-  const problems = names.flatMap((name) => checkNode(name, nodes[name] as MembershipNode, links));
+  const referenceAddresses = nodes[first]?.addresses ?? [];
+  const problems = names.flatMap((name) => checkNode(name, nodes[name] as MembershipNode, referenceAddresses));
   const totalVotes = expectedVotes({ nodes, quorum: { ...config.quorum, expectedVotes: 0 } });
-  const noVotes = totalVotes === 0 ? [{ about: { kind: "nodes" as const }, message: "no node has a vote" }] : [];
-  return [...problems, ...checkDuplicates(config), ...noVotes];
+  const noVotesProblems =
+    totalVotes === 0 ? [{ about: { kind: "nodes" as const }, message: "no node has a vote" }] : [];
+  return [...problems, ...checkDuplicates(config), ...noVotesProblems];
 }
 
 function checkNode(
   name: NodeName,
   { id, addresses, votes }: MembershipNode,
-  links: readonly string[],
+  referenceAddresses: readonly string[],
 ): MembershipProblem[] {
   const problems: MembershipProblem[] = [];
   const report = (field: keyof MembershipNode | "name", message: string) => {
@@ -130,18 +136,18 @@ function checkNode(
   }
   if (addresses.length < 1 || addresses.length > MAX_LINKS) {
     report("addresses", `${name} has ${addresses.length} addresses, but must have 1 to ${MAX_LINKS}`);
-  } else if (addresses.length !== links.length) {
+  } else if (addresses.length !== referenceAddresses.length) {
     report(
       "addresses",
-      `${name} has ${formatAddressCount(addresses.length)}, but the others have ${links.length}: one for each link`,
+      `${name} has ${formatAddressCount(addresses.length)}, but the others have ${referenceAddresses.length}: one for each link`,
     );
   }
   for (const [link, address] of addresses.entries()) {
     const parsed = parseIpAddress(address);
-    const others = parseIpAddress(links[link] ?? address)?.family;
+    const linkFamily = parseIpAddress(referenceAddresses[link] ?? address)?.family;
     if (!parsed || !isHostAddress(parsed)) report("addresses", `"${address}" is not a valid host address for ${name}`);
-    else if (parsed.family !== others)
-      report("addresses", `link ${link} is IPv${others}, but ${address} of ${name} is not`);
+    else if (parsed.family !== linkFamily)
+      report("addresses", `link ${link} is IPv${linkFamily}, but ${address} of ${name} is not`);
   }
   return problems;
 }
@@ -160,7 +166,7 @@ function checkDuplicates({ nodes }: MembershipConfig): readonly MembershipProble
   const addresses = new Map<string, NodeName>();
   const problems: MembershipProblem[] = [];
   for (const node of sortedKeys(nodes)) {
-    const { id, addresses: own } = nodes[node] as MembershipNode;
+    const { id, addresses: nodeAddresses } = nodes[node] as MembershipNode;
     const duplicate = ids.get(id);
     if (duplicate === undefined) ids.set(id, node);
     else
@@ -168,7 +174,7 @@ function checkDuplicates({ nodes }: MembershipConfig): readonly MembershipProble
         about: { kind: "node", node, field: "id" },
         message: `${node} and ${duplicate} have the same id: ${id}`,
       });
-    for (const address of own) {
+    for (const address of nodeAddresses) {
       const canonical = parseIpAddress(address)?.canonical ?? address;
       const holder = addresses.get(canonical);
       if (holder === undefined) addresses.set(canonical, node);

@@ -43,13 +43,13 @@ export interface QuorumResult {
 export function evaluateQuorum(input: QuorumInput): QuorumResult {
   const { config, previousConfig } = input;
   const current = evaluateConfig(config, input);
-  const before = previousConfig ? evaluateConfig(previousConfig, input) : undefined;
-  if (!before || !current.quorate || before.quorate) return current;
-  const codes = [...before.codes, causeCode("joint", ...current.codes)];
+  const previous = previousConfig ? evaluateConfig(previousConfig, input) : undefined;
+  if (!previous || !current.quorate || previous.quorate) return current;
+  const codes = [...previous.codes, causeCode("joint", ...current.codes)];
   return {
-    ...before,
+    ...previous,
     codes,
-    note: `${before.note} under the old membership configuration, ${current.note} under the new one`,
+    note: `${previous.note} under the old membership configuration, ${current.note} under the new one`,
   };
 }
 
@@ -62,24 +62,24 @@ function evaluateConfig(config: MembershipConfig, input: QuorumInput): QuorumRes
   const expected = expectedVotes(config) + maxWitnessVotes(config);
   const need = quorum.twoNode ? 1 : majority(expected);
   const codes = [`${votes}/${expected}`, ...(witnessVotes > 0 ? [causeCode("witness", witnessVotes)] : [])];
-  const count = (...rules: readonly string[]) => ({ votes, expected, need, codes: [...codes, ...rules] });
+  const tally = (...rules: readonly string[]) => ({ votes, expected, need, codes: [...codes, ...rules] });
   const text = `${votes} of ${expected} votes${witnessVotes > 0 ? ` (${witnessVotes} from the witness)` : ""}`;
   if (quorum.waitForAll && !allSeen)
-    return { quorate: false, ...count("wait_for_all"), note: `${text}, waiting for all nodes` };
-  if (quorum.twoNode) return { quorate: votes >= need, ...count("two_node"), note: `${text} (two_node)` };
+    return { quorate: false, ...tally("wait_for_all"), note: `${text}, waiting for all nodes` };
+  if (quorum.twoNode) return { quorate: votes >= need, ...tally("two_node"), note: `${text} (two_node)` };
   if (votes >= need) {
-    const voters = votersNote(config);
-    return voters
-      ? { quorate: true, ...count(voters.code), note: text + voters.text }
-      : { quorate: true, ...count(), note: text };
+    const note = votersNote(config);
+    return note
+      ? { quorate: true, ...tally(note.code), note: text + note.text }
+      : { quorate: true, ...tally(), note: text };
   }
   const tieBreaker = tieBreakerOf(config);
-  if (tieBreaker === undefined || 2 * votes !== expected) return { quorate: false, ...count(), note: text };
+  if (tieBreaker === undefined || 2 * votes !== expected) return { quorate: false, ...tally(), note: text };
   if (members.includes(tieBreaker))
-    return { quorate: true, ...count("auto_tie_breaker"), note: `${text} (auto_tie_breaker)` };
+    return { quorate: true, ...tally("auto_tie_breaker"), note: `${text} (auto_tie_breaker)` };
   return {
     quorate: false,
-    ...count(causeCode("tie-breaker-absent", tieBreaker)),
+    ...tally(causeCode("tie-breaker-absent", tieBreaker)),
     note: `${text}, ${tieBreaker} would break the tie`,
   };
 }
@@ -105,9 +105,9 @@ export function haveSameQuorums(a: MembershipConfig, b: MembershipConfig): boole
 
 function quorumSignature(config: MembershipConfig): unknown {
   const { twoNode, waitForAll, witness } = config.quorum;
-  const counted = sortedNames(votersOf(config)).map((node) => [node, config.nodes[node]?.votes ?? 0]);
-  const withVotes = counted.filter(([, votes]) => votes !== 0);
-  return [withVotes, expectedVotes(config), tieBreakerOf(config) ?? "", twoNode, waitForAll, witness ?? ""];
+  const votesByNode = sortedNames(votersOf(config)).map((node) => [node, config.nodes[node]?.votes ?? 0]);
+  const nonZeroVotes = votesByNode.filter(([, votes]) => votes !== 0);
+  return [nonZeroVotes, expectedVotes(config), tieBreakerOf(config) ?? "", twoNode, waitForAll, witness ?? ""];
 }
 
 /** The nodes whose votes currently count. */
@@ -116,10 +116,10 @@ export function votersOf({ nodes, standing }: MembershipConfig): readonly NodeNa
 }
 
 /** The total votes of `nodes`. Nodes that are not currently voters count as 0. */
-export function sumVotes(nodes: readonly NodeName[], { nodes: listed, standing }: MembershipConfig): number {
+export function sumVotes(nodes: readonly NodeName[], { nodes: configuredNodes, standing }: MembershipConfig): number {
   const voters = standing?.voters;
-  const votesOfOne = (node: NodeName) => (!voters || voters.includes(node) ? (listed[node]?.votes ?? 0) : 0);
-  return nodes.reduce((sum, node) => sum + votesOfOne(node), 0);
+  const nodeVotes = (node: NodeName) => (!voters || voters.includes(node) ? (configuredNodes[node]?.votes ?? 0) : 0);
+  return nodes.reduce((sum, node) => sum + nodeVotes(node), 0);
 }
 
 export function majority(expectedVotes: number): number {
@@ -141,8 +141,8 @@ export function tieBreakerOf(config: MembershipConfig): NodeName | undefined {
   const rule = config.quorum.autoTieBreaker;
   if (!rule) return undefined;
   const current = config.standing?.tieBreaker;
-  const listed = rule.kind === "nodes" && current !== undefined && rule.nodes.includes(current);
-  return listed ? current : firstTieBreaker(rule, config);
+  const isListed = rule.kind === "nodes" && current !== undefined && rule.nodes.includes(current);
+  return isListed ? current : firstTieBreaker(rule, config);
 }
 
 /** The node that a tie-breaker rule selects before any adaptation (adaptation.ts). */

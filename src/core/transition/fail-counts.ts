@@ -19,19 +19,19 @@ export function countFailure(
   configuration: Configuration,
   attributes: Values,
   record: FailedOperation,
-  failureTimeout: Millis,
+  failureTimeoutMs: Millis,
   now: number,
 ): Values {
   const names = failureAttributes(`${record.resource}#${record.operation}_${record.interval}`);
-  const before = parseScore(attributes[names.count] ?? "0") ?? 0;
-  const known = failureTimeout > 0 ? parseFailureTimes(attributes[names.times]) : [];
-  const recent = known.filter((at) => at * 1000 > now - failureTimeout);
-  const times = failureTimeout > 0 ? [...recent, seconds(now)] : [];
+  const previousCount = parseScore(attributes[names.count] ?? "0") ?? 0;
+  const recordedTimes = failureTimeoutMs > 0 ? parseFailureTimes(attributes[names.times]) : [];
+  const unexpiredTimes = recordedTimes.filter((timeSeconds) => timeSeconds * 1000 > now - failureTimeoutMs);
+  const times = failureTimeoutMs > 0 ? [...unexpiredTimes, toSeconds(now)] : [];
   // Failures that were set manually, or counted before failure-timeout was set, have no timestamp and stay counted.
-  const counted = addScores(before, 1 - (known.length - recent.length));
+  const newCount = addScores(previousCount, 1 - (recordedTimes.length - unexpiredTimes.length));
   return {
-    [names.count]: formatScore(isFatal(configuration, record) ? INFINITY : counted),
-    [names.last]: String(seconds(now)),
+    [names.count]: formatScore(isFatal(configuration, record) ? INFINITY : newCount),
+    [names.last]: String(toSeconds(now)),
     ...(times.length > 0 ? { [names.times]: times.slice(-MAX_FAILURE_TIMES).join(" ") } : {}),
   };
 }
@@ -44,7 +44,7 @@ function parseFailureTimes(text = ""): readonly number[] {
   return text.split(" ").filter(Boolean).map(Number);
 }
 
-function seconds(millis: number): number {
+function toSeconds(millis: number): number {
   return Math.floor(millis / 1000);
 }
 

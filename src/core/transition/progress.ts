@@ -59,9 +59,10 @@ export class Progress {
 
   /** The positions of the ready actions, in graph order. */
   ready(): number[] {
-    const found: number[] = [];
-    for (let position = 0; position < this.states.length; position++) if (this.isReady(position)) found.push(position);
-    return found;
+    const readyPositions: number[] = [];
+    for (let position = 0; position < this.states.length; position++)
+      if (this.isReady(position)) readyPositions.push(position);
+    return readyPositions;
   }
 
   start(id: number): void {

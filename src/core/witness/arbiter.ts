@@ -135,9 +135,9 @@ function handleRequest(
   now: Millis,
 ): Step<ArbiterState, ArbiterEffect> {
   const { cluster, node, question } = input;
-  const invalid = validateRequest(state, record, input);
-  const present = invalid === undefined ? recordRequest(record, node, question, now) : record;
-  const { record: after, verdict, denial } = decideVote(state, present, question, invalid, now);
+  const validationError = validateRequest(state, record, input);
+  const withRequest = validationError === undefined ? recordRequest(record, node, question, now) : record;
+  const { record: after, verdict, denial } = decideVote(state, withRequest, question, validationError, now);
   const answer = { leaseMs: 0, retryMs: 0, reason: "", ...verdict, number: question.number };
   const traces = traceNewHolder(record, after, cluster);
   const oldest = answer.verdict === "granted" ? updateMinRevisions(state, input) : state.oldest;
@@ -154,8 +154,8 @@ function handleRequest(
 
 /** Raises the cluster's minimum revision if the request asks the witness to persist a newer one. */
 function updateMinRevisions({ oldest }: ArbiterState, { cluster, question }: RequestInput): MinRevisions {
-  const known = oldest[cluster];
-  const newer = question.reconfiguring && (!known || compareVersions(question.revision, known) > 0);
+  const minRevision = oldest[cluster];
+  const newer = question.reconfiguring && (!minRevision || compareVersions(question.revision, minRevision) > 0);
   return newer ? { ...oldest, [cluster]: question.revision } : oldest;
 }
 
@@ -192,9 +192,9 @@ function validateRequest(
     return cause("not-dc", [node], `${node} is not the DC of view ${formatViewId(view.id)}`);
   if (members.some((member) => !Object.hasOwn(nodeIds, member)))
     return cause("unknown-member", [], "a view member is not in the node list");
-  const known = [...record.leases, ...candidates(record)].find((other) => sameViewId(other.view.id, view.id));
-  const same = !known || memberNames(known.view).join() === members.join();
-  return same
+  const sameIdView = [...record.leases, ...requestingViews(record)].find((other) => sameViewId(other.view.id, view.id));
+  const hasSameMembers = !sameIdView || memberNames(sameIdView.view).join() === members.join();
+  return hasSameMembers
     ? undefined
     : cause("conflicting-members", [], `view ${formatViewId(view.id)} was reported with different members`);
 }
@@ -205,10 +205,10 @@ function recordRequest(
   { view, tokenMs }: WitnessRequest,
   now: Millis,
 ): ClusterRecord {
-  const before = record.nodes[node]?.candidate;
-  const since = before && view && sameViewId(before.view.id, view.id) ? before.since : now;
-  const entry: NodeRecord = { lastRequestAt: now, tokenMs, ...(view ? { candidate: { view, since } } : {}) };
-  return { ...record, nodes: { ...record.nodes, [node]: entry } };
+  const previous = record.nodes[node]?.candidate;
+  const since = previous && view && sameViewId(previous.view.id, view.id) ? previous.since : now;
+  const nodeRecord: NodeRecord = { lastRequestAt: now, tokenMs, ...(view ? { candidate: { view, since } } : {}) };
+  return { ...record, nodes: { ...record.nodes, [node]: nodeRecord } };
 }
 
 interface VoteDecision {
@@ -220,8 +220,8 @@ interface VoteDecision {
 function decideVote(
   state: ArbiterState,
   record: ClusterRecord,
-  question: WitnessRequest,
-  invalid: Cause | undefined,
+  request: WitnessRequest,
+  validationError: Cause | undefined,
   now: Millis,
 ): VoteDecision {
   const refuse = (denial: Cause): VoteDecision => ({
@@ -230,14 +230,14 @@ function decideVote(
     verdict: { verdict: "refused", reason: denial.text },
   });
   const defer = (denial: Cause, retryMs: Millis): VoteDecision => {
-    const verdict = retryMs <= RIVAL_WAIT_TOKENS * question.tokenMs ? "wait" : "refused";
+    const verdict = retryMs <= RIVAL_WAIT_TOKENS * request.tokenMs ? "wait" : "refused";
     return { record, denial, verdict: { verdict, reason: denial.text, retryMs } };
   };
-  if (invalid !== undefined) return refuse(invalid);
-  const { view } = question;
+  if (validationError !== undefined) return refuse(validationError);
+  const { view } = request;
   if (!view) return { record, verdict: { verdict: "noted" } };
 
-  const criteria = buildCriteria(record, question, now);
+  const criteria = buildCriteria(record, request, now);
   if (!isEligible(memberNames(view), criteria))
     return refuse(cause("minority", [], "the partition has fewer than half of the nodes"));
   const newer = otherViews(record, view, now).find((other) => isSuperseded(view, other));
@@ -249,28 +249,29 @@ function decideVote(
         `${commonMember(view, newer)} has moved to the newer view ${formatViewId(newer.id)}`,
       ),
     );
-  const better = rivals(record, view, now).find((rival) => isPreferred(record, rival, view, criteria));
-  if (better)
+  const preferredRival = rivalViews(record, view, now).find((rival) => isPreferred(record, rival, view, criteria));
+  if (preferredRival)
     return refuse(
       cause(
         "other-preferred",
-        [formatViewId(better.id), memberNames(better)],
-        `view ${formatViewId(better.id)} (${memberNames(better).join(" ")}) is preferred`,
+        [formatViewId(preferredRival.id), memberNames(preferredRival)],
+        `view ${formatViewId(preferredRival.id)} (${memberNames(preferredRival).join(" ")}) is preferred`,
       ),
     );
 
-  const lease = record.leases.find((known) => sameViewId(known.view.id, view.id));
-  if (lease && lease === record.leases.at(-1)) return grant(record, question, view, now);
-  const blocking = record.leases.filter((known) => !isSuperseded(known.view, view));
-  if (blocking[0]) return defer(leaseHeldCause(blocking[0]), Math.max(...blocking.map((l) => l.until)) - now);
-  const unknownUntil = state.startedAt + leaseWithDrift(state.longestLeaseMs);
-  if (now < unknownUntil && !question.holdsLease) {
+  const lease = record.leases.find((existing) => sameViewId(existing.view.id, view.id));
+  if (lease && lease === record.leases.at(-1)) return grant(record, request, view, now);
+  const blocking = record.leases.filter((existing) => !isSuperseded(existing.view, view));
+  if (blocking[0])
+    return defer(leaseHeldCause(blocking[0]), Math.max(...blocking.map((existing) => existing.until)) - now);
+  const startupWaitEnd = state.startedAt + leaseWithDrift(state.longestLeaseMs);
+  if (now < startupWaitEnd && !request.holdsLease) {
     return defer(
       cause("just-started", [], "the witness has just started, and an earlier lease may still be valid"),
-      unknownUntil - now,
+      startupWaitEnd - now,
     );
   }
-  const waitEnd = rivalWaitEnd(record, view, question, now);
+  const waitEnd = rivalDeadline(record, view, request, now);
   if (waitEnd > now && hasPossibleRival(record, view, criteria, now)) {
     return defer(
       cause("awaiting-rival", [], "waiting for a request from another partition that may be preferred"),
@@ -278,7 +279,7 @@ function decideVote(
     );
   }
   if (record.leases.length >= MAX_LEASES) return refuse(cause("too-many-views", [], "too many views in a short time"));
-  return grant(record, question, view, now);
+  return grant(record, request, view, now);
 }
 
 function grant(record: ClusterRecord, { leaseMs }: WitnessRequest, view: View, now: Millis): VoteDecision {
@@ -313,14 +314,14 @@ function commonMember(a: View, b: View): NodeName | undefined {
   return memberNames(a).find((node) => members.includes(node));
 }
 
-function candidates(record: ClusterRecord): readonly { readonly node: NodeName; readonly view: View }[] {
+function requestingViews(record: ClusterRecord): readonly { readonly node: NodeName; readonly view: View }[] {
   return sortedKeys(record.nodes).flatMap((node) => {
     const view = record.nodes[node]?.candidate?.view;
     return view ? [{ node, view }] : [];
   });
 }
 
-function isSeen(record: ClusterRecord, node: NodeName, now: Millis): boolean {
+function isAlive(record: ClusterRecord, node: NodeName, now: Millis): boolean {
   const entry = record.nodes[node];
   return entry !== undefined && now - entry.lastRequestAt < LIVENESS_TOKENS * entry.tokenMs;
 }
@@ -330,46 +331,46 @@ function buildCriteria(
   { algorithm, tieBreaker, nodeIds }: WitnessRequest,
   now: Millis,
 ): PartitionCriteria {
-  const seen = sortedKeys(record.nodes).filter((node) => isSeen(record, node, now));
+  const seen = sortedKeys(record.nodes).filter((node) => isAlive(record, node, now));
   return { algorithm, tieBreaker, nodeIds, seen: new Set(seen) };
 }
 
 /** The other views that hold a lease or are requesting one. */
 function otherViews(record: ClusterRecord, view: View, now: Millis): readonly View[] {
-  const live = candidates(record).filter(({ node }) => isSeen(record, node, now));
+  const live = requestingViews(record).filter(({ node }) => isAlive(record, node, now));
   return [...record.leases, ...live].map((each) => each.view).filter((other) => !sameViewId(other.id, view.id));
 }
 
 /** The requesting views that are disjoint from `view` and have not been superseded. */
-function rivals(record: ClusterRecord, view: View, now: Millis): readonly View[] {
-  const known = otherViews(record, view, now);
-  const live = candidates(record).filter(({ node }) => isSeen(record, node, now));
+function rivalViews(record: ClusterRecord, view: View, now: Millis): readonly View[] {
+  const allViews = otherViews(record, view, now);
+  const live = requestingViews(record).filter(({ node }) => isAlive(record, node, now));
   return live
     .map((each) => each.view)
     .filter((other) => commonMember(view, other) === undefined)
-    .filter((other) => !known.some((newer) => isSuperseded(other, newer)));
+    .filter((other) => !allViews.some((newer) => isSuperseded(other, newer)));
 }
 
 /** True if `rival` is preferred to `view`. Between partitions of equal size, the current holder wins. */
 function isPreferred(record: ClusterRecord, rival: View, view: View, criteria: PartitionCriteria): boolean {
-  const [theirs, ours] = [memberNames(rival), memberNames(view)];
-  if (!isEligible(theirs, criteria)) return false;
+  const [rivalMembers, viewMembers] = [memberNames(rival), memberNames(view)];
+  if (!isEligible(rivalMembers, criteria)) return false;
   const holder = record.leases.at(-1)?.view.id;
-  if (theirs.length === ours.length && sameViewId(holder, view.id)) return false;
-  if (theirs.length === ours.length && sameViewId(holder, rival.id)) return true;
-  return isBetter(theirs, ours, criteria);
+  if (rivalMembers.length === viewMembers.length && sameViewId(holder, view.id)) return false;
+  if (rivalMembers.length === viewMembers.length && sameViewId(holder, rival.id)) return true;
+  return isBetter(rivalMembers, viewMembers, criteria);
 }
 
-function rivalWaitEnd(record: ClusterRecord, view: View, { tokenMs }: WitnessRequest, now: Millis): Millis {
+function rivalDeadline(record: ClusterRecord, view: View, { tokenMs }: WitnessRequest, now: Millis): Millis {
   return (record.nodes[view.id.node]?.candidate?.since ?? now) + RIVAL_WAIT_TOKENS * tokenMs;
 }
 
 /** True if live nodes outside `view`, some not yet in any requesting view, could form a preferred partition. */
 function hasPossibleRival(record: ClusterRecord, view: View, criteria: PartitionCriteria, now: Millis): boolean {
-  const declared = new Set(rivals(record, view, now).flatMap(memberNames));
+  const rivalMembers = new Set(rivalViews(record, view, now).flatMap(memberNames));
   const outside = [...criteria.seen].filter((node) => !memberNames(view).includes(node));
-  const undeclared = outside.some((node) => !declared.has(node));
-  return undeclared && isEligible(outside, criteria) && isBetter(outside, memberNames(view), criteria);
+  const hasUnaccountedNode = outside.some((node) => !rivalMembers.has(node));
+  return hasUnaccountedNode && isEligible(outside, criteria) && isBetter(outside, memberNames(view), criteria);
 }
 
 function traceNewHolder(before: ClusterRecord, after: ClusterRecord, cluster: string): readonly ArbiterEffect[] {

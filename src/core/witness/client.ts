@@ -93,8 +93,8 @@ export function holdsVotes(
   change: RevisionVersion | undefined,
   now: Millis,
 ): boolean {
-  const running = lease !== undefined && sameViewId(lease.view, view?.id) && now < lease.until;
-  return running && (change === undefined || sameChange(lease.change, change));
+  const isValid = lease !== undefined && sameViewId(lease.view, view?.id) && now < lease.until;
+  return isValid && (change === undefined || sameChange(lease.change, change));
 }
 
 function sameChange(a: RevisionVersion | undefined, b: RevisionVersion | undefined): boolean {
@@ -120,10 +120,10 @@ export function witnessClientDeadline(
   now: Millis,
 ): Millis {
   if (!witness) return Number.POSITIVE_INFINITY;
-  const next = state.inFlight ? Number.POSITIVE_INFINITY : state.nextAt;
+  const nextRequestAt = state.inFlight ? Number.POSITIVE_INFINITY : state.nextAt;
   const deadline = verdictDeadline(state, tokenMs);
   return Math.min(
-    next,
+    nextRequestAt,
     state.lease?.until ?? Number.POSITIVE_INFINITY,
     deadline > now ? deadline : Number.POSITIVE_INFINITY,
   );
@@ -164,12 +164,12 @@ function dropStaleState(
   now: Millis,
 ): WitnessClientState {
   const { lease, wanted, lastVerdict, ...rest } = state;
-  const kept = lease && sameViewId(lease.view, view?.id) && now < lease.until ? lease : undefined;
-  const same = view ? hasSubject(wanted, view, change) : wanted === undefined;
-  if (same && kept === lease) return state;
-  const leased = kept ? { lease: kept } : {};
-  if (same) return { ...rest, ...leased, ...(wanted && { wanted }), ...(lastVerdict && { lastVerdict }) };
-  return { ...rest, ...leased, ...(view ? { wanted: { ...requestSubject(view, change), since: now } } : {}) };
+  const validLease = lease && sameViewId(lease.view, view?.id) && now < lease.until ? lease : undefined;
+  const isSameSubject = view ? hasSubject(wanted, view, change) : wanted === undefined;
+  if (isSameSubject && validLease === lease) return state;
+  const leaseField = validLease ? { lease: validLease } : {};
+  if (isSameSubject) return { ...rest, ...leaseField, ...(wanted && { wanted }), ...(lastVerdict && { lastVerdict }) };
+  return { ...rest, ...leaseField, ...(view ? { wanted: { ...requestSubject(view, change), since: now } } : {}) };
 }
 
 /** The view that a request asks votes for, and the revision that the witness must persist. */
@@ -232,8 +232,8 @@ function handleAnswer(
   }
   const { verdict, reason } = answer;
   const lease = verdict === "granted" ? leaseFrom(inFlight, inFlight.view, answer) : {};
-  const same = state.lastVerdict?.verdict === verdict && state.lastVerdict.why === reason;
-  const lastVerdict = same ? state.lastVerdict : { verdict, why: reason };
+  const isSameVerdict = state.lastVerdict?.verdict === verdict && state.lastVerdict.why === reason;
+  const lastVerdict = isSameVerdict ? state.lastVerdict : { verdict, why: reason };
   return {
     state: { ...next, ...lease, ...(lastVerdict && { lastVerdict }) },
     effects: [...effects, ...traceVerdict(state, answer)],
@@ -251,8 +251,8 @@ function leaseFrom(
 }
 
 function traceVerdict(state: WitnessClientState, { verdict, reason }: WitnessResponse): readonly WitnessClientEffect[] {
-  const known = state.lastVerdict?.verdict === verdict && state.lastVerdict.why === reason;
-  if (known || verdict === "granted" || verdict === "noted") return [];
+  const isUnchanged = state.lastVerdict?.verdict === verdict && state.lastVerdict.why === reason;
+  if (isUnchanged || verdict === "granted" || verdict === "noted") return [];
   return [
     trace(
       verdict === "wait" ? "debug" : "info",
@@ -294,7 +294,7 @@ function sendRequest(
 ): WitnessClientStep {
   const { incarnation, tokenMs, nodeIds, view, change, revision } = env;
   const number = state.number + 1;
-  const question: WitnessRequest = {
+  const request: WitnessRequest = {
     number,
     incarnation,
     tokenMs,
@@ -307,8 +307,8 @@ function sendRequest(
     ...(view ? { view } : {}),
     holdsLease: holdsVotes(state, view, undefined, now),
   };
-  const inFlight = { number, at: now, leaseMs: question.leaseMs, ...(view ? requestSubject(view, change) : {}) };
-  return { state: { ...state, number, inFlight }, effects: [{ kind: "ask", witness, question }] };
+  const inFlight = { number, at: now, leaseMs: request.leaseMs, ...(view ? requestSubject(view, change) : {}) };
+  return { state: { ...state, number, inFlight }, effects: [{ kind: "ask", witness, question: request }] };
 }
 
 function trace(level: TraceLevel, name: TraceName, fields: TraceFields, text: string): WitnessClientEffect {

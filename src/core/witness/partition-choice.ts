@@ -26,22 +26,22 @@ export function isEligible(partition: Partition, { algorithm, nodeIds }: Partiti
 /** True if `a` is preferred to `b`. The partitions must be disjoint. */
 export function isBetter(a: Partition, b: Partition, criteria: PartitionCriteria): boolean {
   if (a.length !== b.length) return a.length > b.length;
-  const seen = (partition: Partition) => partition.filter((node) => criteria.seen.has(node)).length;
-  if (seen(a) !== seen(b)) return seen(a) > seen(b);
+  const countSeen = (partition: Partition) => partition.filter((node) => criteria.seen.has(node)).length;
+  if (countSeen(a) !== countSeen(b)) return countSeen(a) > countSeen(b);
   return winsTie(a, b, criteria);
 }
 
 function winsTie(a: Partition, b: Partition, { tieBreaker, nodeIds }: PartitionCriteria): boolean {
   const ids = (partition: Partition) => partition.map((node) => nodeIds[node] ?? Number.POSITIVE_INFINITY);
-  const lowest = Math.min(...ids(a)) < Math.min(...ids(b));
+  const hasLowestId = Math.min(...ids(a)) < Math.min(...ids(b));
   switch (tieBreaker.kind) {
     case "lowest":
-      return lowest;
+      return hasLowestId;
     case "highest":
       return Math.max(...ids(a)) > Math.max(...ids(b));
     case "nodes": {
       const first = tieBreaker.nodes.find((node) => a.includes(node) || b.includes(node));
-      return first === undefined ? lowest : a.includes(first);
+      return first === undefined ? hasLowestId : a.includes(first);
     }
     default:
       return assertNever(tieBreaker);

@@ -8,7 +8,7 @@
 
 import { valuesLostInCib } from "../../core/access/cib-round-trip.js";
 import { privilegedChange } from "../../core/access/privileged.js";
-import { type Projection, PUBLIC, project } from "../../core/access/projection.js";
+import { type Projection, PUBLIC_PROJECTION, projectResponse } from "../../core/access/projection.js";
 import {
   additionalAccess,
   type RequiredAccess,
@@ -114,7 +114,7 @@ export class AccessControl {
     if (accessAt(permissions, "cib", "status") === "deny") return denied(name, "see the status", "read status");
     if (response.kind === "journal" && this.hiddenResourceIds(name, permissions).size > 0)
       return denied(name, "read the journal, which covers hidden resources", "read cib");
-    const readable = project(response, this.projection(name, permissions));
+    const readable = projectResponse(response, this.projection(name, permissions));
     if (readable.kind !== "state" || response.kind !== "state") return readable;
     const { revision, status } = readable.state;
     const hidden = hiddenResources(response.state.revision.configuration, revision.configuration);
@@ -140,7 +140,7 @@ export class AccessControl {
         return readsAll(permissions) || paramOwners(current.configuration).has(owner) ? value : OBSCURED;
       });
     };
-    if (!readsAll(permissions)) return { ...PUBLIC, configuration };
+    if (!readsAll(permissions)) return { ...PUBLIC_PROJECTION, configuration };
     const output = credentialMask(current);
     const secretNames = Object.values(secrets).flatMap((values) => Object.keys(values));
     const comment = (text: string) => (secretNames.some((param) => text.includes(param)) ? "" : output(text));

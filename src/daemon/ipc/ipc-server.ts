@@ -11,7 +11,7 @@
 
 import type { Server, Socket } from "node:net";
 import { join } from "node:path";
-import { PUBLIC, project } from "../../core/access/projection.js";
+import { PUBLIC_PROJECTION, projectResponse } from "../../core/access/projection.js";
 import { RefusalBudget } from "../../core/access/refusal-budget.js";
 import type { Revision } from "../../core/cib/revision.js";
 import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
@@ -181,7 +181,7 @@ export class IpcServer {
 
   private filterResponse(client: IpcClient, response: Response): Response {
     const filtered = this.access.filterResponse(client.caller, response);
-    return client.readOnly ? project(filtered, PUBLIC) : filtered;
+    return client.readOnly ? projectResponse(filtered, PUBLIC_PROJECTION) : filtered;
   }
 
   private notifySubscribers(): void {

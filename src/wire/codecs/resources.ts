@@ -11,7 +11,7 @@ import type {
 } from "../../core/cib/configuration.js";
 import {
   enumeration,
-  type Fields,
+  type FieldCodecs,
   list,
   number,
   optional,
@@ -39,7 +39,7 @@ const operationConfig = record<OperationConfig>({
   metaSets: attributeSets,
 });
 
-const template: Fields<Omit<Template, "kind">> = {
+const template: FieldCodecs<Omit<Template, "kind">> = {
   id: text,
   agent: agentName,
   params: stringMap,
@@ -52,9 +52,9 @@ const template: Fields<Omit<Template, "kind">> = {
   utilizationSets: attributeSets,
 };
 
-const primitive: Fields<Omit<Primitive, "kind">> = { ...template, template: optional(text) };
+const primitive: FieldCodecs<Omit<Primitive, "kind">> = { ...template, template: optional(text) };
 
-const group: Fields<Omit<Group, "kind">> = {
+const group: FieldCodecs<Omit<Group, "kind">> = {
   id: text,
   members: list(variant<Primitive>("primitive", primitive)),
   params: optionalItems(stringMap),
@@ -64,7 +64,7 @@ const group: Fields<Omit<Group, "kind">> = {
   description: optional(text),
 };
 
-const clone: Fields<Omit<Clone, "kind">> = {
+const clone: FieldCodecs<Omit<Clone, "kind">> = {
   id: text,
   child: union<Primitive | Group>({ primitive, group }),
   params: optionalItems(stringMap),

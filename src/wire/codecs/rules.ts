@@ -4,7 +4,7 @@ import type { AttributeSet, Condition, Rule } from "../../core/cib/configuration
 import {
   type Codec,
   enumeration,
-  type Fields,
+  type FieldCodecs,
   lazy,
   list,
   number,
@@ -17,7 +17,7 @@ import {
 } from "../codec.js";
 import { role, stringMap } from "./common.js";
 
-const ruleFields: Fields<Omit<Rule, "kind">> = {
+const ruleFields: FieldCodecs<Omit<Rule, "kind">> = {
   id: text,
   boolean: enumeration(enums.RuleBoolean, ["and", "or"]),
   score: optional(number),

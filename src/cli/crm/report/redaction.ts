@@ -2,7 +2,7 @@
  * Redacts a report before it leaves the cluster: only the public configuration is included, and hidden values are
  * masked in all text.
  */
-import { type Projection, PUBLIC } from "../../../core/access/projection.js";
+import { type Projection, PUBLIC_PROJECTION } from "../../../core/access/projection.js";
 import { valueMask } from "../../../core/access/secret-masking.js";
 import { allResources } from "../../../core/cib/configuration.js";
 import { OBSCURED } from "../../../core/cib/passwords.js";
@@ -13,7 +13,7 @@ import type { NodeName } from "../../../core/model/names.js";
 export function reportProjection(revisions: readonly Revision[], nodes: readonly NodeName[]): Projection {
   const shown = new Set([
     ...nodes,
-    ...revisions.flatMap((each) => stringsIn(PUBLIC.configuration(each.configuration))),
+    ...revisions.flatMap((each) => stringsIn(PUBLIC_PROJECTION.configuration(each.configuration))),
   ]);
   const values = revisions.flatMap(
     ({ configuration: { xmlNotes: _, aclRoles: _roles, aclTargets: _users, ...rest }, secrets }) =>
@@ -22,7 +22,7 @@ export function reportProjection(revisions: readonly Revision[], nodes: readonly
   const ids = revisions.flatMap(({ configuration }) => allResources(configuration).map(({ id }) => id));
   const names = new Set([...nodes, ...ids]);
   return {
-    ...PUBLIC,
+    ...PUBLIC_PROJECTION,
     comment: (text) => commandOutline(text, names),
     output: valueMask(values.filter((value) => !shown.has(value))),
   };

@@ -10,7 +10,12 @@ import { spawnSync } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { arch, hostname, release } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
-import { type Projection, PUBLIC, project, projectJournal } from "../../../core/access/projection.js";
+import {
+  type Projection,
+  PUBLIC_PROJECTION,
+  projectJournal,
+  projectResponse,
+} from "../../../core/access/projection.js";
 import { asCommandError, CommandError, notSupported, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { packageVersion } from "../../common/installation.js";
@@ -57,7 +62,7 @@ export async function report({ args, options, session }: Invocation): Promise<nu
     if (existsSync(path)) throw usageError(`${path} already exists; specify another destination`);
   const files = [...toStringList(options.log), ...toStringList(options.extra)];
   const projection = await projectionFor(session);
-  const maskLog = projection === PUBLIC ? (text: string) => text : projection.output;
+  const maskLog = projection === PUBLIC_PROJECTION ? (text: string) => text : projection.output;
   const contents: ReportFiles = {
     ...(await collectCommandOutput(range, projection)),
     [JOURNAL_FILE]: await exportJournal(session, projection),
@@ -79,7 +84,7 @@ async function projectionFor(session: Session): Promise<Projection> {
     session.warn(
       "the configuration cannot be read, so logs are masked by parameter name only: check them before sharing",
     );
-    return PUBLIC;
+    return PUBLIC_PROJECTION;
   }
 }
 
@@ -133,7 +138,7 @@ async function captureOutput(line: string, projection: Projection): Promise<stri
   const write = (text: string) => void lines.push(text);
   const terminal = { isTty: false, print: write, printError: write, prompt: async () => undefined };
   const session = new Session(terminal, { force: false, yes: false, no: true, wait: false, colour: false });
-  session.filter = (response) => project(response, projection);
+  session.filter = (response) => projectResponse(response, projection);
   try {
     await runCommand(line, session);
   } catch (error) {

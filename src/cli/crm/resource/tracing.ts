@@ -13,7 +13,7 @@ import {
   parseTraceSelectors,
   TRACE,
   TRACE_DIRECTORY,
-  TRACEABLE,
+  TRACEABLE_OPERATIONS,
 } from "../../../core/cib/options/tracing.js";
 import { formatDuration, type Millis, parseDuration } from "../../../core/model/duration.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
@@ -112,7 +112,7 @@ function parseRun(
   [intervalText, surplus]: readonly string[],
 ): string {
   if (operation === undefined) return ALL_RUNS;
-  if (!TRACEABLE.includes(operation)) throw unknownOperation(operation);
+  if (!TRACEABLE_OPERATIONS.includes(operation)) throw unknownOperation(operation);
   const interval = parseDuration(intervalText ?? "0");
   if (interval === undefined || surplus !== undefined)
     throw usageError(
@@ -125,7 +125,7 @@ function parseRun(
 }
 
 function unknownOperation(word: string): CommandError {
-  const nearest = nearestName(word, TRACEABLE);
+  const nearest = nearestName(word, TRACEABLE_OPERATIONS);
   return usageError(`unknown operation '${word}'${nearest === undefined ? "" : ` (did you mean "${nearest}"?)`}`);
 }
 

@@ -44,12 +44,12 @@ const PERMISSION_SUBJECTS =
 
 /** Parses a permission. On failure, `problem` completes a sentence that starts with the permission's text. */
 export function parsePermission(text: string): Permission | { readonly problem: string } {
-  const [, word = "", subject = ""] = /^(\S*) ?(.*)$/s.exec(text) ?? [];
-  const kind = PERMISSION_KINDS.find((each) => each === word);
+  const [, kindText = "", subject = ""] = /^(\S*) ?(.*)$/s.exec(text) ?? [];
+  const kind = PERMISSION_KINDS.find((each) => each === kindText);
   if (!kind) return { problem: `must start with one of ${PERMISSION_KINDS.join(", ")}` };
-  const written = subjectToXPath(subject);
-  if (written === undefined) return { problem: `must have one of these subjects: ${PERMISSION_SUBJECTS}` };
-  const xpath = parseXPath(written);
+  const xpathText = subjectToXPath(subject);
+  if (xpathText === undefined) return { problem: `must have one of these subjects: ${PERMISSION_SUBJECTS}` };
+  const xpath = parseXPath(xpathText);
   if (xpath) return { kind, xpath };
   return { problem: "uses an unsupported XPath: use steps such as //nvpair[@name='a' and @value]" };
 }

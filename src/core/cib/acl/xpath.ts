@@ -31,26 +31,29 @@ export function parseXPath(text: string): XPath | undefined {
 }
 
 function parsePredicates(predicates: string): XPathStep["conditions"] {
-  const each = new RegExp(String.raw`@(${NAME})(?:\s*=\s*(?:'([^']*)'|"([^"]*)"))?`, "g");
-  return [...predicates.matchAll(each)].map(([, name = "", single, double]) => {
-    const value = single ?? double;
+  const conditionPattern = new RegExp(String.raw`@(${NAME})(?:\s*=\s*(?:'([^']*)'|"([^"]*)"))?`, "g");
+  return [...predicates.matchAll(conditionPattern)].map(([, name = "", singleQuoted, doubleQuoted]) => {
+    const value = singleQuoted ?? doubleQuoted;
     return value === undefined ? { name } : { name, value };
   });
 }
 
 /** Whether the XPath selects the last element of `chain`, which is a path that starts at the root. */
 export function selects(xpath: XPath, chain: readonly CibElement[]): boolean {
-  const [last, target] = [xpath.at(-1), chain.at(-1)];
-  if (!last || !target || !matchesStep(last, target)) return false;
+  const [lastStep, target] = [xpath.at(-1), chain.at(-1)];
+  if (!lastStep || !target || !matchesStep(lastStep, target)) return false;
   // All positions at which the steps so far can end. Backtracking would be exponential in the number of `//` steps.
-  let ends = [-1];
+  let endPositions = [-1];
   for (const step of xpath) {
-    const [first] = ends;
-    if (first === undefined) return false;
-    const reachable = (at: number) => (step.deep ? at > first : ends.includes(at - 1));
-    ends = chain.flatMap((element, at) => (reachable(at) && matchesStep(step, element) ? [at] : []));
+    const [earliestEnd] = endPositions;
+    if (earliestEnd === undefined) return false;
+    const isReachable = (position: number) =>
+      step.deep ? position > earliestEnd : endPositions.includes(position - 1);
+    endPositions = chain.flatMap((element, position) =>
+      isReachable(position) && matchesStep(step, element) ? [position] : [],
+    );
   }
-  return ends.includes(chain.length - 1);
+  return endPositions.includes(chain.length - 1);
 }
 
 function matchesStep({ tag, conditions }: XPathStep, element: CibElement): boolean {

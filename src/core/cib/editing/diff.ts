@@ -48,14 +48,15 @@ export function diffConfigurations(
 }
 
 /** A flattened part of a configuration: values by a descriptive label. */
-type Entries = ReadonlyMap<string, string>;
+type LabelledValues = ReadonlyMap<string, string>;
 
-function diffEntries(before: Entries, after: Entries): string[] {
+function diffEntries(before: LabelledValues, after: LabelledValues): string[] {
   const lines: string[] = [];
   for (const [name, value] of before) {
-    const current = after.get(name);
-    if (current === undefined) lines.push(`- ${name}: ${displayValue(name, value)}`);
-    else if (current !== value) lines.push(`~ ${name}: ${displayValue(name, value)} -> ${displayValue(name, current)}`);
+    const newValue = after.get(name);
+    if (newValue === undefined) lines.push(`- ${name}: ${displayValue(name, value)}`);
+    else if (newValue !== value)
+      lines.push(`~ ${name}: ${displayValue(name, value)} -> ${displayValue(name, newValue)}`);
   }
   for (const [name, value] of after) if (!before.has(name)) lines.push(`+ ${name}: ${displayValue(name, value)}`);
   return lines;
@@ -66,7 +67,7 @@ function displayValue(name: string, value: string): string {
   return isSecretName(name.split(" ").at(-1) ?? "") ? OBSCURED : value;
 }
 
-function valueEntries(label: string, values: Values): Entries {
+function valueEntries(label: string, values: Values): LabelledValues {
   return new Map(Object.entries(values).map(([name, value]) => [`${label} ${name}`, value]));
 }
 
@@ -76,15 +77,15 @@ function setEntries(
   label: string,
   plain: Values = {},
   sets: readonly AttributeSet[] = [],
-): Entries {
+): LabelledValues {
   const fromSets = sets.flatMap(({ id, rule, values }, index) => {
-    const set = `${label} (set ${id || index + 1})`;
-    return [...(rule ? [[`${set} rule`, formatters.rule(rule)] as const] : []), ...valueEntries(set, values)];
+    const setLabel = `${label} (set ${id || index + 1})`;
+    return [...(rule ? [[`${setLabel} rule`, formatters.rule(rule)] as const] : []), ...valueEntries(setLabel, values)];
   });
   return new Map([...valueEntries(label, plain), ...fromSets]);
 }
 
-function optionEntries(configuration: Configuration, formatters: DiffFormatters): Entries {
+function optionEntries(configuration: Configuration, formatters: DiffFormatters): LabelledValues {
   const { properties, rscDefaults, opDefaults, tags = [] } = configuration;
   return new Map([
     ...setEntries(formatters, "property", properties, configuration.propertySets),
@@ -94,7 +95,7 @@ function optionEntries(configuration: Configuration, formatters: DiffFormatters)
   ]);
 }
 
-function nodeEntries({ nodes }: Configuration, formatters: DiffFormatters): Entries {
+function nodeEntries({ nodes }: Configuration, formatters: DiffFormatters): LabelledValues {
   return new Map(
     Object.entries(nodes).flatMap(([node, { attributes, attributeSets, utilization, utilizationSets }]) => [
       ...setEntries(formatters, `node ${node}: attribute`, attributes, attributeSets),
@@ -106,27 +107,27 @@ function nodeEntries({ nodes }: Configuration, formatters: DiffFormatters): Entr
 // ---- resources ----
 
 function diffResources(before: Configuration, after: Configuration, formatters: DiffFormatters): string[] {
-  const [old, current] = [resourcesById(before), resourcesById(after)];
+  const [oldResources, newResources] = [resourcesById(before), resourcesById(after)];
   const lines: string[] = [];
-  for (const [id, resource] of old)
-    if (current.get(id)?.kind !== resource.kind) lines.push(`- ${describeResource(resource)}`);
-  for (const [id, resource] of current) {
-    const previous = old.get(id);
+  for (const [id, resource] of oldResources)
+    if (newResources.get(id)?.kind !== resource.kind) lines.push(`- ${describeResource(resource)}`);
+  for (const [id, resource] of newResources) {
+    const previous = oldResources.get(id);
     if (previous?.kind !== resource.kind) lines.push(`+ ${describeResource(resource)}`);
     else lines.push(...diffEntries(resourceEntries(previous, formatters), resourceEntries(resource, formatters)));
   }
   const topLevelIds = [before, after].map(({ resources }) => resources.map(({ id }) => id));
-  const [order, newOrder] = topLevelIds.map((ids) =>
+  const [oldOrder, newOrder] = topLevelIds.map((ids) =>
     ids.filter((id) => topLevelIds.every((others) => others.includes(id))),
   );
-  if (order?.join(" ") !== newOrder?.join(" "))
-    lines.push(`~ order of resources: ${order?.join(" ")} -> ${newOrder?.join(" ")}`);
+  if (oldOrder?.join(" ") !== newOrder?.join(" "))
+    lines.push(`~ order of resources: ${oldOrder?.join(" ")} -> ${newOrder?.join(" ")}`);
   return lines;
 }
 
 function resourcesById(configuration: Configuration): ReadonlyMap<string, Resource | Template> {
-  const all = [...(configuration.templates ?? []), ...allResources(configuration)];
-  return new Map(all.map((resource) => [resource.id, resource]));
+  const definitions = [...(configuration.templates ?? []), ...allResources(configuration)];
+  return new Map(definitions.map((resource) => [resource.id, resource]));
 }
 
 function describeResource(resource: Resource | Template): string {
@@ -146,7 +147,7 @@ function childIds(resource: Exclude<Resource, Primitive>): string {
   return resource.kind === "group" ? resource.members.map(({ id }) => id).join(" ") : resource.child.id;
 }
 
-function resourceEntries(resource: Resource | Template, formatters: DiffFormatters): Entries {
+function resourceEntries(resource: Resource | Template, formatters: DiffFormatters): LabelledValues {
   const { id, description } = resource;
   const params = setEntries(formatters, `${id}: params`, resource.params, resource.paramSets);
   return new Map([
@@ -162,31 +163,34 @@ function kindEntries(
   formatters: DiffFormatters,
 ): readonly (readonly [string, string])[] {
   const { id, kind } = resource;
-  if (kind === "primitive" || kind === "template") return bodyEntries(resource, formatters);
+  if (kind === "primitive" || kind === "template") return primitiveEntries(resource, formatters);
   return [[`${id}: members`, childIds(resource)]];
 }
 
-function bodyEntries(body: Primitive | Template, formatters: DiffFormatters): readonly (readonly [string, string])[] {
-  const { id, utilization, utilizationSets } = body;
-  const template = body.kind === "primitive" ? body.template : undefined;
+function primitiveEntries(
+  definition: Primitive | Template,
+  formatters: DiffFormatters,
+): readonly (readonly [string, string])[] {
+  const { id, utilization, utilizationSets } = definition;
+  const template = definition.kind === "primitive" ? definition.template : undefined;
   return [
-    [`${id}: agent`, formatAgent(body.agent)],
+    [`${id}: agent`, formatAgent(definition.agent)],
     ...(template === undefined ? [] : [[`${id}: template`, template] as const]),
     ...setEntries(formatters, `${id}: utilization`, utilization, utilizationSets),
-    ...body.operations.map((operation) => operationEntry(id, operation)),
+    ...definition.operations.map((operation) => operationEntry(id, operation)),
   ];
 }
 
 function operationEntry(id: string, { name, interval, options, paramSets, metaSets }: OperationConfig) {
   const assignments = Object.entries(options).map(([option, value]) => `${option}=${value}`);
   const sets = paramSets || metaSets ? [JSON.stringify({ paramSets, metaSets })] : [];
-  const every = interval > 0 ? ` every ${formatDuration(interval)}` : "";
-  return [`${id}: op ${name}${every}`, [...assignments, ...sets].join(" ") || "(defaults)"] as const;
+  const intervalSuffix = interval > 0 ? ` every ${formatDuration(interval)}` : "";
+  return [`${id}: op ${name}${intervalSuffix}`, [...assignments, ...sets].join(" ") || "(defaults)"] as const;
 }
 
 // ---- constraints and fencing ----
 
-function constraintEntries({ constraints }: Configuration, formatters: DiffFormatters): Entries {
+function constraintEntries({ constraints }: Configuration, formatters: DiffFormatters): LabelledValues {
   return new Map(constraints.map((each) => [`constraint ${each.id}`, describeConstraint(each, formatters)]));
 }
 
@@ -202,13 +206,13 @@ function describeConstraint(constraint: Constraint, formatters: DiffFormatters):
       return `location ${constraint.resource}${role} ${formatScore(constraint.score)} on ${constraint.node}${until}`;
     }
     case "colocation": {
-      const from = withRole(constraint.resource, constraint.role);
-      return `colocation ${from} with ${withRole(constraint.with, constraint.withRole)} ${formatScore(constraint.score)}`;
+      const dependent = withRole(constraint.resource, constraint.role);
+      return `colocation ${dependent} with ${withRole(constraint.with, constraint.withRole)} ${formatScore(constraint.score)}`;
     }
     case "order": {
       const { first, firstAction, then, thenAction, symmetrical } = constraint;
-      const oneWay = symmetrical ? "" : ", not symmetrical";
-      return `order ${constraint.orderKind}: ${firstAction} ${first} then ${thenAction} ${then}${oneWay}`;
+      const symmetrySuffix = symmetrical ? "" : ", not symmetrical";
+      return `order ${constraint.orderKind}: ${firstAction} ${first} then ${thenAction} ${then}${symmetrySuffix}`;
     }
     case "location-rule":
     case "colocation-set":
@@ -224,7 +228,7 @@ function withRole(id: string, role: string | undefined): string {
   return role === undefined ? id : `${id}:${role}`;
 }
 
-function topologyEntries({ fencingTopology }: Configuration): Entries {
+function topologyEntries({ fencingTopology }: Configuration): LabelledValues {
   return new Map(
     fencingTopology.map((level) => [
       `fencing of ${formatLevelTarget(level)}, level ${level.index}`,
@@ -235,19 +239,19 @@ function topologyEntries({ fencingTopology }: Configuration): Entries {
 
 // ---- alerts ----
 
-function alertEntries({ alerts = [] }: Configuration): Entries {
+function alertEntries({ alerts = [] }: Configuration): LabelledValues {
   return new Map(alerts.flatMap(flattenAlert));
 }
 
 function flattenAlert({ id, path, select, selectAttributes = [], recipients, ...options }: Alert) {
-  const selected = select ? [[`alert ${id}: select`, [...select, ...selectAttributes].join(" ")] as const] : [];
+  const selectEntries = select ? [[`alert ${id}: select`, [...select, ...selectAttributes].join(" ")] as const] : [];
   return [
     [`alert ${id}`, path] as const,
-    ...selected,
+    ...selectEntries,
     ...alertOptionEntries(`alert ${id}:`, options),
-    ...recipients.flatMap(({ value, ...own }) => [
+    ...recipients.flatMap(({ value, ...recipientOptions }) => [
       [`alert ${id}: recipient`, value] as const,
-      ...alertOptionEntries(`alert ${id} to ${value}:`, own),
+      ...alertOptionEntries(`alert ${id} to ${value}:`, recipientOptions),
     ]),
   ];
 }
@@ -256,7 +260,7 @@ function alertOptionEntries(label: string, { attributes, meta }: Pick<Alert, "at
   return [...valueEntries(`${label} attribute`, attributes), ...valueEntries(`${label} meta`, meta)];
 }
 
-function aclEntries({ aclRoles = [], aclTargets = [] }: Configuration): Entries {
+function aclEntries({ aclRoles = [], aclTargets = [] }: Configuration): LabelledValues {
   return new Map([
     ...aclRoles.map(({ id, permissions }) => [`role ${id}`, permissions.join("; ")] as const),
     ...aclTargets.map(({ id, roles }) => [`acl_target ${id}`, roles.join(" ")] as const),

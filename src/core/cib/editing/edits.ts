@@ -50,9 +50,9 @@ export function applyEdit(configuration: Configuration, edit: Edit, nodes: reado
     case "resource-utilization":
       return editPrimitive(configuration, edit, "has utilization", withUtilization);
     case "add-location":
-      return editPin(configuration, edit, nodes);
+      return addCliConstraint(configuration, edit, nodes);
     case "clear-locations":
-      return clearPins(configuration, edit);
+      return clearCliConstraints(configuration, edit);
     default:
       return assertNever(edit);
   }
@@ -66,17 +66,17 @@ function editSucceeded(configuration: Configuration, message: string): EditResul
   return { kind: "changed", configuration, message };
 }
 
-function refuseUnknown(text: string, name: string, known: Iterable<string>): EditResult {
-  const nearest = nearestName(name, known);
+function refuseUnknown(text: string, name: string, knownNames: Iterable<string>): EditResult {
+  const nearest = nearestName(name, knownNames);
   const message = nearest === undefined ? text : `${text} (did you mean "${nearest}"?)`;
   return { kind: "refused", code: "no-such-object", message };
 }
 
-function refuseNode(node: NodeName, nodes: readonly NodeName[]): EditResult {
+function refuseUnknownNode(node: NodeName, nodes: readonly NodeName[]): EditResult {
   return refuseUnknown(`Node "${node}" is not a cluster node`, node, nodes);
 }
 
-function refuseResource(id: ResourceId, configuration: Configuration): EditResult {
+function refuseUnknownResource(id: ResourceId, configuration: Configuration): EditResult {
   return refuseUnknown(
     `Resource '${id}' not found`,
     id,
@@ -93,11 +93,13 @@ function editProperties(configuration: Configuration, edit: Extract<Edit, { kind
   const isAgentEdit = areAgentProperties(names);
   if (isAgentEdit && edit.propertySet !== undefined)
     return editSucceeded(withAgentValues(configuration, edit.propertySet, edit), "");
-  const named = new Set(names.map(canonicalProperty));
-  const all = [properties, ...(propertySets ?? []).map(({ values }) => values)].flatMap((values) =>
+  const editedProperties = new Set(names.map(canonicalProperty));
+  const existingNames = [properties, ...(propertySets ?? []).map(({ values }) => values)].flatMap((values) =>
     Object.keys(values),
   );
-  const aliases = all.filter((name) => named.has(canonicalProperty(name)) && !Object.hasOwn(edit.set, name));
+  const aliases = existingNames.filter(
+    (name) => editedProperties.has(canonicalProperty(name)) && !Object.hasOwn(edit.set, name),
+  );
   const changes = { set: edit.set, remove: [...edit.remove, ...aliases] };
   if (propertySets) {
     const targetSets = isAgentEdit ? propertySets : propertySets.filter((set) => !isAgentPropertySet(set));
@@ -115,14 +117,14 @@ function editNode(
   nodes: readonly NodeName[],
   change: (node: NodeConfig, edit: ValueChanges) => NodeConfig,
 ): EditResult {
-  if (!nodes.includes(edit.node)) return refuseNode(edit.node, nodes);
+  if (!nodes.includes(edit.node)) return refuseUnknownNode(edit.node, nodes);
   const before = getOwn(configuration.nodes, edit.node) ?? { attributes: {} };
   const after = change(before, edit);
   if (after === before) return editSucceeded(configuration, "");
   const { [edit.node]: _replaced, ...others } = configuration.nodes;
-  const { attributes, ...more } = after;
-  const empty = Object.keys(attributes).length === 0 && Object.keys(more).length === 0;
-  return editSucceeded({ ...configuration, nodes: empty ? others : { ...others, [edit.node]: after } }, "");
+  const { attributes, ...otherFields } = after;
+  const isEmpty = Object.keys(attributes).length === 0 && Object.keys(otherFields).length === 0;
+  return editSucceeded({ ...configuration, nodes: isEmpty ? others : { ...others, [edit.node]: after } }, "");
 }
 
 function withAttributes(node: NodeConfig, edit: ValueChanges): NodeConfig {
@@ -136,26 +138,27 @@ function withAttributes(node: NodeConfig, edit: ValueChanges): NodeConfig {
 
 /** Edits the utilization of a node or a primitive. */
 function withUtilization<Body extends Pick<NodeConfig, "utilization" | "utilizationSets">>(
-  body: Body,
+  owner: Body,
   edit: ValueChanges,
 ): Body {
-  const { utilization: before = {}, utilizationSets, ...others } = body;
+  const { utilization: before = {}, utilizationSets, ...others } = owner;
   if (utilizationSets) {
     const sets = applySetChanges(utilizationSets, edit);
-    return sets === utilizationSets ? body : { ...body, utilizationSets: sets };
+    return sets === utilizationSets ? owner : { ...owner, utilizationSets: sets };
   }
   const utilization = applyValueChanges(before, edit);
-  if (utilization === before) return body;
+  if (utilization === before) return owner;
   return (Object.keys(utilization).length > 0 ? { ...others, utilization } : others) as Body;
 }
 
 // ---- resources ----
 
 function editResource(configuration: Configuration, id: ResourceId, change: ResourceChange): EditResult {
-  if (!allResources(configuration).some((resource) => resource.id === id)) return refuseResource(id, configuration);
+  if (!allResources(configuration).some((resource) => resource.id === id))
+    return refuseUnknownResource(id, configuration);
   const after = mapResources(configuration, (each) => (each.id === id ? change(each) : each));
-  const same = JSON.stringify(after.resources) === JSON.stringify(configuration.resources);
-  return editSucceeded(same ? configuration : after, "");
+  const isUnchanged = JSON.stringify(after.resources) === JSON.stringify(configuration.resources);
+  return editSucceeded(isUnchanged ? configuration : after, "");
 }
 
 /** `capability` completes the error message "only a primitive ...". */
@@ -170,8 +173,8 @@ function editPrimitive(
     const message = `${edit.resource} is a ${resource.kind}: only a primitive ${capability}`;
     return { kind: "refused", code: "invalid", message };
   }
-  return editResource(configuration, edit.resource, (found) =>
-    found.kind === "primitive" ? change(found, edit) : found,
+  return editResource(configuration, edit.resource, (target) =>
+    target.kind === "primitive" ? change(target, edit) : target,
   );
 }
 
@@ -183,48 +186,53 @@ function withParams(primitive: Primitive, edit: ValueChanges): Primitive {
 
 // ---- constraints made by move and ban ----
 
-function editPin(
+function addCliConstraint(
   configuration: Configuration,
   edit: Extract<Edit, { kind: "add-location" }>,
   nodes: readonly NodeName[],
 ): EditResult {
   const { resource, node } = edit;
-  if (!allResources(configuration).some(({ id }) => id === resource)) return refuseResource(resource, configuration);
-  if (!nodes.includes(node)) return refuseNode(node, nodes);
+  if (!allResources(configuration).some(({ id }) => id === resource))
+    return refuseUnknownResource(resource, configuration);
+  if (!nodes.includes(node)) return refuseUnknownNode(node, nodes);
   const added = cliConstraint(resource, node, edit.score, edit.until, edit.role);
-  const kind = edit.score > 0 ? "Move" : "Ban";
-  if (configuration.constraints.some((each) => isCliConstraint(each) && samePin(each, added))) {
+  const verb = edit.score > 0 ? "Move" : "Ban";
+  if (configuration.constraints.some((each) => isCliConstraint(each) && isSameCliConstraint(each, added))) {
     const message = `${resource} is already ${edit.score > 0 ? "pinned to" : "banned from"} ${node} by constraint ${added.id}`;
     return { kind: "refused", code: "already-exists", message };
   }
-  const kept = configuration.constraints.filter(
+  const otherConstraints = configuration.constraints.filter(
     (each) => each.id !== added.id && !(isCliConstraint(each) && each.resource === resource && each.node === node),
   );
   return editSucceeded(
-    { ...configuration, constraints: [...kept, added] },
-    `${kind} constraint created for ${resource} to ${node}`,
+    { ...configuration, constraints: [...otherConstraints, added] },
+    `${verb} constraint created for ${resource} to ${node}`,
   );
 }
 
-function samePin(a: LocationConstraint, b: LocationConstraint): boolean {
+function isSameCliConstraint(a: LocationConstraint, b: LocationConstraint): boolean {
   return a.id === b.id && a.node === b.node && a.score === b.score && a.until === b.until && a.role === b.role;
 }
 
-function clearPins(configuration: Configuration, edit: Extract<Edit, { kind: "clear-locations" }>): EditResult {
+function clearCliConstraints(
+  configuration: Configuration,
+  edit: Extract<Edit, { kind: "clear-locations" }>,
+): EditResult {
   const { resource, node, expiredBy } = edit;
-  if (!allResources(configuration).some(({ id }) => id === resource)) return refuseResource(resource, configuration);
-  const pins: readonly Constraint[] = configuration.constraints
+  if (!allResources(configuration).some(({ id }) => id === resource))
+    return refuseUnknownResource(resource, configuration);
+  const removedConstraints: readonly Constraint[] = configuration.constraints
     .filter(isCliConstraint)
     .filter((each) => each.resource === resource)
     .filter((each) => node === undefined || each.node === node)
     .filter((each) => expiredBy === undefined || hasExpired(each, expiredBy));
-  if (pins.length === 0) {
+  if (removedConstraints.length === 0) {
     const description = `${expiredBy === undefined ? "" : "expired "}migration constraints${node === undefined ? "" : ` for ${node}`}`;
     return editSucceeded(configuration, `${resource} has no ${description}: nothing was removed`);
   }
-  const constraints = configuration.constraints.filter((each) => !pins.includes(each));
-  const names = sortedNames(pins.map(({ id }) => id)).join(", ");
-  const message = `Removed migration constraints for ${resource} (${pins.length}: ${names})`;
+  const constraints = configuration.constraints.filter((each) => !removedConstraints.includes(each));
+  const names = sortedNames(removedConstraints.map(({ id }) => id)).join(", ");
+  const message = `Removed migration constraints for ${resource} (${removedConstraints.length}: ${names})`;
   return editSucceeded({ ...configuration, constraints }, message);
 }
 

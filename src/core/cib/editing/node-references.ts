@@ -17,7 +17,7 @@ import { parseHostMap, parseHosts } from "../options/host-map.js";
 import { mapResources } from "./map-resources.js";
 import { removeObjects } from "./removal.js";
 
-type Device = Primitive | Template;
+type FenceDeviceDefinition = Primitive | Template;
 
 const TARGET_PARAMS = ["pcmk_host_list", "pcmk_host_map"];
 const HOST_PARAMS = [...TARGET_PARAMS, "pcmk_delay_base"];
@@ -37,20 +37,22 @@ export function nodeReferences(configuration: Configuration, node: string): read
 
 /** Removes all references to the node. Returns the same object if there are none. */
 export function withoutNode(configuration: Configuration, node: string): Configuration {
-  const isNamed = nodeReferences(configuration, node).length + sharedDevicesForNode(configuration, node).length > 0;
-  if (!isNamed && !Object.hasOwn(configuration.nodes, node)) return configuration;
-  const { [node]: _gone, ...nodes } = configuration.nodes;
-  const rest = {
+  const isReferenced =
+    nodeReferences(configuration, node).length + sharedDevicesForNode(configuration, node).length > 0;
+  if (!isReferenced && !Object.hasOwn(configuration.nodes, node)) return configuration;
+  const { [node]: _removed, ...nodes } = configuration.nodes;
+  const withoutReferences = {
     ...configuration,
     nodes,
     constraints: configuration.constraints.filter((constraint) => !refersToNode(constraint, node)),
     fencingTopology: configuration.fencingTopology.filter((level) => level.target !== node),
   };
   const dedicated = dedicatedDevices(configuration, node);
-  const kept = dedicated.length > 0 ? removeObjects(rest, dedicated).configuration : rest;
+  const remaining =
+    dedicated.length > 0 ? removeObjects(withoutReferences, dedicated).configuration : withoutReferences;
   return {
-    ...mapResources(kept, (resource) => (resource.kind === "primitive" ? withoutHost(resource, node) : resource)),
-    ...(kept.templates && { templates: kept.templates.map((template) => withoutHost(template, node)) }),
+    ...mapResources(remaining, (resource) => (resource.kind === "primitive" ? withoutHost(resource, node) : resource)),
+    ...(remaining.templates && { templates: remaining.templates.map((template) => withoutHost(template, node)) }),
   };
 }
 
@@ -61,8 +63,10 @@ function refersToNode(constraint: Constraint, node: string): boolean {
 /** Lists the shared fence devices that refer to the node, such as `fence-all (pcmk_host_list)`. */
 export function sharedDevicesForNode(configuration: Configuration, node: string): readonly string[] {
   return fenceDeviceDefinitions(configuration).flatMap((device) => {
-    const named = HOST_PARAMS.filter((name) => paramHosts(device, name).includes(node));
-    return named.length > 0 && !isDedicated(device, node) ? [`${device.id} (${named.join(", ")})`] : [];
+    const referringParams = HOST_PARAMS.filter((name) => paramHosts(device, name).includes(node));
+    return referringParams.length > 0 && !isDedicated(device, node)
+      ? [`${device.id} (${referringParams.join(", ")})`]
+      : [];
   });
 }
 
@@ -71,19 +75,19 @@ function dedicatedDevices(configuration: Configuration, node: string): readonly 
 }
 
 /** A dedicated device must be deleted: with an empty host list, it would be used to fence other nodes. */
-function isDedicated(device: Device, node: string): boolean {
+function isDedicated(device: FenceDeviceDefinition, node: string): boolean {
   const targets = TARGET_PARAMS.flatMap((name) => paramHosts(device, name));
   return targets.length > 0 && targets.every((target) => target === node);
 }
 
-function fenceDeviceDefinitions(configuration: Configuration): readonly Device[] {
+function fenceDeviceDefinitions(configuration: Configuration): readonly FenceDeviceDefinition[] {
   const primitives = allResources(configuration).filter((resource) => resource.kind === "primitive");
   return [...primitives, ...(configuration.templates ?? [])].filter(({ agent }) => agent.class === "stonith");
 }
 
-function paramHosts({ params, paramSets = [] }: Device, name: string): readonly string[] {
-  const all = [params, ...paramSets.map(({ values }) => values)];
-  return all.flatMap((values) => parseHostEntries(name, values[name] ?? "").map(({ host }) => host));
+function paramHosts({ params, paramSets = [] }: FenceDeviceDefinition, name: string): readonly string[] {
+  const valueSets = [params, ...paramSets.map(({ values }) => values)];
+  return valueSets.flatMap((values) => parseHostEntries(name, values[name] ?? "").map(({ host }) => host));
 }
 
 function parseHostEntries(name: string, value: string): readonly { readonly host: string; readonly text: string }[] {
@@ -91,7 +95,7 @@ function parseHostEntries(name: string, value: string): readonly { readonly host
   return [...parseHostMap(value)].map(([host, mapped]) => ({ host, text: `${host}:${mapped}` }));
 }
 
-function withoutHost<D extends Device>(device: D, node: string): D {
+function withoutHost<D extends FenceDeviceDefinition>(device: D, node: string): D {
   if (device.agent.class !== "stonith") return device;
   const paramSets = device.paramSets?.map((set) => ({ ...set, values: paramsWithoutHost(set.values, node) }));
   return { ...device, params: paramsWithoutHost(device.params, node), ...(paramSets && { paramSets }) };
@@ -101,10 +105,10 @@ function paramsWithoutHost(params: Values, node: string): Values {
   const result = { ...params };
   for (const name of HOST_PARAMS) {
     const entries = parseHostEntries(name, params[name] ?? "");
-    const kept = entries.filter(({ host }) => host !== node).map(({ text }) => text);
-    if (kept.length === entries.length) continue;
-    if (kept.length === 0) delete result[name];
-    else result[name] = kept.join(name === "pcmk_host_list" ? " " : ";");
+    const remaining = entries.filter(({ host }) => host !== node).map(({ text }) => text);
+    if (remaining.length === entries.length) continue;
+    if (remaining.length === 0) delete result[name];
+    else result[name] = remaining.join(name === "pcmk_host_list" ? " " : ";");
   }
   return result;
 }

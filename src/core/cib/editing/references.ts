@@ -18,7 +18,7 @@ import type {
 } from "../configuration.js";
 
 /** Maps an id to its new id, or to undefined if the object was removed. */
-export type Renaming = (id: string) => string | undefined;
+export type IdMapper = (id: string) => string | undefined;
 
 export function constraintReferences(constraint: Constraint): readonly string[] {
   return collectIds((visit) => rewriteConstraint(constraint, visit));
@@ -28,7 +28,7 @@ export function levelReferences(level: FencingLevel): readonly string[] {
   return collectIds((visit) => rewriteLevel(level, visit));
 }
 
-function collectIds(traverse: (visit: Renaming) => unknown): readonly string[] {
+function collectIds(traverse: (visit: IdMapper) => unknown): readonly string[] {
   const ids: string[] = [];
   traverse((id) => {
     ids.push(id);
@@ -38,7 +38,7 @@ function collectIds(traverse: (visit: Renaming) => unknown): readonly string[] {
 }
 
 /** Rewrites all references. The resource tree itself is not changed. */
-export function rewriteReferences(configuration: Configuration, rename: Renaming): Configuration {
+export function rewriteReferences(configuration: Configuration, rename: IdMapper): Configuration {
   const { tags, aclRoles, aclTargets } = configuration;
   return {
     ...configuration,
@@ -50,33 +50,33 @@ export function rewriteReferences(configuration: Configuration, rename: Renaming
   };
 }
 
-function rewriteConstraint(constraint: Constraint, rename: Renaming): Constraint | undefined {
+function rewriteConstraint(constraint: Constraint, rename: IdMapper): Constraint | undefined {
   switch (constraint.kind) {
     case "location":
-      return assignAll({ resource: rename(constraint.resource) }, constraint);
+      return withFieldsIfDefined({ resource: rename(constraint.resource) }, constraint);
     case "location-rule": {
       const { of } = constraint;
       if (of.kind === "pattern") return constraint;
-      if (of.kind === "sets") return assignAll({ of: rewriteSets(of, rename, 1) }, constraint);
-      return assignAll({ of: assignAll({ id: rename(of.id) }, of) }, constraint);
+      if (of.kind === "sets") return withFieldsIfDefined({ of: rewriteSets(of, rename, 1) }, constraint);
+      return withFieldsIfDefined({ of: withFieldsIfDefined({ id: rename(of.id) }, of) }, constraint);
     }
     case "colocation":
-      return assignAll({ resource: rename(constraint.resource), with: rename(constraint.with) }, constraint);
+      return withFieldsIfDefined({ resource: rename(constraint.resource), with: rename(constraint.with) }, constraint);
     case "order":
-      return assignAll({ first: rename(constraint.first), then: rename(constraint.then) }, constraint);
+      return withFieldsIfDefined({ first: rename(constraint.first), then: rename(constraint.then) }, constraint);
     case "colocation-set":
     case "order-set":
       return rewriteSets(constraint, rename, 2);
     case "ticket":
       if (constraint.sets) return rewriteSets({ ...constraint, sets: constraint.sets }, rename, 1);
-      return assignAll({ resource: rename(constraint.resource ?? "") }, constraint);
+      return withFieldsIfDefined({ resource: rename(constraint.resource ?? "") }, constraint);
     default:
       return assertNever(constraint);
   }
 }
 
 /** Overwrites fields of `target`. Returns undefined if any new value is undefined. */
-function assignAll<T extends object, P extends Partial<{ [K in keyof T]: T[K] | undefined }>>(
+function withFieldsIfDefined<T extends object, P extends Partial<{ [K in keyof T]: T[K] | undefined }>>(
   fields: P,
   target: T,
 ): T | undefined {
@@ -86,7 +86,7 @@ function assignAll<T extends object, P extends Partial<{ [K in keyof T]: T[K] | 
 /** Drops empty sets. Returns undefined if fewer than `minMembers` members remain in total. */
 function rewriteSets<T extends { readonly sets: readonly ResourceSet[] }>(
   owner: T,
-  rename: Renaming,
+  rename: IdMapper,
   minMembers: number,
 ): T | undefined {
   const sets = owner.sets
@@ -95,22 +95,22 @@ function rewriteSets<T extends { readonly sets: readonly ResourceSet[] }>(
   return sets.flatMap(({ members }) => members).length < minMembers ? undefined : { ...owner, sets };
 }
 
-function rewriteLevel(level: FencingLevel, rename: Renaming): FencingLevel | undefined {
+function rewriteLevel(level: FencingLevel, rename: IdMapper): FencingLevel | undefined {
   const devices = level.devices.flatMap((id) => rename(id) ?? []);
   return devices.length < level.devices.length ? undefined : { ...level, devices };
 }
 
-function rewriteTag(tag: Tag, rename: Renaming): Tag | undefined {
+function rewriteTag(tag: Tag, rename: IdMapper): Tag | undefined {
   const members = tag.members.flatMap((id) => rename(id) ?? []);
   return members.length === 0 ? undefined : { ...tag, members };
 }
 
 /** Permissions are never removed: one on a deleted object is harmless, and a `deny` must apply if the id is reused. */
-function rewritePermissions(role: AclRole, rename: Renaming): AclRole {
+function rewritePermissions(role: AclRole, rename: IdMapper): AclRole {
   return { ...role, permissions: role.permissions.map((text) => renamePermissionIds(text, (id) => rename(id) ?? id)) };
 }
 
 /** A user who loses all roles stays in the list, with no access. */
-function rewriteRoles(target: AclTarget, rename: Renaming): AclTarget {
+function rewriteRoles(target: AclTarget, rename: IdMapper): AclTarget {
   return { ...target, roles: target.roles.flatMap((id) => rename(id) ?? []) };
 }

@@ -13,15 +13,15 @@ const OPTION_SECTIONS = [
   ["rscDefaults", "rscDefaultSets", "rsc-options"],
   ["opDefaults", "opDefaultSets", "op-options"],
 ] as const;
-const TOPOLOGY = "fencing_topology";
+const TOPOLOGY_ID = "fencing_topology";
 
 /** The ids by which property sets, defaults and the fencing topology are shown and can be deleted. */
 export function sectionIds(configuration: Configuration): readonly string[] {
-  const sets = OPTION_SECTIONS.flatMap(([plain, sets, defaultId]) => {
+  const sets = OPTION_SECTIONS.flatMap(([plainField, sets, defaultId]) => {
     if (configuration[sets]) return configuration[sets].map(({ id }) => id || defaultId);
-    return Object.keys(configuration[plain]).length > 0 ? [defaultId] : [];
+    return Object.keys(configuration[plainField]).length > 0 ? [defaultId] : [];
   });
-  return [...sets, ...(configuration.fencingTopology.length > 0 ? [TOPOLOGY] : [])];
+  return [...sets, ...(configuration.fencingTopology.length > 0 ? [TOPOLOGY_ID] : [])];
 }
 
 export interface Removal {
@@ -39,7 +39,7 @@ export function removeObjects(configuration: Configuration, ids: readonly string
   const emptied: string[] = [];
   const resources = configuration.resources.flatMap((resource) => removeFromTree(resource, removed, emptied));
   for (const id of emptied) removed.add(id);
-  const kept: Configuration = {
+  const remaining: Configuration = {
     ...withoutSections(configuration, removed),
     resources,
     constraints: configuration.constraints.filter(({ id }) => !removed.has(id)),
@@ -50,21 +50,21 @@ export function removeObjects(configuration: Configuration, ids: readonly string
     ...(aclTargets ? { aclTargets: aclTargets.filter(({ id }) => !removed.has(id)) } : {}),
   };
   return {
-    configuration: withoutEmptyLists(rewriteReferences(kept, (id) => (removed.has(id) ? undefined : id))),
+    configuration: withoutEmptyLists(rewriteReferences(remaining, (id) => (removed.has(id) ? undefined : id))),
     emptied,
-    referring: findReferrers(kept, removed),
+    referring: findReferrers(remaining, removed),
   };
 }
 
 function withoutSections(configuration: Configuration, removed: ReadonlySet<string>): Configuration {
-  let rest = removed.has(TOPOLOGY) ? { ...configuration, fencingTopology: [] } : configuration;
-  for (const [plain, sets, defaultId] of OPTION_SECTIONS) {
-    const { [sets]: before, ...others } = rest;
-    const kept = before?.filter(({ id }) => !removed.has(id || defaultId)) ?? [];
-    if (kept.length > 0) rest = { ...others, [sets]: kept };
-    else if (before || removed.has(defaultId)) rest = { ...others, [plain]: {} };
+  let result = removed.has(TOPOLOGY_ID) ? { ...configuration, fencingTopology: [] } : configuration;
+  for (const [plainField, sets, defaultId] of OPTION_SECTIONS) {
+    const { [sets]: oldSets, ...others } = result;
+    const remainingSets = oldSets?.filter(({ id }) => !removed.has(id || defaultId)) ?? [];
+    if (remainingSets.length > 0) result = { ...others, [sets]: remainingSets };
+    else if (oldSets || removed.has(defaultId)) result = { ...others, [plainField]: {} };
   }
-  return rest;
+  return result;
 }
 
 function withoutEmptyLists(configuration: Configuration): Configuration {
@@ -81,19 +81,21 @@ function withoutEmptyLists(configuration: Configuration): Configuration {
 
 /** Returns the resources that replace `resource`: itself with fewer members, its former members, or none. */
 function removeFromTree(resource: Resource, removed: ReadonlySet<string>, emptied: string[]): readonly Resource[] {
-  const kept = childResources(resource).flatMap((child) => removeFromTree(child, removed, emptied));
-  if (removed.has(resource.id)) return kept;
+  const remainingChildren = childResources(resource).flatMap((child) => removeFromTree(child, removed, emptied));
+  if (removed.has(resource.id)) return remainingChildren;
   if (resource.kind === "primitive") return [resource];
-  if (kept.length === 0) {
+  if (remainingChildren.length === 0) {
     emptied.push(resource.id);
     return [];
   }
-  if (resource.kind === "group") return [{ ...resource, members: kept.filter((each) => each.kind === "primitive") }];
-  const [child] = kept;
+  if (resource.kind === "group")
+    return [{ ...resource, members: remainingChildren.filter((each) => each.kind === "primitive") }];
+  const [child] = remainingChildren;
   // A clone has exactly one child, so it cannot hold the members of a removed group.
-  if (kept.length === 1 && (child?.kind === "primitive" || child?.kind === "group")) return [{ ...resource, child }];
+  if (remainingChildren.length === 1 && (child?.kind === "primitive" || child?.kind === "group"))
+    return [{ ...resource, child }];
   emptied.push(resource.id);
-  return kept;
+  return remainingChildren;
 }
 
 function childResources(resource: Resource): readonly Resource[] {
@@ -103,16 +105,16 @@ function childResources(resource: Resource): readonly Resource[] {
 
 function findReferrers(configuration: Configuration, removed: ReadonlySet<string>): readonly string[] {
   const { constraints, tags = [], aclTargets = [], fencingTopology } = configuration;
-  const refers = (ids: readonly string[]) => ids.some((id) => removed.has(id));
+  const includesRemoved = (ids: readonly string[]) => ids.some((id) => removed.has(id));
   return [
     ...constraints.flatMap((each) =>
-      refers(constraintReferences(each)) ? [`${each.kind.replace(/-.*/, "")} ${each.id}`] : [],
+      includesRemoved(constraintReferences(each)) ? [`${each.kind.replace(/-.*/, "")} ${each.id}`] : [],
     ),
-    ...tags.flatMap(({ id, members }) => (refers(members) ? [`tag ${id}`] : [])),
-    ...aclTargets.flatMap(({ id, roles }) => (refers(roles) ? [`acl_target ${id}`] : [])),
+    ...tags.flatMap(({ id, members }) => (includesRemoved(members) ? [`tag ${id}`] : [])),
+    ...aclTargets.flatMap(({ id, roles }) => (includesRemoved(roles) ? [`acl_target ${id}`] : [])),
     ...new Set(
       fencingTopology.flatMap((level) =>
-        refers(levelReferences(level)) ? [`fencing_topology of ${formatLevelTarget(level)}`] : [],
+        includesRemoved(levelReferences(level)) ? [`fencing_topology of ${formatLevelTarget(level)}`] : [],
       ),
     ),
   ];

@@ -16,7 +16,7 @@ import { allResources, formatLevelTarget } from "../configuration.js";
 /** Returns `configuration` with each element that differs from `base` only in omitted ids replaced by the original. */
 export function restoreIds(configuration: Configuration, base: Configuration): Configuration {
   const { templates, alerts } = configuration;
-  const known = new Map(allResources(base).map((resource) => [resource.id, resource]));
+  const originals = new Map(allResources(base).map((resource) => [resource.id, resource]));
   const oldTemplates = new Map((base.templates ?? []).map((template) => [template.id, template]));
   return {
     ...configuration,
@@ -27,8 +27,8 @@ export function restoreIds(configuration: Configuration, base: Configuration): C
         { ...node, ...restoreSets(node, base.nodes[name] ?? {}, ["attributeSets", "utilizationSets"]) },
       ]),
     ),
-    ...(templates ? { templates: templates.map((each) => restoreBody(each, oldTemplates.get(each.id))) } : {}),
-    resources: configuration.resources.map((resource) => restoreResource(resource, known)),
+    ...(templates ? { templates: templates.map((each) => restoreDefinition(each, oldTemplates.get(each.id))) } : {}),
+    resources: configuration.resources.map((resource) => restoreResource(resource, originals)),
     constraints: restoreList(configuration.constraints, base.constraints, ({ id }) => id),
     ...(alerts ? { alerts: restoreList(alerts, base.alerts ?? [], ({ id }) => id) } : {}),
     fencingTopology: restoreList(configuration.fencingTopology, base.fencingTopology, levelName),
@@ -41,10 +41,10 @@ function levelName(level: FencingLevel): string {
 
 /** Replaces each item with its counterpart in `base` if they are equivalent. */
 function restoreList<T>(list: readonly T[], base: readonly T[], nameOf: (item: T) => string): readonly T[] {
-  const known = new Map(base.map((item) => [nameOf(item), item]));
+  const originals = new Map(base.map((item) => [nameOf(item), item]));
   return list.map((item) => {
-    const before = known.get(nameOf(item));
-    return before !== undefined && isEquivalent(item, before) ? before : item;
+    const original = originals.get(nameOf(item));
+    return original !== undefined && isEquivalent(item, original) ? original : item;
   });
 }
 
@@ -63,45 +63,45 @@ function restoreSets<T extends WithSets>(owner: T, base: WithSets, keys: readonl
     keys.flatMap((key) => {
       const sets = owner[key];
       if (!sets) return [];
-      const before = base[key] ?? [];
-      return [[key, sets.map((set, index) => restoreSet(set, before, index))]];
+      const original = base[key] ?? [];
+      return [[key, sets.map((set, index) => restoreSet(set, original, index))]];
     }),
   );
 }
 
 function restoreSet(set: AttributeSet, base: readonly AttributeSet[], index: number): AttributeSet {
-  const before = set.id ? base.find(({ id }) => id === set.id) : base[index];
-  return before && isEquivalent(set, before) ? before : set;
+  const original = set.id ? base.find(({ id }) => id === set.id) : base[index];
+  return original && isEquivalent(set, original) ? original : set;
 }
 
-function restoreResource(resource: Resource, known: ReadonlyMap<string, Resource>): Resource {
-  const before = known.get(resource.id);
+function restoreResource(resource: Resource, originals: ReadonlyMap<string, Resource>): Resource {
+  const original = originals.get(resource.id);
   switch (resource.kind) {
     case "primitive":
-      return restoreBody(resource, before?.kind === "primitive" ? before : undefined);
+      return restoreDefinition(resource, original?.kind === "primitive" ? original : undefined);
     case "group":
       return {
         ...resource,
-        ...restoreSets(resource, before?.kind === "group" ? before : {}, ["paramSets", "metaSets"]),
-        members: resource.members.map((member) => restoreResource(member, known) as Primitive),
+        ...restoreSets(resource, original?.kind === "group" ? original : {}, ["paramSets", "metaSets"]),
+        members: resource.members.map((member) => restoreResource(member, originals) as Primitive),
       };
     case "clone":
       return {
         ...resource,
-        ...restoreSets(resource, before?.kind === "clone" ? before : {}, ["paramSets", "metaSets"]),
-        child: restoreResource(resource.child, known) as typeof resource.child,
+        ...restoreSets(resource, original?.kind === "clone" ? original : {}, ["paramSets", "metaSets"]),
+        child: restoreResource(resource.child, originals) as typeof resource.child,
       };
   }
 }
 
-function restoreBody<T extends Primitive | Template>(body: T, before: T | undefined): T {
-  if (!before) return body;
+function restoreDefinition<T extends Primitive | Template>(definition: T, original: T | undefined): T {
+  if (!original) return definition;
   return {
-    ...body,
-    ...restoreSets(body, before, ["paramSets", "metaSets", "utilizationSets"]),
+    ...definition,
+    ...restoreSets(definition, original, ["paramSets", "metaSets", "utilizationSets"]),
     operations: restoreList(
-      numberOperations(body.operations),
-      numberOperations(before.operations),
+      numberOperations(definition.operations),
+      numberOperations(original.operations),
       ({ name }) => name,
     ).map(({ operation }) => operation),
   };
@@ -124,18 +124,22 @@ function numberOperations(operations: readonly OperationConfig[]): readonly Numb
 }
 
 /** Deep equality that ignores an id that only one side has. */
-function isEquivalent(current: unknown, before: unknown): boolean {
-  if (typeof current !== "object" || current === null || typeof before !== "object" || before === null)
-    return current === before;
-  if (Array.isArray(current) || Array.isArray(before)) return sameList(current, before);
-  const [one, other] = [withPlainBoolean(current), withPlainBoolean(before)];
-  const keys = new Set([...Object.keys(one), ...Object.keys(other)]);
-  return [...keys].every((key) => (key === "id" && !(one.id && other.id)) || isEquivalent(one[key], other[key]));
+function isEquivalent(current: unknown, original: unknown): boolean {
+  if (typeof current !== "object" || current === null || typeof original !== "object" || original === null)
+    return current === original;
+  if (Array.isArray(current) || Array.isArray(original)) return isEquivalentList(current, original);
+  const [currentFields, originalFields] = [withPlainBoolean(current), withPlainBoolean(original)];
+  const keys = new Set([...Object.keys(currentFields), ...Object.keys(originalFields)]);
+  return [...keys].every(
+    (key) =>
+      (key === "id" && !(currentFields.id && originalFields.id)) ||
+      isEquivalent(currentFields[key], originalFields[key]),
+  );
 }
 
-function sameList(current: unknown, before: unknown): boolean {
-  if (!Array.isArray(current) || !Array.isArray(before) || current.length !== before.length) return false;
-  return current.every((item, index) => isEquivalent(item, before[index]));
+function isEquivalentList(current: unknown, original: unknown): boolean {
+  if (!Array.isArray(current) || !Array.isArray(original) || current.length !== original.length) return false;
+  return current.every((item, index) => isEquivalent(item, original[index]));
 }
 
 /** In a rule with one condition, `or` is equivalent to `and`. */

@@ -37,10 +37,16 @@ function isRecord(value: unknown): value is Fields {
 
 function mergeRecord(base: Fields, ours: Fields, theirs: Fields, path: Path, conflicts: Path[]): Fields {
   const names = new Set([...Object.keys(theirs), ...Object.keys(ours)]);
-  const own = (fields: Fields, name: string) => (Object.hasOwn(fields, name) ? fields[name] : undefined);
+  const getOwn = (fields: Fields, name: string) => (Object.hasOwn(fields, name) ? fields[name] : undefined);
   return Object.fromEntries(
     [...names].flatMap((name) => {
-      const value = mergeValue(own(base, name), own(ours, name), own(theirs, name), [...path, name], conflicts);
+      const value = mergeValue(
+        getOwn(base, name),
+        getOwn(ours, name),
+        getOwn(theirs, name),
+        [...path, name],
+        conflicts,
+      );
       return value === undefined ? [] : [[name, value]];
     }),
   );
@@ -66,14 +72,16 @@ function mergeList(
   conflicts: Path[],
 ): readonly WithId[] {
   const ids = (list: readonly WithId[]) => list.map(({ id }) => id);
-  const [first, second] = keepsOrder(ids(theirs), ids(base)) ? [ours, theirs] : [theirs, ours];
-  const fields = (list: readonly WithId[]) => Object.fromEntries(list.map((item) => [item.id, item]));
-  const all = mergeRecord(fields(base), fields(ours), fields(theirs), path, conflicts);
-  return [...new Set([...ids(first), ...ids(second)])].flatMap((id) => (all[id] ? [all[id] as WithId] : []));
+  const [leadingSide, trailingSide] = keepsOrder(ids(theirs), ids(base)) ? [ours, theirs] : [theirs, ours];
+  const indexById = (list: readonly WithId[]) => Object.fromEntries(list.map((item) => [item.id, item]));
+  const mergedById = mergeRecord(indexById(base), indexById(ours), indexById(theirs), path, conflicts);
+  return [...new Set([...ids(leadingSide), ...ids(trailingSide)])].flatMap((id) =>
+    mergedById[id] ? [mergedById[id] as WithId] : [],
+  );
 }
 
-function keepsOrder(ids: readonly string[], before: readonly string[]): boolean {
-  const kept = ids.filter((id) => before.includes(id));
-  const left = before.filter((id) => ids.includes(id));
-  return kept.join("\n") === left.join("\n");
+function keepsOrder(ids: readonly string[], baseIds: readonly string[]): boolean {
+  const newOrder = ids.filter((id) => baseIds.includes(id));
+  const oldOrder = baseIds.filter((id) => ids.includes(id));
+  return newOrder.join("\n") === oldOrder.join("\n");
 }

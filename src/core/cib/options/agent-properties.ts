@@ -20,12 +20,12 @@ export function areAgentProperties(names: readonly string[]): boolean {
 
 /** Applies changes to an agent's set, and removes the set if it becomes empty. Returns the same object if unchanged. */
 export function withAgentValues(configuration: Configuration, setId: string, changes: ValueChanges): Configuration {
-  const before = propertySetsOrDefault(configuration);
-  const own = before.find(({ id }) => id === setId) ?? { id: setId, score: 0, values: {} };
-  const values = applyValueChanges(own.values, changes);
-  if (values === own.values) return configuration;
-  const others = before.filter(({ id }) => id !== setId);
-  const sets = Object.keys(values).length > 0 ? [...others, { ...own, values }] : others;
+  const currentSets = propertySetsOrDefault(configuration);
+  const agentSet = currentSets.find(({ id }) => id === setId) ?? { id: setId, score: 0, values: {} };
+  const values = applyValueChanges(agentSet.values, changes);
+  if (values === agentSet.values) return configuration;
+  const otherSets = currentSets.filter(({ id }) => id !== setId);
+  const sets = Object.keys(values).length > 0 ? [...otherSets, { ...agentSet, values }] : otherSets;
   return withSets(configuration, sets);
 }
 
@@ -35,9 +35,9 @@ function propertySetsOrDefault({ properties, propertySets }: Configuration): rea
 
 /** Stores the sets, as plain `properties` if only the bootstrap set is left. */
 function withSets(configuration: Configuration, sets: readonly AttributeSet[]): Configuration {
-  const { propertySets: _sets, ...plain } = configuration;
-  const [only, ...more] = sets;
+  const { propertySets: _sets, ...withoutSets } = configuration;
+  const [firstSet, ...laterSets] = sets;
   const properties: Values | undefined =
-    only && more.length === 0 && only.id === BOOTSTRAP_SET && !only.rule ? only.values : undefined;
-  return properties ? { ...plain, properties } : { ...plain, properties: {}, propertySets: sets };
+    firstSet && laterSets.length === 0 && firstSet.id === BOOTSTRAP_SET && !firstSet.rule ? firstSet.values : undefined;
+  return properties ? { ...withoutSets, properties } : { ...withoutSets, properties: {}, propertySets: sets };
 }

@@ -11,19 +11,20 @@ export interface ValueChanges {
 
 /** Applies the changes. Removing an absent option is not an error. Returns the same object if nothing changes. */
 export function applyValueChanges(values: Values, { set, remove }: ValueChanges): Values {
-  const kept = Object.entries(values).filter(([name]) => !remove.includes(name) || Object.hasOwn(set, name));
-  const after = new Map([...kept, ...Object.entries(set)]);
-  const same =
+  const keptEntries = Object.entries(values).filter(([name]) => !remove.includes(name) || Object.hasOwn(set, name));
+  const after = new Map([...keptEntries, ...Object.entries(set)]);
+  const isUnchanged =
     after.size === Object.keys(values).length && [...after].every(([name, value]) => getOwn(values, name) === value);
-  return same ? values : Object.fromEntries(after);
+  return isUnchanged ? values : Object.fromEntries(after);
 }
 
 /** Applies the changes. Returns the same array if nothing changes. */
 export function applySetChanges(sets: readonly AttributeSet[], { set, remove }: ValueChanges): readonly AttributeSet[] {
   const unconditional = sets.filter(({ rule }) => !rule).sort((a, b) => a.score - b.score);
-  const last = unconditional.at(-1);
-  if (!last) return [...sets, { id: "", score: 0, values: applyValueChanges({}, { set, remove }) }];
-  const targetSet = (name: string) => unconditional.findLast(({ values }) => Object.hasOwn(values, name)) ?? last;
+  const highestPrecedenceSet = unconditional.at(-1);
+  if (!highestPrecedenceSet) return [...sets, { id: "", score: 0, values: applyValueChanges({}, { set, remove }) }];
+  const targetSet = (name: string) =>
+    unconditional.findLast(({ values }) => Object.hasOwn(values, name)) ?? highestPrecedenceSet;
   const changed = sets.map((each) => {
     if (each.rule) return each;
     const valuesInSet = Object.fromEntries(Object.entries(set).filter(([name]) => targetSet(name) === each));

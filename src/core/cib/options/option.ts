@@ -17,7 +17,7 @@ export type ValueKind =
   | { readonly kind: "text" };
 
 /** The type of a parsed value. Durations are milliseconds. */
-type Parsed<K extends ValueKind> = K extends { readonly values: readonly (infer Word)[] }
+type ParsedValue<K extends ValueKind> = K extends { readonly values: readonly (infer Word)[] }
   ? Word
   : {
       boolean: boolean;
@@ -32,7 +32,7 @@ type Parsed<K extends ValueKind> = K extends { readonly values: readonly (infer 
 /** The type of the option `Name` of a table. Undefined only for options without a default. */
 export type OptionValue<Spec extends OptionSpec, Name> = Spec extends unknown
   ? Name extends Spec["name"]
-    ? Parsed<Spec["value"]> | (Spec["defaultValue"] extends "" ? undefined : never)
+    ? ParsedValue<Spec["value"]> | (Spec["defaultValue"] extends "" ? undefined : never)
     : never
   : never;
 
@@ -99,35 +99,35 @@ export function readOption<Spec extends OptionSpec, Name extends Spec["name"]>(
 }
 
 /** Returns why `text` is not a valid value of this type, or undefined if it is valid. */
-export function checkValue(value: ValueKind, text: string): ValueProblem | undefined {
-  return parseValue(value, text) === undefined
-    ? { expected: describeExpected(value), ...hintFor(value, text) }
+export function checkValue(valueKind: ValueKind, text: string): ValueProblem | undefined {
+  return parseValue(valueKind, text) === undefined
+    ? { expected: describeExpected(valueKind), ...hintFor(valueKind, text) }
     : undefined;
 }
 
 /** Undefined if the text is malformed or out of range. */
-function parseValue(value: ValueKind, text: string): Parsed<ValueKind> | undefined {
-  switch (value.kind) {
+function parseValue(valueKind: ValueKind, text: string): ParsedValue<ValueKind> | undefined {
+  switch (valueKind.kind) {
     case "boolean":
       return parseBoolean(text);
     case "integer":
-      if (value.orUnlimited && text === "-1") return -1;
-      return /^-?\d+$/.test(text) && Number(text) <= value.max ? atLeast(Number(text), value.min) : undefined;
+      if (valueKind.orUnlimited && text === "-1") return -1;
+      return /^-?\d+$/.test(text) && Number(text) <= valueKind.max ? atLeast(Number(text), valueKind.min) : undefined;
     case "score":
-      return atLeast(parseScore(text), value.min);
+      return atLeast(parseScore(text), valueKind.min);
     case "duration": {
-      if (value.derivable && text === String(DERIVED)) return DERIVED;
+      if (valueKind.derivable && text === String(DERIVED)) return DERIVED;
       const ms = parseDuration(text);
-      return value.orZero && ms === 0 ? 0 : atLeast(ms, value.min);
+      return valueKind.orZero && ms === 0 ? 0 : atLeast(ms, valueKind.min);
     }
     case "enum":
-      return value.values.find((word) => word === text);
+      return valueKind.values.find((word) => word === text);
     case "role":
       return parseRole(text);
     case "text":
       return text;
     default:
-      return assertNever(value);
+      return assertNever(valueKind);
   }
 }
 
@@ -136,46 +136,47 @@ function atLeast(number: number | undefined, min: number): number | undefined {
 }
 
 /** The accepted values, as a phrase that completes "must be ...". */
-export function describeExpected(value: ValueKind): string {
-  switch (value.kind) {
+export function describeExpected(valueKind: ValueKind): string {
+  switch (valueKind.kind) {
     case "boolean":
       return "true or false";
     case "integer":
-      return `a whole number from ${value.min} to ${value.max}${value.orUnlimited ? ", or -1 for no limit" : ""}`;
+      return `a whole number from ${valueKind.min} to ${valueKind.max}${valueKind.orUnlimited ? ", or -1 for no limit" : ""}`;
     case "score":
-      return value.min > -INFINITY
-        ? `a whole number of at least ${value.min}, or INFINITY`
+      return valueKind.min > -INFINITY
+        ? `a whole number of at least ${valueKind.min}, or INFINITY`
         : "a whole number, INFINITY or -INFINITY";
     case "duration": {
-      if (value.orZero) return `a duration of at least ${formatDuration(value.min)}, or 0 to disable it`;
-      const time = value.min > 0 ? "a positive duration, such as 20s or 500ms" : "a duration, such as 20s or 500ms";
-      return value.derivable ? `${time}, or ${DERIVED} to derive it automatically` : time;
+      if (valueKind.orZero) return `a duration of at least ${formatDuration(valueKind.min)}, or 0 to disable it`;
+      const phrase =
+        valueKind.min > 0 ? "a positive duration, such as 20s or 500ms" : "a duration, such as 20s or 500ms";
+      return valueKind.derivable ? `${phrase}, or ${DERIVED} to derive it automatically` : phrase;
     }
     case "enum":
-      return `one of ${value.values.join(", ")}`;
+      return `one of ${valueKind.values.join(", ")}`;
     case "role":
       return `one of ${ROLES.join(", ")}`;
     case "text":
       return "text";
     default:
-      return assertNever(value);
+      return assertNever(valueKind);
   }
 }
 
 const ROLES = ["Stopped", "Started", "Unpromoted", "Promoted"];
 
-function hintFor(value: ValueKind, text: string): { readonly hint?: string } {
-  const hint = nearestName(text, valueKeywords(value));
+function hintFor(valueKind: ValueKind, text: string): { readonly hint?: string } {
+  const hint = nearestName(text, valueKeywords(valueKind));
   return hint === undefined ? {} : { hint };
 }
 
 /** The keywords that an option of this type accepts. Empty for numbers, durations and text. */
-export function valueKeywords(value: ValueKind): readonly string[] {
-  switch (value.kind) {
+export function valueKeywords(valueKind: ValueKind): readonly string[] {
+  switch (valueKind.kind) {
     case "boolean":
       return ["true", "false"];
     case "enum":
-      return value.values;
+      return valueKind.values;
     case "role":
       return ROLES;
     default:

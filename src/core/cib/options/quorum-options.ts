@@ -53,12 +53,12 @@ const MAX_VOTES = 1_000_000;
 const MAX_WINDOW_MS: Millis = 24 * 3_600_000;
 const WITNESS_PORT = 5403;
 
-type Nodes = Readonly<Record<NodeName, Pick<MembershipNode, "id">>>;
+type NodeIdTable = Readonly<Record<NodeName, Pick<MembershipNode, "id">>>;
 
 /** Parses the options, using defaults for invalid values. Unknown names are reported too. */
 export function readQuorumOptions(
   values: Values,
-  nodes: Nodes,
+  nodes: NodeIdTable,
 ): { readonly options: QuorumOptions; readonly problems: readonly QuorumOptionProblem[] } {
   const reader = new QuorumOptionReader(values, nodes);
   const twoNode = reader.flag("two_node") ?? false;
@@ -111,16 +111,16 @@ function formatTieBreaker(rule: TieBreaker): string {
  * disabling auto_tie_breaker or the witness removes their dependent options.
  */
 export function editedQuorumValues({ quorum }: MembershipConfig, set: Values, remove: readonly string[]): Values {
-  const dropped = [...remove, ...dependentOptions(set, remove)];
-  const kept = Object.entries(quorumValues(quorum)).filter(([name]) => !dropped.includes(name));
-  const waits = parseBoolean(set.two_node ?? "") === true && set.wait_for_all === undefined;
-  return { ...Object.fromEntries(kept), ...(waits ? { wait_for_all: "true" } : {}), ...set };
+  const droppedOptions = [...remove, ...dependentOptions(set, remove)];
+  const keptEntries = Object.entries(quorumValues(quorum)).filter(([name]) => !droppedOptions.includes(name));
+  const impliesWaitForAll = parseBoolean(set.two_node ?? "") === true && set.wait_for_all === undefined;
+  return { ...Object.fromEntries(keptEntries), ...(impliesWaitForAll ? { wait_for_all: "true" } : {}), ...set };
 }
 
 function dependentOptions(set: Values, remove: readonly string[]): readonly QuorumOption[] {
-  const off = (name: QuorumOption) => remove.includes(name) || parseBoolean(set[name] ?? "") === false;
+  const isTurnedOff = (name: QuorumOption) => remove.includes(name) || parseBoolean(set[name] ?? "") === false;
   return [
-    ...(off("auto_tie_breaker") ? (["auto_tie_breaker_node"] as const) : []),
+    ...(isTurnedOff("auto_tie_breaker") ? (["auto_tie_breaker_node"] as const) : []),
     ...(remove.includes("witness") ? (["witness_port", "witness_algorithm", "witness_tie_breaker"] as const) : []),
   ];
 }
@@ -130,7 +130,7 @@ class QuorumOptionReader {
 
   constructor(
     private readonly values: Values,
-    private readonly nodes: Nodes,
+    private readonly nodes: NodeIdTable,
   ) {}
 
   flag(option: QuorumOption): boolean | undefined {
@@ -164,11 +164,11 @@ class QuorumOptionReader {
   }
 
   autoTieBreaker(): TieBreaker | undefined {
-    const on = this.flag("auto_tie_breaker") ?? false;
+    const isEnabled = this.flag("auto_tie_breaker") ?? false;
     const text = this.text("auto_tie_breaker_node");
-    if (text !== undefined && !on) this.refuse("auto_tie_breaker_node", "needs auto_tie_breaker: true");
+    if (text !== undefined && !isEnabled) this.refuse("auto_tie_breaker_node", "needs auto_tie_breaker: true");
     const rule = this.tieBreaker("auto_tie_breaker_node", text ?? "lowest");
-    return on ? rule : undefined;
+    return isEnabled ? rule : undefined;
   }
 
   witness(): WitnessOptions | undefined {

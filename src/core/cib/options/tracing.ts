@@ -14,7 +14,7 @@ import { OPERATION_NAMES } from "./registry.js";
 export const TRACE = "trace";
 export const TRACE_DIRECTORY = "trace-directory";
 export const ALL_RUNS = "all";
-export const TRACEABLE: readonly string[] = [...OPERATION_NAMES, "probe"];
+export const TRACEABLE_OPERATIONS: readonly string[] = [...OPERATION_NAMES, "probe"];
 
 /** The trace settings for one run. */
 export interface Trace {
@@ -66,18 +66,23 @@ export function parseTraceSelectors(text: string | undefined): readonly string[]
 
 function matchesRun(selector: string, { operation, interval }: TracedRun): boolean {
   if (selector === ALL_RUNS) return true;
-  const [name, every] = selector.split(":");
+  const [name, intervalText] = selector.split(":");
   if (name === "probe") return operation === "monitor" && interval === 0;
   if (name !== operation) return false;
-  return every === undefined ? operation !== "monitor" || interval > 0 : parseDuration(every) === interval;
+  return intervalText === undefined
+    ? operation !== "monitor" || interval > 0
+    : parseDuration(intervalText) === interval;
 }
 
 /** Why a `trace` value is invalid, as a phrase that starts with "must be". Undefined if it is valid. */
 export function traceError(text: string): string | undefined {
   const isSelector = (selector: string) => {
-    const [name = "", every, ...more] = selector.split(":");
-    const recurs = every === undefined || (name === "monitor" && (parseDuration(every) ?? 0) > 0);
-    return more.length === 0 && recurs && (selector === ALL_RUNS || TRACEABLE.includes(name));
+    const [name = "", intervalText, ...extraParts] = selector.split(":");
+    const hasValidInterval =
+      intervalText === undefined || (name === "monitor" && (parseDuration(intervalText) ?? 0) > 0);
+    return (
+      extraParts.length === 0 && hasValidInterval && (selector === ALL_RUNS || TRACEABLE_OPERATIONS.includes(name))
+    );
   };
   const selectors = parseTraceSelectors(text);
   return selectors.length > 0 && selectors.every(isSelector)

@@ -33,13 +33,13 @@ export interface KnownNames {
 }
 
 export function knownNames(configuration: Configuration, nodes: readonly NodeName[]): KnownNames {
-  const tops = configuration.resources.flatMap((top) =>
+  const topLevelEntries = configuration.resources.flatMap((top) =>
     allResources({ ...configuration, resources: [top] }).map((resource) => [resource.id, top.id] as const),
   );
   const resources = new Map(allResources(configuration).map((resource) => [resource.id, resource]));
   const templates = (configuration.templates ?? []).map(({ id }) => id);
   const tags = (configuration.tags ?? []).map(({ id }) => id);
-  return { nodes, resources, templates, tags, topLevel: new Map(tops) };
+  return { nodes, resources, templates, tags, topLevel: new Map(topLevelEntries) };
 }
 
 export function checkConstraint(issues: Issues, constraint: Constraint, known: KnownNames): void {
@@ -189,10 +189,10 @@ export function checkTopology(issues: Issues, levels: readonly FencingLevel[], k
   }
   for (const target of new Set(levels.map(formatLevelTarget))) {
     const path = ["fencing_topology", target];
-    const own = levels.filter((level) => formatLevelTarget(level) === target);
-    if (own[0]?.target && !known.nodes.includes(target))
+    const targetLevels = levels.filter((level) => formatLevelTarget(level) === target);
+    if (targetLevels[0]?.target && !known.nodes.includes(target))
       reportUnknownName(issues, path, "key", "node", target, known.nodes);
-    const indices = own.map((level) => level.index);
+    const indices = targetLevels.map((level) => level.index);
     if ([...indices].sort((a, b) => a - b).some((index, position) => index !== position + 1))
       issues.keyError(path, `the fencing levels of ${target} must be numbered 1, 2, 3... without a gap`);
     if (indices.length > MAX_LEVELS) issues.keyError(path, `${target} has more than ${MAX_LEVELS} fencing levels`);

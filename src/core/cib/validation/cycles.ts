@@ -17,25 +17,30 @@ import { type Edge, findCycle } from "./find-cycle.js";
 import type { Issues } from "./issue.js";
 
 export function checkCycles(issues: Issues, configuration: Configuration, known: KnownNames): void {
-  const ordered = findCycle([...structureEdges(configuration), ...configuration.constraints.flatMap(orderEdges)]);
-  if (ordered) issues.keyError(["constraints", ordered.id], cycleMessage("ordering", ordered.names));
-  const colocated = findCycle(configuration.constraints.flatMap((each) => colocationEdges(each, known)));
-  if (colocated) issues.keyError(["constraints", colocated.id], cycleMessage("colocation", colocated.names));
+  const orderCycle = findCycle([...structureEdges(configuration), ...configuration.constraints.flatMap(orderEdges)]);
+  if (orderCycle) issues.keyError(["constraints", orderCycle.id], cycleMessage("ordering", orderCycle.names));
+  const colocationCycle = findCycle(configuration.constraints.flatMap((each) => colocationEdges(each, known)));
+  if (colocationCycle)
+    issues.keyError(["constraints", colocationCycle.id], cycleMessage("colocation", colocationCycle.names));
 }
 
 function cycleMessage(kind: string, names: readonly string[]): string {
-  const plain = names
+  const resourceIds = names
     .filter((name) => !name.endsWith(" set"))
     .map((name) => name.replace(/ (begin|end)$/, ""))
     .filter((name, index, all) => name !== all[index - 1]);
-  return `${kind} constraints form a cycle: ${plain.join(" -> ")}`;
+  return `${kind} constraints form a cycle: ${resourceIds.join(" -> ")}`;
 }
 
 /** Implicit ordering: each resource has a `begin` and an `end` vertex, with its members in sequence between them. */
 function structureEdges(configuration: Configuration): Edge[] {
   return allResources(configuration).flatMap((resource) => {
-    const inner = resource.kind === "group" ? resource.members : resource.kind === "clone" ? [resource.child] : [];
-    const vertices = [begin(resource.id), ...inner.flatMap(({ id }) => [begin(id), end(id)]), end(resource.id)];
+    const children = resource.kind === "group" ? resource.members : resource.kind === "clone" ? [resource.child] : [];
+    const vertices = [
+      beginVertex(resource.id),
+      ...children.flatMap(({ id }) => [beginVertex(id), endVertex(id)]),
+      endVertex(resource.id),
+    ];
     return vertices.slice(1).map((to, index) => ({ from: vertices[index] ?? to, to }));
   });
 }
@@ -46,36 +51,38 @@ function orderEdges(constraint: Constraint): readonly Edge[] {
   if (constraint.kind !== "order" || constraint.orderKind !== "Mandatory") return [];
   const { id, first, then } = constraint;
   const actions = `${constraint.firstAction} ${constraint.thenAction}`;
-  if (actions === "start start") return [{ from: end(first), to: begin(then), id }];
-  return actions === "stop stop" && constraint.symmetrical ? [{ from: end(then), to: begin(first), id }] : [];
+  if (actions === "start start") return [{ from: endVertex(first), to: beginVertex(then), id }];
+  return actions === "stop stop" && constraint.symmetrical
+    ? [{ from: endVertex(then), to: beginVertex(first), id }]
+    : [];
 }
 
 /** Handles sets of start actions. A barrier vertex between two sets keeps the number of edges linear. */
 function orderSetEdges({ id, orderKind, sets }: OrderSetConstraint): readonly Edge[] {
-  const starting = sets.every(({ action }) => action === undefined || action === "start");
-  if (!starting) return [];
-  const within = sets.flatMap((set) =>
+  const hasOnlyStarts = sets.every(({ action }) => action === undefined || action === "start");
+  if (!hasOnlyStarts) return [];
+  const edgesWithinSets = sets.flatMap((set) =>
     set.sequential !== false && (set.kind ?? orderKind) === "Mandatory"
-      ? adjacentPairs(set.members).map(([first, then]) => ({ from: end(first), to: begin(then), id }))
+      ? adjacentPairs(set.members).map(([first, then]) => ({ from: endVertex(first), to: beginVertex(then), id }))
       : [],
   );
-  if (orderKind !== "Mandatory") return within;
-  const between = adjacentPairs(sets).flatMap(([set, next], index) => {
+  if (orderKind !== "Mandatory") return edgesWithinSets;
+  const edgesBetweenSets = adjacentPairs(sets).flatMap(([set, next], index) => {
     if (set.requireAll === false) return [];
     const barrier = `${id} ${index} set`;
     return [
-      ...lastInOrder(set).map((first) => ({ from: end(first), to: barrier, id })),
-      ...firstInOrder(next).map((then) => ({ from: barrier, to: begin(then), id })),
+      ...lastInOrder(set).map((first) => ({ from: endVertex(first), to: barrier, id })),
+      ...firstInOrder(next).map((then) => ({ from: barrier, to: beginVertex(then), id })),
     ];
   });
-  return [...within, ...between];
+  return [...edgesWithinSets, ...edgesBetweenSets];
 }
 
-function begin(id: ResourceId): string {
+function beginVertex(id: ResourceId): string {
   return `${id} begin`;
 }
 
-function end(id: ResourceId): string {
+function endVertex(id: ResourceId): string {
   return `${id} end`;
 }
 
@@ -93,15 +100,17 @@ function colocationEdge(id: string, dependent: ResourceId, primary: ResourceId, 
 
 /** Edges lead from each dependent to its primary, both within a set and between adjacent sets. */
 function colocationSetEdges({ id, score, sets }: ColocationSetConstraint, known: KnownNames): readonly Edge[] {
-  const within = sets.flatMap((set) => {
+  const edgesWithinSets = sets.flatMap((set) => {
     if (set.sequential === false || (set.score ?? score) < INFINITY) return [];
     return adjacentPairs(set.members).flatMap(([earlier, later]) =>
       set.ordering === "listed" ? colocationEdge(id, earlier, later, known) : colocationEdge(id, later, earlier, known),
     );
   });
-  if (score < INFINITY) return within;
-  const between = adjacentPairs(sets).flatMap(([set, next]) =>
-    dependentsIn(set).flatMap((one) => primariesIn(next).flatMap((other) => colocationEdge(id, one, other, known))),
+  if (score < INFINITY) return edgesWithinSets;
+  const edgesBetweenSets = adjacentPairs(sets).flatMap(([set, next]) =>
+    dependentsIn(set).flatMap((dependent) =>
+      primariesIn(next).flatMap((primary) => colocationEdge(id, dependent, primary, known)),
+    ),
   );
-  return [...within, ...between];
+  return [...edgesWithinSets, ...edgesBetweenSets];
 }

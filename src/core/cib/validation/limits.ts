@@ -52,13 +52,13 @@ export function utf8Length(text: string): number {
 }
 
 /** Approximate encoded size in bytes; Infinity if nested too deeply. Stops counting above `LIMITS.bytes`. */
-function sizeOf(value: unknown, depth = 0): number {
+function estimateBytes(value: unknown, depth = 0): number {
   if (typeof value === "string") return VALUE_OVERHEAD + utf8Length(value.slice(0, LIMITS.bytes));
   if (typeof value !== "object" || value === null) return VALUE_OVERHEAD;
   if (depth > LIMITS.depth) return Number.POSITIVE_INFINITY;
   let bytes = VALUE_OVERHEAD;
   for (const [key, child] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
-    bytes += (typeof key === "string" ? key.length : 0) + sizeOf(child, depth + 1);
+    bytes += (typeof key === "string" ? key.length : 0) + estimateBytes(child, depth + 1);
     if (bytes > LIMITS.bytes) break;
   }
   return bytes;
@@ -66,7 +66,7 @@ function sizeOf(value: unknown, depth = 0): number {
 
 /** Why `value` is too large or too deep, as a sentence about `subject`; undefined if it is neither. */
 export function sizeError(subject: string, value: object): string | undefined {
-  const bytes = sizeOf(value);
+  const bytes = estimateBytes(value);
   if (bytes === Number.POSITIVE_INFINITY) return `${subject} is nested too deeply: use at most 16 levels of rules`;
   return bytes > LIMITS.bytes ? `${subject} is larger than the limit of ${LIMITS.bytes / MIB} MiB` : undefined;
 }
@@ -79,7 +79,7 @@ export function limitIssues(configuration: Configuration, nodeCount: number): re
     issues.keyError([], tooLarge);
     return issues.list;
   }
-  const check: Check = (path, subject, actual, limit) => {
+  const check: LimitCheck = (path, subject, actual, limit) => {
     if (actual > limit) issues.keyError(path, `too many ${subject}: ${actual}, and the limit is ${limit}`);
   };
   checkResources(check, configuration, nodeCount);
@@ -88,12 +88,12 @@ export function limitIssues(configuration: Configuration, nodeCount: number): re
 }
 
 /** Reports an error if `actual` exceeds `limit`. `subject` completes the phrase "too many ...". */
-type Check = (path: readonly string[], subject: string, actual: number, limit: number) => void;
+type LimitCheck = (path: readonly string[], subject: string, actual: number, limit: number) => void;
 
-function checkResources(check: Check, configuration: Configuration, nodeCount: number): void {
+function checkResources(check: LimitCheck, configuration: Configuration, nodeCount: number): void {
   const { resources, templates = [], rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = configuration;
-  const defaultBytes = sizeOf([rscDefaults, rscDefaultSets, opDefaults, opDefaultSets]);
-  const templateBytes = new Map(templates.map((template) => [template.id, sizeOf(template)]));
+  const defaultBytes = estimateBytes([rscDefaults, rscDefaultSets, opDefaults, opDefaultSets]);
+  const templateBytes = new Map(templates.map((template) => [template.id, estimateBytes(template)]));
   for (const { id, operations } of templates)
     check(["templates", id], `operations in ${id}`, operations.length, LIMITS.operations);
   let [instances, expandedBytes] = [0, 0];
@@ -103,7 +103,7 @@ function checkResources(check: Check, configuration: Configuration, nodeCount: n
     check(path, `instances of ${resource.id} (clone-max)`, count, LIMITS.cloneInstances);
     const inherited = defaultBytes + parentBytes(resource);
     for (const primitive of primitivesOf(resource)) {
-      const bytes = sizeOf(primitive) + inherited + (templateBytes.get(primitive.template ?? "") ?? 0);
+      const bytes = estimateBytes(primitive) + inherited + (templateBytes.get(primitive.template ?? "") ?? 0);
       check(path, `bytes in the definition of ${primitive.id}`, bytes, LIMITS.resourceBytes);
       check(path, `operations in ${primitive.id}`, primitive.operations.length, LIMITS.operations);
       instances += count;
@@ -118,25 +118,31 @@ function checkResources(check: Check, configuration: Configuration, nodeCount: n
 function instanceCount(resource: Resource, nodeCount: number): number {
   if (resource.kind !== "clone") return 1;
   const sets = [resource.meta, ...(resource.metaSets ?? []).map(({ values }) => values)];
-  const least = resource.meta["clone-max"] === undefined ? nodeCount : 1;
-  return sets.reduce((most, meta) => Math.max(most, Number.parseInt(meta["clone-max"] ?? "", 10) || 0), least);
+  const baseCount = resource.meta["clone-max"] === undefined ? nodeCount : 1;
+  return sets.reduce(
+    (highest, meta) => Math.max(highest, Number.parseInt(meta["clone-max"] ?? "", 10) || 0),
+    baseCount,
+  );
 }
 
 function parentBytes(resource: Resource): number {
   if (resource.kind === "primitive") return 0;
-  const own = sizeOf({ ...resource, child: undefined, members: undefined });
-  return resource.kind === "clone" ? own + parentBytes(resource.child) : own;
+  const ownBytes = estimateBytes({ ...resource, child: undefined, members: undefined });
+  return resource.kind === "clone" ? ownBytes + parentBytes(resource.child) : ownBytes;
 }
 
-function checkConstraints(check: Check, { constraints, resources, tags = [], fencingTopology }: Configuration): void {
+function checkConstraints(
+  check: LimitCheck,
+  { constraints, resources, tags = [], fencingTopology }: Configuration,
+): void {
   const expansions = new Map<string, number>();
-  const expand = (ids: readonly string[]) => sum(ids.map((id) => expansions.get(id) ?? 1));
+  const countExpanded = (ids: readonly string[]) => sum(ids.map((id) => expansions.get(id) ?? 1));
   for (const { template } of resources.flatMap(primitivesOf))
     if (template !== undefined) expansions.set(template, (expansions.get(template) ?? 0) + 1);
-  for (const { id, members } of tags) expansions.set(id, expand(members));
+  for (const { id, members } of tags) expansions.set(id, countExpanded(members));
   let pairs = 0;
   for (const constraint of constraints) {
-    const members = expand(constraintMembers(constraint));
+    const members = countExpanded(constraintMembers(constraint));
     check(["constraints", constraint.id], `resources in ${constraint.id}`, members, LIMITS.constraintMembers);
     // Any two resources of a colocation or order may be related, depending on its score, kind and set options.
     pairs += constraint.kind.startsWith("location") ? members : (members * (members - 1)) / 2;
@@ -183,13 +189,15 @@ export function attributeError(before: Values, set: Values, remove: readonly str
   const names = [...Object.keys(set), ...remove];
   if (names.length > LIMITS.attributes) return `at most ${LIMITS.attributes} attributes can be changed at once`;
   // Names such as fail-count-RESOURCE#OPERATION_INTERVAL contain another name.
-  const invalid = names.find((name) => name.length > 2 * LIMITS.nameLength || name in {} || /^$|\p{Cc}/u.test(name));
-  if (invalid !== undefined) return `${quoteInput(invalid)} is not a valid attribute name`;
-  const long = Object.entries(set).find(([, value]) => utf8Length(value) > LIMITS.valueBytes);
-  if (long) return `the value of ${long[0]} is longer than ${LIMITS.valueBytes} bytes`;
+  const invalidName = names.find(
+    (name) => name.length > 2 * LIMITS.nameLength || name in {} || /^$|\p{Cc}/u.test(name),
+  );
+  if (invalidName !== undefined) return `${quoteInput(invalidName)} is not a valid attribute name`;
+  const oversizedEntry = Object.entries(set).find(([, value]) => utf8Length(value) > LIMITS.valueBytes);
+  if (oversizedEntry) return `the value of ${oversizedEntry[0]} is longer than ${LIMITS.valueBytes} bytes`;
   const after = { ...before, ...set };
   const tooMany = Object.keys(after).length > Math.max(LIMITS.attributes, Object.keys(before).length);
-  if (!tooMany && sizeOf(after) <= Math.max(LIMITS.attributeBytes, sizeOf(before))) return undefined;
+  if (!tooMany && estimateBytes(after) <= Math.max(LIMITS.attributeBytes, estimateBytes(before))) return undefined;
   const limit = `${LIMITS.attributes} transient attributes, of ${LIMITS.attributeBytes / KIB} KiB in total`;
   return `a node can have at most ${limit}: delete some first`;
 }

@@ -28,13 +28,13 @@ export interface PruneResult {
 export function pruneInvalid(configuration: Configuration, context: ValidationContext): PruneResult {
   const removed: Issue[] = [];
   let remaining = configuration;
-  for (let before = ""; ; ) {
+  for (let previousErrors = ""; ; ) {
     const errors = validateConfiguration(remaining, context).filter(({ severity }) => severity === "error");
     // Remove from last to first, so that the list indexes in the remaining paths stay valid.
     const next = errors.reduceRight((pruned, { path }) => removeAt(pruned, path), remaining);
-    const found = JSON.stringify(errors);
-    if (errors.length === 0 || found === before) return { configuration: remaining, removed };
-    before = found;
+    const currentErrors = JSON.stringify(errors);
+    if (errors.length === 0 || currentErrors === previousErrors) return { configuration: remaining, removed };
+    previousErrors = currentErrors;
     removed.push(...errors);
     remaining = next;
   }
@@ -55,7 +55,7 @@ function removeAt(configuration: Configuration, [section, name = "", ...rest]: P
     case "resources":
       return { ...configuration, resources: updateItem(configuration.resources, subpath, resourceWithout) };
     case "templates":
-      return { ...configuration, templates: updateItem(templates ?? [], subpath, bodyWithout) };
+      return { ...configuration, templates: updateItem(templates ?? [], subpath, definitionWithout) };
     case "alerts":
       return { ...configuration, alerts: (alerts ?? []).filter(({ id }) => id !== name) };
     case "acl_roles":
@@ -101,25 +101,25 @@ function updateItem<T extends { readonly id: string }>(
 /** Removes one plain value, one value of a set, or a whole set if its rule is invalid. */
 function optionsWithout<P extends string, S extends string>(
   owner: { readonly [K in P]?: Values } & { readonly [K in S]?: readonly AttributeSet[] },
-  plain: P,
-  sets: S,
-  [first = "", second]: Path,
+  plainField: P,
+  setsField: S,
+  [nameOrSetIndex = "", nameInSet]: Path,
 ): { readonly [K in P | S]?: never } {
-  const written: readonly AttributeSet[] | undefined = owner[sets];
-  if (second === undefined || !written) {
-    const { [first]: _, ...values } = (owner[plain] ?? {}) as Values;
-    return { [plain]: values } as never;
+  const existingSets: readonly AttributeSet[] | undefined = owner[setsField];
+  if (nameInSet === undefined || !existingSets) {
+    const { [nameOrSetIndex]: _, ...values } = (owner[plainField] ?? {}) as Values;
+    return { [plainField]: values } as never;
   }
-  const kept = written.flatMap((set, index) => {
-    if (String(index) !== first) return [set];
-    const { [second]: _, ...values } = set.values;
-    return second === "rule" ? [] : [{ ...set, values }];
+  const remainingSets = existingSets.flatMap((set, index) => {
+    if (String(index) !== nameOrSetIndex) return [set];
+    const { [nameInSet]: _, ...values } = set.values;
+    return nameInSet === "rule" ? [] : [{ ...set, values }];
   });
-  return { [sets]: kept } as never;
+  return { [setsField]: remainingSets } as never;
 }
 
-function nodeWithout(node: NodeConfig, [part, ...rest]: Path): NodeConfig | undefined {
-  switch (part) {
+function nodeWithout(node: NodeConfig, [field, ...rest]: Path): NodeConfig | undefined {
+  switch (field) {
     case "attributes":
       return { ...node, ...optionsWithout(node, "attributes", "attributeSets", rest) };
     case "utilization":
@@ -130,40 +130,42 @@ function nodeWithout(node: NodeConfig, [part, ...rest]: Path): NodeConfig | unde
 }
 
 function resourceWithout(resource: Resource, path: Path): Resource | undefined {
-  const [part = "", ...rest] = path;
-  if (part === "meta") return { ...resource, ...optionsWithout(resource, "meta", "metaSets", rest) };
-  if (part === "description") return withoutDescription(resource);
+  const [field = "", ...rest] = path;
+  if (field === "meta") return { ...resource, ...optionsWithout(resource, "meta", "metaSets", rest) };
+  if (field === "description") return withoutDescription(resource);
   switch (resource.kind) {
     case "primitive":
-      return bodyWithout(resource, path);
+      return definitionWithout(resource, path);
     case "group":
-      if (part === "params") return { ...resource, ...optionsWithout(resource, "params", "paramSets", rest) };
-      return path.length === 0 ? undefined : { ...resource, members: updateItem(resource.members, path, bodyWithout) };
+      if (field === "params") return { ...resource, ...optionsWithout(resource, "params", "paramSets", rest) };
+      return path.length === 0
+        ? undefined
+        : { ...resource, members: updateItem(resource.members, path, definitionWithout) };
     case "clone": {
-      if (part === "params") return { ...resource, ...optionsWithout(resource, "params", "paramSets", rest) };
-      const child = resource.child.id === part ? resourceWithout(resource.child, rest) : undefined;
+      if (field === "params") return { ...resource, ...optionsWithout(resource, "params", "paramSets", rest) };
+      const child = resource.child.id === field ? resourceWithout(resource.child, rest) : undefined;
       return child?.kind === "primitive" || child?.kind === "group" ? { ...resource, child } : undefined;
     }
   }
 }
 
-function withoutDescription<T extends Resource | Template>(from: T): T {
-  const { description: _, ...others } = from;
+function withoutDescription<T extends Resource | Template>(resource: T): T {
+  const { description: _, ...others } = resource;
   return others as T;
 }
 
-function bodyWithout<T extends Primitive | Template>(body: T, [part, ...rest]: Path): T | undefined {
-  switch (part) {
+function definitionWithout<T extends Primitive | Template>(definition: T, [field, ...rest]: Path): T | undefined {
+  switch (field) {
     case "meta":
-      return { ...body, ...optionsWithout(body, "meta", "metaSets", rest) };
+      return { ...definition, ...optionsWithout(definition, "meta", "metaSets", rest) };
     case "params":
-      return { ...body, ...optionsWithout(body, "params", "paramSets", rest) };
+      return { ...definition, ...optionsWithout(definition, "params", "paramSets", rest) };
     case "utilization":
-      return { ...body, ...optionsWithout(body, "utilization", "utilizationSets", rest) };
+      return { ...definition, ...optionsWithout(definition, "utilization", "utilizationSets", rest) };
     case "op":
-      return { ...body, operations: operationsWithout(body.operations, rest) };
+      return { ...definition, operations: operationsWithout(definition.operations, rest) };
     case "description":
-      return withoutDescription(body);
+      return withoutDescription(definition);
     default:
       return undefined;
   }
@@ -171,19 +173,19 @@ function bodyWithout<T extends Primitive | Template>(body: T, [part, ...rest]: P
 
 /** The path starts with the operation's name, followed by an index if several operations have that name. */
 function operationsWithout(operations: readonly OperationConfig[], [name, ...rest]: Path): readonly OperationConfig[] {
-  const named = operations.filter((operation) => operation.name === name);
-  const [number, path] = named.length > 1 ? [Number(rest[0]), rest.slice(1)] : [0, rest];
+  const sameName = operations.filter((operation) => operation.name === name);
+  const [position, path] = sameName.length > 1 ? [Number(rest[0]), rest.slice(1)] : [0, rest];
   return operations.flatMap((operation) =>
-    operation === named[number] ? operationWithout(operation, path) : [operation],
+    operation === sameName[position] ? operationWithout(operation, path) : [operation],
   );
 }
 
-function operationWithout(operation: OperationConfig, [part, ...rest]: Path): readonly OperationConfig[] {
-  if (part === undefined || part === "interval") return [];
-  if (part === "params" || part === "meta") {
-    const sets = part === "params" ? "paramSets" : "metaSets";
+function operationWithout(operation: OperationConfig, [field, ...rest]: Path): readonly OperationConfig[] {
+  if (field === undefined || field === "interval") return [];
+  if (field === "params" || field === "meta") {
+    const sets = field === "params" ? "paramSets" : "metaSets";
     return [{ ...operation, ...optionsWithout(operation, "options", sets, rest) }];
   }
-  const { [part]: _, ...options } = operation.options;
+  const { [field]: _, ...options } = operation.options;
   return [{ ...operation, options }];
 }

@@ -33,7 +33,7 @@ import { type Issues, quoteInput, reportUnknownName } from "./issue.js";
 import { checkFreeValues, checkId, checkName, checkOption, checkOptions, checkText } from "./options.js";
 import { checkValuesOrSets } from "./rules.js";
 
-const OWN_META: Partial<Record<Resource["kind"], readonly OptionSpec[]>> = {
+const META_BY_KIND: Partial<Record<Resource["kind"], readonly OptionSpec[]>> = {
   primitive: PRIMITIVE_META,
   clone: CLONE_META,
 };
@@ -42,7 +42,7 @@ export function checkResource(issues: Issues, path: Path, resource: Resource, kn
   checkId(issues, path, "resource", resource.id);
   if (resource.description !== undefined)
     checkText(issues, [...path, "description"], "description", resource.description);
-  const table = [...RESOURCE_META, ...(OWN_META[resource.kind] ?? [])];
+  const table = [...RESOURCE_META, ...(META_BY_KIND[resource.kind] ?? [])];
   checkValuesOrSets(issues, [...path, "meta"], resource.meta, resource.metaSets, (itemPath, values, set) => {
     checkOptions(issues, itemPath, "resource-meta", table, values);
     if (resource.kind === "primitive") checkTracing(issues, itemPath, values, resource.agent, set?.rule);
@@ -83,7 +83,7 @@ function checkPrimitive(issues: Issues, path: Path, primitive: Primitive, known:
   const { template } = primitive;
   if (template !== undefined && !known.templates.includes(template))
     reportUnknownName(issues, [...path, "template"], "value", "template", template, known.templates);
-  checkBody(issues, path, primitive, known.nodes);
+  checkDefinition(issues, path, primitive, known.nodes);
 }
 
 export function checkTemplate(issues: Issues, path: Path, template: Template, nodes: readonly string[]): void {
@@ -92,35 +92,35 @@ export function checkTemplate(issues: Issues, path: Path, template: Template, no
     checkOptions(issues, itemPath, "resource-meta", [...RESOURCE_META, ...PRIMITIVE_META], values);
     checkTracing(issues, itemPath, values, template.agent, set?.rule);
   });
-  checkBody(issues, path, template, nodes);
+  checkDefinition(issues, path, template, nodes);
 }
 
-function checkBody(issues: Issues, path: Path, body: Primitive | Template, nodes: readonly string[]): void {
-  checkAgent(issues, [...path, "agent"], body.agent);
-  if (body.agent.provider === "pacemaker" && body.agent.type === "remote")
+function checkDefinition(issues: Issues, path: Path, definition: Primitive | Template, nodes: readonly string[]): void {
+  checkAgent(issues, [...path, "agent"], definition.agent);
+  if (definition.agent.provider === "pacemaker" && definition.agent.type === "remote")
     issues.unsupported(
       path,
-      `${body.id}: remote nodes (ocf:pacemaker:remote) are not supported yet; remove the resource`,
+      `${definition.id}: remote nodes (ocf:pacemaker:remote) are not supported yet; remove the resource`,
     );
-  checkParams(issues, path, body);
-  if (body.agent.class === "stonith") {
-    checkValuesOrSets(issues, [...path, "params"], body.params, body.paramSets, (itemPath, params, set) => {
+  checkParams(issues, path, definition);
+  if (definition.agent.class === "stonith") {
+    checkValuesOrSets(issues, [...path, "params"], definition.params, definition.paramSets, (itemPath, params, set) => {
       checkFenceDevice(issues, itemPath, params, nodes);
       if (set?.rule)
         issues.warning(itemPath, `fencing ignores parameters under a rule: ${Object.keys(params).join(", ")}`);
     });
   }
-  checkUtilization(issues, path, body);
-  checkOperations(issues, path, body.operations);
+  checkUtilization(issues, path, definition);
+  checkOperations(issues, path, definition.operations);
 }
 
 function checkTracing(issues: Issues, path: Path, meta: Values, agent: AgentName, rule: Rule | undefined): void {
-  const { [TRACE]: runs, [TRACE_DIRECTORY]: directory } = meta;
-  if (rule && (runs ?? directory) !== undefined) issues.keyError(path, "trace settings cannot depend on a rule");
-  const untraceable = UNTRACEABLE_CLASSES[agent.class];
-  if (runs !== undefined && untraceable) issues.keyError([...path, TRACE], untraceable);
-  const problem = runs === undefined ? undefined : traceError(runs);
-  if (problem) issues.error([...path, TRACE], `${TRACE} is ${quoteInput(runs ?? "")}, but ${problem}`);
+  const { [TRACE]: selectors, [TRACE_DIRECTORY]: directory } = meta;
+  if (rule && (selectors ?? directory) !== undefined) issues.keyError(path, "trace settings cannot depend on a rule");
+  const untraceableMessage = UNTRACEABLE_CLASSES[agent.class];
+  if (selectors !== undefined && untraceableMessage) issues.keyError([...path, TRACE], untraceableMessage);
+  const problem = selectors === undefined ? undefined : traceError(selectors);
+  if (problem) issues.error([...path, TRACE], `${TRACE} is ${quoteInput(selectors ?? "")}, but ${problem}`);
   if (directory !== undefined && !directory.startsWith("/"))
     issues.error(
       [...path, TRACE_DIRECTORY],
@@ -179,12 +179,12 @@ function checkFenceDevice(issues: Issues, path: Path, params: Values, nodes: rea
     if (name === "pcmk_host_list") checkHosts(issues, [...path, name], name, splitList(value), nodes);
     if (name === "pcmk_host_map") checkHostMap(issues, [...path, name], name, value, nodes);
     if (name === "pcmk_delay_base") checkDelay(issues, [...path, name], name, value, nodes);
-    if (name === "pcmk_host_argument") checkArgument(issues, [...path, name], value);
+    if (name === "pcmk_host_argument") checkHostArgument(issues, [...path, name], value);
   }
 }
 
 /** The value becomes the name in a `NAME=VALUE` line on the fence agent's standard input. */
-function checkArgument(issues: Issues, path: Path, value: string): void {
+function checkHostArgument(issues: Issues, path: Path, value: string): void {
   if (/^[A-Za-z_][A-Za-z0-9_-]*$/.test(value)) return;
   issues.error(path, `pcmk_host_argument is ${quoteInput(value)}, but must be the name of a parameter, or none`);
 }
@@ -207,9 +207,9 @@ function checkHosts(
 /** Validates a list of `NODE:PORT` entries, separated by `;` or spaces. */
 function checkHostMap(issues: Issues, path: Path, param: string, text: string, nodes: readonly string[]): boolean {
   const entries = text.split(/[;\s]+/).filter((entry) => entry !== "");
-  const invalid = entries.find((entry) => !/^[^:]+:.+$/.test(entry));
-  if (invalid !== undefined) {
-    issues.error(path, `${param} has ${quoteInput(invalid)}, but must be NODE:NAME;NODE:NAME...`);
+  const invalidEntry = entries.find((entry) => !/^[^:]+:.+$/.test(entry));
+  if (invalidEntry !== undefined) {
+    issues.error(path, `${param} has ${quoteInput(invalidEntry)}, but must be NODE:NAME;NODE:NAME...`);
     return false;
   }
   checkHosts(
@@ -226,9 +226,9 @@ function checkHostMap(issues: Issues, path: Path, param: string, text: string, n
 function checkDelay(issues: Issues, path: Path, param: string, text: string, nodes: readonly string[]): void {
   if (text.includes(":") && !checkHostMap(issues, path, param, text, nodes)) return;
   const entries = text.includes(":") ? text.split(/[;\s]+/).filter((entry) => entry !== "") : [text];
-  const invalid = entries.find((entry) => parseDuration(entry.slice(entry.indexOf(":") + 1)) === undefined);
-  if (invalid !== undefined)
-    issues.error(path, `${param} is ${quoteInput(invalid)}, but must be a duration, such as 5s`);
+  const invalidEntry = entries.find((entry) => parseDuration(entry.slice(entry.indexOf(":") + 1)) === undefined);
+  if (invalidEntry !== undefined)
+    issues.error(path, `${param} is ${quoteInput(invalidEntry)}, but must be a duration, such as 5s`);
 }
 
 // ---- operations ----
@@ -248,12 +248,12 @@ function checkOperations(issues: Issues, path: Path, operations: readonly Operat
 
 /** As in the cluster YAML document, the path has an index only if several operations have the same name. */
 function operationPaths(path: Path, operations: readonly OperationConfig[]): Path[] {
-  const counted = new Map<string, number>();
+  const countsByName = new Map<string, number>();
   return operations.map(({ name }) => {
-    const number = counted.get(name) ?? 0;
-    counted.set(name, number + 1);
-    const alone = operations.filter((other) => other.name === name).length === 1;
-    return [...path, "op", name, ...(alone ? [] : [String(number)])];
+    const position = countsByName.get(name) ?? 0;
+    countsByName.set(name, position + 1);
+    const isOnlyOne = operations.filter((other) => other.name === name).length === 1;
+    return [...path, "op", name, ...(isOnlyOne ? [] : [String(position)])];
   });
 }
 

@@ -39,8 +39,8 @@ function checkCondition(issues: Issues, path: Path, condition: Condition): void 
     case "attribute": {
       const { attribute, operation, value } = condition;
       checkText(issues, path, "attribute", attribute);
-      const compares = operation !== "defined" && operation !== "not_defined";
-      if (compares && value === undefined)
+      const isComparison = operation !== "defined" && operation !== "not_defined";
+      if (isComparison && value === undefined)
         issues.error(path, `${quoteInput(attribute)} ${operation} needs a value to compare with`);
       break;
     }
@@ -61,12 +61,12 @@ function checkDateFields(
   path: Path,
   fields: Values,
   known: readonly string[],
-  form: RegExp,
-  example: string,
+  pattern: RegExp,
+  expected: string,
 ): void {
   for (const [name, text] of Object.entries(fields)) {
     if (!known.includes(name)) issues.warning(path, `the date field ${quoteInput(name)} has no effect`);
-    else if (!form.test(text.trim())) issues.error(path, `${name} is ${quoteInput(text)}, but must be ${example}`);
+    else if (!pattern.test(text.trim())) issues.error(path, `${name} is ${quoteInput(text)}, but must be ${expected}`);
   }
 }
 
@@ -84,12 +84,12 @@ function checkDate(issues: Issues, path: Path, { operation, start, end, duration
     /^(?=.)\d{0,4}( ?- ?\d{0,4})?$/,
     "a number or a range, such as 9-16",
   );
-  const missing = {
+  const missingField = {
     gt: start === undefined && "start",
     lt: end === undefined && "end",
     in_range: start === undefined && end === undefined && "start",
     date_spec: spec === undefined && "date_spec",
   }[operation];
-  if (missing) issues.error(path, `date ${operation} needs ${missing}`);
+  if (missingField) issues.error(path, `date ${operation} needs ${missingField}`);
   if (duration && start === undefined) issues.error(path, "a duration needs a start");
 }

@@ -29,19 +29,19 @@ function checkPair(
 }
 
 function checkSets(issues: Issues, path: Path, sets: readonly ResourceSet[], expansions: IdExpansions): void {
-  const before: ResourceId[] = [];
+  const earlierMembers: ResourceId[] = [];
   for (const [index, { members }] of sets.entries()) {
     for (const [position, member] of members.entries()) {
-      const overlapping = before.find((other) => expansions.overlap(other, member));
+      const overlapping = earlierMembers.find((other) => expansions.overlap(other, member));
       const itemPath = [...path, "sets", String(index), String(position)];
       if (overlapping !== undefined) issues.warning(itemPath, noEffectMessage(member, overlapping));
-      before.push(member);
+      earlierMembers.push(member);
     }
   }
 }
 
-function noEffectMessage(one: ResourceId, other: ResourceId): string {
-  const pair = one === other ? `${one} with itself` : `${one} with ${other} (one contains the other)`;
+function noEffectMessage(first: ResourceId, second: ResourceId): string {
+  const pair = first === second ? `${first} with itself` : `${first} with ${second} (one contains the other)`;
   return `a colocation of ${pair} has no effect`;
 }
 
@@ -51,8 +51,8 @@ class IdExpansions {
 
   constructor(configuration: Configuration) {
     for (const resource of allResources(configuration)) {
-      const inside = allResources({ ...configuration, resources: [resource] });
-      this.parts.set(resource.id, new Set(inside.map(({ id }) => id)));
+      const descendants = allResources({ ...configuration, resources: [resource] });
+      this.parts.set(resource.id, new Set(descendants.map(({ id }) => id)));
     }
     const primitives = allResources(configuration).filter((resource) => resource.kind === "primitive");
     for (const { id } of configuration.templates ?? []) {
@@ -63,11 +63,11 @@ class IdExpansions {
       if (!this.parts.has(id)) this.parts.set(id, new Set(members));
   }
 
-  overlap(one: ResourceId, other: ResourceId): boolean {
-    return this.contains(one, other) || this.contains(other, one);
+  overlap(first: ResourceId, second: ResourceId): boolean {
+    return this.contains(first, second) || this.contains(second, first);
   }
 
-  private contains(whole: ResourceId, part: ResourceId): boolean {
-    return whole === part || (this.parts.get(whole)?.has(part) ?? false);
+  private contains(outer: ResourceId, inner: ResourceId): boolean {
+    return outer === inner || (this.parts.get(outer)?.has(inner) ?? false);
   }
 }

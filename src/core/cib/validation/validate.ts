@@ -38,8 +38,8 @@ export interface ValidationContext {
 }
 
 export function validateConfiguration(configuration: Configuration, context: ValidationContext): readonly Issue[] {
-  const exceeded = limitIssues(configuration, context.nodes.length);
-  if (exceeded.length > 0) return exceeded;
+  const exceededLimits = limitIssues(configuration, context.nodes.length);
+  if (exceededLimits.length > 0) return exceededLimits;
   const issues = new Issues();
   const known = knownNames(configuration, context.nodes);
   checkProperties(issues, configuration);
@@ -72,13 +72,13 @@ export function validateChange(
 ): readonly Issue[] {
   const issues = validateConfiguration(after, context);
   if (!issues.some(isError)) return issues;
-  const known = new Map<string, number>();
+  const existingErrorCounts = new Map<string, number>();
   for (const key of validateConfiguration(before, beforeContext).filter(isError).map(issueKey))
-    known.set(key, (known.get(key) ?? 0) + 1);
+    existingErrorCounts.set(key, (existingErrorCounts.get(key) ?? 0) + 1);
   return issues.map((issue) => {
-    const count = known.get(issueKey(issue));
+    const count = existingErrorCounts.get(issueKey(issue));
     if (!count) return issue;
-    known.set(issueKey(issue), count - 1);
+    existingErrorCounts.set(issueKey(issue), count - 1);
     return { ...issue, severity: "warning" };
   });
 }
@@ -113,12 +113,12 @@ function checkProperties(issues: Issues, { properties, propertySets }: Configura
 
 function checkDefaults(issues: Issues, configuration: Configuration): void {
   const { rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = configuration;
-  const defaultable = OPERATION_OPTIONS.filter(({ name }) => name !== "role");
+  const allowedOptions = OPERATION_OPTIONS.filter(({ name }) => name !== "role");
   checkValuesOrSets(issues, ["rsc_defaults"], rscDefaults, rscDefaultSets, (path, values) =>
     checkOptions(issues, path, "resource-meta", RESOURCE_META, values),
   );
   checkValuesOrSets(issues, ["op_defaults"], opDefaults, opDefaultSets, (path, values) => {
-    checkOptions(issues, path, "operation", defaultable, values);
+    checkOptions(issues, path, "operation", allowedOptions, values);
     for (const name of ["enabled", "OCF_CHECK_LEVEL"].filter((each) => Object.hasOwn(values, each)))
       issues.warning([...path, name], `${name} has no effect in op_defaults: set it on the operation`);
   });
@@ -143,7 +143,7 @@ function checkNodes(issues: Issues, { nodes }: Configuration, names: readonly No
 /** Resources, templates, tags, constraints, alerts and roles share one id namespace, as in the CIB. */
 function checkDuplicateIds(issues: Issues, configuration: Configuration): void {
   const seen = new Set<string>();
-  const all: (readonly [string, Path])[] = [
+  const idsWithPaths: (readonly [string, Path])[] = [
     ...resourcesWithPaths(configuration).map(({ resource, path }) => [resource.id, path] as const),
     ...(configuration.templates ?? []).map(({ id }) => [id, ["templates", id]] as const),
     ...(configuration.tags ?? []).map(({ id }) => [id, ["tags", id]] as const),
@@ -151,7 +151,7 @@ function checkDuplicateIds(issues: Issues, configuration: Configuration): void {
     ...(configuration.alerts ?? []).map(({ id }) => [id, ["alerts", id]] as const),
     ...(configuration.aclRoles ?? []).map(({ id }) => [id, ["acl_roles", id]] as const),
   ];
-  for (const [id, path] of all) {
+  for (const [id, path] of idsWithPaths) {
     if (seen.has(id)) issues.keyError(path, `the id ${id} is used twice`);
     seen.add(id);
   }
@@ -160,8 +160,8 @@ function checkDuplicateIds(issues: Issues, configuration: Configuration): void {
 /** With fencing enabled and no device, the resources of a lost node are never recovered automatically. */
 function warnOfMissingFencing(issues: Issues, configuration: Configuration): void {
   const { properties, propertySets = [] } = configuration;
-  const all = Object.assign({}, properties, ...[...propertySets].reverse().map(({ values }) => values));
-  if (!readOption(CLUSTER_PROPERTIES, all, "stonith-enabled")) return;
+  const mergedProperties = Object.assign({}, properties, ...[...propertySets].reverse().map(({ values }) => values));
+  if (!readOption(CLUSTER_PROPERTIES, mergedProperties, "stonith-enabled")) return;
   const resources = allResources(configuration);
   if (resources.length === 0) return;
   if (resources.some((each) => each.kind === "primitive" && each.agent.class === "stonith")) return;

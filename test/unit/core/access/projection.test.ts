@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { reportProjection } from "../../../../src/cli/crm/report/redaction.js";
 import { renderMetrics } from "../../../../src/cli/metrics/metrics.js";
-import { PUBLIC, project } from "../../../../src/core/access/projection.js";
+import { PUBLIC_PROJECTION, projectResponse } from "../../../../src/core/access/projection.js";
 import { RefusalBudget } from "../../../../src/core/access/refusal-budget.js";
 import { maskExitReason } from "../../../../src/core/access/secret-masking.js";
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
@@ -55,10 +55,10 @@ const revision = {
 const state = { ...plain, ...values, revision, activity: "start failed (LEAK)" };
 
 test("public readers and reports get no value or field that is not on an allow-list", () => {
-  for (const projection of [PUBLIC, reportProjection([revision], ["lb1"])]) {
+  for (const projection of [PUBLIC_PROJECTION, reportProjection([revision], ["lb1"])]) {
     const text = JSON.stringify([
-      project({ kind: "state", state }, projection),
-      project({ kind: "history", revisions: [revision] }, projection),
+      projectResponse({ kind: "state", state }, projection),
+      projectResponse({ kind: "history", revisions: [revision] }, projection),
     ]);
     assert.doesNotMatch(text, /LEAK/);
     assert.match(text, /"rack":"r1".*"pcmk_host_list":"lb1"/);
@@ -67,7 +67,7 @@ test("public readers and reports get no value or field that is not on an allow-l
 
 test("the public view gives the same metrics as the full state", async () => {
   for (const full of [clusterState(), FAILING_CLUSTER]) {
-    const seen = project({ kind: "state", state: full }, PUBLIC);
+    const seen = projectResponse({ kind: "state", state: full }, PUBLIC_PROJECTION);
     assert.ok(seen.kind === "state");
     assert.equal(
       await renderMetrics(buildStatusModel(seen.state, NOW)),
