@@ -241,14 +241,14 @@ function handleMessageToDc(context: StepContext, from: NodeName, message: Messag
   }
 }
 
-export function handleAcknowledgement(context: StepContext, from: NodeName, number: number, error: string): void {
+export function handleAcknowledgement(context: StepContext, from: NodeName, sequence: number, error: string): void {
   if (error.includes(WRITE_IN_DOUBT)) markWriteInDoubt(context, from);
-  const done = recordAcknowledgement(context, from, number, error);
-  if (done) onAllAcknowledged(context, done.then, done.error);
+  const completed = recordAcknowledgement(context, from, sequence, error);
+  if (completed) onAllAcknowledged(context, completed.then, completed.error);
 }
 
-function onAllAcknowledged(context: StepContext, then: Continuation, error: string): void {
-  switch (then.kind) {
+function onAllAcknowledged(context: StepContext, continuation: Continuation, error: string): void {
+  switch (continuation.kind) {
     case "nothing":
       return;
     case "join":
@@ -261,44 +261,44 @@ function onAllAcknowledged(context: StepContext, then: Continuation, error: stri
       fetchJournal(context);
       return;
     case "execute":
-      sendOperations(context, then.calls);
+      sendOperations(context, continuation.calls);
       return;
     case "execute-fence":
-      sendFenceAgentRun(context, then.node, then.correlationId, then.run);
+      sendFenceAgentRun(context, continuation.node, continuation.correlationId, continuation.run);
       return;
     case "reply":
-      replyToClient(context, then.to, { kind: "done", message: then.message });
+      replyToClient(context, continuation.to, { kind: "done", message: continuation.message });
       return;
     case "commit-revision":
-      commitRevision(context, then.to, then.revision, then.message, error);
+      commitRevision(context, continuation.to, continuation.revision, continuation.message, error);
       onRevisionWritten(context);
       return;
     case "joint-written":
-      onJointRevisionWritten(context, then.to, then.revision, then.message, error);
+      onJointRevisionWritten(context, continuation.to, continuation.revision, continuation.message, error);
       syncHistory(context);
       return;
     case "final-written":
-      onFinalRevisionWritten(context, then.to, then.revision, then.message, error);
+      onFinalRevisionWritten(context, continuation.to, continuation.revision, continuation.message, error);
       onRevisionWritten(context);
       return;
     case "rollback-written":
-      onRollbackWritten(context, then.to, then.revision, then.error);
+      onRollbackWritten(context, continuation.to, continuation.revision, continuation.error);
       onRevisionWritten(context);
       return;
     case "recovered":
-      onRecoveryAcknowledged(context, then.to, error);
+      onRecoveryAcknowledged(context, continuation.to, error);
       return;
     case "history-sync":
-      onRevisionTransferred(context, then.to, then.version);
+      onRevisionTransferred(context, continuation.to, continuation.version);
       return;
     case "watchdog-released":
-      completeWatchdogRelease(context, then.node);
+      completeWatchdogRelease(context, continuation.node);
       return;
     case "grant-shutdown":
-      context.send([then.node], { kind: "grant-shutdown", view: context.dc.view.id });
+      context.send([continuation.node], { kind: "grant-shutdown", view: context.dc.view.id });
       return;
     default:
-      assertNever(then);
+      assertNever(continuation);
   }
 }
 

@@ -133,13 +133,13 @@ function isDrained(context: StepContext, node: NodeName): boolean {
 
 /** Marks the node as `left`. The node is allowed to exit once every member has acknowledged that. */
 function grantShutdown(context: StepContext, node: NodeName): void {
-  const known = context.state.status.nodes[node];
+  const currentStatus = context.state.status.nodes[node];
   const granted = Object.values(context.dc.pendingBroadcasts).some(
     ({ then }) => then.kind === "grant-shutdown" && then.node === node,
   );
-  if (granted || !known || known.state === "left") return;
-  const status: NodeStatus = { ...known, state: "left", attributes: {}, operations: {} };
+  if (granted || !currentStatus || currentStatus.state === "left") return;
+  const status: NodeStatus = { ...currentStatus, state: "left", attributes: {}, operations: {} };
   // Clearing the node's history loses the record of its outgoing migrations, so their targets are probed again.
-  const migrations = unconfirmedFromSource(context.state.status.nodes, known).flatMap(reprobeChanges);
+  const migrations = unconfirmedFromSource(context.state.status.nodes, currentStatus).flatMap(reprobeChanges);
   changeStatus(context, [{ kind: "node", node, status }, ...migrations], { kind: "grant-shutdown", node });
 }

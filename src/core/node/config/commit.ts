@@ -63,8 +63,8 @@ export function findWriteObstacle(context: StepContext): string | undefined {
   if (!isQuorate(context.state)) return "this partition has no quorum";
   if (!context.state.membershipConfig.quorum.twoNode) return undefined;
   const { nodes } = context.state.status;
-  const uncertain = sortedKeys(nodes).find((node) => ["lost", "unseen"].includes(nodes[node]?.state ?? ""));
-  return uncertain === undefined ? undefined : `${uncertain} is not confirmed down yet`;
+  const unconfirmedNode = sortedKeys(nodes).find((node) => ["lost", "unseen"].includes(nodes[node]?.state ?? ""));
+  return unconfirmedNode === undefined ? undefined : `${unconfirmedNode} is not confirmed down yet`;
 }
 
 /** Refuses a change that introduces a validation error. `nodes` lists the cluster's nodes after the change. */
@@ -90,7 +90,7 @@ export function validateRevision(
 export function proposeRevision(
   context: StepContext,
   draft: RevisionDraft,
-  then: (revision: Revision) => Continuation,
+  buildContinuation: (revision: Revision) => Continuation,
 ): void {
   const {
     layout: membershipConfig,
@@ -98,33 +98,33 @@ export function proposeRevision(
     requestId,
     secrets: _secrets,
     credentials = context.dc.revision.credentials,
-    ...rest
+    ...content
   } = draft;
   const secrets = selectSecrets(context, draft);
   const { version: parent } = context.dc.revision;
-  const number = Math.max(parent.number, context.dc.lastProposed) + 1;
+  const revisionNumber = Math.max(parent.number, context.dc.lastProposed) + 1;
   const feature = newestFeatureUsed(draft, context.state.settings.features);
   const revision: Revision = {
-    version: { epoch: context.dc.view.id.epoch, number },
+    version: { epoch: context.dc.view.id.epoch, number: revisionNumber },
     parent,
     ...(membershipConfig ? { layout: membershipConfig } : {}),
     ...(layoutBefore ? { layoutBefore } : {}),
     ...(requestId ? { requestId } : {}),
-    ...rest,
+    ...content,
     ...(secrets ? { secrets } : {}),
     ...(credentials ? { credentials } : {}),
     ...(feature ? { featureLevel: feature.level } : {}),
     time: context.now.wall,
   };
-  setConfigDcState(context, { writing: true, writesInDoubt: [], lastProposed: number });
-  replicate(context, memberNames(context.dc.view), { kind: "write-revision", revision }, then(revision));
+  setConfigDcState(context, { writing: true, writesInDoubt: [], lastProposed: revisionNumber });
+  replicate(context, memberNames(context.dc.view), { kind: "write-revision", revision }, buildContinuation(revision));
 }
 
 /** Returns only the secrets that the draft's configuration still references. */
 function selectSecrets(context: StepContext, { configuration, secrets }: RevisionDraft): Revision["secrets"] {
-  const before = context.dc.revision;
-  if (!secrets && configuration === before.configuration) return before.secrets;
-  return referencedSecrets(configuration, secrets ?? before.secrets).secrets;
+  const currentRevision = context.dc.revision;
+  if (!secrets && configuration === currentRevision.configuration) return currentRevision.secrets;
+  return referencedSecrets(configuration, secrets ?? currentRevision.secrets).secrets;
 }
 
 /**
@@ -133,21 +133,21 @@ function selectSecrets(context: StepContext, { configuration, secrets }: Revisio
  */
 export function commitRevision(
   context: StepContext,
-  to: Client | undefined,
+  client: Client | undefined,
   revision: Revision,
   message: string,
   error: string,
 ): void {
   if (error) {
-    rollBackRevision(context, to, revision, error);
+    rollBackRevision(context, client, revision, error);
     return;
   }
   if (!isWitnessUpToDate(context)) {
-    setConfigDcState(context, { awaitingWitnessAck: { to, revision, message } });
+    setConfigDcState(context, { awaitingWitnessAck: { to: client, revision, message } });
     return;
   }
   activateRevision(context, revision);
-  replyToClient(context, to, { kind: "done", message });
+  replyToClient(context, client, { kind: "done", message });
 }
 
 /** Commits the revision that was waiting for the witness, if the witness has stored it. Returns true if so. */
@@ -160,13 +160,18 @@ export function commitIfWitnessStored(context: StepContext): boolean {
 }
 
 /** Writes a revision that undoes `failed`. The client gets its reply only after that write. */
-export function rollBackRevision(context: StepContext, to: Client | undefined, failed: Revision, error: string): void {
-  const number = failed.version.number + 1;
+export function rollBackRevision(
+  context: StepContext,
+  client: Client | undefined,
+  failed: Revision,
+  error: string,
+): void {
+  const revisionNumber = failed.version.number + 1;
   const { requestId: _, ...current } = context.dc.revision;
   const revision: Revision = {
     ...current,
     revertsParent: true,
-    version: { epoch: failed.version.epoch, number },
+    version: { epoch: failed.version.epoch, number: revisionNumber },
     parent: failed.version,
     author: "quorated",
     time: context.now.wall,
@@ -179,16 +184,21 @@ export function rollBackRevision(context: StepContext, to: Client | undefined, f
       ),
     ),
   };
-  setConfigDcState(context, { lastProposed: number });
+  setConfigDcState(context, { lastProposed: revisionNumber });
   const members = memberNames(context.dc.view);
-  const then: Continuation = { kind: "rollback-written", ...(to ? { to } : {}), revision, error };
-  replicate(context, members, { kind: "write-revision", revision }, then);
+  const buildContinuation: Continuation = {
+    kind: "rollback-written",
+    ...(client ? { to: client } : {}),
+    revision,
+    error,
+  };
+  replicate(context, members, { kind: "write-revision", revision }, buildContinuation);
 }
 
 /** Replies once every member has stored the rollback revision, or has failed to. `error` caused the rollback. */
 export function onRollbackWritten(
   context: StepContext,
-  to: Client | undefined,
+  client: Client | undefined,
   revision: Revision,
   error: string,
 ): void {
@@ -196,7 +206,7 @@ export function onRollbackWritten(
   const refusal: Refusal = isRevertFinal(context, revision)
     ? { code: "failed", message: `the configuration was not changed: ${error}` }
     : { code: "outcome-unknown", message: `${error}; the change was reverted, but not on every disk` };
-  replyToClient(context, to, { kind: "refused", ...refusal });
+  replyToClient(context, client, { kind: "refused", ...refusal });
 }
 
 /**
@@ -218,12 +228,12 @@ function isRevertFinal(context: StepContext, { version, parent = version }: Revi
  * returns. A view that has not written a revision yet therefore writes an unchanged one, like the no-op entry of a new
  * Raft leader.
  */
-export function confirmCurrentRevision(context: StepContext, to: Client, message: string): Refusal | undefined {
+export function confirmCurrentRevision(context: StepContext, client: Client, message: string): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `cannot confirm the current configuration: ${obstacle}` };
   const { version, configuration, layout: membershipConfig, layoutBefore } = context.dc.revision;
   if ((version.epoch === context.dc.view.id.epoch || hasAllNodes(context)) && isDurable(context)) {
-    changeStatus(context, [], { kind: "reply", to, message });
+    changeStatus(context, [], { kind: "reply", to: client, message });
     return undefined;
   }
   const draft = {
@@ -236,7 +246,7 @@ export function confirmCurrentRevision(context: StepContext, to: Client, message
     layout: membershipConfig,
     layoutBefore,
   };
-  proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", to, revision, message }));
+  proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", to: client, revision, message }));
   return undefined;
 }
 

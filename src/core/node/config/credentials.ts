@@ -20,7 +20,7 @@ import { findWriteObstacle, proposeRevision, type RevisionDraft } from "./commit
 import { advanceRotation, type CredentialUpdate, offlineParticipants } from "./key-rotation.js";
 import { changeMembership } from "./reconfiguration.js";
 
-type Change<Kind> = Extract<CredentialChange, { kind: Kind }>;
+type CredentialChangeOf<Kind> = Extract<CredentialChange, { kind: Kind }>;
 
 export function changeCredentials(
   context: StepContext,
@@ -29,7 +29,7 @@ export function changeCredentials(
 ): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `cannot change or use keys and join tokens: ${obstacle}` };
-  const credentials = applyChange(context, queued.author, change);
+  const credentials = applyCredentialChange(context, queued.author, change);
   if ("code" in credentials) return credentials;
   if (change.kind === "redeem-token") {
     const admission = admitNode(currentMembershipConfig(context.state), change);
@@ -43,13 +43,13 @@ export function changeCredentials(
       );
     }
   }
-  const to = { node: queued.from, id: queued.id };
+  const client = { node: queued.from, id: queued.id };
   const draft = { ...buildDraft(context, queued.author, comment, credentials), requestId: queued.request.attempt?.id };
-  proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", to, revision, message: "" }));
+  proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", to: client, revision, message: "" }));
   return undefined;
 }
 
-function applyChange(context: StepContext, author: string, change: CredentialChange): Credentials | Refusal {
+function applyCredentialChange(context: StepContext, author: string, change: CredentialChange): Credentials | Refusal {
   const stored = credentialsOf(context.dc.revision);
   const credentials = { ...stored, tokens: unexpiredTokens(stored.tokens, context.now.wall) };
   switch (change.kind) {
@@ -66,9 +66,9 @@ function applyChange(context: StepContext, author: string, change: CredentialCha
 
 function createToken(
   credentials: Credentials,
-  change: Change<"create-token">,
+  change: CredentialChangeOf<"create-token">,
   author: string,
-  now: number,
+  wallNowMs: number,
 ): Credentials | Refusal {
   const { id, secret, ttlMs, maxUses } = change;
   const { tokens } = credentials;
@@ -83,11 +83,20 @@ function createToken(
   if (tokens.length >= MAX_TOKENS) {
     return invalid(`there are already ${MAX_TOKENS} join tokens: revoke one with \`crm cluster token revoke ID\``);
   }
-  const token = { id, secret, author, created: now, expires: now + ttlMs, maxUses, usedBy: [], pending: [] };
+  const token = {
+    id,
+    secret,
+    author,
+    created: wallNowMs,
+    expires: wallNowMs + ttlMs,
+    maxUses,
+    usedBy: [],
+    pending: [],
+  };
   return { ...credentials, tokens: [...tokens, token] };
 }
 
-function revokeToken(credentials: Credentials, { id }: Change<"revoke-token">): Credentials | Refusal {
+function revokeToken(credentials: Credentials, { id }: CredentialChangeOf<"revoke-token">): Credentials | Refusal {
   if (id === undefined) return { ...credentials, tokens: [] };
   const tokens = credentials.tokens.filter((token) => token.id !== id);
   if (tokens.length < credentials.tokens.length) return { ...credentials, tokens };
@@ -97,7 +106,7 @@ function revokeToken(credentials: Credentials, { id }: Change<"revoke-token">): 
 function redeemToken(
   context: StepContext,
   credentials: Credentials,
-  { id, node }: Change<"redeem-token">,
+  { id, node }: CredentialChangeOf<"redeem-token">,
 ): Credentials | Refusal {
   const denied = (reason: string): Refusal => ({
     code: "not-permitted",
@@ -113,14 +122,14 @@ function redeemToken(
   if (token.usedBy.includes(node) || token.usedBy.length >= token.maxUses) {
     return denied(`has already been used by ${token.usedBy.join(", ")}`);
   }
-  const used = { ...token, usedBy: [...token.usedBy, node], pending: [...token.pending, node] };
-  return { ...credentials, tokens: credentials.tokens.map((each) => (each === token ? used : each)) };
+  const redeemed = { ...token, usedBy: [...token.usedBy, node], pending: [...token.pending, node] };
+  return { ...credentials, tokens: credentials.tokens.map((each) => (each === token ? redeemed : each)) };
 }
 
 function requestRotation(
   context: StepContext,
   credentials: Credentials,
-  { excludeOffline }: Change<"rotate-key">,
+  { excludeOffline }: CredentialChangeOf<"rotate-key">,
 ): Credentials | Refusal {
   const offline = offlineParticipants(context.state);
   if (offline.length === 0 || excludeOffline) return { ...withRotationRequested(credentials), excluded: offline };

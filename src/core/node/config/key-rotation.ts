@@ -79,15 +79,25 @@ export function advanceRotation(context: StepContext, credentials: Credentials):
   const { current, next, previous, retired } = keys;
   if (next) {
     if (!updateWitness(context, credentials, "stage", next)) return undefined;
-    return buildPhase(2, "new key activated", credentials, { current: next, previous: current, retired });
+    return buildRotationUpdate(2, "new key activated", credentials, { current: next, previous: current, retired });
   }
   if (!previous) return stageNewKey(context, credentials);
   if (!updateWitness(context, credentials, "commit", current)) return undefined;
   const excluded = credentials.rotationRequested ? credentials.excluded : [];
-  return buildPhase(3, "old key retired", { ...credentials, excluded }, { current, retired: [...retired, previous] });
+  return buildRotationUpdate(
+    3,
+    "old key retired",
+    { ...credentials, excluded },
+    { current, retired: [...retired, previous] },
+  );
 }
 
-function buildPhase(step: number, description: string, credentials: Credentials, keys: ClusterKeys): CredentialUpdate {
+function buildRotationUpdate(
+  step: number,
+  description: string,
+  credentials: Credentials,
+  keys: ClusterKeys,
+): CredentialUpdate {
   return {
     cause: cause("key-rotation", [step], `key rotation, step ${step} of 3: ${description}`),
     credentials: { ...credentials, keys },
@@ -109,11 +119,11 @@ function stageNewKey(context: StepContext, credentials: Credentials): Credential
   }
   if (!generated?.key) return undefined;
   setConfigState(context, { keys: { ring } });
-  const old = knownKeys(credentials.keys).filter((key) => key !== ring.current);
+  const oldKeys = knownKeys(credentials.keys).filter((key) => key !== ring.current);
   // The first key is always kept: a read-only key file, or configuration management, may still have it.
-  const retired = old.filter((_, index) => index === 0 || index > old.length - MAX_RETIRED_KEYS);
+  const retired = oldKeys.filter((_, index) => index === 0 || index > oldKeys.length - MAX_RETIRED_KEYS);
   const keys = { current: ring.current, next: generated.key, retired };
-  return buildPhase(1, "new key staged", { ...credentials, rotationRequested: false }, keys);
+  return buildRotationUpdate(1, "new key staged", { ...credentials, rotationRequested: false }, keys);
 }
 
 export function onKeyGenerated(context: StepContext, key: ClusterKey): void {
@@ -130,9 +140,9 @@ function updateWitness(
   const { witness } = currentMembershipConfig(context.state).quorum;
   if (!witness || excluded.includes(WITNESS)) return true;
   const update = { witness, action, key };
-  const last = context.state.keys.witness;
-  const isRetryDue = last?.retryAt !== undefined && last.retryAt <= context.now.mono;
-  if (last && deepEqual(last.update, update) && !isRetryDue) return last.stored;
+  const lastUpdate = context.state.keys.witness;
+  const isRetryDue = lastUpdate?.retryAt !== undefined && lastUpdate.retryAt <= context.now.mono;
+  if (lastUpdate && deepEqual(lastUpdate.update, update) && !isRetryDue) return lastUpdate.stored;
   const correlationId = context.allocateCorrelationId();
   setConfigState(context, { keys: { ...context.state.keys, witness: { update, correlationId, stored: false } } });
   context.emit({ kind: "update-witness-key", correlationId, update });

@@ -94,20 +94,20 @@ export function changeMembership(
   request: Extract<Request, { kind: "change-membership" }>,
   credentials?: Credentials,
 ): Refusal | undefined {
-  const before = currentMembershipConfig(context.state);
+  const oldConfig = currentMembershipConfig(context.state);
   const unfinished = context.dc.revision.layoutBefore && "an earlier change of nodes or votes is still in progress";
   if (unfinished) return { code: "try-again", message: `${unfinished}: try again` };
-  const edited = applyMembershipEdits(before, request.edits);
+  const edited = applyMembershipEdits(oldConfig, request.edits);
   if (edited.kind === "refused") return { code: edited.code, message: edited.message };
 
   const removed = removedNodes(request.edits);
-  const unsafe = findRemovalObstacle(context, removed, request.force);
-  if (unsafe) return { code: "unsafe", message: unsafe };
+  const removalObstacle = findRemovalObstacle(context, removed, request.force);
+  if (removalObstacle) return { code: "unsafe", message: removalObstacle };
   const { configuration } = context.dc.revision;
   const members = memberNames(context.dc.view);
   const target = adaptMembership(edited.config, members, false)?.config ?? edited.config;
-  const to: Client = { node: queued.from, id: queued.id };
-  if (deepEqual(before, target)) return confirmCurrentRevision(context, to, "no change needed");
+  const client: Client = { node: queued.from, id: queued.id };
+  if (deepEqual(oldConfig, target)) return confirmCurrentRevision(context, client, "no change needed");
   const obstacle =
     checkQuorumForChange(context, target, request.force) ??
     validateRevision(context, removed.reduce(withoutNode, configuration), sortedKeys(target.nodes));
@@ -121,7 +121,7 @@ export function changeMembership(
     target,
     credentials: removed.length > 0 ? withRotationRequested(credentialsOf(context.dc.revision)) : credentials,
     message: [...edited.notes, ...describeDroppedReferences(configuration, removed)].join("; "),
-    to,
+    to: client,
     skipJoint: !isQuorate(context.state),
   });
   return undefined;
@@ -138,9 +138,9 @@ function findRemovalObstacle(context: StepContext, removed: readonly NodeName[],
     if (!force && !isKnownDown(context, node)) {
       return `${node} may still be running: fence it (crm node fence ${node}), confirm that it is down (crm node clearstate ${node}), or use crm --force`;
     }
-    const mentions = nodeReferences(configuration, node);
-    if (!force && mentions.length > 0) {
-      return `${node} is still referenced by ${mentions.join(", ")}: delete these first, or use crm --force to remove them too`;
+    const references = nodeReferences(configuration, node);
+    if (!force && references.length > 0) {
+      return `${node} is still referenced by ${references.join(", ")}: delete these first, or use crm --force to remove them too`;
     }
   }
   return undefined;
@@ -188,11 +188,11 @@ function checkQuorumForChange(context: StepContext, target: MembershipConfig, fo
     return { code: "no-quorum", message: `cannot change nodes or votes: ${obstacle}` };
   }
   if (obstacle) return requireOthersDown(context);
-  const before = currentMembershipConfig(context.state);
-  const replaced = replacesWitness(before, target);
-  const result = evaluateViewQuorum(context, target, replaced ? before : undefined);
+  const oldConfig = currentMembershipConfig(context.state);
+  const isWitnessReplaced = replacesWitness(oldConfig, target);
+  const result = evaluateViewQuorum(context, target, isWitnessReplaced ? oldConfig : undefined);
   if (result.quorate) return undefined;
-  const reason = `${result.note}${replaced ? "; the witness has no votes while it is being replaced" : ""}`;
+  const reason = `${result.note}${isWitnessReplaced ? "; the witness has no votes while it is being replaced" : ""}`;
   const message = `the online nodes would have no quorum after this change (${reason}): start the other nodes first`;
   return { code: "unsafe", message };
 }
@@ -236,16 +236,16 @@ interface MembershipChange {
 
 function beginChange(
   context: StepContext,
-  { requestId, author, comment, configuration, target, credentials, message, to, skipJoint }: MembershipChange,
+  { requestId, author, comment, configuration, target, credentials, message, to: client, skipJoint }: MembershipChange,
 ): void {
-  const before = currentMembershipConfig(context.state);
-  const reply = { ...(to ? { to } : {}), message };
-  if (skipJoint || haveSameQuorums(before, target)) {
+  const oldConfig = currentMembershipConfig(context.state);
+  const reply = { ...(client ? { to: client } : {}), message };
+  if (skipJoint || haveSameQuorums(oldConfig, target)) {
     const draft = {
       requestId,
       author,
       comment,
-      configuration: withoutRemovedNodes(configuration, before, target),
+      configuration: withoutRemovedNodes(configuration, oldConfig, target),
       layout: target,
       credentials,
     };
@@ -258,7 +258,7 @@ function beginChange(
     comment: JOINT_COMMENT_PREFIX + comment,
     configuration,
     layout: target,
-    layoutBefore: before,
+    layoutBefore: oldConfig,
     credentials,
   };
   proposeRevision(context, draft, (revision) => ({ kind: "joint-written", ...reply, revision }));
@@ -269,36 +269,36 @@ function beginChange(
  */
 function withoutRemovedNodes(
   configuration: Configuration,
-  before: MembershipConfig | undefined,
-  after: MembershipConfig | undefined,
+  oldConfig: MembershipConfig | undefined,
+  newConfig: MembershipConfig | undefined,
 ): Configuration {
-  return sortedKeys(before?.nodes ?? {})
-    .filter((node) => !after?.nodes[node])
+  return sortedKeys(oldConfig?.nodes ?? {})
+    .filter((node) => !newConfig?.nodes[node])
     .reduce(withoutNode, configuration);
 }
 
 /** Continues after the joint revision was written by every member, or rolls it back if one reported an `error`. */
 export function onJointRevisionWritten(
   context: StepContext,
-  to: Client | undefined,
+  client: Client | undefined,
   revision: Revision,
   message: string,
   error: string,
 ): void {
   if (error) {
     delayNextProposal(context);
-    rollBackRevision(context, to, revision, error);
+    rollBackRevision(context, client, revision, error);
     return;
   }
   activateRevision(context, revision);
-  if (hasQuorum(context)) proposeFinalRevision(context, to, message);
-  else setConfigDcState(context, { pendingReconfiguration: { message, ...(to ? { to } : {}) } });
+  if (hasQuorum(context)) proposeFinalRevision(context, client, message);
+  else setConfigDcState(context, { pendingReconfiguration: { message, ...(client ? { to: client } : {}) } });
 }
 
 /**
  * Proposes the final revision, with the author and comment of the joint one unless another revision came in between.
  */
-function proposeFinalRevision(context: StepContext, to: Client | undefined, message: string): void {
+function proposeFinalRevision(context: StepContext, client: Client | undefined, message: string): void {
   const { author, comment, configuration, layout, layoutBefore } = context.dc.revision;
   const attribution = comment.startsWith(JOINT_COMMENT_PREFIX)
     ? { author, comment: comment.slice(JOINT_COMMENT_PREFIX.length) }
@@ -307,7 +307,12 @@ function proposeFinalRevision(context: StepContext, to: Client | undefined, mess
         comment: traceCause(context, cause("complete-joint", [], "complete a change of nodes or votes")),
       };
   const draft = { ...attribution, configuration: withoutRemovedNodes(configuration, layoutBefore, layout), layout };
-  proposeRevision(context, draft, (revision) => ({ kind: "final-written", ...(to ? { to } : {}), message, revision }));
+  proposeRevision(context, draft, (revision) => ({
+    kind: "final-written",
+    ...(client ? { to: client } : {}),
+    message,
+    revision,
+  }));
 }
 
 /**
@@ -316,7 +321,7 @@ function proposeFinalRevision(context: StepContext, to: Client | undefined, mess
  */
 function cancelRemoval(
   context: StepContext,
-  to: Client | undefined,
+  client: Client | undefined,
   nodes: readonly NodeName[],
   target: MembershipConfig,
 ): void {
@@ -325,35 +330,35 @@ function cancelRemoval(
     context,
     cause("removal-cancelled", [nodes], `removal of ${nodes.join(" ")} cancelled: restarted during the removal`),
   );
-  replyToClient(context, to, { kind: "refused", code: "outcome-unknown", message: comment });
+  replyToClient(context, client, { kind: "refused", code: "outcome-unknown", message: comment });
   beginChange(context, { author: "quorated", comment, configuration, target, message: "", skipJoint: false });
 }
 
 /** Continues after the final revision of a joint change, or a change that needs only one revision, was written. */
 export function onFinalRevisionWritten(
   context: StepContext,
-  to: Client | undefined,
+  client: Client | undefined,
   revision: Revision,
   message: string,
   error: string,
 ): void {
   if (!error && !context.dc.revision.layoutBefore && isQuorate(context.state)) {
     // The witness has seen no joint revision for this change, so it must acknowledge this one like any other.
-    commitRevision(context, to, revision, message, "");
+    commitRevision(context, client, revision, message, "");
     return;
   }
   if (!error) {
     activateRevision(context, revision);
-    replyToClient(context, to, { kind: "done", message });
+    replyToClient(context, client, { kind: "done", message });
     return;
   }
   delayNextProposal(context);
   if (!context.dc.revision.layoutBefore) {
-    rollBackRevision(context, to, revision, error);
+    rollBackRevision(context, client, revision, error);
     return;
   }
   const explanation = "not every member could write the final revision of the change; the cluster will retry";
-  replyToClient(context, to, { kind: "refused", code: "outcome-unknown", message: `${explanation}: ${error}` });
+  replyToClient(context, client, { kind: "refused", code: "outcome-unknown", message: `${explanation}: ${error}` });
   rollBackRevision(context, undefined, revision, error);
 }
 
@@ -374,13 +379,13 @@ export function maintainMembershipConfig(context: StepContext): void {
     const isOnAllDisks = memberNames(view).every((node) => hasOnDisk(context, node, revision.version));
     if (!isOnAllDisks || findWriteObstacle(context) || !hasQuorum(context)) return;
     const restarted = nodesToRemove(revision).flatMap(([node]) => (isKnownDown(context, node) ? [] : [node]));
-    const { to, message } = context.dc.pendingReconfiguration ?? { to: undefined, message: "" };
+    const { to: client, message } = context.dc.pendingReconfiguration ?? { to: undefined, message: "" };
     setConfigDcState(context, { pendingReconfiguration: undefined });
     if (restarted.length > 0) {
-      cancelRemoval(context, to, restarted, revision.layoutBefore);
+      cancelRemoval(context, client, restarted, revision.layoutBefore);
       return;
     }
-    proposeFinalRevision(context, to, message);
+    proposeFinalRevision(context, client, message);
     return;
   }
   const current = currentMembershipConfig(context.state);
@@ -411,8 +416,8 @@ function lastManStandingWindowEnd({ installedAt }: DcState, config: MembershipCo
 
 /** Monotonic time at which a backoff or last_man_standing_window ends; Infinity if none is pending. */
 export function reconfigurationDeadline(dc: DcState, config: MembershipConfig, steppedAt: number): number {
-  const window = config.quorum.lastManStanding ? lastManStandingWindowEnd(dc, config) : 0;
-  const times = [dc.proposalRetryAt, window].filter((time) => time > steppedAt);
+  const windowEnd = config.quorum.lastManStanding ? lastManStandingWindowEnd(dc, config) : 0;
+  const times = [dc.proposalRetryAt, windowEnd].filter((time) => time > steppedAt);
   return Math.min(Number.POSITIVE_INFINITY, ...times);
 }
 
@@ -479,11 +484,11 @@ export function applyMembershipConfig(context: StepContext): boolean {
   const revision = newestRevision(context.state);
   if (revision === context.state.examinedRevision) return false;
   setConfigState(context, { examinedRevision: revision });
-  const before = context.state.membershipConfig;
+  const oldConfig = context.state.membershipConfig;
   const config = effectiveMembershipConfig(context.state);
   if (isRemoved(context, config)) return false;
-  updateNodeList(context, before, config);
-  if (deepEqual(before, config)) return false;
+  updateNodeList(context, oldConfig, config);
+  if (deepEqual(oldConfig, config)) return false;
   setConfigState(context, {
     membershipConfig: config,
     nodeIds: nodeIdsByName(config),

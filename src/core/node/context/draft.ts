@@ -19,14 +19,14 @@ export class StateDraft {
   #dc: Mutable<DcState> | undefined;
 
   constructor(before: NodeState) {
-    this.state = draftOfNode(before);
+    this.state = copyNodeState(before);
   }
 
   get dc(): Mutable<DcState> {
     const { dc } = this.state;
     invariant(dc, "only the DC may write DC state", { node: this.state.settings.self });
     if (this.#dc !== dc) {
-      this.#dc = draftOfDc(dc);
+      this.#dc = copyDcState(dc);
       this.state.dc = this.#dc;
     }
     return this.#dc;
@@ -34,7 +34,7 @@ export class StateDraft {
 
   /** Returns a function that undoes all changes since this call. */
   savepoint(): () => void {
-    const saved = draftOfNode(this.state);
+    const saved = copyNodeState(this.state);
     // The next write must copy the DC's state instead of changing the saved one.
     this.#dc = undefined;
     return () => Object.assign(this.state, saved);
@@ -42,7 +42,7 @@ export class StateDraft {
 }
 
 /** Lists the fields because V8 copies a literal several times faster than a spread, and each heartbeat makes a copy. */
-function draftOfNode(state: NodeState): Mutable<NodeState> {
+function copyNodeState(state: NodeState): Mutable<NodeState> {
   return {
     settings: state.settings,
     membership: state.membership,
@@ -95,7 +95,7 @@ function draftOfNode(state: NodeState): Mutable<NodeState> {
   };
 }
 
-function draftOfDc(state: DcState): Mutable<DcState> {
+function copyDcState(state: DcState): Mutable<DcState> {
   return {
     view: state.view,
     phase: state.phase,

@@ -99,6 +99,7 @@ export type WritePurpose =
   | { readonly kind: "incarnation" }
   /** An epoch reservation. Membership is waiting for the epochs in `awaited`. */
   | { readonly kind: "epoch"; readonly epoch: number; readonly awaited: readonly number[] }
+  /** The mark that the state directory is intact again. `number` is the sequence number of the DC's broadcast. */
   | { readonly kind: "recovered"; readonly view: ViewId; readonly number: number }
   /** A revision broadcast by the DC, which expects an acknowledgement. */
   | { readonly kind: "revision"; readonly view: ViewId; readonly number: number; readonly revision: Revision }

@@ -10,10 +10,10 @@ import type { DcState, NodeState } from "./state.js";
 import type { StepContext } from "./step-context.js";
 
 /** Rejects the fields of other slices even where excess property checks do not apply, as in a spread. */
-type Changes<Slice, State> = Partial<Slice> & { readonly [Field in Exclude<keyof State, keyof Slice>]?: never };
+type SliceChanges<Slice, State> = Partial<Slice> & { readonly [Field in Exclude<keyof State, keyof Slice>]?: never };
 
 export function nodeWriter<Slice extends Partial<NodeState>>() {
-  return (context: StepContext, changes: Changes<Slice, NodeState>): void => {
+  return (context: StepContext, changes: SliceChanges<Slice, NodeState>): void => {
     context.hasChanged = true;
     Object.assign(context[DRAFT].state, changes);
   };
@@ -21,7 +21,7 @@ export function nodeWriter<Slice extends Partial<NodeState>>() {
 
 /** The returned function throws if this node is not the DC. */
 export function dcWriter<Slice extends Partial<DcState>>() {
-  return (context: StepContext, changes: Changes<Slice, DcState>): void => {
+  return (context: StepContext, changes: SliceChanges<Slice, DcState>): void => {
     context.hasChanged = true;
     Object.assign(context[DRAFT].dc, changes);
   };

@@ -31,8 +31,8 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
   const status = context.state.status.nodes[node];
   const key = operationKey(record.resource, record.operation, record.interval);
   const { configuration } = context.dc.revision;
-  const timeout = isFailedOperation(record) ? getFailureTimeout(context, record.resource) : 0;
-  const failures = failureChanges(configuration, node, status, record, timeout, context.now.wall);
+  const failureTimeoutMs = isFailedOperation(record) ? getFailureTimeout(context, record.resource) : 0;
+  const failures = failureChanges(configuration, node, status, record, failureTimeoutMs, context.now.wall);
   // A failed probe has no fail count, so it expires by its own timestamp, which must use the DC's clock.
   const stored =
     isProbe(record) && record.rc !== record.expectedRc ? { ...record, lastRcChange: context.now.wall } : record;
@@ -45,22 +45,22 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
   const level = failed ? "warn" : unexpected ? "info" : "debug";
   context.trace(level, "operation.result", resultFields(node, record), text);
   const outcome = record.outcome === "complete" ? `rc=${record.rc}` : record.outcome;
-  const result = cause(record.operation, [`${record.resource}@${node}`, outcome], text);
-  const { [callKey(node, record.callId, record)]: action, ...calls } = context.dc.calls;
-  journalResult(context, node, record, action !== undefined, unexpected);
-  if (action === undefined) {
+  const resultCause = cause(record.operation, [`${record.resource}@${node}`, outcome], text);
+  const { [callKey(node, record.callId, record)]: actionId, ...calls } = context.dc.calls;
+  journalResult(context, node, record, actionId !== undefined, unexpected);
+  if (actionId === undefined) {
     // The operation is not part of this transition. A stop may have run before an incoming migration arrived.
     if (record.operation === "stop")
       reprobeAndReplicate(context, arrivedDuringStop(context.state.status.nodes, node, record.resource));
     reprobeAndReplicate(context, unconfirmedOnCompletion(context.state.status.nodes, record));
-    const transitionContinues = completeInFlightAction(context, callKey(node, record.callId, record), result);
-    if (unexpected || !transitionContinues) abortTransition(context, result);
+    const transitionContinues = completeInFlightAction(context, callKey(node, record.callId, record), resultCause);
+    if (unexpected || !transitionContinues) abortTransition(context, resultCause);
     return;
   }
   setControllerState(context, { calls });
   if (failed) recordFailureForBackoff(context, node, record);
-  completeAction(context, action, !failed || isProbe(record));
-  if (unexpected) abortTransition(context, result);
+  completeAction(context, actionId, !failed || isProbe(record));
+  if (unexpected) abortTransition(context, resultCause);
 }
 
 /** Returns the resource's failure-timeout; 0 means that failures count until they are cleaned up. */
@@ -78,9 +78,9 @@ function handleNotifyResult(context: StepContext, node: NodeName, record: Operat
     resultFields(node, record),
     `notify ${record.resource} on ${node}: ${describeResult(record)}`,
   );
-  const { [callKey(node, record.callId, record)]: action, ...calls } = context.dc.calls;
-  if (failed) journalResult(context, node, record, action !== undefined, true);
-  if (action === undefined) {
+  const { [callKey(node, record.callId, record)]: actionId, ...calls } = context.dc.calls;
+  if (failed) journalResult(context, node, record, actionId !== undefined, true);
+  if (actionId === undefined) {
     completeInFlightAction(
       context,
       callKey(node, record.callId, record),
@@ -89,7 +89,7 @@ function handleNotifyResult(context: StepContext, node: NodeName, record: Operat
     return;
   }
   setControllerState(context, { calls });
-  completeAction(context, action, true);
+  completeAction(context, actionId, true);
 }
 
 /** Processes the results that arrived during the join phase. */

@@ -47,11 +47,11 @@ export function attributeChangeError(
 
 /** Delays a change. Setting an attribute to its current value cancels the node's delayed change of it. */
 export function dampenChange(context: StepContext, change: AttributeChange, delayMs: number): void {
-  const before = context.state.status.nodes[change.node]?.attributes ?? {};
+  const currentAttributes = context.state.status.nodes[change.node]?.attributes ?? {};
   const dampened = { ...context.dc.dampenedAttributes };
   for (const [name, value] of changedValues(change)) {
     const delayed = dampened[name] ?? { until: context.now.mono + delayMs, values: {} };
-    if (value === before[name]) dropDampenedValue(dampened, change.node, name);
+    if (value === currentAttributes[name]) dropDampenedValue(dampened, change.node, name);
     else dampened[name] = { ...delayed, values: { ...delayed.values, [change.node]: value } };
   }
   setControllerState(context, { dampenedAttributes: dampened });

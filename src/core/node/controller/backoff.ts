@@ -24,10 +24,10 @@ const IMMEDIATE_RETRIES = 2;
 const FIRST_DELAY_MS = 1000;
 const MAX_DELAY_MS = 30_000;
 /** The count is reset if no further failure occurs within this time after the retry was due. */
-const RESET_MS = 60_000;
+const FAILURE_COUNT_RESET_MS = 60_000;
 
 /** 1 s before the first retry, doubling up to 30 s. */
-export function retryDelay(retry: number): Millis {
+export function retryDelayMs(retry: number): Millis {
   return Math.min(MAX_DELAY_MS, FIRST_DELAY_MS * 2 ** (retry - 1));
 }
 
@@ -40,21 +40,23 @@ export function recordFailureForBackoff(context: StepContext, node: NodeName, re
   // A delayed probe would hold up other resources, and a delayed migrate_from would leave this one between two nodes.
   if (isProbe(record) || record.operation === "migrate_from") return;
   // If the first monitor fails, the start or promotion has not worked. Delaying the monitor would only hide that.
-  const monitored = record.expectedRc === OcfRc.promoted ? "promote" : "start";
-  const key = backoffKey(record.interval > 0 ? monitored : record.operation, record.resource, node);
+  const monitoredOperation = record.expectedRc === OcfRc.promoted ? "promote" : "start";
+  const key = backoffKey(record.interval > 0 ? monitoredOperation : record.operation, record.resource, node);
   const { mono } = context.now;
-  const recent = Object.entries(context.dc.backoff.operations).filter(([, { retryAt }]) => mono < retryAt + RESET_MS);
+  const recent = Object.entries(context.dc.backoff.operations).filter(
+    ([, { retryAt }]) => mono < retryAt + FAILURE_COUNT_RESET_MS,
+  );
   const operations = Object.fromEntries(recent);
   const failures = (operations[key]?.failures ?? 0) + 1;
-  const delay = failures > IMMEDIATE_RETRIES ? retryDelay(failures - IMMEDIATE_RETRIES) : 0;
-  operations[key] = { failures, retryAt: mono + delay };
+  const delayMs = failures > IMMEDIATE_RETRIES ? retryDelayMs(failures - IMMEDIATE_RETRIES) : 0;
+  operations[key] = { failures, retryAt: mono + delayMs };
   setControllerState(context, { backoff: { ...context.dc.backoff, operations } });
-  if (delay > 0)
+  if (delayMs > 0)
     context.trace(
       "warn",
       "transition.backoff",
-      { operation: key, failures, delay: formatDuration(delay) },
-      `${key} has failed ${failures} times: backing off for ${formatDuration(delay)}`,
+      { operation: key, failures, delay: formatDuration(delayMs) },
+      `${key} has failed ${failures} times: backing off for ${formatDuration(delayMs)}`,
     );
 }
 
@@ -71,10 +73,10 @@ export function isDelayed({ dc, now }: StepContext, action: Action): boolean {
 export function abortIfOnlyDelayed(context: StepContext, { graph, progress, aborted }: Transition): boolean {
   if (aborted !== undefined || progress.anyRunning) return false;
   const progressed = graph.actions.some(({ kind, id }) => kind !== "pseudo" && progress.stateOf(id) === "done");
-  const actions = graph.actions.map(describeAction).join();
-  if (context.dc.lastInFlightResult === undefined && (!progressed || actions === context.dc.backoff.lastAborted))
+  const graphSignature = graph.actions.map(describeAction).join();
+  if (context.dc.lastInFlightResult === undefined && (!progressed || graphSignature === context.dc.backoff.lastAborted))
     return false;
-  setControllerState(context, { backoff: { ...context.dc.backoff, lastAborted: actions } });
+  setControllerState(context, { backoff: { ...context.dc.backoff, lastAborted: graphSignature } });
   abortTransition(context, cause("only-retries-left", [], "only retries of failed operations remain"));
   return true;
 }

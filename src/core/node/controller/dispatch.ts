@@ -143,7 +143,7 @@ function firstCallId(context: StepContext): number {
   return highest + 1;
 }
 
-function buildPendingRecord(action: ResourceAction, callId: number, now: number): StatusChange {
+function buildPendingRecord(action: ResourceAction, callId: number, wallNowMs: number): StatusChange {
   const { resource, agent, operation, interval, expectedRc, digest } = action;
   const record: OperationRecord = {
     resource,
@@ -155,7 +155,7 @@ function buildPendingRecord(action: ResourceAction, callId: number, now: number)
     rc: 0,
     expectedRc,
     exitReason: "",
-    lastRcChange: now,
+    lastRcChange: wallNowMs,
     execMs: 0,
     queueMs: 0,
     digest,

@@ -14,10 +14,10 @@ export function failureChanges(
   status: NodeStatus | undefined,
   record: OperationRecord,
   failureTimeout: Millis,
-  now: number,
+  wallNowMs: number,
 ): readonly StatusChange[] {
   if (!isFailedOperation(record) || isProbe(record)) return [];
-  const set = countFailure(configuration, status?.attributes ?? {}, record, failureTimeout, now);
+  const set = countFailure(configuration, status?.attributes ?? {}, record, failureTimeout, wallNowMs);
   return [
     { kind: "attributes", node, set, remove: [] },
     { kind: "operation", node, key: lastFailureKey(record.resource), record },

@@ -44,9 +44,9 @@ export function trackInFlightActions(context: StepContext, transition: Transitio
   const running = new Map(
     runningActions(transition).flatMap((each) => (each.kind === "resource" ? [[each.id, each]] : [])),
   );
-  const inFlight = Object.entries(context.dc.calls).flatMap(([call, id]) => {
+  const inFlight = Object.entries(context.dc.calls).flatMap(([key, id]) => {
     const action = running.get(id);
-    return action ? [[call, action] as const] : [];
+    return action ? [[key, action] as const] : [];
   });
   setControllerState(context, {
     calls: {},
@@ -64,19 +64,19 @@ export function adoptInFlightAction(context: StepContext, action: ResourceAction
     dropInFlightActions(context, action);
     return false;
   }
-  const [call] = found;
+  const [key] = found;
   setControllerState(context, {
-    calls: { ...context.dc.calls, [call]: action.id },
-    inFlightActions: withoutCall(context.dc.inFlightActions, call),
+    calls: { ...context.dc.calls, [key]: action.id },
+    inFlightActions: withoutCall(context.dc.inFlightActions, key),
   });
   return true;
 }
 
 /** Stops tracking the resource's in-flight operations on the node: a cancelled operation may never report a result. */
 export function dropInFlightActions(context: StepContext, { node, resource }: ResourceAction): void {
-  const all = Object.entries(context.dc.inFlightActions);
-  const others = all.filter(([, inFlight]) => inFlight.node !== node || inFlight.resource !== resource);
-  if (others.length < all.length) setControllerState(context, { inFlightActions: Object.fromEntries(others) });
+  const entries = Object.entries(context.dc.inFlightActions);
+  const others = entries.filter(([, inFlight]) => inFlight.node !== node || inFlight.resource !== resource);
+  if (others.length < entries.length) setControllerState(context, { inFlightActions: Object.fromEntries(others) });
 }
 
 function isSameAction(a: ResourceAction, b: ResourceAction): boolean {
@@ -90,20 +90,20 @@ function isSameAction(a: ResourceAction, b: ResourceAction): boolean {
 }
 
 /**
- * Handles the result of an in-flight operation. Returns true if the current transition can continue, in which case the
- * scheduler runs again when it ends.
+ * Handles the result of an in-flight operation, identified by its `callKey`. Returns true if the current transition can
+ * continue, in which case the scheduler runs again when it ends.
  */
-export function completeInFlightAction(context: StepContext, call: string, result: Cause): boolean {
+export function completeInFlightAction(context: StepContext, key: string, result: Cause): boolean {
   const { inFlightActions, transition } = context.dc;
-  if (!Object.hasOwn(inFlightActions, call)) return false;
+  if (!Object.hasOwn(inFlightActions, key)) return false;
   setControllerState(context, {
-    inFlightActions: withoutCall(inFlightActions, call),
+    inFlightActions: withoutCall(inFlightActions, key),
     lastInFlightResult: transition && traceCause(context, result),
   });
   return transition !== undefined;
 }
 
-function withoutCall(all: InFlightActions, call: string): InFlightActions {
-  const { [call]: _ended, ...others } = all;
+function withoutCall(actions: InFlightActions, key: string): InFlightActions {
+  const { [key]: _ended, ...others } = actions;
   return others;
 }

@@ -21,10 +21,10 @@ import { setControllerState } from "./writer.js";
 
 /** Requests a revalidation after an attribute change, or an ordinary scheduler run if no transition is active. */
 export function requestRevalidation(context: StepContext, reason: Cause): void {
-  const { transition, rescheduleReason, revalidation: before } = context.dc;
+  const { transition, rescheduleReason, revalidation: pending } = context.dc;
   if (!transition || rescheduleReason !== undefined) abortTransition(context, reason);
-  else if (before)
-    setControllerState(context, { revalidation: { ...before, stale: before.correlationId !== undefined } });
+  else if (pending)
+    setControllerState(context, { revalidation: { ...pending, stale: pending.correlationId !== undefined } });
   else
     setControllerState(context, {
       revalidation: { reason, trigger: lastEntryId(context), correlationId: undefined, stale: false },
@@ -69,9 +69,9 @@ export function handleRevalidationResult(
 }
 
 function abortForRevalidation(context: StepContext, { reason, trigger }: Revalidation): void {
-  const isFirst = context.dc.rescheduleReason === undefined;
+  const isFirstAbort = context.dc.rescheduleReason === undefined;
   abortTransition(context, reason);
-  if (isFirst && trigger) setTransitionTrigger(context, trigger);
+  if (isFirstAbort && trigger) setTransitionTrigger(context, trigger);
 }
 
 /** Replaces an unfinished revalidation with an ordinary scheduler run when the transition ends. */

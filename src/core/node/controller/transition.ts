@@ -35,7 +35,7 @@ import { appendEntry } from "../journal/replication.js";
 import { recordUncommittedMembers } from "../quorum/uncommitted-members.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { abortTransition } from "./abort.js";
-import { abortIfOnlyDelayed, backoffDeadline, retryDelay } from "./backoff.js";
+import { abortIfOnlyDelayed, backoffDeadline, retryDelayMs } from "./backoff.js";
 import { dispatchReadyActions, isDispatchLimitReached } from "./dispatch.js";
 import { abortTimerDeadline, mustWaitFor, trackInFlightActions } from "./in-flight-actions.js";
 import { cancelRevalidation, handleRevalidationResult, startRevalidation } from "./revalidation.js";
@@ -84,9 +84,9 @@ function finishTransition(context: StepContext, transition: Transition): void {
   journalTransitionEnd(context, transition, transition.aborted);
   cancelRevalidation(context);
   trackInFlightActions(context, transition);
-  const acted = transition.graph.actions.some((action) => action.kind !== "pseudo");
+  const hadRealActions = transition.graph.actions.some((action) => action.kind !== "pseudo");
   const completionReason =
-    isComplete(transition) && acted
+    isComplete(transition) && hadRealActions
       ? traceCause(context, cause("transition-complete", [], "previous transition completed"))
       : undefined;
   setControllerState(context, {
@@ -100,7 +100,7 @@ function startSchedulerRun(context: StepContext, reason: string): void {
   setControllerState(context, { rescheduleReason: undefined });
   recordUncommittedMembers(context);
   const input = currentSchedulerInput(context);
-  const waitMs = remainingDeadtime(context, input);
+  const waitMs = remainingDeadtimeMs(context, input);
   if (waitMs > 0) {
     setControllerState(context, { recheckAt: context.now.mono + waitMs });
     return;
@@ -109,7 +109,7 @@ function startSchedulerRun(context: StepContext, reason: string): void {
   setControllerState(context, {
     schedulerRun: { correlationId, reason },
     lastSchedulerInput: input,
-    clockOffset: clockOffset(context),
+    clockOffset: clockOffsetMs(context),
   });
   context.emit({ kind: "run-scheduler", correlationId: correlationId, job: { kind: "decide", input } });
 }
@@ -138,7 +138,7 @@ export function handleSchedulerFailure(context: StepContext, correlationId: numb
   setControllerState(context, {
     schedulerRun: undefined,
     schedulerFailures,
-    recheckAt: context.now.mono + retryDelay(schedulerFailures),
+    recheckAt: context.now.mono + retryDelayMs(schedulerFailures),
   });
   reportSchedulerError(context, error);
 }
@@ -158,9 +158,9 @@ function reportSchedulerError(context: StepContext, error: string | undefined): 
 }
 
 function startTransition(context: StepContext, plan: TransitionPlan, reason: string): boolean {
-  const targets = plan.graph.actions.flatMap((action) => (action.kind === "fence" ? [action.node] : []));
-  driveFencer(context, { kind: "scheduled", targets });
-  setControllerState(context, { recheckAt: context.now.mono + recheckDelay(context, plan) });
+  const fenceTargets = plan.graph.actions.flatMap((action) => (action.kind === "fence" ? [action.node] : []));
+  driveFencer(context, { kind: "scheduled", targets: fenceTargets });
+  setControllerState(context, { recheckAt: context.now.mono + recheckDelayMs(context, plan) });
   logNewWarnings(context, plan);
   if (plan.graph.actions.length === 0) return !clearOneShotRequests(context);
   const transition = beginTransition(context.dc.nextTransitionId, plan.graph);
@@ -171,11 +171,11 @@ function startTransition(context: StepContext, plan: TransitionPlan, reason: str
 }
 
 /** Time until the scheduler runs again without an event; Infinity for never. */
-function recheckDelay({ dc, now }: StepContext, { recheckAt = Number.POSITIVE_INFINITY }: TransitionPlan): Millis {
-  const interval = clusterProperty(dc.revision.configuration, "cluster-recheck-interval") || Number.POSITIVE_INFINITY;
+function recheckDelayMs({ dc, now }: StepContext, { recheckAt = Number.POSITIVE_INFINITY }: TransitionPlan): Millis {
+  const intervalMs = clusterProperty(dc.revision.configuration, "cluster-recheck-interval") || Number.POSITIVE_INFINITY;
   // A time that had already passed when the scheduler ran would make the DC spin.
   const isFuture = recheckAt > (dc.lastSchedulerInput?.now ?? now.wall);
-  return Math.min(interval, isFuture ? Math.max(0, recheckAt - now.wall) : retryDelay(1));
+  return Math.min(intervalMs, isFuture ? Math.max(0, recheckAt - now.wall) : retryDelayMs(1));
 }
 
 function logNewWarnings(context: StepContext, { warnings }: TransitionPlan): void {
@@ -188,11 +188,11 @@ function logNewWarnings(context: StepContext, { warnings }: TransitionPlan): voi
  * Returns the remaining dc-deadtime in ms, or at most 0 if there is no need to wait. After a full cluster start, slow
  * nodes get this long to join before they are fenced and resources that they might be running are started elsewhere.
  */
-function remainingDeadtime(context: StepContext, { configuration, status, quorate, now }: ClusterSnapshot): number {
-  const unseen = Object.values(status.nodes).some((node) => node.state === "unseen");
-  const until = context.state.startedAt + clusterProperty(configuration, "dc-deadtime");
+function remainingDeadtimeMs(context: StepContext, { configuration, status, quorate, now }: ClusterSnapshot): number {
+  const hasUnseenNodes = Object.values(status.nodes).some((node) => node.state === "unseen");
+  const deadtimeEndsAt = context.state.startedAt + clusterProperty(configuration, "dc-deadtime");
   const mayRecover = quorate || clusterOptions(configuration, now)["no-quorum-policy"] === "ignore";
-  return unseen && mayRecover ? until - context.now.mono : 0;
+  return hasUnseenNodes && mayRecover ? deadtimeEndsAt - context.now.mono : 0;
 }
 
 function logTransitionStart(context: StepContext, transition: Transition, plan: TransitionPlan, reason: string): void {
@@ -224,12 +224,13 @@ function logTransitionStart(context: StepContext, transition: Transition, plan: 
 }
 
 /** Changes that do not move the resource, so that only one node is named. */
-const IN_PLACE: readonly Change[] = ["promote", "demote", "reload"];
+const IN_PLACE_CHANGES: readonly Change[] = ["promote", "demote", "reload"];
 
 function formatSummaryLine(line: SummaryLine): string {
   const from = line.from === undefined ? "" : ` from ${line.from}`;
   const to = line.to === undefined ? "" : ` to ${line.to}`;
-  if (IN_PLACE.includes(line.change) && line.to === line.from) return `${line.change} ${line.subject} on ${line.to}`;
+  if (IN_PLACE_CHANGES.includes(line.change) && line.to === line.from)
+    return `${line.change} ${line.subject} on ${line.to}`;
   if (line.change === "start" && line.to !== undefined) return `start ${line.subject} on ${line.to}`;
   if (line.change === "stop" && line.from !== undefined) return `stop ${line.subject} on ${line.from}`;
   return `${line.change} ${line.subject}${from}${to}`;
@@ -257,9 +258,10 @@ export function controllerDeadline(dc: DcState, fencer: FencerState, steppedAt: 
 }
 
 /**
- * Failure timeouts and constraint lifetimes use the wall clock, so the scheduler must run again if the clock is set.
+ * Wall clock minus monotonic clock, in ms. Failure timeouts and constraint lifetimes use the wall clock, so the
+ * scheduler must run again when this offset jumps.
  */
-function clockOffset({ now }: StepContext): number {
+function clockOffsetMs({ now }: StepContext): number {
   return now.wall - now.mono;
 }
 
@@ -267,8 +269,8 @@ function clockOffset({ now }: StepContext): number {
 export function handleControllerTimers(context: StepContext): void {
   const { mono } = context.now;
   if (fencerDeadline(context.state.fencer) <= mono) driveFencer(context, { kind: "time" });
-  if (Math.abs(clockOffset(context) - context.dc.clockOffset) > CLOCK_JUMP_MS) {
-    setControllerState(context, { clockOffset: clockOffset(context) });
+  if (Math.abs(clockOffsetMs(context) - context.dc.clockOffset) > CLOCK_JUMP_MS) {
+    setControllerState(context, { clockOffset: clockOffsetMs(context) });
     abortTransition(context, cause("clock-changed", [], "the DC's system clock changed"));
   }
   if (context.dc.recheckAt <= mono) {

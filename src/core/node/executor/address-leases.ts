@@ -34,8 +34,8 @@ export function usesLeases({ leases }: Pick<NodeState, "leases">): boolean {
 export function updateLeases(context: StepContext): void {
   refreshLeasedResources(context);
   if (!usesLeases(context.state)) return;
-  const until = mayHoldUntil(context);
-  for (const resource of context.state.leases.leased) updateLease(context, resource, until);
+  const holdUntil = mayHoldUntil(context);
+  for (const resource of context.state.leases.leased) updateLease(context, resource, holdUntil);
 }
 
 function refreshLeasedResources(context: StepContext): void {
@@ -76,29 +76,29 @@ function mayHoldUntil(context: StepContext): number {
   return Math.min(membershipLeaseStart(context, view) + leaseMs(context.state.settings.tokenMs), quorateUntil(context));
 }
 
-function updateLease(context: StepContext, resource: ResourceId, until: number): void {
+function updateLease(context: StepContext, resource: ResourceId, holdUntil: number): void {
   const { execution, leases, settings } = context.state;
   const { mono } = context.now;
-  const held = leases.held[resource];
+  const lease = leases.held[resource];
   if (!execution.active[resource]) {
-    if (held || leases.expired.includes(resource)) clearLease(context, resource);
+    if (lease || leases.expired.includes(resource)) clearLease(context, resource);
     return;
   }
-  const seconds = lifetimeUntil(until, mono);
-  if (seconds > 0) {
+  const lifetimeSeconds = lifetimeUntil(holdUntil, mono);
+  if (lifetimeSeconds > 0) {
     if (leases.expired.includes(resource)) restoreAddress(context, resource);
-    else if (!held || mono - held.renewedAt >= settings.tokenMs / RENEWALS_PER_TOKEN)
-      renewLease(context, resource, seconds);
-  } else if (held && held.endsAt <= mono) {
+    else if (!lease || mono - lease.renewedAt >= settings.tokenMs / RENEWALS_PER_TOKEN)
+      renewLease(context, resource, lifetimeSeconds);
+  } else if (lease && lease.endsAt <= mono) {
     expireLease(context, resource);
   }
 }
 
-function renewLease(context: StepContext, resource: ResourceId, seconds: number): void {
+function renewLease(context: StepContext, resource: ResourceId, lifetimeSeconds: number): void {
   const { mono } = context.now;
   const { held } = context.state.leases;
-  setLeaseState(context, { held: { ...held, [resource]: { renewedAt: mono, endsAt: mono + 1000 * seconds } } });
-  context.emit({ kind: "lease", resource, seconds });
+  setLeaseState(context, { held: { ...held, [resource]: { renewedAt: mono, endsAt: mono + 1000 * lifetimeSeconds } } });
+  context.emit({ kind: "lease", resource, seconds: lifetimeSeconds });
 }
 
 /** The kernel should have removed the address already, but a delayed renewal may have added it again. */

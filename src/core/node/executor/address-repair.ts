@@ -27,7 +27,7 @@ import type { Call } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
 const MAX_REPAIRS = 5;
-const WINDOW_MS = 60_000;
+const REPAIR_WINDOW_MS = 60_000;
 
 /** Starts a repair if that is allowed. Otherwise journals the reason and runs the monitor. */
 export function repairAddress(context: StepContext, resource: ResourceId, description: string): void {
@@ -117,7 +117,7 @@ function findRepairBlocker(context: StepContext, resource: ResourceId): Cause | 
     return cause("promoted", [], "the resource is promoted, and a start would not restore that role");
   if (hasFailed(context, resource)) return cause("monitor-failed", [], "the resource's monitor has already failed");
   if (!isManaged(context, resource)) return cause("unmanaged", [], "the resource is unmanaged or blocked");
-  if (recentRepairs(context, resource).length >= MAX_REPAIRS)
+  if (recentRepairTimes(context, resource).length >= MAX_REPAIRS)
     return cause("repair-limit", [MAX_REPAIRS], `already restored ${MAX_REPAIRS} times within a minute`);
   return undefined;
 }
@@ -145,13 +145,13 @@ function isManaged(context: StepContext, resource: ResourceId): boolean {
   return instance?.managed === true && !instance.blocked;
 }
 
-function recentRepairs(context: StepContext, resource: ResourceId): readonly number[] {
-  const since = context.now.mono - WINDOW_MS;
+function recentRepairTimes(context: StepContext, resource: ResourceId): readonly number[] {
+  const since = context.now.mono - REPAIR_WINDOW_MS;
   return (context.state.execution.repairs[resource] ?? []).filter((at) => at > since);
 }
 
 function recordRepair(context: StepContext, resource: ResourceId): void {
   const { execution } = context.state;
-  const repairs = { ...execution.repairs, [resource]: [...recentRepairs(context, resource), context.now.mono] };
+  const repairs = { ...execution.repairs, [resource]: [...recentRepairTimes(context, resource), context.now.mono] };
   setExecutorState(context, { execution: { ...execution, repairs } });
 }

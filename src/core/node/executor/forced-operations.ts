@@ -20,20 +20,25 @@ type ForceRequest = Extract<Request, { kind: "force-operation" }>;
 
 const READ_ONLY_OPERATIONS = ["monitor", "validate-all", "meta-data"];
 
-export function runForcedOperation(context: StepContext, id: number, author: string, request: ForceRequest): void {
+export function runForcedOperation(
+  context: StepContext,
+  requestId: number,
+  author: string,
+  request: ForceRequest,
+): void {
   const { configuration } = newestRevision(context.state);
   const primitive = allResources(configuration).find((each) => each.id === request.resource);
   if (primitive?.kind !== "primitive") {
     const message = primitive
       ? `${request.resource} is a ${primitive.kind}: name one of its primitives`
       : notFoundMessage(request);
-    context.reply(id, { kind: "refused", code: primitive ? "invalid" : "no-such-object", message });
+    context.reply(requestId, { kind: "refused", code: primitive ? "invalid" : "no-such-object", message });
     return;
   }
   if (!READ_ONLY_OPERATIONS.includes(request.operation))
     journalLocalCommand(context, author, summariseCommand(request));
   const correlationId = context.allocateCorrelationId();
-  setExecutorState(context, { forcedOperations: { ...context.state.forcedOperations, [correlationId]: id } });
+  setExecutorState(context, { forcedOperations: { ...context.state.forcedOperations, [correlationId]: requestId } });
   const { params } = plainOptions(primitive, configuration);
   context.emit({
     kind: "run-operation",
@@ -55,7 +60,7 @@ function buildOperationSpec(
 ): OperationSpec {
   const { operation, level } = request;
   const timeoutMs =
-    request.timeoutMs ?? getOperationTimeout(newestRevision(context.state).configuration, primitive, operation);
+    request.timeoutMs ?? getOperationTimeoutMs(newestRevision(context.state).configuration, primitive, operation);
   const active = context.state.execution.active[primitive.id];
   const meta = { CRM_meta_timeout: String(timeoutMs), CRM_meta_on_node: context.self };
   return {
@@ -68,12 +73,12 @@ function buildOperationSpec(
   };
 }
 
-function getOperationTimeout(
+function getOperationTimeoutMs(
   { opDefaults, opDefaultSets }: Configuration,
   { operations }: Primitive,
-  name: string,
+  operationName: string,
 ): number {
-  const options = operations.find((each) => each.name === name)?.options;
+  const options = operations.find((each) => each.name === operationName)?.options;
   return readOption(OPERATION_OPTIONS, { ...plainValues(opDefaults, opDefaultSets), ...options }, "timeout");
 }
 
@@ -83,9 +88,9 @@ export function handleForcedResult(
   correlationId: number,
   { kind, rc, exitReason }: OperationResult,
 ): boolean {
-  const { [correlationId]: id, ...others } = context.state.forcedOperations;
-  if (id === undefined) return false;
+  const { [correlationId]: requestId, ...others } = context.state.forcedOperations;
+  if (requestId === undefined) return false;
   setExecutorState(context, { forcedOperations: others });
-  context.reply(id, { kind: "operation", timedOut: kind === "timed-out", rc, reason: exitReason });
+  context.reply(requestId, { kind: "operation", timedOut: kind === "timed-out", rc, reason: exitReason });
   return true;
 }

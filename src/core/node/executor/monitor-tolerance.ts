@@ -28,13 +28,13 @@ const DEFINITE_CODES: ReadonlySet<ExitCode> = new Set([
  */
 export function withTolerance(
   result: OperationResult,
-  before: MonitorFailures,
+  previousFailures: MonitorFailures,
   params: Values,
   expectedRc: ExitCode,
 ): { readonly result: OperationResult; readonly failures: MonitorFailures; readonly tolerated?: Cause } {
   const kind = classifyFailure(result);
   if (!kind) return { result, failures: NO_MONITOR_FAILURES };
-  const failures = { ...before, [kind]: before[kind] + 1 };
+  const failures = { ...previousFailures, [kind]: previousFailures[kind] + 1 };
   const limit = readOption(OPERATION_OPTIONS, { [kind]: params[`CRM_meta_${kind}`] ?? "" }, kind);
   if (!(failures[kind] < limit)) return { result, failures };
   const rc = expectedRc === OcfRc.promoted ? OcfRc.degradedPromoted : OcfRc.degraded;

@@ -132,13 +132,13 @@ export function handleOperationFinished(context: StepContext, correlationId: num
   if (!call) return;
   setCalls(context, calls);
   const restoring = call.isRepeat && isBeingRestored(context, call.spec.resource);
-  if (!restoring) trackActive(context, call.spec, result);
+  if (!restoring) trackActiveResource(context, call.spec, result);
   if (context.state.fenced) return;
   const key = specKey(call.spec);
   const recurring = context.state.execution.recurring[key];
-  const current = recurring?.call.callId === call.callId;
-  if (call.isRepeat && !current) return; // The monitor was cancelled while it ran.
-  const before = context.state.status.nodes[context.self]?.operations[key];
+  const isCurrentMonitor = recurring?.call.callId === call.callId;
+  if (call.isRepeat && !isCurrentMonitor) return; // The monitor was cancelled while it ran.
+  const previousRecord = context.state.status.nodes[context.self]?.operations[key];
   const evaluated = withTolerance(
     result,
     recurring?.failures ?? NO_MONITOR_FAILURES,
@@ -146,9 +146,10 @@ export function handleOperationFinished(context: StepContext, correlationId: num
     call.expectedRc,
   );
   if (recurring && evaluated.tolerated) traceCause(context, evaluated.tolerated);
-  const record = buildRecord(context, call, recurring ? evaluated.result : result, before);
-  if (!call.isRepeat || !(restoring || sameResult(before, record))) reportResult(context, key, record, !call.isRepeat);
-  if (recurring && current) scheduleNextRun(context, key, { ...recurring, failures: evaluated.failures });
+  const record = buildRecord(context, call, recurring ? evaluated.result : result, previousRecord);
+  if (!call.isRepeat || !(restoring || sameResult(previousRecord, record)))
+    reportResult(context, key, record, !call.isRepeat);
+  if (recurring && isCurrentMonitor) scheduleNextRun(context, key, { ...recurring, failures: evaluated.failures });
 }
 
 /**
@@ -161,17 +162,17 @@ function isBeingRestored({ state }: StepContext, resource: ResourceId): boolean 
 }
 
 /** Tracks which resources may be active here, and with which parameters they were started or found. */
-function trackActive(context: StepContext, spec: OperationSpec, { kind, rc }: OperationResult): void {
+function trackActiveResource(context: StepContext, spec: OperationSpec, { kind, rc }: OperationResult): void {
   const { execution } = context.state;
-  const { [spec.resource]: known, ...others } = execution.active;
+  const { [spec.resource]: existing, ...others } = execution.active;
   const isActive = ACTIVE_CODES.includes(rc) && kind === "exited" && PROVES_ACTIVE.includes(spec.operation);
   const isStopped = kind === "exited" && (spec.operation === "stop" ? rc === OcfRc.ok : rc === OcfRc.notRunning);
   // After a failed stop or a failed start, the resource may be active.
   const startAttempted = ["start", "migrate_from"].includes(spec.operation) && rc !== OcfRc.notInstalled;
   const mayBeActive = !isStopped && (spec.operation === "stop" || startAttempted);
-  if (isStopped && known) setExecutorState(context, { execution: { ...execution, active: others } });
+  if (isStopped && existing) setExecutorState(context, { execution: { ...execution, active: others } });
   const paramsApplied = isActive && APPLIES_PARAMS.includes(spec.operation);
-  if (paramsApplied || ((isActive || mayBeActive) && !known))
+  if (paramsApplied || ((isActive || mayBeActive) && !existing))
     setExecutorState(context, { execution: { ...execution, active: { ...others, [spec.resource]: spec } } });
 }
 
@@ -179,7 +180,7 @@ function buildRecord(
   context: StepContext,
   call: Call,
   result: OperationResult,
-  before: OperationRecord | undefined,
+  previousRecord: OperationRecord | undefined,
 ): OperationRecord {
   const { spec } = call;
   const record: OperationRecord = {
@@ -199,8 +200,8 @@ function buildRecord(
     ...restartDigestFields(spec, result),
     ...migrationEndpoints(spec),
   };
-  const unchanged = before?.callId === call.callId && sameResult(before, record);
-  return unchanged ? { ...record, lastRcChange: before.lastRcChange } : record;
+  const unchanged = previousRecord?.callId === call.callId && sameResult(previousRecord, record);
+  return unchanged ? { ...record, lastRcChange: previousRecord.lastRcChange } : record;
 }
 
 /** Recurring operations need no restart digest, because any parameter change restarts them. */
@@ -217,9 +218,9 @@ function sameResult(a: OperationRecord | undefined, b: OperationRecord): boolean
   return a?.outcome === b.outcome && a.rc === b.rc && a.callId === b.callId;
 }
 
-function reportResult(context: StepContext, key: string, record: OperationRecord, first: boolean): void {
+function reportResult(context: StepContext, key: string, record: OperationRecord, isFirstRun: boolean): void {
   if (leavesRecord(record)) recordOwnResult(context, key, record);
-  alertOnOperation(context, record, first);
+  alertOnOperation(context, record, isFirstRun);
   const view = actingView(context.state.membership);
   if (view) context.send([view.id.node], { kind: "executed", view: view.id, record });
 }
@@ -229,10 +230,10 @@ function reportResult(context: StepContext, key: string, record: OperationRecord
  * dispatched is replaced by the record that it superseded: an earlier call that is still running or has finished.
  */
 export function ownOperations(context: StepContext): NodeStatus["operations"] {
-  const known = context.state.status.nodes[context.self]?.operations ?? {};
-  const entries = Object.entries(known).flatMap(([key, record]) => {
-    const last = isUndispatched(context, record) ? findSupersededRecord(context, key, record) : record;
-    return last ? [[key, last] as const] : [];
+  const existing = context.state.status.nodes[context.self]?.operations ?? {};
+  const entries = Object.entries(existing).flatMap(([key, record]) => {
+    const effectiveRecord = isUndispatched(context, record) ? findSupersededRecord(context, key, record) : record;
+    return effectiveRecord ? [[key, effectiveRecord] as const] : [];
   });
   return Object.fromEntries(entries);
 }
@@ -255,8 +256,8 @@ function findSupersededRecord(
 /** Schedules the next run a whole number of intervals after the first, so that a slow run does not shift later ones. */
 function scheduleNextRun(context: StepContext, key: string, recurring: RecurringOperation): void {
   const { interval } = recurring.call.spec;
-  const behind = Math.max(0, context.now.mono - recurring.due);
-  const due = recurring.rerun ? context.now.mono : recurring.due + (Math.floor(behind / interval) + 1) * interval;
+  const lateMs = Math.max(0, context.now.mono - recurring.due);
+  const due = recurring.rerun ? context.now.mono : recurring.due + (Math.floor(lateMs / interval) + 1) * interval;
   const call = { ...recurring.call, isRepeat: true };
   setRecurring(context, key, { ...recurring, call, due, running: false, rerun: false });
   runDueMonitors(context);
@@ -296,8 +297,8 @@ function dropRecurring(context: StepContext, predicate: (recurring: RecurringOpe
 }
 
 function setRecurring(context: StepContext, key: string, recurring: RecurringOperation): void {
-  const all = { ...context.state.execution.recurring, [key]: recurring };
-  setExecutorState(context, { execution: { ...context.state.execution, recurring: all } });
+  const monitors = { ...context.state.execution.recurring, [key]: recurring };
+  setExecutorState(context, { execution: { ...context.state.execution, recurring: monitors } });
 }
 
 function setCalls(context: StepContext, calls: Readonly<Record<number, Call>>): void {

@@ -35,6 +35,7 @@ export interface Call {
   readonly repair?: { readonly description: string; readonly startedAt: number };
 }
 
+/** The schedule of a recurring monitor. `due` is the monotonic time at which its current or next run is due. */
 export interface RecurringOperation {
   readonly call: Call;
   readonly due: number;

@@ -19,9 +19,11 @@ export function runFenceAgent(context: StepContext, message: Extract<PeerMessage
     ([, run]) =>
       !run.result || (sameMember(run.dc, dc) && run.correlationId > message.correlationId - KEPT_FENCE_RESULTS),
   );
-  const known = retained.find(([, run]) => sameMember(run.dc, dc) && run.correlationId === message.correlationId)?.[1];
-  if (known) {
-    deliverFenceResult(context, known);
+  const earlierRun = retained.find(
+    ([, run]) => sameMember(run.dc, dc) && run.correlationId === message.correlationId,
+  )?.[1];
+  if (earlierRun) {
+    deliverFenceResult(context, earlierRun);
     return;
   }
   const correlationId = context.allocateCorrelationId();
@@ -34,9 +36,9 @@ export function runFenceAgent(context: StepContext, message: Extract<PeerMessage
 export function handleFenceAgentResult(context: StepContext, correlationId: number, result: FenceAgentResult): void {
   const run = context.state.fenceRuns[correlationId];
   if (!run) return;
-  const done = { ...run, result };
-  setFencerState(context, { fenceRuns: { ...context.state.fenceRuns, [correlationId]: done } });
-  deliverFenceResult(context, done);
+  const finishedRun = { ...run, result };
+  setFencerState(context, { fenceRuns: { ...context.state.fenceRuns, [correlationId]: finishedRun } });
+  deliverFenceResult(context, finishedRun);
 }
 
 /** During a view change the result is kept until the DC repeats its request. */

@@ -136,21 +136,21 @@ export function sendFenceAgentRun(
  * A fence action can outlast the target's reboot, because its devices are switched on again one by one. If the node
  * rejoins and is lost again in that time, the action does not prove that the new incarnation is down.
  */
-function handleFencingEnded(context: StepContext, end: Extract<FencerEffect, { kind: "ended" }>): void {
-  const { target, incarnation } = end.request;
-  if (end.request.action === "on") {
-    handleUnfencingEnded(context, end);
+function handleFencingEnded(context: StepContext, outcome: Extract<FencerEffect, { kind: "ended" }>): void {
+  const { target, incarnation } = outcome.request;
+  if (outcome.request.action === "on") {
+    handleUnfencingEnded(context, outcome);
     return;
   }
   const restartedSince =
     context.state.status.nodes[target] && context.state.status.nodes[target].incarnation !== incarnation;
-  if (end.succeeded) markFenced(context, target, incarnation);
+  if (outcome.succeeded) markFenced(context, target, incarnation);
   const action =
     context.dc.transition && runningActions(context.dc.transition).find((a: Action) => isFencingOf(a, target));
-  if (action) context.completeAction(action.id, end.succeeded && !restartedSince);
+  if (action) context.completeAction(action.id, outcome.succeeded && !restartedSince);
   if (action && restartedSince)
     context.abortTransition(cause("rejoined-after-fencing", [target], `${target} restarted while it was being fenced`));
-  if (!action && end.succeeded) context.abortTransition(cause("fenced", [target], `${target} was fenced`));
+  if (!action && outcome.succeeded) context.abortTransition(cause("fenced", [target], `${target} was fenced`));
 }
 
 function isFencingOf(action: Action, target: NodeName): boolean {
@@ -177,18 +177,18 @@ function isUnfencing(action: Action): action is FenceAction {
 
 /** Marks one incarnation of a node as fenced. A daemon that started on the node later is not affected. */
 export function markFenced(context: StepContext, node: NodeName, incarnation: number): void {
-  const known = context.state.status.nodes[node];
+  const nodeStatus = context.state.status.nodes[node];
   const remaining = context.state.status.oneShotRequests.filter(
     (request: OneShotRequest) => request.kind !== "fence" || request.node !== node,
   );
   const changes: StatusChange[] = [{ kind: "one-shot-requests", oneShotRequests: remaining }];
-  if (!known || known.incarnation === incarnation) {
+  if (!nodeStatus || nodeStatus.incarnation === incarnation) {
     context.evictions.push({ node, incarnation });
-    const { awaited: _awaited, watchdogMs: _watchdog, ...previous } = known ?? NEW_NODE_STATUS;
+    const { awaited: _awaited, watchdogMs: _watchdog, ...previous } = nodeStatus ?? NEW_NODE_STATUS;
     const status: NodeStatus = { ...previous, state: "fenced", attributes: {}, operations: {} };
     changes.push({ kind: "node", node, status });
-    if (known)
-      changes.push(...reprobeMigrationTargets(context, unconfirmedFromSource(context.state.status.nodes, known)));
+    if (nodeStatus)
+      changes.push(...reprobeMigrationTargets(context, unconfirmedFromSource(context.state.status.nodes, nodeStatus)));
   }
   changeStatus(context, changes, { kind: "nothing" });
 }

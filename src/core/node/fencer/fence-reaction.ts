@@ -40,14 +40,16 @@ export function notifyIfFenced(context: StepContext, node: NodeName, { incarnati
   const nodeStatus = status.nodes[node];
   if (nodeStatus?.state !== "fenced" || nodeStatus.incarnation !== incarnation || !isQuorate(context.state)) return;
   if (memberNames(actingView(membership)).includes(node)) return;
-  const known = fencedButAlive[node];
+  const previousEntry = fencedButAlive[node];
   const entry =
-    known?.incarnation === incarnation ? known : { incarnation, notifyAt: context.now.mono + settings.tokenMs };
-  const due = entry.notifyAt <= context.now.mono;
-  if (known === entry && !due) return;
-  const notifyAt = due ? context.now.mono + NOTIFY_INTERVAL_TOKENS * settings.tokenMs : entry.notifyAt;
+    previousEntry?.incarnation === incarnation
+      ? previousEntry
+      : { incarnation, notifyAt: context.now.mono + settings.tokenMs };
+  const isDue = entry.notifyAt <= context.now.mono;
+  if (previousEntry === entry && !isDue) return;
+  const notifyAt = isDue ? context.now.mono + NOTIFY_INTERVAL_TOKENS * settings.tokenMs : entry.notifyAt;
   setFencerState(context, { fencedButAlive: { ...fencedButAlive, [node]: { incarnation, notifyAt } } });
-  if (!due) return;
+  if (!isDue) return;
   context.trace(
     "error",
     "fencing.target-alive",
@@ -94,10 +96,10 @@ export function reactToOwnFencing(context: StepContext, from: NodeName): void {
 
 function panic(context: StepContext): void {
   if (context.state.settings.canReboot) context.emit({ kind: "reboot" });
-  else context.trace("error", "fencing.cannot-reboot", {}, NO_REBOOT);
+  else context.trace("error", "fencing.cannot-reboot", {}, NO_REBOOT_MESSAGE);
 }
 
-const NO_REBOOT = "cannot reboot for fence-reaction=panic: `reboot` is not set in quorate.yaml";
+const NO_REBOOT_MESSAGE = "cannot reboot for fence-reaction=panic: `reboot` is not set in quorate.yaml";
 
 function isPanicConfigured(configuration: Configuration): boolean {
   return clusterProperty(configuration, "fence-reaction") === "panic";
@@ -120,9 +122,10 @@ export function panicConfigError(context: StepContext, configuration: Configurat
  * have been cleared for a new probe.
  */
 function mayRunUnknownResources({ state, self }: StepContext): boolean {
-  const known = Object.values(state.status.nodes[self]?.operations ?? {}).map(({ resource }) => resource);
+  const recordedResources = Object.values(state.status.nodes[self]?.operations ?? {}).map(({ resource }) => resource);
   const isKnown = ({ id, agent }: Primitive) =>
-    agent?.class === "stonith" || known.some((resource) => resource === id || resource.startsWith(`${id}:`));
+    agent?.class === "stonith" ||
+    recordedResources.some((resource) => resource === id || resource.startsWith(`${id}:`));
   const { resources } = newestRevision(state).configuration;
   // A stop here does not rule out an arrival while the source is still sending.
   const isMigrationTarget =

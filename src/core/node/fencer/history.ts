@@ -21,15 +21,15 @@ export function mergeFencingHistory(
   entries: readonly JournalEntry[],
   inFlightIds: readonly string[],
 ): readonly FencingRecord[] {
-  const known = new Map<string, FencingRecord>();
-  for (const record of [...statuses.flatMap(({ fencing }) => fencing), ...newestFirst(entries)]) {
-    const other = known.get(record.id);
-    if (!other || supersedes(record, other)) known.set(record.id, record);
+  const recordsById = new Map<string, FencingRecord>();
+  for (const record of [...statuses.flatMap(({ fencing }) => fencing), ...fencingRecordsNewestFirst(entries)]) {
+    const other = recordsById.get(record.id);
+    if (!other || supersedes(record, other)) recordsById.set(record.id, record);
   }
-  const inOrder = [...known.values()].sort((a, b) => a.time - b.time || (a.id < b.id ? -1 : 1));
+  const inOrder = [...recordsById.values()].sort((a, b) => a.time - b.time || (a.id < b.id ? -1 : 1));
   return inOrder
     .slice(-MAX_FENCING_RECORDS)
-    .map((record) => (inFlightIds.includes(record.id) ? record : closeOrphaned(record)));
+    .map((record) => (inFlightIds.includes(record.id) ? record : failOrphanedRecord(record)));
 }
 
 /** A finished record supersedes a pending one, and a cleaned-up record (`seen`) supersedes one that is not. */
@@ -42,9 +42,9 @@ function supersedes(record: FencingRecord, other: FencingRecord): boolean {
 export function restoreFencingHistory(context: StepContext, entries: readonly JournalEntry[]): void {
   if (context.dc.phase !== "ready") return;
   const { fencing } = context.state.status;
-  const oldest = fencing.length < MAX_FENCING_RECORDS ? Number.NEGATIVE_INFINITY : (fencing[0]?.time ?? 0);
+  const oldestKeptTime = fencing.length < MAX_FENCING_RECORDS ? Number.NEGATIVE_INFINITY : (fencing[0]?.time ?? 0);
   const missing = mergeFencingHistory([], entries, []).filter(
-    ({ id, time }) => time > oldest && !fencing.some((record) => record.id === id),
+    ({ id, time }) => time > oldestKeptTime && !fencing.some((record) => record.id === id),
   );
   changeStatus(
     context,
@@ -53,11 +53,11 @@ export function restoreFencingHistory(context: StepContext, entries: readonly Jo
   );
 }
 
-function newestFirst(entries: readonly JournalEntry[]): readonly FencingRecord[] {
+function fencingRecordsNewestFirst(entries: readonly JournalEntry[]): readonly FencingRecord[] {
   return entries.flatMap(({ event }) => (event.kind === "fencing" ? [event.record] : [])).reverse();
 }
 
 /** No DC will report this action's result. If the fencing is still needed, the scheduler requests it again. */
-function closeOrphaned(record: FencingRecord): FencingRecord {
+function failOrphanedRecord(record: FencingRecord): FencingRecord {
   return record.state === "pending" ? { ...record, state: "failed", reason: VIEW_CHANGED.text } : record;
 }

@@ -21,7 +21,7 @@ import { changeStatus } from "../replication/broadcast.js";
 import { setFencerDcState } from "./writer.js";
 
 /** A smaller change of the expiry time is attributed to clock drift and is not published. */
-const DRIFT_MS = 100;
+const DRIFT_TOLERANCE_MS = 100;
 
 /**
  * Returns the age of each peer's last heartbeat, for the join report. A daemon does not know which heartbeats its
@@ -47,9 +47,9 @@ export function mergeLastSeenReports(context: StepContext, reports: readonly Las
 
 /** Publishes changes of the lease status. Called after every step of a DC whose view is ready. */
 export function updateLeaseStatus(context: StepContext): void {
-  const before = context.state.status.leases;
+  const previousStatus = context.state.status.leases;
   const leaseStatus = computeLeaseStatus(context);
-  if (before?.over === leaseStatus?.over && before?.until === leaseStatus?.until) return;
+  if (previousStatus?.over === leaseStatus?.over && previousStatus?.until === leaseStatus?.until) return;
   changeStatus(context, [{ kind: "leases", ...(leaseStatus ? { status: leaseStatus } : {}) }], { kind: "nothing" });
   if (!leaseStatus?.over) return;
   const nodes = absentNodes(context.state, context.dc);
@@ -58,12 +58,15 @@ export function updateLeaseStatus(context: StepContext): void {
 
 /** Returns undefined if no node outside the view can hold a lease. */
 function computeLeaseStatus({ state, dc, now }: StepContext): LeaseStatus | undefined {
-  const end = leaseExpiryTime(state, dc);
-  if (end === Number.NEGATIVE_INFINITY) return undefined;
-  const over = end <= now.mono && dc.quorateSince !== undefined;
-  const until = Math.round(now.wall + end - now.mono);
+  const expiresAt = leaseExpiryTime(state, dc);
+  if (expiresAt === Number.NEGATIVE_INFINITY) return undefined;
+  const hasExpired = expiresAt <= now.mono && dc.quorateSince !== undefined;
+  const until = Math.round(now.wall + expiresAt - now.mono);
   const published = state.status.leases?.until;
-  return { over, until: published !== undefined && Math.abs(published - until) < DRIFT_MS ? published : until };
+  return {
+    over: hasExpired,
+    until: published !== undefined && Math.abs(published - until) < DRIFT_TOLERANCE_MS ? published : until,
+  };
 }
 
 /** Monotonic time at which the leases expire; Infinity if the DC is not waiting for that. */
@@ -78,16 +81,16 @@ export function leaseExpiryDeadline(state: NodeState, dc: DcState): number {
  */
 function leaseExpiryTime(state: NodeState, dc: DcState): number {
   if (!usesLeases(state)) return Number.NEGATIVE_INFINITY;
-  const ends = absentNodes(state, dc).map((node) =>
+  const expiryTimes = absentNodes(state, dc).map((node) =>
     leaseExpiredAt(dc.lastHeartbeatAt[node] ?? dc.installedAt, state.settings.tokenMs),
   );
-  return Math.max(...ends);
+  return Math.max(...expiryTimes);
 }
 
 /** Returns the nodes that are neither members nor known to be down. */
 function absentNodes({ status }: NodeState, { view }: DcState): readonly NodeName[] {
   return sortedKeys(status.nodes).filter((node) => {
-    const isOff = ["fenced", "left"].includes(status.nodes[node]?.state ?? "unseen");
-    return !isOff && !view.members.some((member) => member.node === node);
+    const isKnownDown = ["fenced", "left"].includes(status.nodes[node]?.state ?? "unseen");
+    return !isKnownDown && !view.members.some((member) => member.node === node);
   });
 }

@@ -50,17 +50,20 @@ function raceDelays(context: StepContext, target: NodeName, schedulerInput: Clus
     own: buildRaceNode(context, view, context.self),
     other: buildRaceNode(context, view, target),
     noCarrier: hasNoCarrier(context.state),
-    delayConfigured: hasDelays(configuration, [context.self, target]),
+    delayConfigured: hasConfiguredDelays(configuration, [context.self, target]),
     tokenMs: context.state.settings.tokenMs,
-    lastFencingMs: longestRecentFencing(context.state.status.fencing),
+    lastFencingMs: longestRecentFencingMs(context.state.status.fencing),
     timeoutMs: stonithTimeout(configuration),
   });
 }
 
-/** Both nodes compute the same value, because they share the history from before the split. */
-function longestRecentFencing(history: readonly FencingRecord[]): Millis | undefined {
-  const times = history.flatMap(({ tookMs }) => tookMs ?? []).slice(-DURATION_SAMPLES);
-  return times.length === 0 ? undefined : Math.max(...times);
+/**
+ * The longest duration among the latest fencing actions. Both nodes compute the same value, because they share the
+ * history from before the split.
+ */
+function longestRecentFencingMs(history: readonly FencingRecord[]): Millis | undefined {
+  const durationsMs = history.flatMap(({ tookMs }) => tookMs ?? []).slice(-DURATION_SAMPLES);
+  return durationsMs.length === 0 ? undefined : Math.max(...durationsMs);
 }
 
 function buildRaceNode(context: StepContext, view: ClusterView | undefined, node: NodeName): RaceNode {
@@ -75,7 +78,7 @@ function buildRaceNode(context: StepContext, view: ClusterView | undefined, node
 }
 
 /** A delay of 0 is the default and decides no race, so it must not turn off the automatic delay. */
-function hasDelays(configuration: Configuration, nodes: readonly NodeName[]): boolean {
+function hasConfiguredDelays(configuration: Configuration, nodes: readonly NodeName[]): boolean {
   return (
     clusterProperty(configuration, "priority-fencing-delay") > 0 ||
     fenceDevices(configuration).some(({ params }) => nodes.some((node) => deviceDelay(params, node, 0.5) > 0))
@@ -84,6 +87,6 @@ function hasDelays(configuration: Configuration, nodes: readonly NodeName[]): bo
 
 /** True if none of this node's links has a carrier, which suggests that this node is the isolated one. */
 function hasNoCarrier({ membershipConfig, settings, linksWithoutCarrier }: NodeState): boolean {
-  const links = membershipConfig.nodes[settings.self]?.addresses.length ?? 0;
-  return links > 0 && linksWithoutCarrier.length >= links;
+  const linkCount = membershipConfig.nodes[settings.self]?.addresses.length ?? 0;
+  return linkCount > 0 && linksWithoutCarrier.length >= linkCount;
 }

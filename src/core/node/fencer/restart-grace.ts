@@ -40,7 +40,7 @@ const GRACE_MS: Millis = 3000;
 /** Minimum grace period in token timeouts. One passes before the node even drops out of the view. */
 const GRACE_TOKENS = 2;
 /** Extension in token timeouts for a restarted daemon that sends heartbeats but has not joined yet. */
-const JOIN_TOKENS = 1;
+const JOIN_EXTENSION_TOKENS = 1;
 /**
  * How long a heartbeat may arrive after its sender's exit, in token timeouts. A later one shows that there was no exit.
  */
@@ -52,8 +52,8 @@ type NodeStatuses = Readonly<Record<NodeName, NodeStatus>>;
 /** Records that a peer has closed its last connection. */
 export function handleConnectionClosed(context: StepContext, { node, incarnation }: Member): void {
   if (!Object.hasOwn(context.state.nodeIds, node) || node === context.self) return;
-  const known = context.state.peerExits[node];
-  if (known && known.incarnation >= incarnation) return;
+  const knownExit = context.state.peerExits[node];
+  if (knownExit && knownExit.incarnation >= incarnation) return;
   const at = context.now.mono;
   context.trace(
     "debug",
@@ -61,7 +61,7 @@ export function handleConnectionClosed(context: StepContext, { node, incarnation
     { node },
     `quorated on ${node} closed its connections and is assumed to have exited`,
   );
-  recordPeerExit(context, node, { incarnation, at, since: known?.since ?? at });
+  recordPeerExit(context, node, { incarnation, at, since: knownExit?.since ?? at });
 }
 
 /** Handles a heartbeat from a peer that was thought to have exited: either it has restarted, or it never exited. */
@@ -71,8 +71,8 @@ export function checkHeartbeatAfterExit(context: StepContext, from: NodeName, in
   if (incarnation > exit.incarnation) {
     if (exit.newIncarnation !== incarnation) recordPeerExit(context, from, { ...exit, newIncarnation: incarnation });
   } else if (incarnation === exit.incarnation) {
-    const late = context.now.mono - exit.at > LATE_HEARTBEAT_TOKENS * context.state.settings.tokenMs;
-    if (late) filterPeerExits(context, (node) => node !== from);
+    const isLate = context.now.mono - exit.at > LATE_HEARTBEAT_TOKENS * context.state.settings.tokenMs;
+    if (isLate) filterPeerExits(context, (node) => node !== from);
   }
 }
 
@@ -96,9 +96,9 @@ export function peerExitReports({ peerExits }: NodeState, now: number): readonly
 
 export function mergePeerExitReports(context: StepContext, reports: readonly PeerExitReport[]): void {
   for (const { node, incarnation, agoMs } of reports) {
-    const known = context.state.peerExits[node];
+    const knownExit = context.state.peerExits[node];
     const notAPeer = node === context.self || !Object.hasOwn(context.state.nodeIds, node);
-    if (notAPeer || (known && known.incarnation >= incarnation)) continue;
+    if (notAPeer || (knownExit && knownExit.incarnation >= incarnation)) continue;
     const since = context.now.mono - Math.max(0, agoMs);
     recordPeerExit(context, node, { incarnation, at: context.now.mono, since });
   }
@@ -118,15 +118,15 @@ function filterPeerExits(context: StepContext, isKept: (node: NodeName, exit: Pe
 
 /** Starts the grace periods of a new view. Returns `nodes` with `awaited` set on the nodes concerned. */
 export function startGracePeriods(context: StepContext, nodes: NodeStatuses): NodeStatuses {
-  const graces = findGracePeriods(context, nodes);
-  for (const { node } of graces) {
+  const gracePeriods = findGracePeriods(context, nodes);
+  for (const { node } of gracePeriods) {
     const alreadyJournaled = nodes[node]?.awaited !== undefined;
-    logGracePeriod(context, node, graces, alreadyJournaled);
+    logGracePeriod(context, node, gracePeriods, alreadyJournaled);
   }
-  setFencerDcState(context, { graceEndsAt: earliestEnd(graces) });
+  setFencerDcState(context, { graceEndsAt: earliestEnd(gracePeriods) });
   const entries = Object.entries(nodes).map(([node, status]) => [
     node,
-    withAwaited(status, toRestartGrace(context, node, graces)),
+    withAwaited(status, toRestartGrace(context, node, gracePeriods)),
   ]);
   return Object.fromEntries(entries);
 }
@@ -135,13 +135,13 @@ export function startGracePeriods(context: StepContext, nodes: NodeStatuses): No
 export function updateGracePeriods(context: StepContext): void {
   const { status } = context.state;
   if (context.dc.graceEndsAt === Number.POSITIVE_INFINITY && !hasPeerExits(context.state)) return;
-  const graces = findGracePeriods(context, status.nodes);
-  const graceEnds = earliestEnd(graces);
+  const gracePeriods = findGracePeriods(context, status.nodes);
+  const graceEnds = earliestEnd(gracePeriods);
   if (graceEnds !== context.dc.graceEndsAt) setFencerDcState(context, { graceEndsAt: graceEnds });
-  const changes = sortedKeys(status.nodes).flatMap((node) => awaitedChanges(context, node, graces));
+  const changes = sortedKeys(status.nodes).flatMap((node) => awaitedChanges(context, node, gracePeriods));
   if (changes.length === 0) return;
   changeStatus(context, changes, { kind: "nothing" });
-  for (const { node } of changes) abortForGraceChange(context, node, graces);
+  for (const { node } of changes) abortForGraceChange(context, node, gracePeriods);
 }
 
 /** The monotonic time at which the next restart grace period ends, or Infinity. */
@@ -160,11 +160,11 @@ function findGracePeriods(context: StepContext, nodes: NodeStatuses): readonly G
   if (!hasPeerExits(context.state)) return [];
   const lost = sortedKeys(nodes).filter((node) => nodes[node]?.state === "lost");
   const epochOf = (node: NodeName) => nodes[node]?.epoch ?? 0;
-  const silent = lost.filter((node) => !hasExited(context, node, nodes[node]));
-  const lastSilent = Math.max(...silent.map(epochOf));
+  const lostWithoutExit = lost.filter((node) => !hasExited(context, node, nodes[node]));
+  const lastSilentLossEpoch = Math.max(...lostWithoutExit.map(epochOf));
   return lost.flatMap((node) => {
     const exit = context.state.peerExits[node];
-    if (!exit || silent.includes(node) || epochOf(node) <= lastSilent) return [];
+    if (!exit || lostWithoutExit.includes(node) || epochOf(node) <= lastSilentLossEpoch) return [];
     const until = gracePeriodEnd(context, exit);
     return until > context.now.mono ? { node, since: exit.since, until } : [];
   });
@@ -179,22 +179,22 @@ function hasExited({ state, now }: StepContext, node: NodeName, status: NodeStat
 
 function gracePeriodEnd({ state }: StepContext, { since, newIncarnation }: PeerExit): number {
   const { tokenMs } = state.settings;
-  const grace = Math.max(GRACE_MS, GRACE_TOKENS * tokenMs);
-  return since + grace + (newIncarnation === undefined ? 0 : JOIN_TOKENS * tokenMs);
+  const graceMs = Math.max(GRACE_MS, GRACE_TOKENS * tokenMs);
+  return since + graceMs + (newIncarnation === undefined ? 0 : JOIN_EXTENSION_TOKENS * tokenMs);
 }
 
-function earliestEnd(graces: readonly GracePeriod[]): number {
-  return Math.min(...graces.map(({ until }) => until));
+function earliestEnd(gracePeriods: readonly GracePeriod[]): number {
+  return Math.min(...gracePeriods.map(({ until }) => until));
 }
 
 function toRestartGrace(
   { now }: StepContext,
   node: NodeName,
-  graces: readonly GracePeriod[],
+  gracePeriods: readonly GracePeriod[],
 ): RestartGrace | undefined {
-  const grace = graces.find((each) => each.node === node);
-  const wall = (mono: number) => Math.round(now.wall + mono - now.mono);
-  return grace && { since: wall(grace.since), until: wall(grace.until) };
+  const grace = gracePeriods.find((each) => each.node === node);
+  const toWallTime = (mono: number) => Math.round(now.wall + mono - now.mono);
+  return grace && { since: toWallTime(grace.since), until: toWallTime(grace.until) };
 }
 
 function withAwaited({ awaited: _awaited, ...status }: NodeStatus, awaited: RestartGrace | undefined): NodeStatus {
@@ -203,38 +203,47 @@ function withAwaited({ awaited: _awaited, ...status }: NodeStatus, awaited: Rest
 
 type NodeChange = Extract<StatusChange, { kind: "node" }>;
 
-function awaitedChanges(context: StepContext, node: NodeName, graces: readonly GracePeriod[]): readonly NodeChange[] {
+function awaitedChanges(
+  context: StepContext,
+  node: NodeName,
+  gracePeriods: readonly GracePeriod[],
+): readonly NodeChange[] {
   const status = context.state.status.nodes[node];
-  const awaited = toRestartGrace(context, node, graces);
+  const awaited = toRestartGrace(context, node, gracePeriods);
   if (!status || (status.awaited === undefined) === (awaited === undefined)) return [];
   return [{ kind: "node", node, status: withAwaited(status, awaited) }];
 }
 
-function abortForGraceChange(context: StepContext, node: NodeName, graces: readonly GracePeriod[]): void {
-  if (graces.some((grace) => grace.node === node)) {
-    logGracePeriod(context, node, graces, false);
+function abortForGraceChange(context: StepContext, node: NodeName, gracePeriods: readonly GracePeriod[]): void {
+  if (gracePeriods.some((grace) => grace.node === node)) {
+    logGracePeriod(context, node, gracePeriods, false);
     context.abortTransition(cause("awaiting-restart", [node], `waiting for quorated on ${node} to restart`));
   } else if (context.state.status.nodes[node]?.state === "lost") {
     const exit = context.state.peerExits[node];
-    const late = exit !== undefined && gracePeriodEnd(context, exit) <= context.now.mono;
-    const text = late ? `quorated on ${node} did not restart in time` : `no longer waiting for ${node} to restart`;
-    context.abortTransition(cause(late ? "restart-timeout" : "restart-wait-ended", [node], text));
+    const isLate = exit !== undefined && gracePeriodEnd(context, exit) <= context.now.mono;
+    const text = isLate ? `quorated on ${node} did not restart in time` : `no longer waiting for ${node} to restart`;
+    context.abortTransition(cause(isLate ? "restart-timeout" : "restart-wait-ended", [node], text));
   }
 }
 
 function logGracePeriod(
   context: StepContext,
   node: NodeName,
-  graces: readonly GracePeriod[],
+  gracePeriods: readonly GracePeriod[],
   alreadyJournaled: boolean,
 ): void {
   const { mono } = context.now;
-  const { since, until } = graces.find((grace) => grace.node === node) ?? { since: mono, until: mono };
+  const { since, until } = gracePeriods.find((grace) => grace.node === node) ?? { since: mono, until: mono };
   if (!alreadyJournaled) appendEntry(context, { kind: "awaited", peer: node, forMs: Math.round(until - mono) });
-  const seconds = (ms: Millis) => `${(ms / 1000).toFixed(1)} s`;
+  const formatSeconds = (ms: Millis) => `${(ms / 1000).toFixed(1)} s`;
   const fields = { node, downMs: Math.round(mono - since), remainingMs: Math.round(until - mono) };
-  const text = `quorated on ${node} exited ${seconds(mono - since)} ago, but the machine is still up`;
-  context.trace("warn", "dc.awaiting-restart", fields, `${text}: waiting ${seconds(until - mono)} for it to restart`);
+  const text = `quorated on ${node} exited ${formatSeconds(mono - since)} ago, but the machine is still up`;
+  context.trace(
+    "warn",
+    "dc.awaiting-restart",
+    fields,
+    `${text}: waiting ${formatSeconds(until - mono)} for it to restart`,
+  );
 }
 
 export function hasPeerExits({ peerExits }: Pick<NodeState, "peerExits">): boolean {

@@ -17,7 +17,7 @@ export interface FencerSlice {
   /** Fence agents that are running for a local client, by correlation ID. */
   readonly deviceQueries: Readonly<Record<number, PendingDeviceQuery>>;
   readonly watchdog: WatchdogState;
-  /** Fenced nodes that still send heartbeats, and when to notify each next (fence-reaction.ts). */
+  /** Fenced nodes that still send heartbeats, and the monotonic time of each one's next notice (fence-reaction.ts). */
   readonly fencedButAlive: Readonly<Record<NodeName, { readonly incarnation: number; readonly notifyAt: number }>>;
   /** True once this node has learnt that it was fenced. It then stops its resources and exits. */
   readonly fenced: boolean;
@@ -60,6 +60,7 @@ interface PendingDeviceQuery {
   readonly query: "monitor" | "list" | "status";
 }
 
+/** The state of this node's watchdog device. `fedAt` is the monotonic time of the last keepalive. */
 export interface WatchdogState {
   /** `stonith-watchdog-timeout` in `revision`. */
   readonly timeoutMs: Millis;
@@ -72,7 +73,7 @@ export interface WatchdogState {
   readonly reportedAt: number;
   /** The problem that was last logged, so that it is logged once. */
   readonly lastError: string;
-  /** True once this node has seen the first step of its release (watchdog.ts). */
+  /** True once the DC has set this node's `watchdogMs` to 0, the first of two steps towards disarming (watchdog.ts). */
   readonly releasing: boolean;
 }
 

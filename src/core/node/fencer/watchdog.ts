@@ -39,7 +39,9 @@ const RESTART_FRACTION = 0.5;
 export function watchdogNeedsAcks({ watchdog, heartbeatAcks }: Pick<NodeState, "watchdog" | "heartbeatAcks">): boolean {
   const { timeoutMs, device } = watchdog;
   return (
-    timeoutMs > 0 || device === "armed" || Object.values(heartbeatAcks.peers).some(({ watchdogArmed: fed }) => fed)
+    timeoutMs > 0 ||
+    device === "armed" ||
+    Object.values(heartbeatAcks.peers).some(({ watchdogArmed: watchdogArmed }) => watchdogArmed)
   );
 }
 
@@ -162,8 +164,9 @@ function handleLeaseLost(context: StepContext): void {
 function reportArmed(context: StepContext, watchdogMs: Millis): void {
   const { watchdog, settings, status, membership } = context.state;
   const view = actingView(membership);
-  const known = status.nodes[context.self]?.watchdogMs === watchdogMs;
-  if (!view || known || watchdog.timeoutMs === 0 || context.now.mono - watchdog.reportedAt < settings.tokenMs) return;
+  const isRecorded = status.nodes[context.self]?.watchdogMs === watchdogMs;
+  if (!view || isRecorded || watchdog.timeoutMs === 0 || context.now.mono - watchdog.reportedAt < settings.tokenMs)
+    return;
   setWatchdogState(context, { reportedAt: context.now.mono });
   context.send([view.id.node], { kind: "watchdog-armed", view: view.id, watchdogMs });
 }
@@ -202,13 +205,13 @@ function runsNoResources(context: StepContext): boolean {
   if (!context.state.settings.watchdog?.emptyAtStart) return false;
   const anyActive = Object.values(context.state.execution.active).some(({ agent }) => agent.class !== "stonith");
   if (!hasNoRunningOperations(context) || anyActive) return false;
-  const last = new Map<ResourceId, OperationRecord>();
+  const lastRecords = new Map<ResourceId, OperationRecord>();
   for (const record of Object.values(context.state.status.nodes[context.self]?.operations ?? {})) {
     if (record.interval > 0 || record.agent.class === "stonith") continue;
-    if (record.callId < (last.get(record.resource)?.callId ?? 0)) continue;
-    last.set(record.resource, record);
+    if (record.callId < (lastRecords.get(record.resource)?.callId ?? 0)) continue;
+    lastRecords.set(record.resource, record);
   }
-  return [...last.values()].every(({ outcome, operation, rc }) => {
+  return [...lastRecords.values()].every(({ outcome, operation, rc }) => {
     return outcome === "complete" && rc === (operation === "stop" ? OcfRc.ok : OcfRc.notRunning);
   });
 }
@@ -254,11 +257,11 @@ export function completeWatchdogRelease(context: StepContext, node: NodeName): v
 export function watchdogConfigError(context: StepContext, configuration: Configuration): string | undefined {
   const { settings, membershipConfig, status } = context.state;
   const { tokenMs, watchdog } = settings;
-  const known = Object.values(status.nodes).flatMap(({ watchdogMs }) => watchdogMs ?? []);
-  const deviceMs = Math.max(0, watchdog?.timeoutMs ?? 0, ...known);
+  const armedTimeoutsMs = Object.values(status.nodes).flatMap(({ watchdogMs }) => watchdogMs ?? []);
+  const deviceMs = Math.max(0, watchdog?.timeoutMs ?? 0, ...armedTimeoutsMs);
   const timeoutMs = watchdogTimeout(configuration, deviceMs, tokenMs);
-  const isNew = timeoutMs !== watchdogTimeout(context.dc.revision.configuration, deviceMs, tokenMs);
-  if (deviceMs === 0 || timeoutMs === 0 || !isNew) return undefined;
+  const isChanged = timeoutMs !== watchdogTimeout(context.dc.revision.configuration, deviceMs, tokenMs);
+  if (deviceMs === 0 || timeoutMs === 0 || !isChanged) return undefined;
   return checkWatchdogTiming({ deviceMs, tokenMs, timeoutMs, twoNode: membershipConfig.quorum.twoNode })?.text;
 }
 

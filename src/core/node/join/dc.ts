@@ -94,8 +94,8 @@ export function advanceJoin(context: StepContext): void {
   if (!context.dc.fetchesSent) fetchMissingData(context, newest, holders);
 
   const { statusReplicas } = context.dc;
-  const behind = compareVersions(newest.report.revision, newestRevision(context.state).version) > 0;
-  if (behind || holders.some((node) => !statusReplicas[node]) || awaitsWitness(context)) return;
+  const lacksNewestRevision = compareVersions(newest.report.revision, newestRevision(context.state).version) > 0;
+  if (lacksNewestRevision || holders.some((node) => !statusReplicas[node]) || awaitsWitness(context)) return;
   const newestFirst = holders.flatMap((node) => statusReplicas[node] ?? []);
   if (shouldWaitForNewNodes(context, context.dc, newestFirst)) return;
   const nodes = mergeNodeStatuses(context, newestFirst);
@@ -113,8 +113,8 @@ function fetchMissingData(
 ): void {
   const { view } = context.dc;
   const others = holders.filter((node) => node !== context.self);
-  const own = holders.includes(context.self) ? { [context.self]: context.state.status } : {};
-  setJoinDcState(context, { fetchesSent: true, statusReplicas: own });
+  const ownReplica = holders.includes(context.self) ? { [context.self]: context.state.status } : {};
+  setJoinDcState(context, { fetchesSent: true, statusReplicas: ownReplica });
   const { revision } = newest.report;
   if (compareVersions(revision, newestRevision(context.state).version) > 0) {
     context.send([newest.node], { kind: "fetch-revision", view: view.id, version: revision });
@@ -144,8 +144,8 @@ function chooseReplicaHolders(reports: Readonly<Record<NodeName, MemberReport>>)
   for (const node of sortedKeys(reports)) {
     const { statusView: view, statusNumber: number = 0 } = reports[node] ?? {};
     if (!view) continue;
-    const known = holders.get(viewKey(view));
-    if (!known || number > known.number) holders.set(viewKey(view), { node, view, number });
+    const bestSoFar = holders.get(viewKey(view));
+    if (!bestSoFar || number > bestSoFar.number) holders.set(viewKey(view), { node, view, number });
   }
   const newestFirst = [...holders.values()].sort((a, b) => compareViewIds(b.view, a.view));
   return newestFirst.map(({ node }) => node);
@@ -163,10 +163,11 @@ function synchronise(context: StepContext, status: ClusterStatus, reprobes: read
   const revision = newestRevision(context.state);
   setJoinDcState(context, { phase: "syncing" });
   setCommittedRevision(context, revision);
-  const behind = isEmptyVersion(revision.version)
+  const outdatedMembers = isEmptyVersion(revision.version)
     ? []
     : members.filter((node) => !hasOnDisk(context, node, revision.version));
-  if (behind.length > 0) replicate(context, behind, { kind: "write-revision", revision }, { kind: "join" });
+  if (outdatedMembers.length > 0)
+    replicate(context, outdatedMembers, { kind: "write-revision", revision }, { kind: "join" });
   const quorum = computeQuorumStatus(context);
   if (quorum.quorate) markQuorate(context);
   if (reprobes.length > 0) changeStatus(context, reprobes, { kind: "join" });
@@ -197,7 +198,7 @@ function mergeReplicas(
 ): ClusterStatus {
   return {
     nodes: startGracePeriods(context, distrustStaleDownStates(context, nodes)),
-    fencing: mergeFencingHistory(replicas, context.state.journal.entries, ownAttempts(context)),
+    fencing: mergeFencingHistory(replicas, context.state.journal.entries, inFlightFencingIds(context)),
     oneShotRequests: (replicas[0] ?? EMPTY_STATUS).oneShotRequests,
     ...(replicas[0]?.requestIds && { requestIds: replicas[0].requestIds }),
   };
@@ -215,30 +216,32 @@ function reprobeInterruptedMigrations(
 ): readonly StatusChange[] {
   const names = sortedKeys(nodes);
   // A restarted daemon does not know which migrations its previous incarnation started.
-  const lost = names.flatMap((node) => {
-    const before = lastKnownStatus(replicas, node);
-    return before && before.incarnation !== nodes[node]?.incarnation ? unconfirmedFromSource(nodes, before) : [];
+  const fromRestartedSources = names.flatMap((node) => {
+    const lastKnown = lastKnownStatus(replicas, node);
+    return lastKnown && lastKnown.incarnation !== nodes[node]?.incarnation
+      ? unconfirmedFromSource(nodes, lastKnown)
+      : [];
   });
   const unknownToSource = names.flatMap((node) =>
     migrationsUnknownToSource(nodes, node, context.dc.reports[node]?.incomingMigrations ?? []),
   );
-  return [...lost, ...unconfirmedAtViewChange(nodes), ...unknownToSource].flatMap(reprobeChanges);
+  return [...fromRestartedSources, ...unconfirmedAtViewChange(nodes), ...unknownToSource].flatMap(reprobeChanges);
 }
 
-function ownAttempts(context: StepContext): readonly string[] {
+function inFlightFencingIds(context: StepContext): readonly string[] {
   return Object.values(context.state.fencer.attempts).map(({ id }) => id);
 }
 
 /** Prefers the status from the later view. Within one view, `fenced` and `left` supersede `lost`. */
-function newerStatus(known: NodeStatus | undefined, other: NodeStatus): NodeStatus {
-  if (!known || other.epoch > known.epoch) return other;
+function newerStatus(current: NodeStatus | undefined, other: NodeStatus): NodeStatus {
+  if (!current || other.epoch > current.epoch) return other;
   const isKnownDown = other.state === "fenced" || other.state === "left";
-  return other.epoch === known.epoch && isKnownDown && known.state === "lost" ? other : known;
+  return other.epoch === current.epoch && isKnownDown && current.state === "lost" ? other : current;
 }
 
-function statusOfNonMember(known: NodeStatus | undefined): NodeStatus {
-  if (!known) return NEW_NODE_STATUS;
-  return known.state === "member" ? { ...known, state: "lost" } : known;
+function statusOfNonMember(lastKnown: NodeStatus | undefined): NodeStatus {
+  if (!lastKnown) return NEW_NODE_STATUS;
+  return lastKnown.state === "member" ? { ...lastKnown, state: "lost" } : lastKnown;
 }
 
 /** Called for each acknowledged broadcast of the join. The view becomes ready after the last one. */

@@ -15,14 +15,14 @@ import { versionsOnDisk } from "../replication/revision-store.js";
 import { setOwnStatus } from "../replication/status-replica.js";
 
 export function reportToDc(context: StepContext, view: View): void {
-  const own = ownStatus(context, view);
-  setOwnStatus(context, own);
+  const nodeStatus = ownStatus(context, view);
+  setOwnStatus(context, nodeStatus);
   const report: MemberReport = {
     revision: newestRevision(context.state).version,
     versions: versionsOnDisk(context.state),
     storageHealth: context.state.storageHealth,
     damage: context.state.storageDamage,
-    nodeStatus: own,
+    nodeStatus,
     highestCallId: highestCallId(context.state.execution),
     peerExits: peerExitReports(context.state, context.now.mono),
     lastSeen: lastSeenReports(context),
@@ -34,15 +34,15 @@ export function reportToDc(context: StepContext, view: View): void {
 }
 
 function ownStatus(context: StepContext, view: View): NodeStatus {
-  const known = context.state.status.nodes[context.self] ?? NEW_NODE_STATUS;
+  const previousStatus = context.state.status.nodes[context.self] ?? NEW_NODE_STATUS;
   return {
     state: "member",
     incarnation: context.state.settings.incarnation,
     epoch: view.id.epoch,
     wasQuorate: context.state.statusView !== undefined,
     ...watchdogReport(context.state),
-    attributes: known.attributes,
-    ...(known.requestIds && { requestIds: known.requestIds }),
+    attributes: previousStatus.attributes,
+    ...(previousStatus.requestIds && { requestIds: previousStatus.requestIds }),
     operations: dropExpiredAddresses(context, ownOperations(context)),
   };
 }

@@ -21,10 +21,10 @@ export function shouldWaitForNewNodes(
   replicas: readonly ClusterStatus[],
 ): boolean {
   if (now.mono >= waitEndsAt(state, dc)) return false;
-  const known = currentMembershipConfig({ revisions: [dc.revision], settings: state.settings }).nodes;
+  const previouslyKnownNodes = currentMembershipConfig({ revisions: [dc.revision], settings: state.settings }).nodes;
   const members = memberNames(dc.view);
   const newNodes = sortedKeys(currentMembershipConfig(state).nodes).filter(
-    (node) => !known[node] && !members.includes(node),
+    (node) => !previouslyKnownNodes[node] && !members.includes(node),
   );
   return newNodes.some((node) => replicas.some((replica) => replica.nodes[node]?.state === "member"));
 }

@@ -32,11 +32,11 @@ export function alertOnEntries(context: StepContext, entries: readonly JournalEn
   }
 }
 
-/** `first` is true for a probe, and for the first run of a monitor after it was scheduled. */
-export function alertOnOperation(context: StepContext, record: OperationRecord, first: boolean): void {
+/** `isFirstRun` is true for a probe, and for the first run of a monitor after it was scheduled. */
+export function alertOnOperation(context: StepContext, record: OperationRecord, isFirstRun: boolean): void {
   const { operation, outcome, rc, expectedRc } = record;
   const expected = outcome === "complete" && rc === expectedRc;
-  if (operation === "notify" || (operation === "monitor" && first && expected)) return;
+  if (operation === "notify" || (operation === "monitor" && isFirstRun && expected)) return;
   sendAlerts(context, { kind: "resource", node: context.self, record }, { time: context.now.wall, once: true });
 }
 
@@ -56,12 +56,12 @@ export function alertOnAttributes(context: StepContext, changes: readonly Status
 function sendAlerts(
   context: StepContext,
   event: AlertEvent,
-  when: { readonly time: number; readonly once: boolean },
+  delivery: { readonly time: number; readonly once: boolean },
 ): void {
   const { alerts } = newestRevision(context.state).configuration;
   if (!alerts) return;
   const { settings, alertSequence: sequence } = context.state;
-  const runs = alertRuns(alerts, event, { ...when, version: settings.version, sequence });
+  const runs = alertRuns(alerts, event, { ...delivery, version: settings.version, sequence });
   if (runs.length === 0) return;
   setJournalState(context, { alertSequence: sequence + runs.length });
   const alertIds = [...new Set(runs.map(({ alert }) => alert))];

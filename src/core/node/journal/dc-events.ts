@@ -44,13 +44,13 @@ export function journalTransitionStart(
   reason: string,
 ): void {
   const { trigger, ...writer } = context.dc.journal;
-  const more = Math.max(0, summary.length - MAX_EXPLAINED_LINES);
+  const omittedLines = Math.max(0, summary.length - MAX_EXPLAINED_LINES);
   const event: JournalEvent = {
     kind: "decided",
     transition: transition.id,
     why: reason,
     summary: summary.slice(0, MAX_EXPLAINED_LINES).map(({ causes: _causes, ...line }) => line),
-    more,
+    more: omittedLines,
   };
   const entryId = appendEntry(context, event, trigger);
   setJournalDcState(context, { journal: { ...writer, transition: entryId, uneventfulMonitors: 0 } });
@@ -59,8 +59,8 @@ export function journalTransitionStart(
 /** Omits monitors, cancellations and notifications. Their results are recorded separately. */
 export function journalDispatchedActions(context: StepContext, actions: readonly Action[]): void {
   const dispatched = actions.flatMap(toDispatchedAction);
-  for (let from = 0; from < dispatched.length; from += MAX_ACTIONS_PER_ENTRY) {
-    const event: JournalEvent = { kind: "ordered", actions: dispatched.slice(from, from + MAX_ACTIONS_PER_ENTRY) };
+  for (let offset = 0; offset < dispatched.length; offset += MAX_ACTIONS_PER_ENTRY) {
+    const event: JournalEvent = { kind: "ordered", actions: dispatched.slice(offset, offset + MAX_ACTIONS_PER_ENTRY) };
     appendEntry(context, event, context.dc.journal.transition);
   }
 }

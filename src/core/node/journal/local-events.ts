@@ -37,16 +37,16 @@ function journalRevisionWrites(context: StepContext, before: NodeState): void {
  * links to a peer is recorded as a view change instead.
  */
 function journalLinkChanges(context: StepContext, before: readonly LinkStatus[]): void {
-  const { statuses: shown } = context.state.links;
-  const known = context.state.journal.downLinks;
-  const isReachable = (peer: string) => shown.some((other) => other.peer === peer && other.up);
+  const { statuses: links } = context.state.links;
+  const knownDownLinks = context.state.journal.downLinks;
+  const isReachable = (peer: string) => links.some((other) => other.peer === peer && other.up);
   const wasUp = (link: LinkStatus) => before.some((old) => linkKey(old) === linkKey(link) && old.up);
-  const failed = shown.filter(
-    (link) => !link.up && wasUp(link) && isReachable(link.peer) && !known.includes(linkKey(link)),
+  const failed = links.filter(
+    (link) => !link.up && wasUp(link) && isReachable(link.peer) && !knownDownLinks.includes(linkKey(link)),
   );
-  const recovered = shown.filter((link) => link.up && known.includes(linkKey(link)));
+  const recovered = links.filter((link) => link.up && knownDownLinks.includes(linkKey(link)));
   if (failed.length + recovered.length === 0) return;
-  const downLinks = [...known, ...failed.map(linkKey)].filter(
+  const downLinks = [...knownDownLinks, ...failed.map(linkKey)].filter(
     (name) => !recovered.some((link) => linkKey(link) === name),
   );
   setJournalState(context, { journal: { ...context.state.journal, downLinks } });
@@ -59,8 +59,8 @@ function linkKey({ peer, link }: LinkStatus): string {
 }
 
 function journalOrphans(context: StepContext, before: NodeState): void {
-  const known = findOrphans(before.revisions).map(({ revision }) => formatVersion(revision.version));
+  const knownOrphans = findOrphans(before.revisions).map(({ revision }) => formatVersion(revision.version));
   for (const { revision } of findOrphans(context.state.revisions)) {
-    if (!known.includes(formatVersion(revision.version))) journalRevision(context, revision, true);
+    if (!knownOrphans.includes(formatVersion(revision.version))) journalRevision(context, revision, true);
   }
 }

@@ -64,9 +64,9 @@ export function lastEntryId(context: StepContext): EntryId | undefined {
 
 /** Modifies an entry that was created in this step, and so has not been stored or sent. */
 export function amendEntry(context: StepContext, id: EntryId, change: (event: JournalEvent) => JournalEvent): void {
-  const at = context.entries.findIndex((entry) => compareEntryIds(entry.id, id) === 0);
-  const entry = context.entries[at];
-  if (entry) context.entries[at] = { ...entry, event: change(entry.event) };
+  const index = context.entries.findIndex((entry) => compareEntryIds(entry.id, id) === 0);
+  const entry = context.entries[index];
+  if (entry) context.entries[index] = { ...entry, event: change(entry.event) };
 }
 
 /** Records a committed revision, or an `orphaned` one that was written in the losing partition of a split. */
@@ -111,9 +111,9 @@ function sendJournal(context: StepContext): void {
   }
 }
 
-function createEntry(context: StepContext, source: JournalNote, cause?: EntryId): EntryId {
+function createEntry(context: StepContext, note: JournalNote, cause?: EntryId): EntryId {
   const id = { view: context.dc.view.id, number: context.dc.journal.nextNumber + context.entries.length };
-  context.entries.push({ id, ...source, ...(cause ? { cause } : {}) });
+  context.entries.push({ id, ...note, ...(cause ? { cause } : {}) });
   return id;
 }
 
@@ -159,13 +159,13 @@ function isSameEvent(entry: JournalNote, other: JournalNote): boolean {
 
 /** Records the first failed write of the journal file, and the first successful one after that. */
 export function onJournalWritten(context: StepContext, error: string | undefined): void {
-  const written = error === undefined;
-  if (written === context.state.journal.writable) return;
-  updateJournal(context, { writable: written });
+  const succeeded = error === undefined;
+  if (succeeded === context.state.journal.writable) return;
+  updateJournal(context, { writable: succeeded });
   recordLocalEvent(context, {
     kind: "disk",
     what: "journal",
-    condition: written ? "works" : "refuses",
+    condition: succeeded ? "works" : "refuses",
     detail: error ?? "",
   });
 }
@@ -187,9 +187,9 @@ export function openJournal(context: StepContext, view: View): void {
 /** A restarted daemon has a new incarnation, and so is listed as joined. */
 function journalView(context: StepContext, view: View, previousMembers: readonly Member[]): EntryId {
   const members = memberNames(view);
-  const gone = previousMembers.map(({ node }) => node).filter((node) => !members.includes(node));
-  const left = gone.filter((node) => context.state.status.nodes[node]?.state === "left");
-  const lost = gone.filter((node) => !left.includes(node));
+  const departed = previousMembers.map(({ node }) => node).filter((node) => !members.includes(node));
+  const left = departed.filter((node) => context.state.status.nodes[node]?.state === "left");
+  const lost = departed.filter((node) => !left.includes(node));
   const joined = view.members
     .filter(
       ({ node, incarnation }) => !previousMembers.some((old) => old.node === node && old.incarnation === incarnation),
@@ -240,9 +240,9 @@ export function handleJournalMessage(context: StepContext, from: NodeName, messa
 
 /** Skips duplicates: a node resends a note until it has seen the corresponding entry. */
 function createEntriesFromNotes(context: StepContext, notes: readonly JournalNote[], from: NodeName): void {
-  for (const each of notes) {
-    const known = [...context.entries, ...context.state.journal.entries].some((entry) => isSameEvent(entry, each));
-    if (!known && each.node === from) createEntry(context, each);
+  for (const note of notes) {
+    const known = [...context.entries, ...context.state.journal.entries].some((entry) => isSameEvent(entry, note));
+    if (!known && note.node === from) createEntry(context, note);
   }
 }
 

@@ -21,17 +21,23 @@ export function findFeatureObstacle(context: StepContext, draft: object): string
   const feature = newestFeatureUsed(draft, context.state.settings.features);
   if (!feature) return undefined;
   const levelOf = (node: NodeName) => context.state.peerInfo[node]?.featureLevel ?? BASE_FEATURE_LEVEL;
-  const older = memberNames(context.dc.view).filter((node) => node !== context.self && levelOf(node) < feature.level);
-  if (older.length === 0) return undefined;
-  return `the change uses ${feature.name} (feature level ${feature.level}): upgrade Quorate on ${older.join(", ")} first`;
+  const olderMembers = memberNames(context.dc.view).filter(
+    (node) => node !== context.self && levelOf(node) < feature.level,
+  );
+  if (olderMembers.length === 0) return undefined;
+  return `the change uses ${feature.name} (feature level ${feature.level}): upgrade Quorate on ${olderMembers.join(", ")} first`;
 }
 
 /** Why this node is too old for the configuration of a heartbeat's sender, or undefined if it is not. */
 export function checkRequiredLevel(context: StepContext, { peerInfo, revision }: Heartbeat): string | undefined {
-  const own = supportedLevel(context.state.settings.features);
-  const required = peerInfo?.requiredLevel ?? BASE_FEATURE_LEVEL;
-  if (required <= own || !isNewer(context, revision)) return undefined;
-  return upgradeAdvice(context, revision, `it requires feature level ${required}, and this node has level ${own}`);
+  const ownLevel = supportedLevel(context.state.settings.features);
+  const requiredLevel = peerInfo?.requiredLevel ?? BASE_FEATURE_LEVEL;
+  if (requiredLevel <= ownLevel || !isNewerRevision(context, revision)) return undefined;
+  return upgradeAdvice(
+    context,
+    revision,
+    `it requires feature level ${requiredLevel}, and this node has level ${ownLevel}`,
+  );
 }
 
 type UnreadableRevision = Extract<PeerMessage, { kind: "unreadable-revision" }>;
@@ -45,7 +51,7 @@ export function rejectRevision(
   { view, number, version, reason }: UnreadableRevision,
 ): string | undefined {
   if (view && !context.isActiveView(view)) return undefined;
-  const advice = isNewer(context, version) ? upgradeAdvice(context, version, reason) : undefined;
+  const advice = isNewerRevision(context, version) ? upgradeAdvice(context, version, reason) : undefined;
   if (view && number !== undefined)
     context.send([view.node], { kind: "acknowledge", view, number, error: advice ?? "" });
   const isProposal = version.epoch === view?.epoch;
@@ -62,7 +68,7 @@ export function rejectRequest(
   context.send([from], { kind: "response", view, id, response: { kind: "refused", code: "invalid", message } });
 }
 
-function isNewer(context: StepContext, version: RevisionVersion): boolean {
+function isNewerRevision(context: StepContext, version: RevisionVersion): boolean {
   return compareVersions(version, newestRevision(context.state).version) > 0;
 }
 

@@ -27,13 +27,13 @@ export function reconfigureLinks(context: StepContext): void {
 }
 
 /** Records the links whose local interface has no carrier, as reported by the host. */
-export function updateCarrier(context: StepContext, lostOn: readonly number[]): void {
+export function updateCarrier(context: StepContext, linksWithoutCarrier: readonly number[]): void {
   const before = context.state.linksWithoutCarrier;
-  setPeersState(context, { linksWithoutCarrier: lostOn });
-  for (const link of lostOn.filter((each) => !before.includes(each))) {
+  setPeersState(context, { linksWithoutCarrier });
+  for (const link of linksWithoutCarrier.filter((each) => !before.includes(each))) {
     context.trace("warn", "links.carrier-lost", { link }, `link ${link}: the local interface has no carrier`);
   }
-  for (const link of before.filter((each) => !lostOn.includes(each))) {
+  for (const link of before.filter((each) => !linksWithoutCarrier.includes(each))) {
     context.trace("info", "links.carrier-restored", { link }, `link ${link}: the local interface has carrier again`);
   }
 }

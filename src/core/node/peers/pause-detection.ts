@@ -23,7 +23,7 @@ const REPORT_THRESHOLD = 0.25;
 const MEMBERSHIP_THRESHOLD = 0.5;
 
 /** How long a stall is remembered and reported. */
-const WINDOW_MS = 600_000;
+const STALL_RETENTION_MS = 600_000;
 /** Minimum interval between journal entries, unless a stall is twice as long as the last one recorded. */
 const JOURNAL_INTERVAL_MS = 60_000;
 
@@ -47,7 +47,7 @@ function recordStall(context: StepContext, lateMs: Millis): void {
 }
 
 function isRecent(stall: OwnStall, now: number): boolean {
-  return now - stall.at < WINDOW_MS;
+  return now - stall.at < STALL_RETENTION_MS;
 }
 
 /** Records this step's stall in the journal. Call after membership has handled it. */
@@ -84,9 +84,9 @@ export function recordPeerStall(context: StepContext, from: NodeName, { stall }:
 export function stallReports(state: Pick<NodeState, "stalls" | "settings" | "nodeIds" | "steppedAt">): StallReport[] {
   const { self, tokenMs } = state.settings;
   const own = worstStall(state, state.steppedAt);
-  const all: Readonly<Record<NodeName, Stall>> = { ...state.stalls.peers, ...(own ? { [self]: own } : {}) };
-  return sortedKeys(all).flatMap((node) => {
-    const stall = all[node];
+  const stallsByNode: Readonly<Record<NodeName, Stall>> = { ...state.stalls.peers, ...(own ? { [self]: own } : {}) };
+  return sortedKeys(stallsByNode).flatMap((node) => {
+    const stall = stallsByNode[node];
     if (!stall || !Object.hasOwn(state.nodeIds, node)) return [];
     return [{ node, ...stall, tokenMs, suggestedTokenMs: suggestedToken(stall.lateMs, tokenMs) }];
   });
@@ -99,6 +99,6 @@ export function stallReports(state: Pick<NodeState, "stalls" | "settings" | "nod
  */
 export function suggestedToken(worstMs: Millis, tokenMs: Millis): Millis {
   const minimumMs = 5 * worstMs;
-  const unit = minimumMs < 1000 ? 100 : minimumMs < 10_000 ? 500 : 5000;
-  return Math.max(tokenMs, Math.ceil(minimumMs / unit) * unit);
+  const roundingMs = minimumMs < 1000 ? 100 : minimumMs < 10_000 ? 500 : 5000;
+  return Math.max(tokenMs, Math.ceil(minimumMs / roundingMs) * roundingMs);
 }

@@ -29,15 +29,15 @@ export function localPeerInfo({ state, now }: StepContext): PeerInfo {
 
 export function recordPeerInfo(context: StepContext, from: NodeName, { peerInfo: received }: Heartbeat): void {
   const { peerInfo } = context.state;
-  const known = peerInfo[from];
+  const previous = peerInfo[from];
   if (!received) return;
   const aheadMs = received.clock - context.now.wall;
   const isSkewed = Math.abs(aheadMs) >= MAX_CLOCK_SKEW_MS;
-  const hasSkewChanged = known?.skew ? Math.abs(known.skew.aheadMs - aheadMs) >= MAX_CLOCK_SKEW_MS : isSkewed;
+  const hasSkewChanged = previous?.skew ? Math.abs(previous.skew.aheadMs - aheadMs) >= MAX_CLOCK_SKEW_MS : isSkewed;
   const { version, featureLevel = BASE_FEATURE_LEVEL } = received;
-  const sameBuild = known?.version === version && known.featureLevel === featureLevel;
-  if (sameBuild && isSkewed === (known.skew !== undefined) && !hasSkewChanged) return;
-  const skew = isSkewed ? { skew: { aheadMs, since: known?.skew?.since ?? context.now.mono } } : {};
+  const sameBuild = previous?.version === version && previous.featureLevel === featureLevel;
+  if (sameBuild && isSkewed === (previous.skew !== undefined) && !hasSkewChanged) return;
+  const skew = isSkewed ? { skew: { aheadMs, since: previous?.skew?.since ?? context.now.mono } } : {};
   setPeersState(context, { peerInfo: { ...peerInfo, [from]: { version, featureLevel, ...skew } } });
 }
 

@@ -38,19 +38,22 @@ import { recordLocalEvent } from "../journal/replication.js";
 import type { Connection, ProgressState } from "./state.js";
 import { setPeersState, untrackedPeersState } from "./writer.js";
 
-/** The host replaces a silent connection within four token timeouts; the fifth is for the new connection. */
-const TIMEOUT_TOKENS = 5;
+/**
+ * Minimum for all timeouts, in token timeouts: the host replaces a silent connection within four, and the new
+ * connection gets a fifth.
+ */
+const MIN_TIMEOUT_TOKENS = 5;
 /** Lower bounds of the timeouts: TCP retransmissions and disks are no faster with a short token. */
 const CONNECTION_TIMEOUT_MS: Millis = 2000;
 const DISK_TIMEOUT_MS: Millis = 12_000;
 /** Longer than the other timeouts, which name the cause more precisely. */
-const ANSWER_TIMEOUT_MS: Millis = 30_000;
+const REPLY_TIMEOUT_MS: Millis = 30_000;
 /** For starting an agent and killing it, in addition to its own timeout. */
 const AGENT_GRACE_MS: Millis = 15_000;
 /** How long each concurrent agent run can keep another one waiting for a slot. */
 const AGENT_QUEUE_MS: Millis = 200;
-/** Connections that break together time out up to a keepalive interval and two heartbeats apart. */
-const SKEW_TOKENS = 1.4;
+/** Connections that break together time out up to a keepalive interval and two heartbeats apart. In token timeouts. */
+const TIMEOUT_SPREAD_TOKENS = 1.4;
 
 /** A pending task with a timeout. A local fault is announced after `warnMs`, and acted on after `timeoutMs`. */
 interface PendingTask {
@@ -82,9 +85,9 @@ export function observePeer(context: StepContext, input: Extract<NodeInput, { ki
  */
 function inheritConnectionFault(context: StepContext, peer: NodeName): void {
   const { connections } = context.state.progress;
-  const known = connections[peer];
-  if (!known || !isMutual(context.state, context.self, { kind: "connection", subject: peer })) return;
-  updateProgress(context, { connections: { ...connections, [peer]: { ...known, broken: true } } });
+  const previous = connections[peer];
+  if (!previous || !isMutual(context.state, context.self, { kind: "connection", subject: peer })) return;
+  updateProgress(context, { connections: { ...connections, [peer]: { ...previous, broken: true } } });
 }
 
 /** Logs a peer's faults here, because it may be fenced before its own journal entries are replicated. */
@@ -107,15 +110,18 @@ function sampleConnection(
   const { progress, membership } = context.state;
   const { incarnation } = heartbeat;
   const { receivedBytes, diagnosis } = sample;
-  const known = progress.connections[from];
-  const same = known?.incarnation === incarnation ? known : undefined;
-  const advanced = receivedBytes > 0 && receivedBytes !== same?.receivedBytes;
-  const elapsed = Math.min(silenceMs(membership, from, context.now.mono), overdueAfter(membership));
-  const idleMs = same && !advanced && receivesHeartbeatsOf(context.self, heartbeat) ? same.idleMs + elapsed : 0;
-  const broken = !advanced && (known?.broken === true || idleMs >= connectionTimeout(context));
+  const previous = progress.connections[from];
+  const sameIncarnation = previous?.incarnation === incarnation ? previous : undefined;
+  const hasNewData = receivedBytes > 0 && receivedBytes !== sameIncarnation?.receivedBytes;
+  const elapsedMs = Math.min(silenceMs(membership, from, context.now.mono), overdueAfter(membership));
+  const idleMs =
+    sameIncarnation && !hasNewData && receivesHeartbeatsOf(context.self, heartbeat)
+      ? sameIncarnation.idleMs + elapsedMs
+      : 0;
+  const broken = !hasNewData && (previous?.broken === true || idleMs >= connectionTimeout(context));
   const connection: Connection = { incarnation, receivedBytes, diagnosis, idleMs, broken };
   updateProgress(context, { connections: { ...progress.connections, [from]: connection } });
-  return broken !== (known?.broken ?? false) || (receivedBytes === 0) !== (known?.receivedBytes === 0);
+  return broken !== (previous?.broken ?? false) || (receivedBytes === 0) !== (previous?.receivedBytes === 0);
 }
 
 /** Whether the peer receives this node's heartbeats. If not, the whole path is down and TCP is not the cause. */
@@ -128,17 +134,17 @@ function receivesHeartbeatsOf(self: NodeName, { reachable, faults = NONE }: Hear
 /** Shorter just after another connection has timed out, so that membership sees the whole fault at once. */
 function connectionTimeout({ state, now }: StepContext): Millis {
   const { tokenMs } = state.settings;
-  const timeoutMs = connectionBound(state);
-  return now.mono - state.progress.alertedAt < tokenMs ? timeoutMs - SKEW_TOKENS * tokenMs : timeoutMs;
+  const timeoutMs = baseConnectionTimeout(state);
+  return now.mono - state.progress.alertedAt < tokenMs ? timeoutMs - TIMEOUT_SPREAD_TOKENS * tokenMs : timeoutMs;
 }
 
 /** Each additional link adds one token timeout, to allow for link failover. */
-function connectionBound(state: NodeState): Millis {
+function baseConnectionTimeout(state: NodeState): Millis {
   return scaledTimeout(CONNECTION_TIMEOUT_MS, state) + (state.links.count - 1) * state.settings.tokenMs;
 }
 
 function scaledTimeout(floorMs: Millis, { settings }: NodeState): Millis {
-  return Math.max(floorMs, TIMEOUT_TOKENS * settings.tokenMs);
+  return Math.max(floorMs, MIN_TIMEOUT_TOKENS * settings.tokenMs);
 }
 
 /** Records the agent runs that this step has started or finished. */
@@ -170,7 +176,7 @@ export function isCheckDue({ state, now }: StepContext): boolean {
 
 /** Updates this node's faults. Returns the exclusions for membership if they have changed. */
 export function checkProgress(context: StepContext): Exclusions | undefined {
-  const { warned, expired } = advanceWaits(context);
+  const { warned, expired } = advancePendingTasks(context);
   const { progress, membership, leases } = context.state;
   const { others } = membership.roster;
   const unresponsive = excludeUnresponsive(context, expired);
@@ -180,16 +186,18 @@ export function checkProgress(context: StepContext): Exclusions | undefined {
       others.filter((node) => progress.connections[node]?.broken),
     ),
     ...makeFaults("unresponsive", unresponsive),
-    ...warned.filter((fault, at) => isLocalFault(fault) && at === warned.findIndex(({ kind }) => kind === fault.kind)),
+    ...warned.filter(
+      (fault, index) => isLocalFault(fault) && index === warned.findIndex(({ kind }) => kind === fault.kind),
+    ),
     ...makeFaults("lease", leases.expired),
     ...makeFaults(
       "storage",
       includesVersion(context.state.unwrittenVersions, newestRevision(context.state).version) ? [""] : NONE,
     ),
   ];
-  logChanges(context, progress.faults[context.self] ?? NONE, faults);
+  logFaultChanges(context, progress.faults[context.self] ?? NONE, faults);
   setFaults(context, context.self, faults);
-  updateSilent(context);
+  updateSilentPeers(context);
   const exclusions: Exclusions = {
     unreachable: faults.filter(isPeerFault).map(({ subject }) => subject),
     unconnected: others.filter((node) => progress.connections[node]?.receivedBytes === 0),
@@ -202,55 +210,60 @@ function makeFaults(kind: NodeFault["kind"], subjects: readonly string[]): reado
   return subjects.map((subject) => ({ kind, subject }));
 }
 
-function advanceWaits(context: StepContext): Record<"warned" | "expired", readonly NodeFault[]> {
+/** Adds the time since the last check to each pending task. Returns the faults of those that are overdue. */
+function advancePendingTasks(context: StepContext): Record<"warned" | "expired", readonly NodeFault[]> {
   const { state, now } = context;
-  const elapsed = Math.min(now.mono - state.progress.checkedAt, overdueAfter(state.membership));
+  const elapsedMs = Math.min(now.mono - state.progress.checkedAt, overdueAfter(state.membership));
   const waitedMs: Record<string, Millis> = {};
   const warned: NodeFault[] = [];
   const expired: NodeFault[] = [];
-  for (const { key, fault, warnMs, timeoutMs } of [...diskWaits(state), ...agentWaits(state), ...answerWaits(state)]) {
-    const before = state.progress.waitedMs[key];
-    const waited = before === undefined ? 0 : before + elapsed;
-    waitedMs[key] = waited;
-    if (waited >= warnMs) warned.push(fault);
-    if (waited >= timeoutMs) expired.push(fault);
+  for (const { key, fault, warnMs, timeoutMs } of [
+    ...pendingDiskWrites(state),
+    ...pendingAgentRuns(state),
+    ...pendingMemberReplies(state),
+  ]) {
+    const previous = state.progress.waitedMs[key];
+    const totalMs = previous === undefined ? 0 : previous + elapsedMs;
+    waitedMs[key] = totalMs;
+    if (totalMs >= warnMs) warned.push(fault);
+    if (totalMs >= timeoutMs) expired.push(fault);
   }
   updateProgress(context, { waitedMs, checkedAt: now.mono });
   return { warned, expired };
 }
 
 /** Only the oldest write is timed, so a backlog is not a fault. A slow journal write only causes a warning. */
-function diskWaits(state: NodeState): readonly PendingTask[] {
-  const limit = scaledTimeout(DISK_TIMEOUT_MS, state);
-  return [false, true].flatMap((journal): PendingTask[] => {
-    const [key] = Object.entries(state.writes).find(([, { kind }]) => (kind === "journal") === journal) ?? [];
-    const timeoutMs = journal ? Number.POSITIVE_INFINITY : limit;
-    return key === undefined ? [] : [{ key, fault: { kind: "disk", subject: "" }, warnMs: limit / 2, timeoutMs }];
+function pendingDiskWrites(state: NodeState): readonly PendingTask[] {
+  const limitMs = scaledTimeout(DISK_TIMEOUT_MS, state);
+  return [false, true].flatMap((isJournal): PendingTask[] => {
+    const [key] = Object.entries(state.writes).find(([, { kind }]) => (kind === "journal") === isJournal) ?? [];
+    const timeoutMs = isJournal ? Number.POSITIVE_INFINITY : limitMs;
+    return key === undefined ? [] : [{ key, fault: { kind: "disk", subject: "" }, warnMs: limitMs / 2, timeoutMs }];
   });
 }
 
 /** The operations of a resource run one after another, so only the first is timed. */
-function agentWaits(state: NodeState): readonly PendingTask[] {
+function pendingAgentRuns(state: NodeState): readonly PendingTask[] {
   const graceMs = scaledTimeout(AGENT_GRACE_MS, state);
-  const first = new Map<string, PendingTask>();
+  const firstByQueue = new Map<string, PendingTask>();
   for (const [key, { queue, timeoutMs }] of Object.entries(state.progress.runs)) {
-    if (first.has(queue)) continue;
+    if (firstByQueue.has(queue)) continue;
     const fault: NodeFault = { kind: "executor", subject: "" };
-    first.set(queue, { key, fault, warnMs: timeoutMs + graceMs / 2, timeoutMs: timeoutMs + graceMs });
+    firstByQueue.set(queue, { key, fault, warnMs: timeoutMs + graceMs / 2, timeoutMs: timeoutMs + graceMs });
   }
-  return [...first.values()];
+  return [...firstByQueue.values()];
 }
 
-/** The oldest answer that each member owes its DC. */
-function answerWaits(state: NodeState): readonly PendingTask[] {
+/** The oldest reply that the DC is still waiting for from each member. */
+function pendingMemberReplies(state: NodeState): readonly PendingTask[] {
   const { dc, progress, settings } = state;
   if (!dc) return NONE;
-  const timeoutMs = Math.max(ANSWER_TIMEOUT_MS, 2 * connectionBound(state));
-  const waiting = Object.entries(dc.pendingBroadcasts);
+  const timeoutMs = Math.max(REPLY_TIMEOUT_MS, 2 * baseConnectionTimeout(state));
+  const broadcasts = Object.entries(dc.pendingBroadcasts);
   return memberNames(dc.view).flatMap((node): PendingTask[] => {
     // A member that knows of its own fault decides by itself whether to withdraw.
     if (node === settings.self || progress.faults[node]?.some(isLocalFault)) return [];
-    const awaited = dc.reports[node] ? waiting.find(([, { members }]) => members.includes(node))?.[0] : "report";
+    const awaited = dc.reports[node] ? broadcasts.find(([, { members }]) => members.includes(node))?.[0] : "report";
     if (awaited === undefined) return [];
     const key = `${dc.view.id.epoch} ${node} ${awaited}`;
     return [{ key, fault: { kind: "unresponsive", subject: node }, warnMs: timeoutMs, timeoutMs }];
@@ -261,7 +274,7 @@ function answerWaits(state: NodeState): readonly PendingTask[] {
 function excludeUnresponsive(context: StepContext, expired: readonly NodeFault[]): readonly NodeName[] {
   const { state, now } = context;
   for (const { subject } of expired.filter(isPeerFault)) {
-    const until = now.mono + 4 * scaledTimeout(ANSWER_TIMEOUT_MS, state);
+    const until = now.mono + 4 * scaledTimeout(REPLY_TIMEOUT_MS, state);
     updateProgress(context, { excludedUntil: { ...state.progress.excludedUntil, [subject]: until } });
   }
   return state.membership.roster.others.filter((node) => (state.progress.excludedUntil[node] ?? NEVER) > now.mono);
@@ -281,9 +294,9 @@ function chooseWithdrawal({ state, now }: StepContext): Exclusions["withdrawal"]
   const healthy = membership.reachable
     .map(({ node }) => node)
     .filter((node) => !progress.faults[node]?.some(isLocalFault));
-  const margin = 2 * votes(healthy) - votes(membership.roster.nodes);
+  const voteMargin = 2 * votes(healthy) - votes(membership.roster.nodes);
   const halfSuffices = membershipConfig.quorum.twoNode || membershipConfig.quorum.witness !== undefined;
-  if (margin < 0 || (margin === 0 && !halfSuffices)) return "none";
+  if (voteMargin < 0 || (voteMargin === 0 && !halfSuffices)) return "none";
   const options = clusterOptions(newestRevision(state).configuration, now.wall);
   if (!halfSuffices && options["no-quorum-policy"] !== "ignore") return "alone";
   return options["stonith-enabled"] ? "passive" : "none";
@@ -291,17 +304,17 @@ function chooseWithdrawal({ state, now }: StepContext): Exclusions["withdrawal"]
 
 function setFaults(context: StepContext, node: NodeName, faults: readonly NodeFault[]): void {
   const { progress } = context.state;
-  const before = progress.faults[node] ?? NONE;
-  if (deepEqual(before, faults)) return;
-  const alerted = faultsExcept(faults, before).some(({ kind }) => kind === "connection");
-  const alertedAt = alerted ? context.now.mono : progress.alertedAt;
-  const recoveredAt = faultsExcept(before, faults).some(isLocalFault) ? context.now.mono : progress.recoveredAt;
+  const previous = progress.faults[node] ?? NONE;
+  if (deepEqual(previous, faults)) return;
+  const hasNewConnectionFault = faultsExcept(faults, previous).some(({ kind }) => kind === "connection");
+  const alertedAt = hasNewConnectionFault ? context.now.mono : progress.alertedAt;
+  const recoveredAt = faultsExcept(previous, faults).some(isLocalFault) ? context.now.mono : progress.recoveredAt;
   setPeersState(context, {
     progress: { ...progress, alertedAt, recoveredAt, faults: { ...progress.faults, [node]: faults } },
   });
 }
 
-function updateSilent(context: StepContext): void {
+function updateSilentPeers(context: StepContext): void {
   const { progress, membership, settings } = context.state;
   const involved = Object.entries(progress.faults).flatMap(([node, faults]) =>
     faults.flatMap(({ subject }) => [node, subject]),
@@ -312,14 +325,14 @@ function updateSilent(context: StepContext): void {
   if (!deepEqual(silent, progress.silent)) updateProgress(context, { silent });
 }
 
-function logChanges(context: StepContext, before: readonly NodeFault[], after: readonly NodeFault[]): void {
+function logFaultChanges(context: StepContext, previous: readonly NodeFault[], current: readonly NodeFault[]): void {
   // Lease and storage faults are logged by executor/address-leases.ts and replication/revision-store.ts.
-  for (const fault of faultsExcept(after, before)) {
+  for (const fault of faultsExcept(current, previous)) {
     // Other nodes report the fault without this node's diagnosis.
     traceCause(context, faultCause(context.self, fault, describeFault(context.self, fault)));
     if (isPeerFault(fault) || isLocalFault(fault)) logFault(context, context.self, fault);
   }
-  for (const { kind, subject } of faultsExcept(before, after)) {
+  for (const { kind, subject } of faultsExcept(previous, current)) {
     if (kind === "connection" && Object.hasOwn(context.state.nodeIds, subject)) {
       context.trace("info", "node.connection-restored", { peer: subject }, `connection to ${subject} restored`);
     }
@@ -357,8 +370,8 @@ export function faultReports(state: NodeState): readonly FaultReport[] {
         !silent.includes(node) || (!["lease", "storage"].includes(fault.kind) && !isMutual(state, node, fault)),
     );
     const messages = shown.map((fault) => {
-      const down = silent.find((each) => each === node || (isPeerFault(fault) && each === fault.subject));
-      return `${down === undefined ? "" : `before ${down} went down: `}${formatFault(state, node, fault)}`;
+      const downNode = silent.find((each) => each === node || (isPeerFault(fault) && each === fault.subject));
+      return `${downNode === undefined ? "" : `before ${downNode} went down: `}${formatFault(state, node, fault)}`;
     });
     return [...new Set(messages)].map((message) => ({ node, message }));
   });

@@ -15,8 +15,8 @@ export function detectReconnect(context: StepContext, before: NodeState): void {
 
 function hasNewMember({ membership: before }: NodeState, { membership: after }: NodeState): boolean {
   if (before.view === after.view || !after.view) return false;
-  const known = before.view ? memberNames(before.view) : [];
-  return memberNames(after.view).some((name) => !known.includes(name));
+  const previousMembers = before.view ? memberNames(before.view) : [];
+  return memberNames(after.view).some((name) => !previousMembers.includes(name));
 }
 
 function hasRecoveredLink({ links: before }: NodeState, { links: after }: NodeState): boolean {

@@ -10,7 +10,7 @@ import type { NodeState } from "../context/state.js";
 
 export function isPermittedSender(state: NodeState, sender: Member, message: PeerMessage): boolean {
   if (!Object.hasOwn(state.nodeIds, sender.node)) return false;
-  const isMember = includes(actingView(state.membership), sender);
+  const isMember = viewHasMember(actingView(state.membership), sender);
   switch (message.kind) {
     // These messages form views, so they must be accepted from non-members. Membership validates them.
     case "propose":
@@ -29,7 +29,7 @@ export function isPermittedSender(state: NodeState, sender: Member, message: Pee
     case "handover-data": {
       // The sender may have installed the next view a moment before this node.
       const { view, attempt } = state.membership;
-      return includes(view, sender) || ("view" in attempt && includes(attempt.view, sender));
+      return viewHasMember(view, sender) || ("view" in attempt && viewHasMember(attempt.view, sender));
     }
     case "response":
       return isMember && sender.node === message.view.node;
@@ -38,6 +38,6 @@ export function isPermittedSender(state: NodeState, sender: Member, message: Pee
   }
 }
 
-function includes(view: View | undefined, { node, incarnation }: Member): boolean {
+function viewHasMember(view: View | undefined, { node, incarnation }: Member): boolean {
   return view?.members.some((member) => member.node === node && member.incarnation === incarnation) ?? false;
 }

@@ -58,9 +58,9 @@ const NO_STALLS: StallState = { own: [], peers: {} };
 
 export interface ProgressState {
   readonly connections: Readonly<Record<NodeName, Connection>>;
-  /** Agent runs in flight, by correlation ID. */
+  /** Agent runs in flight, by correlation ID. Runs with the same `queue` execute one after another. */
   readonly runs: Readonly<Record<number, { readonly queue: string; readonly timeoutMs: Millis }>>;
-  /** How long each `Wait` has lasted, by its key. */
+  /** How long each `PendingTask` (progress.ts) has been pending, by its key. */
   readonly waitedMs: Readonly<Record<string, Millis>>;
   /** Unresponsive peers are excluded until these monotonic times. */
   readonly excludedUntil: Readonly<Record<NodeName, number>>;
@@ -71,10 +71,11 @@ export interface ProgressState {
   /** Monotonic times of the last new connection fault of any node, and of the last check. */
   readonly alertedAt: number;
   readonly checkedAt: number;
-  /** When a node last recovered from a local fault. If the cause was shared, this node is about to recover too. */
+  /** Monotonic time at which a node last recovered from a local fault. If the cause was shared, this node is next. */
   readonly recoveredAt: number;
 }
 
+/** The TCP connection to a peer. It is `broken` once no byte has arrived (`idleMs`) for the connection timeout. */
 export interface Connection extends ConnectionSample {
   readonly incarnation: number;
   readonly idleMs: Millis;

@@ -26,14 +26,16 @@ import { setQuorumState, untrackedQuorumState } from "./writer.js";
 /** How long the send time of a heartbeat is kept, in token timeouts. Longer than any lease lasts. */
 const SEND_TIME_RETENTION_TOKENS = 3;
 
-/** Records the send time of heartbeat `number`, and returns the acknowledgements that it carries. */
-export function buildHeartbeatAcks(context: StepContext, number: number, watchdogArmed: boolean): HeartbeatAcks {
+/**
+ * Records the send time of the heartbeat with this sequence number, and returns the acknowledgements that it carries.
+ */
+export function buildHeartbeatAcks(context: StepContext, sequence: number, watchdogArmed: boolean): HeartbeatAcks {
   const { heartbeatAcks, membership, settings } = context.state;
-  const since = context.now.mono - SEND_TIME_RETENTION_TOKENS * settings.tokenMs;
+  const keepSince = context.now.mono - SEND_TIME_RETENTION_TOKENS * settings.tokenMs;
   updateAcks(context, {
-    sent: [...heartbeatAcks.sent.filter(({ at }) => at >= since), { number, at: context.now.mono }],
+    sent: [...heartbeatAcks.sent.filter(({ at }) => at >= keepSince), { number: sequence, at: context.now.mono }],
   });
-  const numbers = membership.reachable.map(({ node, incarnation }) => {
+  const ackedSequences = membership.reachable.map(({ node, incarnation }) => {
     const peer = heartbeatAcks.peers[node];
     return peer?.incarnation === incarnation ? peer.number : 0;
   });
@@ -41,20 +43,23 @@ export function buildHeartbeatAcks(context: StepContext, number: number, watchdo
   return {
     watchdogArmed,
     quorate: isQuorate(context.state),
-    numbers,
+    numbers: ackedSequences,
     ...(quorateMs === undefined ? {} : { quorateMs }),
   };
 }
 
 export function recordHeartbeatAcks(context: StepContext, from: NodeName, heartbeat: Heartbeat): void {
   const { heartbeatAcks } = context.state;
-  const { acks, incarnation, number } = heartbeat;
-  const known = heartbeatAcks.peers[from];
-  if (known && (incarnation < known.incarnation || (incarnation === known.incarnation && number <= known.number)))
+  const { acks, incarnation, number: sequence } = heartbeat;
+  const previous = heartbeatAcks.peers[from];
+  if (
+    previous &&
+    (incarnation < previous.incarnation || (incarnation === previous.incarnation && sequence <= previous.number))
+  )
     return;
   const peer: PeerAck = {
     incarnation,
-    number,
+    number: sequence,
     watchdogArmed: acks?.watchdogArmed ?? false,
     view: heartbeat.inView ? heartbeat.view : undefined,
     quorate: acks?.quorate ?? false,
@@ -62,7 +67,7 @@ export function recordHeartbeatAcks(context: StepContext, from: NodeName, heartb
     acknowledgedSentAt: acknowledgedSendTime(context.state, heartbeat),
   };
   const updated = { ...heartbeatAcks, peers: { ...heartbeatAcks.peers, [from]: peer } };
-  if (known && isSameAckState(known, peer)) untrackedQuorumState(context).heartbeatAcks = updated;
+  if (previous && isSameAckState(previous, peer)) untrackedQuorumState(context).heartbeatAcks = updated;
   else setQuorumState(context, { heartbeatAcks: updated });
 }
 
@@ -80,8 +85,8 @@ function acknowledgedSendTime({ settings, heartbeatAcks }: NodeState, { reachabl
   const index = reachable.findIndex(({ node, incarnation }) => {
     return node === settings.self && incarnation === settings.incarnation;
   });
-  const number = acks?.numbers[index] ?? 0;
-  return heartbeatAcks.sent.findLast((sent) => sent.number === number)?.at ?? Number.NEGATIVE_INFINITY;
+  const sequence = acks?.numbers[index] ?? 0;
+  return heartbeatAcks.sent.findLast((sent) => sent.number === sequence)?.at ?? Number.NEGATIVE_INFINITY;
 }
 
 /**
@@ -89,14 +94,14 @@ function acknowledgedSendTime({ settings, heartbeatAcks }: NodeState, { reachabl
  * acknowledged. -Infinity if some member has acknowledged none.
  */
 export function membershipLeaseStart({ state, now }: StepContext, view: View): number {
-  let since = now.mono;
+  let leaseStart = now.mono;
   for (const { node, incarnation } of view.members) {
     if (node === state.settings.self) continue;
     const peer = state.heartbeatAcks.peers[node];
     const isInSameView = peer?.incarnation === incarnation && sameViewId(peer.view, view.id);
-    since = Math.min(since, isInSameView ? peer.acknowledgedSentAt : Number.NEGATIVE_INFINITY);
+    leaseStart = Math.min(leaseStart, isInSameView ? peer.acknowledgedSentAt : Number.NEGATIVE_INFINITY);
   }
-  return since;
+  return leaseStart;
 }
 
 /** Also checks the DC's latest heartbeat, because the status broadcast that reports a loss of quorum may be delayed. */

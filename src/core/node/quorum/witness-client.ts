@@ -37,16 +37,22 @@ export function driveWitnessClient(context: StepContext, input: WitnessClientInp
   for (const effect of effects) context.emit(effect.kind === "ask" ? { ...effect, kind: "query-witness" } : effect);
 }
 
-export function handleWitnessOutcome(context: StepContext, number: number, outcome: WitnessQueryOutcome): void {
-  driveWitnessClient(context, outcome.kind === "answered" ? outcome : { kind: "failed", number, why: outcome.reason });
+export function handleWitnessOutcome(context: StepContext, queryNumber: number, outcome: WitnessQueryOutcome): void {
+  driveWitnessClient(
+    context,
+    outcome.kind === "answered" ? outcome : { kind: "failed", number: queryNumber, why: outcome.reason },
+  );
 }
 
 /** The witness's votes for this DC's view: 0, or Infinity, meaning as many as the membership configuration allows. */
 export function grantedWitnessVotes(context: StepContext): number {
   if (!context.state.witness.lease) return 0;
   const { view, change, strict } = buildEnvironment(context.state);
-  const needed = strict ? change : undefined;
-  if (isWitnessBeingReplaced(context.state) || !holdsVotes(context.state.witness, view, needed, context.now.mono))
+  const requiredVersion = strict ? change : undefined;
+  if (
+    isWitnessBeingReplaced(context.state) ||
+    !holdsVotes(context.state.witness, view, requiredVersion, context.now.mono)
+  )
     return 0;
   return Number.POSITIVE_INFINITY;
 }
@@ -92,6 +98,7 @@ export function awaitsWitnessRenewal(context: StepContext): boolean {
   return strict && holdsVotes(context.state.witness, view, undefined, context.now.mono) && awaitsWitness(context);
 }
 
+/** Monotonic time at which the witness client's next timer expires; Infinity without a witness. */
 export function witnessDeadline(state: NodeState, now: Millis): Millis {
   if (!witnessToQuery(state)) return Number.POSITIVE_INFINITY;
   return witnessClientDeadline(state.witness, buildEnvironment(state), now);
@@ -103,14 +110,14 @@ export function witnessStatus(state: NodeState): WitnessStatus | undefined {
   const { witness } = membershipConfig.quorum;
   if (!witness) return undefined;
   const quorum = currentQuorum(state);
-  const own = sumVotes(memberNames(membership.view), membershipConfig);
+  const memberVotes = sumVotes(memberNames(membership.view), membershipConfig);
   const { address, port, algorithm } = witness;
   return {
     address,
     port,
     algorithm,
     contact: client.lastError === undefined ? "none" : client.lastError === "" ? "answers" : "silent",
-    lent: quorum ? Math.max(0, quorum.votes - own) : 0,
+    lent: quorum ? Math.max(0, quorum.votes - memberVotes) : 0,
     most: maxWitnessVotes(membershipConfig),
     why: client.lastError || (client.lease ? "" : (client.lastVerdict?.why ?? "")),
     leaseLeftMs: client.lease ? Math.max(0, Math.round(client.lease.until - steppedAt)) : 0,
@@ -146,8 +153,8 @@ function isWitnessBeingReplaced(state: NodeState): boolean {
 
 /** Whether the change swaps one witness for another. Neither witness's votes count during such a change. */
 export function replacesWitness(before: MembershipConfig, after: MembershipConfig): boolean {
-  const [old, next] = [before.quorum.witness, after.quorum.witness];
-  return old !== undefined && next !== undefined && !sameWitness(old, next);
+  const [oldWitness, newWitness] = [before.quorum.witness, after.quorum.witness];
+  return oldWitness !== undefined && newWitness !== undefined && !sameWitness(oldWitness, newWitness);
 }
 
 function sameWitness(a: WitnessOptions, b: WitnessOptions): boolean {

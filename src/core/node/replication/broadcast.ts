@@ -31,47 +31,53 @@ type BroadcastBody = {
   [K in BroadcastKind]: Omit<Extract<PeerMessage, { kind: K }>, "view" | "number">;
 }[BroadcastKind];
 
-/** Sends `body` to the members in `to`. `then` runs when each of them has acknowledged it or failed. */
+/** Sends `body` to the members in `to`. `continuation` runs when each of them has acknowledged it or failed. */
 export function replicate(
   context: StepContext,
   to: readonly NodeName[],
   body: BroadcastBody,
-  then: Continuation,
+  continuation: Continuation,
 ): void {
-  const number = context.dc.nextSequence;
-  const pending: PendingBroadcast = { members: to, error: "", then, ...writeTimeout(context, body, then) };
+  const sequence = context.dc.nextSequence;
+  const pending: PendingBroadcast = {
+    members: to,
+    error: "",
+    then: continuation,
+    ...writeTimeout(context, body, continuation),
+  };
   setReplicationDcState(context, {
-    nextSequence: number + 1,
-    pendingBroadcasts: { ...context.dc.pendingBroadcasts, [number]: pending },
+    nextSequence: sequence + 1,
+    pendingBroadcasts: { ...context.dc.pendingBroadcasts, [sequence]: pending },
   });
-  context.send(to, { ...body, view: context.dc.view.id, number });
+  context.send(to, { ...body, view: context.dc.view.id, number: sequence });
 }
 
 function writeTimeout(
   context: StepContext,
   body: BroadcastBody,
-  then: Continuation,
+  continuation: Continuation,
 ): Pick<PendingBroadcast, "revision" | "timeout"> {
   if (body.kind !== "write-revision") return {};
-  const forMs = then.kind === "join" ? JOIN_WRITE_TIMEOUT_TOKENS * context.state.settings.tokenMs : WRITE_TIMEOUT_MS;
-  return { revision: body.revision.version, timeout: { forMs, until: context.now.mono + forMs } };
+  const timeoutMs =
+    continuation.kind === "join" ? JOIN_WRITE_TIMEOUT_TOKENS * context.state.settings.tokenMs : WRITE_TIMEOUT_MS;
+  return { revision: body.revision.version, timeout: { forMs: timeoutMs, until: context.now.mono + timeoutMs } };
 }
 
 /** Broadcasts status changes. The DC applies them at once, because its next scheduler run depends on them. */
-export function changeStatus(context: StepContext, changes: readonly StatusChange[], then: Continuation): void {
-  if (changes.length === 0 && then.kind === "nothing") return;
+export function changeStatus(context: StepContext, changes: readonly StatusChange[], continuation: Continuation): void {
+  if (changes.length === 0 && continuation.kind === "nothing") return;
   applyStatusChanges(context, changes);
-  replicate(context, memberNames(context.dc.view), { kind: "change-status", changes }, then);
+  replicate(context, memberNames(context.dc.view), { kind: "change-status", changes }, continuation);
 }
 
 /** Records an acknowledgement. After the last one, returns the continuation and the first error ("" if none). */
 export function recordAcknowledgement(
   context: StepContext,
   from: NodeName,
-  number: number,
+  sequence: number,
   error: string,
 ): { readonly then: Continuation; readonly error: string } | undefined {
-  const pending = context.dc.pendingBroadcasts[number];
+  const pending = context.dc.pendingBroadcasts[sequence];
   if (!pending) return undefined;
   if (pending.revision && error === "") addStoredVersion(context, from, pending.revision);
   const members = pending.members.filter((node) => node !== from);
@@ -79,11 +85,11 @@ export function recordAcknowledgement(
     pending.error || (error && traceCause(context, cause("write-failed", [from], `${from}: ${error}`)));
   if (members.length > 0) {
     setReplicationDcState(context, {
-      pendingBroadcasts: { ...context.dc.pendingBroadcasts, [number]: { ...pending, members, error: firstError } },
+      pendingBroadcasts: { ...context.dc.pendingBroadcasts, [sequence]: { ...pending, members, error: firstError } },
     });
     return undefined;
   }
-  const { [number]: _completed, ...others } = context.dc.pendingBroadcasts;
+  const { [sequence]: _completed, ...others } = context.dc.pendingBroadcasts;
   setReplicationDcState(context, { pendingBroadcasts: others });
   return { then: pending.then, error: firstError };
 }
@@ -91,8 +97,8 @@ export function recordAcknowledgement(
 /** Monotonic time at which the first pending revision write times out; Infinity if there is none. */
 export function replicationDeadline(pendingBroadcasts: DcState["pendingBroadcasts"]): number {
   let deadline = Number.POSITIVE_INFINITY;
-  for (const number in pendingBroadcasts)
-    deadline = Math.min(deadline, pendingBroadcasts[number]?.timeout?.until ?? deadline);
+  for (const sequence in pendingBroadcasts)
+    deadline = Math.min(deadline, pendingBroadcasts[sequence]?.timeout?.until ?? deadline);
   return deadline;
 }
 
@@ -101,10 +107,10 @@ export function overdueWrites(
   context: StepContext,
 ): readonly { readonly from: NodeName; readonly number: number; readonly error: string }[] {
   if (replicationDeadline(context.dc.pendingBroadcasts) > context.now.mono) return [];
-  return Object.entries(context.dc.pendingBroadcasts).flatMap(([number, { members, timeout }]) => {
+  return Object.entries(context.dc.pendingBroadcasts).flatMap(([sequence, { members, timeout }]) => {
     if (!timeout || timeout.until > context.now.mono) return [];
     const error = `disk write timed out after ${formatDuration(timeout.forMs)}`;
-    return members.map((from) => ({ from, number: Number(number), error }));
+    return members.map((from) => ({ from, number: Number(sequence), error }));
   });
 }
 

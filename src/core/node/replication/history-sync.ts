@@ -24,8 +24,8 @@ export function syncHistory(context: StepContext): void {
   const { phase, pendingFetch } = context.dc;
   if (phase !== "ready" || pendingFetch || isTransferInFlight(context)) return;
   for (const version of versionsToSync(context)) {
-    const lacking = membersLacking(context, version);
-    if (lacking.length > 0 && transferRevision(context, version, lacking)) return;
+    const recipients = membersLacking(context, version);
+    if (recipients.length > 0 && transferRevision(context, version, recipients)) return;
   }
 }
 
@@ -35,12 +35,12 @@ function isTransferInFlight(context: StepContext): boolean {
 
 /** The versions on any member's disk that are within the history limit and not being written now, newest first. */
 function versionsToSync(context: StepContext): readonly RevisionVersion[] {
-  const all = [
+  const versions = [
     versionsOnDisk(context.state),
     ...memberNames(context.dc.view).map((node) => storedVersionsOf(context, node)),
   ].flat();
-  if (!isEmptyVersion(context.dc.revision.version)) all.push(context.dc.revision.version);
-  const distinct = [...new Map(all.map((version) => [formatVersion(version), version])).values()];
+  if (!isEmptyVersion(context.dc.revision.version)) versions.push(context.dc.revision.version);
+  const distinct = [...new Map(versions.map((version) => [formatVersion(version), version])).values()];
   const inFlight = Object.values(context.dc.pendingBroadcasts).flatMap(({ revision }) => revision ?? []);
   return truncateHistory(distinct.sort(compareVersions))
     .filter((version) => !includesVersion(inFlight, version))
@@ -50,8 +50,8 @@ function versionsToSync(context: StepContext): readonly RevisionVersion[] {
 /** A member gets the current revision before any other: an older one alone could be a change that was reverted. */
 function membersLacking(context: StepContext, version: RevisionVersion): readonly NodeName[] {
   const { version: current } = context.dc.revision;
-  const order = compareVersions(version, current);
-  const mayStore = (node: NodeName) => order === 0 || (order < 0 && hasOnDisk(context, node, current));
+  const comparison = compareVersions(version, current);
+  const mayStore = (node: NodeName) => comparison === 0 || (comparison < 0 && hasOnDisk(context, node, current));
   return memberNames(context.dc.view).filter(
     (node) => !hasOnDisk(context, node, version) && !isInBackoff(context, node) && mayStore(node),
   );
@@ -69,10 +69,15 @@ export function hasOnDisk(context: StepContext, node: NodeName, version: Revisio
 }
 
 /** Sends a revision, or fetches it first. Returns false if no member has it. */
-function transferRevision(context: StepContext, version: RevisionVersion, lacking: readonly NodeName[]): boolean {
+function transferRevision(context: StepContext, version: RevisionVersion, recipients: readonly NodeName[]): boolean {
   const revision = findRevision(context.state.revisions, version);
   if (revision) {
-    replicate(context, lacking, { kind: "write-revision", revision }, { kind: "history-sync", to: lacking, version });
+    replicate(
+      context,
+      recipients,
+      { kind: "write-revision", revision },
+      { kind: "history-sync", to: recipients, version },
+    );
     return true;
   }
   const holder = memberNames(context.dc.view).find(

@@ -36,7 +36,7 @@ export interface ReplicationDcSlice {
   readonly pendingBroadcasts: Readonly<Record<number, PendingBroadcast>>;
   /** Initialised from each member's join report and updated from its acknowledgements. */
   readonly memberStores: Readonly<Record<NodeName, MemberStore>>;
-  /** The revision that history sync has requested from a member. */
+  /** The revision that history sync has requested from a member. The request times out at `until` (monotonic). */
   readonly pendingFetch:
     | { readonly version: RevisionVersion; readonly from: NodeName; readonly until: number }
     | undefined;
@@ -76,11 +76,12 @@ export function initialReplicationDcState(revision: Revision): ReplicationDcSlic
 
 export const EMPTY_STATUS: ClusterStatus = { nodes: {}, fencing: [], oneShotRequests: [] };
 
+/** A broadcast in flight. `members` have yet to acknowledge it; `error` is the first error reported, or "". */
 export interface PendingBroadcast {
   readonly members: readonly NodeName[];
   readonly error: string;
   readonly then: Continuation;
-  /** For a revision write: the version being written, and the timeout. */
+  /** For a revision write: the version being written, and the timeout with the monotonic time at which it expires. */
   readonly revision?: RevisionVersion;
   readonly timeout?: { readonly forMs: number; readonly until: number };
 }

@@ -20,23 +20,23 @@ import { setReplicationState } from "./writer.js";
  */
 export function applyStatusChanges(context: StepContext, changes: readonly StatusChange[]): void {
   const { status, supersededResults } = context.state;
-  const own = status.nodes[context.self]?.operations ?? {};
+  const ownRecords = status.nodes[context.self]?.operations ?? {};
   const pendingKeys = changes.flatMap((change) => {
     const isPending =
       change.kind === "operation" && change.node === context.self && change.record.outcome === "pending";
-    return isPending && own[change.key]?.outcome !== "pending" ? [change.key] : [];
+    return isPending && ownRecords[change.key]?.outcome !== "pending" ? [change.key] : [];
   });
   if (pendingKeys.length > 0) {
     const others = Object.entries(supersededResults).filter(([key]) => !pendingKeys.includes(key));
-    const replaced = pendingKeys.flatMap((key) => (own[key] ? [[key, own[key]] as const] : []));
+    const replaced = pendingKeys.flatMap((key) => (ownRecords[key] ? [[key, ownRecords[key]] as const] : []));
     setReplicationState(context, { supersededResults: Object.fromEntries([...others, ...replaced]) });
   }
   setReplicationState(context, { status: applyChanges(status, changes, context.self) });
 }
 
 export function recordOwnResult(context: StepContext, key: string, record: OperationRecord): void {
-  const known = context.state.status.nodes[context.self]?.operations[key];
-  if (known && known.callId > record.callId) keepSupersededResult(context, key, record);
+  const currentRecord = context.state.status.nodes[context.self]?.operations[key];
+  if (currentRecord && currentRecord.callId > record.callId) keepSupersededResult(context, key, record);
   else storeOwnResult(context, key, record);
 }
 
@@ -52,9 +52,9 @@ function storeOwnResult(context: StepContext, key: string, record: OperationReco
   setReplicationState(context, { status: applyChanges(status, [change], "") });
 }
 
-export function setOwnStatus(context: StepContext, own: NodeStatus): void {
+export function setOwnStatus(context: StepContext, nodeStatus: NodeStatus): void {
   const { status } = context.state;
-  setReplicationState(context, { status: { ...status, nodes: { ...status.nodes, [context.self]: own } } });
+  setReplicationState(context, { status: { ...status, nodes: { ...status.nodes, [context.self]: nodeStatus } } });
 }
 
 /** Replaces the replica but keeps this node's operation records, which may be newer than its join report. */
@@ -80,19 +80,21 @@ export function updateNodeList(context: StepContext, before: MembershipConfig, a
 function withNodeList(status: ClusterStatus, before: MembershipConfig, after: MembershipConfig): ClusterStatus {
   const added = sortedKeys(after.nodes).filter((node) => !before.nodes[node] && !status.nodes[node]);
   const addedEntries = added.map((node) => [node, { ...NEW_NODE_STATUS, state: "left" }] as const);
-  const known = Object.entries(status.nodes).filter(([node]) => after.nodes[node]);
+  const keptEntries = Object.entries(status.nodes).filter(([node]) => after.nodes[node]);
   const oneShotRequests = status.oneShotRequests.filter(
     (request) => !involvesNode(request, (node) => !after.nodes[node]),
   );
-  return { ...status, nodes: Object.fromEntries([...known, ...addedEntries]), oneShotRequests };
+  return { ...status, nodes: Object.fromEntries([...keptEntries, ...addedEntries]), oneShotRequests };
 }
 
-function involvesNode(request: OneShotRequest, removed: (node: NodeName) => boolean): boolean {
+function involvesNode(request: OneShotRequest, isRemoved: (node: NodeName) => boolean): boolean {
   switch (request.kind) {
     case "fence":
-      return removed(request.node);
+      return isRemoved(request.node);
     case "move":
-      return (request.to !== undefined && removed(request.to)) || (request.from !== undefined && removed(request.from));
+      return (
+        (request.to !== undefined && isRemoved(request.to)) || (request.from !== undefined && isRemoved(request.from))
+      );
     case "restart":
       return false;
   }

@@ -11,10 +11,10 @@ export function refuse(context: StepContext, client: Client, refusal: Refusal | 
   if (refusal) replyToClient(context, client, { kind: "refused", ...refusal });
 }
 
-/** Journals the request and runs `begin`, which either returns an error or arranges for a later reply. */
-export function runJournaled(context: StepContext, queued: QueuedRequest, begin: () => Refusal | undefined): void {
+/** Journals the request and runs `execute`, which either returns an error or arranges for a later reply. */
+export function runJournaled(context: StepContext, queued: QueuedRequest, execute: () => Refusal | undefined): void {
   const entry = journalCommand(context, queued);
-  const refusal = begin();
+  const refusal = execute();
   if (!refusal) return;
   journalRefusal(context, entry, refusal);
   refuse(context, requestClient(queued), refusal);

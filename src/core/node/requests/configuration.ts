@@ -60,13 +60,13 @@ function writeConfiguration(
   message: string,
   secrets = context.dc.revision.secrets,
 ): Refusal | undefined {
-  const blocker = findWriteObstacle(context);
-  if (blocker) return { code: "no-quorum", message: `cannot change the configuration: ${blocker}` };
+  const obstacle = findWriteObstacle(context);
+  if (obstacle) return { code: "no-quorum", message: `cannot change the configuration: ${obstacle}` };
   const nodeCount = Object.keys(context.state.nodeIds).length;
-  const [exceeded] = limitIssues(withSecretValues({ configuration, ...(secrets && { secrets }) }), nodeCount);
-  if (exceeded) return { code: "invalid", message: exceeded.message };
-  const invalid = validateRevision(context, configuration, sortedKeys(context.state.nodeIds));
-  if (invalid) return invalid;
+  const [limitIssue] = limitIssues(withSecretValues({ configuration, ...(secrets && { secrets }) }), nodeCount);
+  if (limitIssue) return { code: "invalid", message: limitIssue.message };
+  const validationError = validateRevision(context, configuration, sortedKeys(context.state.nodeIds));
+  if (validationError) return validationError;
   const { missing } = referencedSecrets(configuration, secrets);
   if (missing !== undefined) {
     const message =
@@ -77,7 +77,7 @@ function writeConfiguration(
   const fencingError = watchdogConfigError(context, configuration) ?? panicConfigError(context, configuration);
   if (fencingError) return { code: "invalid", message: fencingError };
   const { layout, layoutBefore } = context.dc.revision;
-  const to = requestClient(queued);
+  const client = requestClient(queued);
   const draft = {
     requestId: queued.request.attempt?.id,
     author: queued.author,
@@ -87,8 +87,8 @@ function writeConfiguration(
     layout,
     layoutBefore,
   };
-  const tooNew = findFeatureObstacle(context, draft);
-  if (tooNew) return { code: "invalid", message: tooNew };
-  proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", to, revision, message }));
+  const featureObstacle = findFeatureObstacle(context, draft);
+  if (featureObstacle) return { code: "invalid", message: featureObstacle };
+  proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", to: client, revision, message }));
   return undefined;
 }

@@ -1,8 +1,8 @@
 /**
- * How the DC relates a request to what is already stored: retries of a write, and reads that a client wants confirmed.
+ * Recognises retries of a write that has already taken effect, and checks that a client's read was not stale.
  *
- * A request ID is stored in the same record as its change (the revision, or the status), so that a view change
- * keeps both or neither.
+ * A request ID is stored in the same record as its change (the revision, or the status), so that a view change keeps
+ * both or neither.
  */
 import { findRevision, NO_REVISION, revisionChain } from "../../cib/history.js";
 import { compareVersions, formatVersion, isSameVersion, type Revision } from "../../cib/revision.js";

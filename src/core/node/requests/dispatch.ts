@@ -38,11 +38,11 @@ export function handleDcRequest(context: StepContext, queued: QueuedRequest): vo
 function beginRequest(context: StepContext, queued: QueuedRequest): void {
   const { request } = queued;
   const client = requestClient(queued);
-  const earlier = findEarlierAttempt(context, request);
-  const invalid = request.kind === "set-status-attributes" ? attributeChangeError(context, request) : undefined;
-  if (earlier !== "none")
-    refuse(context, client, earlier === "applied" ? confirmApplied(context, client, request) : earlier);
-  else if (invalid) refuse(context, client, { code: "invalid", message: invalid });
+  const earlierAttempt = findEarlierAttempt(context, request);
+  const attributeError = request.kind === "set-status-attributes" ? attributeChangeError(context, request) : undefined;
+  if (earlierAttempt !== "none")
+    refuse(context, client, earlierAttempt === "applied" ? confirmApplied(context, client, request) : earlierAttempt);
+  else if (attributeError) refuse(context, client, { code: "invalid", message: attributeError });
   else if (request.kind === "confirm-configuration") refuse(context, client, confirmRead(context, client, request));
   else if (request.kind === "set-status-attributes" && absorbAttributeUpdate(context, request))
     confirmAttributes(context, client, request.node);

@@ -45,17 +45,17 @@ export function moveResource(context: StepContext, queued: QueuedRequest, reques
 
 function resolveMove(context: StepContext, request: MoveRequest): Move | ({ readonly kind: "refused" } & Refusal) {
   const { to, from } = request;
-  const top = findTopLevel(context, request.resource);
-  if (!top) return { kind: "refused", ...resourceNotFound(request.resource) };
+  const topLevel = findTopLevel(context, request.resource);
+  if (!topLevel) return { kind: "refused", ...resourceNotFound(request.resource) };
   const node = to ?? from;
   if (node === undefined || !isNode(context, node)) return { kind: "refused", ...nodeNotFound(node ?? "") };
-  const activeNodes = activeNodeNames(top);
+  const activeNodes = activeNodeNames(topLevel);
   if (to !== undefined && activeNodes.length === 1 && activeNodes[0] === to) {
     return { kind: "refused", code: "already-exists", message: `${request.resource} is already on ${to}` };
   }
   return {
     kind: "move",
-    resource: top.id,
+    resource: topLevel.id,
     ...(to === undefined ? {} : { to }),
     ...(from === undefined ? {} : { from }),
   };
@@ -79,11 +79,11 @@ function describeMove({ resource, to, from }: Move): string {
 }
 
 export function restartResource(context: StepContext, client: Client, id: ResourceId): Refusal | undefined {
-  const known = allResources(context.dc.revision.configuration).some((resource) => resource.id === id);
-  if (!known) return resourceNotFound(id);
+  const exists = allResources(context.dc.revision.configuration).some((resource) => resource.id === id);
+  if (!exists) return resourceNotFound(id);
   const nodes = sortedKeys(context.state.status.nodes);
-  const after = Object.fromEntries(nodes.map((node) => [node, lastCallId(context.state.status.nodes[node])]));
-  addOneShotRequest(context, client, { kind: "restart", resource: id, after }, `${id} will be restarted`);
+  const lastCallIds = Object.fromEntries(nodes.map((node) => [node, lastCallId(context.state.status.nodes[node])]));
+  addOneShotRequest(context, client, { kind: "restart", resource: id, after: lastCallIds }, `${id} will be restarted`);
   return undefined;
 }
 
@@ -105,10 +105,10 @@ export function clearResourceHistory(
   const changes = nodes.flatMap((name) =>
     historyClearingChanges(context, name, ids, request.kind === "refresh", operation),
   );
-  const message = `${resource ?? "all resources"} on ${node ?? "all nodes"}`;
-  changeStatus(context, changes, { kind: "reply", to: client, message: `Cleaned up ${message}` });
+  const scope = `${resource ?? "all resources"} on ${node ?? "all nodes"}`;
+  changeStatus(context, changes, { kind: "reply", to: client, message: `Cleaned up ${scope}` });
   clearOperationBackoff(context);
-  abortTransition(context, cause(request.kind, [resource, node], `${request.kind} of ${message}`));
+  abortTransition(context, cause(request.kind, [resource, node], `${request.kind} of ${scope}`));
   return undefined;
 }
 
@@ -116,7 +116,7 @@ function historyClearingChanges(
   context: StepContext,
   node: NodeName,
   ids: readonly ResourceId[] | undefined,
-  all: boolean,
+  includeHealthy: boolean,
   operation: string | undefined,
 ): readonly StatusChange[] {
   const status = context.state.status.nodes[node];
@@ -129,7 +129,7 @@ function historyClearingChanges(
       .map(([, record]) => record.resource),
   );
   const keys = records
-    .filter(([, record]) => isSelected(record.resource) && (all || failed.has(record.resource)))
+    .filter(([, record]) => isSelected(record.resource) && (includeHealthy || failed.has(record.resource)))
     .map(([key]) => key);
   const attributes = failCountAttributes(status.attributes, isSelected, operation);
   return clearingChanges(node, { attributes, operations: keys });
@@ -165,17 +165,19 @@ export function failResource(
 /** Returns the resource that is placed as a unit: the enclosing group or clone, or else the resource itself. */
 function findTopLevel(context: StepContext, id: ResourceId): ResourceView | undefined {
   const { configuration } = context.dc.revision;
-  const top = configuration.resources.find((resource) =>
+  const topLevel = configuration.resources.find((resource) =>
     allResources({ ...configuration, resources: [resource] }).some((child) => child.id === id),
   );
-  return checkedView(currentSchedulerInput(context)).resources.find((resource) => resource.id === top?.id);
+  return checkedView(currentSchedulerInput(context)).resources.find((resource) => resource.id === topLevel?.id);
 }
 
 /** Returns the IDs under which the status records operations of a resource and its children, including orphans. */
 function historyIds(context: StepContext, id: ResourceId): readonly ResourceId[] {
   const views = checkedView(currentSchedulerInput(context)).resources;
-  const whole = views.find((view) => view.id === id);
-  const instances = (whole ? [whole] : views).flatMap(instanceViews);
-  const selected = whole ? instances : instances.filter((instance) => instance.id === id || instance.historyId === id);
+  const exactMatch = views.find((view) => view.id === id);
+  const instances = (exactMatch ? [exactMatch] : views).flatMap(instanceViews);
+  const selected = exactMatch
+    ? instances
+    : instances.filter((instance) => instance.id === id || instance.historyId === id);
   return selected.map((instance) => instance.historyId);
 }

@@ -41,7 +41,7 @@ export class Candidates {
     });
   }
 
-  /** See `Model.termsOf`. */
+  /** The score terms of one instance on one node, in the given role. Implements `Model.termsOf`. */
   terms(index: number, node: number, promoted: boolean): Term[] {
     const [instance, observedNode] = [this.instances[index], this.nodes[node]];
     if (!instance || !observedNode) return [];

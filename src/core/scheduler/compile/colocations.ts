@@ -1,4 +1,7 @@
-/** Lowers colocation constraints (Pacemaker Explained, "Placing Resources Relative to other Resources"). */
+/**
+ * Compiles colocation constraints into solver relations (Pacemaker Explained, "Placing Resources Relative to other
+ * Resources").
+ */
 import type { ColocationConstraint, ColocationSetConstraint } from "../../cib/configuration.js";
 import { adjacentPairs, dependentsIn, primariesIn } from "../../cib/resource-set.js";
 import type { Role } from "../../model/role.js";
