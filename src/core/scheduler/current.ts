@@ -40,8 +40,10 @@ export function inputView(input: ScheduleInput, statuses: NodeStatuses = {}): Cl
 /** `statuses` supply the details that only a live cluster has. */
 export function observedView({ settings, observation }: ObservedCluster, statuses: NodeStatuses = {}): ClusterView {
   const observed = { settings, observation };
-  const busy = new Set(observation.instances.flatMap(({ active }) => active.map(({ node }) => node)));
-  const nodes = observation.nodes.map((node) => nodeView(node, busy.has(node.index), statuses[node.name]));
+  const nodesWithResources = new Set(observation.instances.flatMap(({ active }) => active.map(({ node }) => node)));
+  const nodes = observation.nodes.map((node) =>
+    nodeView(node, nodesWithResources.has(node.index), statuses[node.name]),
+  );
   const orphans = observation.instances.filter(({ kind }) => kind === "orphan");
   const resources = settings.resources.map((resource) =>
     resource.kind === "clone" ? cloneView(observed, resource, orphans) : replicaView(observed, resource, 0, ""),

@@ -76,7 +76,7 @@ export interface ClearAction extends ActionBase {
   readonly scope: "failures" | "history";
 }
 
-export type Change =
+export type ChangeKind =
   | "fence"
   | "unfence"
   | "start"
@@ -95,7 +95,7 @@ export const MAX_EXPLAINED_LINES = 100;
 
 /** One line of the transition summary: the change to one instance or node, and the reasons for it. */
 export interface SummaryLine {
-  readonly change: Change;
+  readonly change: ChangeKind;
   /** An instance, or the node that is fenced. */
   readonly subject: string;
   readonly from?: NodeName;

@@ -107,8 +107,8 @@ function toHistories(node: NodeName, { operations }: NodeStatus): readonly Resou
   for (const key of sortedKeys(operations)) {
     const record = operations[key];
     if (!record) continue;
-    const known = records.get(record.resource);
-    if (known) known.push([key, record]);
+    const existing = records.get(record.resource);
+    if (existing) existing.push([key, record]);
     else records.set(record.resource, [[key, record]]);
   }
   return [...records].map(([resource, entries]) => {

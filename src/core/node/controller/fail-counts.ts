@@ -7,7 +7,7 @@ import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { countFailure } from "../../transition/fail-counts.js";
 
-/** Empty for a success or a probe. `now` is wall-clock time in milliseconds since 1970. */
+/** Empty for a success or a probe. `wallNowMs` is in milliseconds since the epoch. */
 export function failureChanges(
   configuration: Configuration,
   node: NodeName,

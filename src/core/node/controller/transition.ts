@@ -16,7 +16,7 @@ import type { FencerState } from "../../fencing/fencer-state.js";
 import type { Millis } from "../../model/duration.js";
 import { cause, storedText, traceCause } from "../../model/trace.js";
 import type { TransitionPlan } from "../../planner/scheduler-job.js";
-import { type Change, changeCode, describeAction, type SummaryLine } from "../../scheduler/graph.js";
+import { type ChangeKind, changeCode, describeAction, type SummaryLine } from "../../scheduler/graph.js";
 import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
 import type { ClusterSnapshot } from "../../scheduler/snapshot.js";
 import {
@@ -224,7 +224,7 @@ function logTransitionStart(context: StepContext, transition: Transition, plan: 
 }
 
 /** Changes that do not move the resource, so that only one node is named. */
-const IN_PLACE_CHANGES: readonly Change[] = ["promote", "demote", "reload"];
+const IN_PLACE_CHANGES: readonly ChangeKind[] = ["promote", "demote", "reload"];
 
 function formatSummaryLine(line: SummaryLine): string {
   const from = line.from === undefined ? "" : ` from ${line.from}`;

@@ -110,12 +110,12 @@ export class Candidates {
     const eligible = agentScore ? total >= 0 : total > 0 || colocations.length > 0;
     if (!eligible) return [...terms, banTerm({ kind: "promotion-score" })];
     // Quorate rule: a better promotion score does not move an uncloned resource that the promoted role must follow.
-    const follows = colocations.some(
+    const followsUnclonedResource = colocations.some(
       ({ primary, classes }) =>
         !classes && primary.variables.some((index) => this.instances[index]?.observed.kind === "primitive"),
     );
     const inherited = termsOn(preferences, node, false).filter(countsForPromotion);
-    return [...inherited, ...terms.filter((term) => !(follows && term === agentScore))];
+    return [...inherited, ...terms.filter((term) => !(followsUnclonedResource && term === agentScore))];
   }
 }
 

@@ -4,16 +4,16 @@ import { INFINITY } from "../../model/score.js";
 import type { ObservedInstance } from "../observe/observation.js";
 import { type CloneSettings, type GroupSettings, primitivesIn } from "../resolve/settings.js";
 import type { Limit, Relation } from "../solve/problem.js";
-import { type Context, indexes, instancesIn, replicasOf } from "./context.js";
-import type { CloneScope, Order } from "./model.js";
-import { OPPOSITE } from "./order-links.js";
+import { type CompileContext, instanceIndexes, instancesIn, replicasOf } from "./context.js";
+import type { CloneScope, InstanceOrder } from "./model.js";
+import { OPPOSITE_ACTION } from "./order-links.js";
 import type { CloneOption, Source } from "./source.js";
 
 /**
  * Each member runs, and is promoted, only with the previous one (Pacemaker Explained, "Groups - A Syntactic Shortcut").
  * Members have no influence from the first noncritical one on (Pacemaker Explained, "Colocation Influence").
  */
-export function groupRelations(context: Context, group: GroupSettings): Relation<Source>[] {
+export function groupRelations(context: CompileContext, group: GroupSettings): Relation<Source>[] {
   const source: Source = { kind: "group", id: group.id };
   const roles = group.clone?.promotable ? ([undefined, "promoted"] as const) : [undefined];
   const relations: Relation<Source>[] = [];
@@ -33,10 +33,14 @@ export function groupRelations(context: Context, group: GroupSettings): Relation
   return relations;
 }
 
-export function groupOrders(context: Context, group: GroupSettings): Order[] {
+export function groupOrders(context: CompileContext, group: GroupSettings): InstanceOrder[] {
   if (!group.ordered) return [];
   const source: Source = { kind: "group", id: group.id };
-  const chain = (members: readonly ObservedInstance[], action: keyof typeof OPPOSITE, activates: boolean): Order[] =>
+  const chainOrders = (
+    members: readonly ObservedInstance[],
+    action: keyof typeof OPPOSITE_ACTION,
+    activates: boolean,
+  ): InstanceOrder[] =>
     adjacentPairs(members).map(([first, then]) => ({
       first: { instances: [first.index], action },
       then: { instances: [then.index], action },
@@ -49,36 +53,39 @@ export function groupOrders(context: Context, group: GroupSettings): Order[] {
   return replicasOf(context, group).flatMap((replica) => {
     // A member that is already stopped must not break the stop order of those around it.
     const active = replica.filter((member) => member.active.length > 0).reverse();
-    return actions.flatMap((action) => [...chain(replica, action, true), ...chain(active, OPPOSITE[action], false)]);
+    return actions.flatMap((action) => [
+      ...chainOrders(replica, action, true),
+      ...chainOrders(active, OPPOSITE_ACTION[action], false),
+    ]);
   });
 }
 
 /** Pacemaker Explained, "Clone Options". Limits that the instances cannot exceed are left out. */
-export function cloneLimits(context: Context, clone: CloneSettings): Limit<Source>[] {
+export function cloneLimits(context: CompileContext, clone: CloneSettings): Limit<Source>[] {
   return primitivesIn(clone).flatMap((primitive) => {
-    const variables = indexes(instancesIn(context, primitive));
-    const reachable = { total: variables.length, perNode: clone.unique ? variables.length : 1 };
-    const limit = (
+    const variables = instanceIndexes(instancesIn(context, primitive));
+    const maxPossible = { total: variables.length, perNode: clone.unique ? variables.length : 1 };
+    const buildLimit = (
       option: CloneOption,
-      scope: keyof typeof reachable,
+      scope: keyof typeof maxPossible,
       max: number,
       role?: "promoted",
     ): Limit<Source>[] => {
-      if (max >= reachable[scope] || (role && !clone.promotable)) return [];
+      if (max >= maxPossible[scope] || (role && !clone.promotable)) return [];
       return [
         { kind: "limit", members: { variables, role }, [scope]: max, source: { kind: "clone", id: clone.id, option } },
       ];
     };
     return [
-      ...limit("clone-max", "total", clone.cloneMax),
-      ...limit("clone-node-max", "perNode", clone.cloneNodeMax),
-      ...limit("promoted-max", "total", clone.promotedMax, "promoted"),
-      ...limit("promoted-node-max", "perNode", clone.promotedNodeMax, "promoted"),
+      ...buildLimit("clone-max", "total", clone.cloneMax),
+      ...buildLimit("clone-node-max", "perNode", clone.cloneNodeMax),
+      ...buildLimit("promoted-max", "total", clone.promotedMax, "promoted"),
+      ...buildLimit("promoted-node-max", "perNode", clone.promotedNodeMax, "promoted"),
     ];
   });
 }
 
-export function cloneScope(context: Context, clone: CloneSettings): CloneScope {
+export function cloneScope(context: CompileContext, clone: CloneSettings): CloneScope {
   const { id, notify, promotable, ordered } = clone;
-  return { id, replicas: replicasOf(context, clone).map(indexes), notify, promotable, ordered };
+  return { id, replicas: replicasOf(context, clone).map(instanceIndexes), notify, promotable, ordered };
 }

@@ -11,11 +11,11 @@ import { ruleHolds } from "../resolve/rules.js";
 import { type PrimitiveSettings, primitivesIn, type ResourceSettings } from "../resolve/settings.js";
 import type { Colocation, Selector } from "../solve/problem.js";
 import {
-  type Context,
+  type CompileContext,
   cloneOf,
   type ExpandedSet,
   expandSets,
-  indexes,
+  instanceIndexes,
   instancesIn,
   leadingPrimitives,
   overlap,
@@ -33,7 +33,7 @@ interface ColocationLink {
   readonly score: Score;
 }
 
-export function compileColocations(context: Context): Colocation<Source>[] {
+export function compileColocations(context: CompileContext): Colocation<Source>[] {
   return context.input.configuration.constraints.flatMap((constraint) => {
     if (constraint.kind !== "colocation" && constraint.kind !== "colocation-set") return [];
     const links = constraint.kind === "colocation" ? plainLinks(context, constraint) : setLinks(context, constraint);
@@ -41,7 +41,7 @@ export function compileColocations(context: Context): Colocation<Source>[] {
   });
 }
 
-function plainLinks(context: Context, constraint: ColocationConstraint): ColocationLink[] {
+function plainLinks(context: CompileContext, constraint: ColocationConstraint): ColocationLink[] {
   const { lifetime, role, withRole, score } = constraint;
   if (lifetime && !ruleHolds(lifetime, { now: context.settings.now })) return [];
   const dependents = resourcesNamed(context, constraint.resource);
@@ -49,33 +49,33 @@ function plainLinks(context: Context, constraint: ColocationConstraint): Colocat
 }
 
 /** Pacemaker Explained, "Colocating Sets of Resources": a member follows the previous one, and a set the next set. */
-function setLinks(context: Context, { sets, score }: ColocationSetConstraint): ColocationLink[] {
+function setLinks(context: CompileContext, { sets, score }: ColocationSetConstraint): ColocationLink[] {
   const expanded = expandSets(context, sets);
-  const between = adjacentPairs(expanded).map(([set, next]) => ({
+  const betweenSets = adjacentPairs(expanded).map(([set, next]) => ({
     dependents: dependentsIn(set),
     role: set.role,
     primaries: primariesIn(next),
     withRole: next.role,
     score,
   }));
-  return [...expanded.flatMap((set) => linksWithin(set, set.score ?? score)), ...between];
+  return [...expanded.flatMap((set) => linksWithin(set, set.score ?? score)), ...betweenSets];
 }
 
 /** Being apart is not transitive, so with a negative score each member avoids all earlier ones. */
 function linksWithin({ members, role, sequential, ordering }: ExpandedSet, score: Score): ColocationLink[] {
   if (sequential === false) return [];
-  const placed = ordering === "listed" ? members.toReversed() : members;
-  return placed.slice(1).map((member, previous) => ({
+  const inPlacementOrder = ordering === "listed" ? members.toReversed() : members;
+  return inPlacementOrder.slice(1).map((member, previous) => ({
     dependents: [member],
     role,
-    primaries: placed.slice(score < 0 ? 0 : previous, previous + 1),
+    primaries: inPlacementOrder.slice(score < 0 ? 0 : previous, previous + 1),
     withRole: role,
     score,
   }));
 }
 
 function linkToRelations(
-  context: Context,
+  context: CompileContext,
   constraint: ColocationConstraint | ColocationSetConstraint,
   link: ColocationLink,
 ): Colocation<Source>[] {
@@ -86,12 +86,12 @@ function linkToRelations(
   const classes = nodeClasses(context, constraint.nodeAttribute);
   return link.dependents.flatMap((resource) => {
     const instances = leadingPrimitives(resource).flatMap((primitive) => instancesIn(context, primitive));
-    const dependent = select(resource, instances, role);
+    const dependent = buildSelector(resource, instances, role);
     const influence = constraint.influence ?? resource.critical;
     return link.primaries
       .flatMap((primary) => (overlap(resource, primary) ? [] : targetsIn(primary, score)))
       .map((target) => {
-        const primary = select(target, usableInstances(context, target, score), withRole);
+        const primary = buildSelector(target, usableInstances(context, target, score), withRole);
         return { kind: "colocation", dependent, primary, score, classes, influence, source };
       });
   });
@@ -101,12 +101,18 @@ function linkToRelations(
 function targetsIn(primary: ResourceSettings, score: Score): readonly PrimitiveSettings[] {
   if (score < INFINITY) return leadingPrimitives(primary);
   const members = primitivesIn(primary);
-  const disabled = cloneOf(primary) ? members.findIndex(({ targetRole }) => targetRole === "Stopped") : -1;
-  return disabled > 0 ? members.slice(disabled - 1, disabled) : trailingPrimitives(primary);
+  const firstDisabledIndex = cloneOf(primary) ? members.findIndex(({ targetRole }) => targetRole === "Stopped") : -1;
+  return firstDisabledIndex > 0
+    ? members.slice(firstDisabledIndex - 1, firstDisabledIndex)
+    : trailingPrimitives(primary);
 }
 
 /** Quorate rule: dependents leave a replica that has failed and is blocked, because another replica can serve them. */
-function usableInstances(context: Context, primary: PrimitiveSettings, score: Score): readonly ObservedInstance[] {
+function usableInstances(
+  context: CompileContext,
+  primary: PrimitiveSettings,
+  score: Score,
+): readonly ObservedInstance[] {
   const instances = instancesIn(context, primary);
   return primary.clone && score > 0 ? instances.filter(({ blocked }) => !blocked) : instances;
 }
@@ -114,15 +120,19 @@ function usableInstances(context: Context, primary: PrimitiveSettings, score: Sc
 const SELECTED_ROLES: Partial<Record<Role, Selector["role"]>> = { Promoted: "promoted", Unpromoted: "unpromoted" };
 
 /** Roles matter only for promotable clones (Pacemaker Explained, "Colocation Properties"). */
-function select(resource: ResourceSettings, instances: readonly ObservedInstance[], role: Role | undefined): Selector {
+function buildSelector(
+  resource: ResourceSettings,
+  instances: readonly ObservedInstance[],
+  role: Role | undefined,
+): Selector {
   return {
-    variables: indexes(instances),
+    variables: instanceIndexes(instances),
     role: role && cloneOf(resource)?.promotable ? SELECTED_ROLES[role] : undefined,
   };
 }
 
 /** Pacemaker Explained, "Colocation by Node Attribute". The nodes that lack the attribute form one class. */
-function nodeClasses({ settings }: Context, attribute: string | undefined): number[] | undefined {
+function nodeClasses({ settings }: CompileContext, attribute: string | undefined): number[] | undefined {
   if (attribute === undefined || attribute === "#uname") return undefined;
   const values = settings.nodes.map(({ attributes }) => attributes[attribute]?.toLowerCase());
   return values.map((value) => values.indexOf(value));

@@ -7,7 +7,7 @@ import type { Capacity } from "../solve/problem.js";
 import { Candidates } from "./candidates.js";
 import { cloneLimits, cloneScope, groupOrders, groupRelations } from "./collectives.js";
 import { compileColocations } from "./colocations.js";
-import { type Context, groupIn, indexes, instancesIn } from "./context.js";
+import { type CompileContext, groupIn, instanceIndexes, instancesIn } from "./context.js";
 import { compileInstances } from "./instances.js";
 import type { Model } from "./model.js";
 import { compileOrders } from "./orders.js";
@@ -17,9 +17,9 @@ import { compileTickets, withTicketFencing } from "./tickets.js";
 
 /** Constraints that name an unknown resource or node have no effect; validation reports them. */
 export function compile(input: ScheduleInput, settings: Settings, observation: Observation): Model {
-  const observed: Context = { input, settings, observation };
-  const tickets = compileTickets(observed);
-  const context = { input, settings, observation: withTicketFencing(observed, tickets) };
+  const initialContext: CompileContext = { input, settings, observation };
+  const tickets = compileTickets(initialContext);
+  const context = { input, settings, observation: withTicketFencing(initialContext, tickets) };
 
   const groups = settings.resources.flatMap((resource) => groupIn(resource) ?? []);
   const clones = settings.resources.filter((resource) => resource.kind === "clone");
@@ -30,7 +30,7 @@ export function compile(input: ScheduleInput, settings: Settings, observation: O
     ...clones.flatMap((clone) => cloneLimits(context, clone)),
     ...compileColocations(context),
     ...ordering.relations,
-    ...capacities(context),
+    ...capacityRelations(context),
   ];
   const candidates = new Candidates(context.observation.nodes, instances, relations);
   const strategy = settings.options["placement-strategy"];
@@ -44,18 +44,20 @@ export function compile(input: ScheduleInput, settings: Settings, observation: O
     clones: clones.map((clone) => cloneScope(context, clone)),
     instancesOf(id) {
       const resource = settings.resourcesById.get(id);
-      return resource ? indexes(instancesIn(context, resource)) : [];
+      return resource ? instanceIndexes(instancesIn(context, resource)) : [];
     },
     termsOf: (instance, node, promoted) => candidates.terms(instance, node, promoted),
   };
 }
 
 /** One relation per utilization attribute (Pacemaker Explained, "Placement Strategy"). */
-function capacities({ settings, observation }: Context): Capacity<Source>[] {
+function capacityRelations({ settings, observation }: CompileContext): Capacity<Source>[] {
   if (settings.options["placement-strategy"] === "default") return [];
   // An attribute that nothing demands still counts when the balanced strategy compares free capacity.
-  const offered = settings.nodes.flatMap(({ capacity }) => Object.keys(capacity));
-  const demands = new Map<string, [instance: number, amount: number][]>(offered.map((attribute) => [attribute, []]));
+  const nodeAttributes = settings.nodes.flatMap(({ capacity }) => Object.keys(capacity));
+  const demands = new Map<string, [instance: number, amount: number][]>(
+    nodeAttributes.map((attribute) => [attribute, []]),
+  );
   for (const { index, resource } of observation.instances) {
     for (const [attribute, amount] of Object.entries(resource.utilization)) append(demands, attribute, [index, amount]);
   }

@@ -11,7 +11,7 @@ import {
   type Settings,
 } from "../resolve/settings.js";
 
-export interface Context {
+export interface CompileContext {
   readonly input: ScheduleInput;
   readonly settings: Settings;
   readonly observation: Observation;
@@ -21,7 +21,7 @@ export interface Context {
  * The resources that a resource, template or tag id stands for (Pacemaker Explained, "Using Templates in Constraints";
  * Pacemaker Explained, "Using Tags in Constraints and Resource Sets"). Empty for an unknown id.
  */
-export function resourcesNamed({ input, settings }: Context, id: string): readonly ResourceSettings[] {
+export function resourcesNamed({ input, settings }: CompileContext, id: string): readonly ResourceSettings[] {
   const resource = settings.resourcesById.get(id);
   if (resource) return [resource];
   const names = input.configuration.tags?.find((tag) => tag.id === id)?.members ?? [id];
@@ -35,23 +35,23 @@ export interface ExpandedSet extends Omit<ResourceSet, "members"> {
 }
 
 /** Replaces templates and tags by their resources, and drops the sets that end up empty. */
-export function expandSets(context: Context, sets: readonly ResourceSet[]): ExpandedSet[] {
+export function expandSets(context: CompileContext, sets: readonly ResourceSet[]): ExpandedSet[] {
   return sets
     .map((set) => ({ ...set, members: [...new Set(set.members.flatMap((id) => resourcesNamed(context, id)))] }))
     .filter(({ members }) => members.length > 0);
 }
 
-export function instancesIn(context: Context, resource: ResourceSettings): readonly ObservedInstance[] {
+export function instancesIn(context: CompileContext, resource: ResourceSettings): readonly ObservedInstance[] {
   if (resource.kind === "primitive") return context.observation.instancesOf.get(resource.id) ?? [];
   return primitivesIn(resource).flatMap((primitive) => instancesIn(context, primitive));
 }
 
-export function indexes(instances: readonly ObservedInstance[]): number[] {
+export function instanceIndexes(instances: readonly ObservedInstance[]): number[] {
   return instances.map(({ index }) => index);
 }
 
 /** The instances of a resource by replica, each in start order. A resource outside a clone has one replica. */
-export function replicasOf(context: Context, resource: ResourceSettings): ObservedInstance[][] {
+export function replicasOf(context: CompileContext, resource: ResourceSettings): ObservedInstance[][] {
   const members = primitivesIn(resource).map((primitive) => instancesIn(context, primitive));
   return (members[0] ?? []).map((_, replica) => members.flatMap((instances) => instances[replica] ?? []));
 }
@@ -87,8 +87,12 @@ export function overlap(one: ResourceSettings, other: ResourceSettings): boolean
   return contains(one, other) || contains(other, one);
 }
 
-function contains(whole: ResourceSettings, part: ResourceSettings): boolean {
-  return whole === part || whole === cloneOf(part) || (part.kind === "primitive" && whole === part.group);
+function contains(container: ResourceSettings, resource: ResourceSettings): boolean {
+  return (
+    container === resource ||
+    container === cloneOf(resource) ||
+    (resource.kind === "primitive" && container === resource.group)
+  );
 }
 
 export function isPromoted(instance: ObservedInstance): boolean {

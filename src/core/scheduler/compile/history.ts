@@ -2,16 +2,16 @@
 import { memoize } from "../../model/records.js";
 import type { NodeStateInput } from "../input.js";
 import type { ObservedInstance } from "../observe/observation.js";
-import type { Context } from "./context.js";
+import type { CompileContext } from "./context.js";
 
 const historiesById = memoize((state: NodeStateInput) => new Map(state.histories.map((each) => [each.resource, each])));
 
-export function findNodeState({ input, settings }: Context, node: number): NodeStateInput | undefined {
+export function findNodeState({ input, settings }: CompileContext, node: number): NodeStateInput | undefined {
   return input.states.find(({ name }) => name === settings.nodes[node]?.name);
 }
 
 /** The call id of the latest start or incoming migration: Infinity while it is pending, -Infinity if there is none. */
-export function lastStart(context: Context, instance: ObservedInstance, node: number): number {
+export function lastStartCallId(context: CompileContext, instance: ObservedInstance, node: number): number {
   const state = findNodeState(context, node);
   const records = (state && historiesById(state).get(instance.historyId)?.operations) ?? [];
   const starts = records.filter(({ operation }) => operation === "start" || operation === "migrate_from");

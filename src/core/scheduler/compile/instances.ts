@@ -2,8 +2,8 @@
 import { addScores, INFINITY, parseScore, type Score } from "../../model/score.js";
 import type { Activity, FailureBan, ObservedInstance } from "../observe/observation.js";
 import { primitivesIn } from "../resolve/settings.js";
-import { type Context, leadsGroup } from "./context.js";
-import { lastStart } from "./history.js";
+import { type CompileContext, leadsGroup } from "./context.js";
+import { lastStartCallId } from "./history.js";
 import { compileLocations, NO_LOCATIONS } from "./locations.js";
 import type { InstancePolicy } from "./model.js";
 import { belongsTo, findFixedReason, findRestartReason, multipleActivePolicy } from "./policy.js";
@@ -20,21 +20,21 @@ export interface CompiledInstance extends InstancePolicy {
   readonly preferences: readonly Preference[];
 }
 
-export function compileInstances(context: Context, tickets: TicketRestrictions): CompiledInstance[] {
+export function compileInstances(context: CompileContext, tickets: TicketRestrictions): CompiledInstance[] {
   const locations = compileLocations(context);
   const usesHealth = context.settings.nodes.some(({ health }) => health !== 0);
   return context.observation.instances.map((observed) => {
-    const located = locations.get(observed.resource) ?? NO_LOCATIONS;
+    const ownLocations = locations.get(observed.resource) ?? NO_LOCATIONS;
     const restrictions = tickets.get(observed) ?? [];
     const quorum = quorumRestriction(context, observed);
     const moves = requestedMoves(context, observed);
     const current = currentActivity(context, observed);
-    const stickiness = current && moves.length === 0 ? stickinessOf(context, observed) : 0;
+    const stickiness = current && moves.length === 0 ? effectiveStickiness(context, observed) : 0;
 
     const preferences = stateBans(context, observed).concat(
       quorum.bans,
       restrictions.map(ticketBan),
-      located.preferences,
+      ownLocations.preferences,
       moves,
     );
     if (stickiness > 0) preferences.push(preferNode({ kind: "stickiness" }, current?.node, stickiness));
@@ -44,7 +44,7 @@ export function compileInstances(context: Context, tickets: TicketRestrictions):
       fixed: findFixedReason(context, observed) ?? restrictions.find(({ effect }) => effect === "freeze")?.source,
       startBlocked: quorum.startBlocked,
       restart: findRestartReason(context, observed),
-      undiscovered: located.undiscovered,
+      undiscovered: ownLocations.undiscovered,
       observed,
       current,
       stickiness,
@@ -54,7 +54,7 @@ export function compileInstances(context: Context, tickets: TicketRestrictions):
 }
 
 /** Picks one of several nodes: the target of a partial migration, or a healthy node where the cluster started it. */
-function currentActivity(context: Context, instance: ObservedInstance): Activity | undefined {
+function currentActivity(context: CompileContext, instance: ObservedInstance): Activity | undefined {
   const { active, migration } = instance;
   if (active.length < 2) return active[0];
   if (migration?.state === "partial") return active.find(({ node }) => node === migration.target);
@@ -62,7 +62,7 @@ function currentActivity(context: Context, instance: ObservedInstance): Activity
   const usable = staying.filter(({ node }) => context.observation.nodes[node]?.available);
   const healthy = usable.filter(({ failure }) => !failure);
   return (
-    healthy.find(({ node }) => lastStart(context, instance, node) >= 0) ??
+    healthy.find(({ node }) => lastStartCallId(context, instance, node) >= 0) ??
     healthy[0] ??
     usable[0] ??
     staying[0] ??
@@ -71,13 +71,13 @@ function currentActivity(context: Context, instance: ObservedInstance): Activity
 }
 
 /** Quorate rule: negative stickiness counts as 0, because it would move the resource in every transition. */
-function stickinessOf(context: Context, instance: ObservedInstance): Score {
+function effectiveStickiness(context: CompileContext, instance: ObservedInstance): Score {
   const restartsAnyway = multipleActivePolicy(context, instance) === "stop_start";
   return restartsAnyway ? 0 : Math.max(0, instance.resource.stickiness);
 }
 
 /** Pacemaker Explained, "Resource Meta-Attributes"; Pacemaker Explained, "Cluster Options". */
-function stateBans(context: Context, instance: ObservedInstance): Preference[] {
+function stateBans(context: CompileContext, instance: ObservedInstance): Preference[] {
   const { lockedTo } = instance;
   const role = instance.resource.targetRole;
   const bans: Preference[] = [];
@@ -91,7 +91,7 @@ function stateBans(context: Context, instance: ObservedInstance): Preference[] {
   }
   for (const failure of instance.bans) bans.push(failureBan(failure));
   for (const { node, failure } of instance.active) {
-    // Quorate rule: while an instance is restarted after a failed promote, another one gets its turn.
+    // Quorate rule: while an instance is restarted after a failed promote, another instance is promoted instead.
     if (failure?.record.operation !== "promote" || failure.recovery === "demote") continue;
     bans.push(promotionBan({ kind: "failure", node }));
   }
@@ -112,7 +112,7 @@ function ticketBan({ source, effect }: TicketRestriction): Preference {
 }
 
 /** Quorate rule: a requested move acts as a location constraint and suspends stickiness until it is done. */
-function requestedMoves({ input, settings }: Context, instance: ObservedInstance): Preference[] {
+function requestedMoves({ input, settings }: CompileContext, instance: ObservedInstance): Preference[] {
   const moves: Preference[] = [];
   for (const request of input.oneShotRequests) {
     if (request.kind !== "move" || !belongsTo(instance, request.resource)) continue;
@@ -128,7 +128,7 @@ function requestedMoves({ input, settings }: Context, instance: ObservedInstance
  * Pacemaker Explained, "Node Health Strategy"; Pacemaker Explained, "Exempting a Resource from Health Restrictions".
  * Like any location score, health counts once for a group.
  */
-function nodeHealth({ settings }: Context, { resource }: ObservedInstance): Preference {
+function nodeHealth({ settings }: CompileContext, { resource }: ObservedInstance): Preference {
   const leads = leadsGroup(resource);
   const scoreOn = (node: number) => {
     const health = settings.nodes[node]?.health ?? 0;
@@ -142,7 +142,7 @@ function nodeHealth({ settings }: Context, { resource }: ObservedInstance): Pref
  * The score from `crm_attribute --promotion` (Pacemaker Explained, "Determining Which Instance is Promoted").
  * A group is promoted as a whole, so its first member carries the sum.
  */
-function promotionScore({ settings }: Context, { resource, historyId }: ObservedInstance): Preference {
+function promotionScore({ settings }: CompileContext, { resource, historyId }: ObservedInstance): Preference {
   // `:1` for an instance that its node knows by number.
   const suffix = historyId.slice(resource.id.length);
   const members = leadsGroup(resource) ? primitivesIn(resource.group?.colocated ? resource.group : resource) : [];

@@ -1,5 +1,5 @@
 /**
- * Lowers location constraints to preferences of primitives (Pacemaker Explained, "Location Properties";
+ * Compiles location constraints into node preferences of primitives (Pacemaker Explained, "Location Properties";
  * Pacemaker Explained, "Using Rules to Determine Resource Location").
  */
 
@@ -11,7 +11,7 @@ import type { Role } from "../../model/role.js";
 import { INFINITY, type Score } from "../../model/score.js";
 import { locationRuleScore, ruleHolds } from "../resolve/rules.js";
 import { type PrimitiveSettings, primitivesIn, type ResourceSettings } from "../resolve/settings.js";
-import { type Context, cloneOf, expandSets, leadingPrimitives, resourcesNamed } from "./context.js";
+import { type CompileContext, cloneOf, expandSets, leadingPrimitives, resourcesNamed } from "./context.js";
 import { ban, type Preference, preferNode } from "./preference.js";
 
 type AnyLocation = LocationConstraint | LocationRuleConstraint;
@@ -24,40 +24,43 @@ export interface Locations {
 
 export const NO_LOCATIONS: Locations = { preferences: [], undiscovered: new Set() };
 
-interface Location extends Preference {
+interface LocationPreference extends Preference {
   readonly source: { readonly kind: "constraint"; readonly id: string };
   readonly discovery: ResourceDiscovery | undefined;
 }
 
 /** A resource that a constraint applies to, with what its set or pattern adds. */
-interface Subject {
+interface LocationSubject {
   readonly resource: ResourceSettings;
   readonly role?: Role;
   readonly score?: Score;
   readonly captures?: readonly (string | undefined)[];
 }
 
-export function compileLocations(context: Context): ReadonlyMap<PrimitiveSettings, Locations> {
-  const found = new Map<PrimitiveSettings, Location[]>();
+export function compileLocations(context: CompileContext): ReadonlyMap<PrimitiveSettings, Locations> {
+  const byPrimitive = new Map<PrimitiveSettings, LocationPreference[]>();
   for (const constraint of context.input.configuration.constraints) {
     if (constraint.kind !== "location" && constraint.kind !== "location-rule") continue;
     if (!inEffect(constraint, context.settings.now)) continue;
     for (const subject of resolveSubjects(context, constraint)) {
-      for (const location of evaluate(context, constraint, subject)) distribute(found, subject.resource, location);
+      for (const location of evaluateLocation(context, constraint, subject))
+        addToPrimitives(byPrimitive, subject.resource, location);
     }
   }
-  return new Map(context.settings.primitives.map((each) => [each, withImpliedBans(context, found.get(each) ?? [])]));
+  return new Map(
+    context.settings.primitives.map((each) => [each, withImpliedBans(context, byPrimitive.get(each) ?? [])]),
+  );
 }
 
-function inEffect(constraint: AnyLocation, now: number): boolean {
-  if (constraint.kind === "location") return constraint.until === undefined || !hasExpired(constraint, now);
-  return !constraint.lifetime || ruleHolds(constraint.lifetime, { now });
+function inEffect(constraint: AnyLocation, nowMs: number): boolean {
+  if (constraint.kind === "location") return constraint.until === undefined || !hasExpired(constraint, nowMs);
+  return !constraint.lifetime || ruleHolds(constraint.lifetime, { now: nowMs });
 }
 
-function resolveSubjects(context: Context, constraint: AnyLocation): Subject[] {
-  const named = (id: string) => resourcesNamed(context, id).map((resource) => ({ resource }));
-  if (constraint.kind === "location") return named(constraint.resource);
-  if (constraint.of.kind === "resource") return named(constraint.of.id);
+function resolveSubjects(context: CompileContext, constraint: AnyLocation): LocationSubject[] {
+  const subjectsNamed = (id: string) => resourcesNamed(context, id).map((resource) => ({ resource }));
+  if (constraint.kind === "location") return subjectsNamed(constraint.resource);
+  if (constraint.of.kind === "resource") return subjectsNamed(constraint.of.id);
   if (constraint.of.kind === "pattern") return matchPattern(context, constraint.of.pattern);
   return expandSets(context, constraint.of.sets).flatMap(({ members, role, score }) =>
     members.map((resource) => ({ resource, role, score })),
@@ -65,7 +68,7 @@ function resolveSubjects(context: Context, constraint: AnyLocation): Subject[] {
 }
 
 /** Pacemaker Explained, "Specifying locations using pattern matching". Only top-level resources are matched. */
-function matchPattern({ settings }: Context, text: string): Subject[] {
+function matchPattern({ settings }: CompileContext, text: string): LocationSubject[] {
   const negated = text.startsWith("!");
   const pattern = compilePattern(negated ? text.slice(1) : text);
   if (!pattern) return [];
@@ -74,7 +77,11 @@ function matchPattern({ settings }: Context, text: string): Subject[] {
     .filter(({ captures }) => (captures === undefined) === negated);
 }
 
-function evaluate({ settings }: Context, constraint: AnyLocation, subject: Subject): Location[] {
+function evaluateLocation(
+  { settings }: CompileContext,
+  constraint: AnyLocation,
+  subject: LocationSubject,
+): LocationPreference[] {
   const { resource, captures } = subject;
   const { id, discovery } = constraint;
   const source = { kind: "constraint", id } as const;
@@ -97,7 +104,11 @@ function evaluate({ settings }: Context, constraint: AnyLocation, subject: Subje
 }
 
 /** A group's score must count once, so later members only learn which nodes the constraint enables or bans. */
-function distribute(found: Map<PrimitiveSettings, Location[]>, resource: ResourceSettings, location: Location): void {
+function addToPrimitives(
+  byPrimitive: Map<PrimitiveSettings, LocationPreference[]>,
+  resource: ResourceSettings,
+  location: LocationPreference,
+): void {
   if (location.promotion && !cloneOf(resource)?.promotable) return;
   const leading = new Set(leadingPrimitives(resource));
   const scoreOn = (node: number) => {
@@ -105,12 +116,12 @@ function distribute(found: Map<PrimitiveSettings, Location[]>, resource: Resourc
     return score === undefined || score <= -INFINITY ? score : 0;
   };
   for (const primitive of primitivesIn(resource)) {
-    append(found, primitive, leading.has(primitive) ? location : { ...location, scoreOn });
+    append(byPrimitive, primitive, leading.has(primitive) ? location : { ...location, scoreOn });
   }
 }
 
 /** Adds the bans of an opt-in cluster and of exclusive discovery, which both depend on all of the constraints. */
-function withImpliedBans({ settings }: Context, locations: readonly Location[]): Locations {
+function withImpliedBans({ settings }: CompileContext, locations: readonly LocationPreference[]): Locations {
   const preferences: Preference[] = [...locations];
   if (!settings.options["symmetric-cluster"]) {
     const enabling = locations.filter(({ promotion }) => !promotion);
@@ -119,13 +130,13 @@ function withImpliedBans({ settings }: Context, locations: readonly Location[]):
   if (!locations.some(({ discovery }) => discovery)) return { preferences, undiscovered: NO_LOCATIONS.undiscovered };
 
   const exclusive = locations.filter(({ discovery }) => discovery === "exclusive");
-  const never = locations.filter(({ discovery }) => discovery === "never");
-  const excluded = (node: number) => !anyApplies(exclusive, node);
-  if (exclusive[0]) preferences.push(ban({ kind: "exclusive-discovery", id: exclusive[0].source.id }, excluded));
-  const hidden = exclusive[0] ? excluded : (node: number) => anyApplies(never, node);
-  return { preferences, undiscovered: new Set([...settings.nodes.keys()].filter(hidden)) };
+  const neverDiscovered = locations.filter(({ discovery }) => discovery === "never");
+  const isExcluded = (node: number) => !anyApplies(exclusive, node);
+  if (exclusive[0]) preferences.push(ban({ kind: "exclusive-discovery", id: exclusive[0].source.id }, isExcluded));
+  const isUndiscovered = exclusive[0] ? isExcluded : (node: number) => anyApplies(neverDiscovered, node);
+  return { preferences, undiscovered: new Set([...settings.nodes.keys()].filter(isUndiscovered)) };
 }
 
-function anyApplies(locations: readonly Location[], node: number): boolean {
+function anyApplies(locations: readonly LocationPreference[], node: number): boolean {
   return locations.some((location) => location.scoreOn(node) !== undefined);
 }

@@ -20,7 +20,7 @@ export interface Model {
   readonly observation: Observation;
   readonly instances: readonly InstancePolicy[];
   readonly problem: Problem<Source>;
-  readonly orders: readonly Order[];
+  readonly orders: readonly InstanceOrder[];
   readonly serializations: readonly Serialization[];
   readonly clones: readonly CloneScope[];
   /** The instances of a primitive, group or clone. Empty for an unknown id. */
@@ -58,7 +58,7 @@ export interface OrderSide {
  * Every `then` action of a transition waits for every `first` action in it. The reverse of a symmetrical constraint is
  * a relation of its own.
  */
-export interface Order {
+export interface InstanceOrder {
   readonly first: OrderSide;
   readonly then: OrderSide;
   /** `then` is blocked unless `needed` of the first instances are in, or reach, the state after their action. */

@@ -2,10 +2,10 @@
 import type { OrderAction, OrderConstraint, OrderSetConstraint } from "../../cib/configuration.js";
 import { adjacentPairs, firstInOrder, lastInOrder } from "../../cib/resource-set.js";
 import type { ResourceSettings } from "../resolve/settings.js";
-import { type Context, cloneOf, expandSets, resourcesNamed } from "./context.js";
+import { type CompileContext, cloneOf, expandSets, resourcesNamed } from "./context.js";
 import type { Source } from "./source.js";
 
-export const OPPOSITE = { start: "stop", stop: "start", promote: "demote", demote: "promote" } as const;
+export const OPPOSITE_ACTION = { start: "stop", stop: "start", promote: "demote", demote: "promote" } as const;
 
 export interface OrderLinkSide {
   readonly resources: readonly ResourceSettings[];
@@ -26,7 +26,7 @@ export interface OrderLink {
 
 /** `kind=Serialize` has no direction, and yields no links. */
 export function orderLinks(
-  context: Context,
+  context: CompileContext,
   constraints: readonly (OrderConstraint | OrderSetConstraint)[],
 ): OrderLink[] {
   return constraints
@@ -34,18 +34,18 @@ export function orderLinks(
     .filter(({ kind }) => kind !== "Serialize")
     .flatMap(splitInterleaved)
     .filter(({ first, then }) => first.resources.length > 0 && then.resources.length > 0)
-    .flatMap((link) => (link.symmetrical ? [link, reverse(link)] : link));
+    .flatMap((link) => (link.symmetrical ? [link, reverseLink(link)] : link));
 }
 
-function plainLink(context: Context, constraint: OrderConstraint): OrderLink {
+function plainLink(context: CompileContext, constraint: OrderConstraint): OrderLink {
   const { id, orderKind: kind, symmetrical, firstAction, thenAction } = constraint;
-  const first = side(resourcesNamed(context, constraint.first), firstAction, constraint.requireAll === false);
-  const then = side(resourcesNamed(context, constraint.then), thenAction);
+  const first = buildSide(resourcesNamed(context, constraint.first), firstAction, constraint.requireAll === false);
+  const then = buildSide(resourcesNamed(context, constraint.then), thenAction);
   return { first, then, kind, symmetrical, source: { kind: "constraint", id } };
 }
 
 /** Pacemaker Explained, "Ordering Sets of Resources"; Pacemaker Explained, "Resource Set OR Logic". */
-function setLinks(context: Context, { id, orderKind, symmetrical, sets }: OrderSetConstraint): OrderLink[] {
+function setLinks(context: CompileContext, { id, orderKind, symmetrical, sets }: OrderSetConstraint): OrderLink[] {
   const source: Source = { kind: "constraint", id };
   const link = (first: OrderLinkSide, then: OrderLinkSide, kind = orderKind): OrderLink => ({
     first,
@@ -58,38 +58,53 @@ function setLinks(context: Context, { id, orderKind, symmetrical, sets }: OrderS
   const within = expanded
     .filter(({ sequential }) => sequential !== false)
     .flatMap(({ members, action, kind }) =>
-      adjacentPairs(members).map(([first, then]) => link(side([first], action), side([then], action), kind)),
+      adjacentPairs(members).map(([first, then]) => link(buildSide([first], action), buildSide([then], action), kind)),
     );
   const between = adjacentPairs(expanded).map(([set, next]) => {
     const any = set.requireAll === false;
-    return link(side(any ? set.members : lastInOrder(set), set.action, any), side(firstInOrder(next), next.action));
+    return link(
+      buildSide(any ? set.members : lastInOrder(set), set.action, any),
+      buildSide(firstInOrder(next), next.action),
+    );
   });
   return [...within, ...between];
 }
 
-function side(resources: readonly ResourceSettings[], action: OrderAction = "start", any = false): OrderLinkSide {
+function buildSide(resources: readonly ResourceSettings[], action: OrderAction = "start", any = false): OrderLinkSide {
   return { resources, action, any };
 }
 
 /** Separates the pairs of clones that are ordered node by node (Pacemaker Explained, "Clone Options"). */
 function splitInterleaved(link: OrderLink): OrderLink[] {
   const { first, then } = link;
-  const local = (resource: ResourceSettings) => !first.any && cloneOf(resource)?.cloneMin === 0;
+  const canInterleaveFirst = (resource: ResourceSettings) => !first.any && cloneOf(resource)?.cloneMin === 0;
   const interleaves = (resource: ResourceSettings) => cloneOf(resource)?.interleave === true;
   if (!then.resources.some(interleaves)) return [link];
-  const only = (whole: OrderLinkSide, test: typeof local, result: boolean): OrderLinkSide => ({
-    ...whole,
-    resources: whole.resources.filter((resource) => test(resource) === result),
+  const filterSide = (
+    original: OrderLinkSide,
+    predicate: typeof canInterleaveFirst,
+    expected: boolean,
+  ): OrderLinkSide => ({
+    ...original,
+    resources: original.resources.filter((resource) => predicate(resource) === expected),
   });
   return [
-    { ...link, first: only(first, local, true), then: only(then, interleaves, true), interleaved: true },
-    { ...link, first: only(first, local, true), then: only(then, interleaves, false) },
-    { ...link, first: only(first, local, false) },
+    {
+      ...link,
+      first: filterSide(first, canInterleaveFirst, true),
+      then: filterSide(then, interleaves, true),
+      interleaved: true,
+    },
+    { ...link, first: filterSide(first, canInterleaveFirst, true), then: filterSide(then, interleaves, false) },
+    { ...link, first: filterSide(first, canInterleaveFirst, false) },
   ];
 }
 
 /** Pacemaker Explained, "Symmetric and asymmetric ordering". */
-function reverse(link: OrderLink): OrderLink {
-  const opposite = ({ resources, action }: OrderLinkSide): OrderLinkSide => ({ resources, action: OPPOSITE[action] });
+function reverseLink(link: OrderLink): OrderLink {
+  const opposite = ({ resources, action }: OrderLinkSide): OrderLinkSide => ({
+    resources,
+    action: OPPOSITE_ACTION[action],
+  });
   return { ...link, first: opposite(link.then), then: opposite(link.first) };
 }

@@ -3,13 +3,13 @@ import type { ResourceId } from "../../model/names.js";
 import { memoize } from "../../model/records.js";
 import type { ObservedInstance, ObservedNode } from "../observe/observation.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
-import type { Context } from "./context.js";
-import { lastStart } from "./history.js";
+import type { CompileContext } from "./context.js";
+import { lastStartCallId } from "./history.js";
 import type { InstancePolicy } from "./model.js";
 import type { Source } from "./source.js";
 
 /** Cluster-wide conditions that the policy of each instance depends on. */
-const clusterConditions = memoize((context: Context) => ({
+const clusterConditions = memoize((context: CompileContext) => ({
   lacksFenceDevice:
     context.settings.options["stonith-enabled"] &&
     !context.input.haveWatchdog &&
@@ -22,7 +22,7 @@ const clusterConditions = memoize((context: Context) => ({
 }));
 
 /** Why no action may change the instance (Pacemaker Explained, "Resource Meta-Attributes"). */
-export function findFixedReason(context: Context, instance: ObservedInstance): Source | undefined {
+export function findFixedReason(context: CompileContext, instance: ObservedInstance): Source | undefined {
   const { resource, active } = instance;
   const { lacksFenceDevice, blockedGroups } = clusterConditions(context);
   if (instance.blocked) {
@@ -44,7 +44,7 @@ export function findFixedReason(context: Context, instance: ObservedInstance): S
 }
 
 /** `stop-orphan-resources` overrides `is-managed`, but not maintenance (Pacemaker Explained, "Cluster Options"). */
-function isManaged({ settings }: Context, { kind, resource }: ObservedInstance): boolean {
+function isManaged({ settings }: CompileContext, { kind, resource }: ObservedInstance): boolean {
   return kind === "orphan" ? settings.options["stop-orphan-resources"] && !resource.maintenance : resource.managed;
 }
 
@@ -58,7 +58,7 @@ function findNodeFixedReason(node: ObservedNode | undefined): Source | undefined
 
 /** The instance's `multiple-active` setting, if it applies now. */
 export function multipleActivePolicy(
-  { observation }: Context,
+  { observation }: CompileContext,
   { resource, active, migration }: ObservedInstance,
 ): PrimitiveSettings["multipleActive"] | undefined {
   if (active.length <= (migration ? 2 : 1)) return undefined;
@@ -72,13 +72,14 @@ export function multipleActivePolicy(
 }
 
 /** Why the instance must restart even if it stays where it is: `multiple-active=stop_start`, or a restart request. */
-export function findRestartReason(context: Context, instance: ObservedInstance): InstancePolicy["restart"] {
+export function findRestartReason(context: CompileContext, instance: ObservedInstance): InstancePolicy["restart"] {
   if (multipleActivePolicy(context, instance) === "stop_start") return "multiple-active";
   for (const request of context.input.oneShotRequests) {
     if (request.kind !== "restart" || !belongsTo(instance, request.resource)) continue;
     for (const { node } of instance.active) {
-      const requestedAt = request.after[context.settings.nodes[node]?.name ?? ""];
-      if (requestedAt !== undefined && lastStart(context, instance, node) <= requestedAt) return "requested";
+      const callIdAtRequest = request.after[context.settings.nodes[node]?.name ?? ""];
+      if (callIdAtRequest !== undefined && lastStartCallId(context, instance, node) <= callIdAtRequest)
+        return "requested";
     }
   }
   return undefined;

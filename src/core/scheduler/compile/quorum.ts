@@ -1,7 +1,7 @@
 /** The restrictions that `no-quorum-policy` puts on an instance (Pacemaker Explained, "Cluster Options"). */
 import type { ObservedInstance } from "../observe/observation.js";
-import { type Context, isActiveOn, isPromoted } from "./context.js";
-import { findNodeState, lastStart } from "./history.js";
+import { type CompileContext, isActiveOn, isPromoted } from "./context.js";
+import { findNodeState, lastStartCallId } from "./history.js";
 import { ban, type Preference, promotionBan } from "./preference.js";
 import type { Source } from "./source.js";
 
@@ -12,17 +12,17 @@ export interface QuorumRestriction {
 
 const UNRESTRICTED: QuorumRestriction = { bans: [] };
 
-export function quorumRestriction(context: Context, instance: ObservedInstance): QuorumRestriction {
+export function quorumRestriction(context: CompileContext, instance: ObservedInstance): QuorumRestriction {
   const { requires, clone } = instance.resource;
   if (context.input.quorate || requires === "nothing") return UNRESTRICTED;
   const policy = context.settings.options["no-quorum-policy"];
   const source: Source = { kind: "no-quorum", policy };
-  const elsewhere = (node: number) => !isActiveOn(instance, node);
+  const isInactiveOn = (node: number) => !isActiveOn(instance, node);
   const noNewPromotion = isPromoted(instance) ? [] : [promotionBan(source)];
-  const keepOnly = { bans: [ban(source, elsewhere), ...noNewPromotion], startBlocked: source };
+  const keepOnly = { bans: [ban(source, isInactiveOn), ...noNewPromotion], startBlocked: source };
 
   if (policy === "demote" && clone?.promotable) {
-    return { bans: [ban(source, elsewhere), promotionBan(source)], startBlocked: source };
+    return { bans: [ban(source, isInactiveOn), promotionBan(source)], startBlocked: source };
   }
   if (policy !== "ignore" && policy !== "freeze") return { bans: [ban(source)], startBlocked: source };
   // Quorate rule: only a majority can grant a lease, whatever the policy.
@@ -30,14 +30,14 @@ export function quorumRestriction(context: Context, instance: ObservedInstance):
   if (policy === "ignore") return UNRESTRICTED;
   if (!ownedByPartition(context, instance)) return keepOnly;
   // Quorate rule: the majority assumes that a node which never had quorum runs nothing, and will not fence it.
-  const neverQuorate = (node: number) => elsewhere(node) && findNodeState(context, node)?.hadQuorum === false;
+  const neverQuorate = (node: number) => isInactiveOn(node) && findNodeState(context, node)?.hadQuorum === false;
   return { bans: [ban(source, neverQuorate), ...noNewPromotion] };
 }
 
 /** Quorate rule: an instance that only a probe found may also be active in the other partition. */
-function ownedByPartition(context: Context, instance: ObservedInstance): boolean {
+function ownedByPartition(context: CompileContext, instance: ObservedInstance): boolean {
   return (
     instance.active.every(({ node }) => context.observation.nodes[node]?.presence === "online") &&
-    instance.active.some(({ node }) => lastStart(context, instance, node) >= 0)
+    instance.active.some(({ node }) => lastStartCallId(context, instance, node) >= 0)
   );
 }

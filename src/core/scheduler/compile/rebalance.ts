@@ -4,11 +4,14 @@
  * an emptier node. That only decides between otherwise equal nodes, so the move is never undone.
  */
 import { groupBy } from "../../model/collections.js";
-import { type Context, leadsGroup } from "./context.js";
+import { type CompileContext, leadsGroup } from "./context.js";
 import type { CompiledInstance } from "./instances.js";
 import { preferNode, totalOn } from "./preference.js";
 
-export function withRebalancing({ observation }: Context, instances: readonly CompiledInstance[]): CompiledInstance[] {
+export function withRebalancing(
+  { observation }: CompileContext,
+  instances: readonly CompiledInstance[],
+): CompiledInstance[] {
   const result = [...instances];
   const available = observation.nodes.filter((node) => node.available).map(({ index }) => index);
   const movable = instances.filter(

@@ -1,10 +1,13 @@
-/** Lowers dependencies on revoked and standby tickets (Pacemaker Explained, "Configuring Ticket Dependencies"). */
+/**
+ * Compiles dependencies on revoked and standby tickets into restrictions on instances (Pacemaker Explained,
+ * "Configuring Ticket Dependencies").
+ */
 
 import type { TicketConstraint } from "../../cib/configuration.js";
 import { append } from "../../model/collections.js";
 import { canFence } from "../observe/nodes.js";
 import type { Observation, ObservedInstance } from "../observe/observation.js";
-import { type Context, cloneOf, expandSets, instancesIn, isPromoted } from "./context.js";
+import { type CompileContext, cloneOf, expandSets, instancesIn, isPromoted } from "./context.js";
 import type { Source } from "./source.js";
 
 export interface TicketRestriction {
@@ -15,7 +18,7 @@ export interface TicketRestriction {
 
 export type TicketRestrictions = ReadonlyMap<ObservedInstance, readonly TicketRestriction[]>;
 
-export function compileTickets(context: Context): TicketRestrictions {
+export function compileTickets(context: CompileContext): TicketRestrictions {
   const restrictions = new Map<ObservedInstance, TicketRestriction[]>();
   for (const constraint of context.input.configuration.constraints) {
     if (constraint.kind !== "ticket") continue;
@@ -27,10 +30,10 @@ export function compileTickets(context: Context): TicketRestrictions {
     for (const { instances, promotedOnly } of dependentsOf(context, constraint)) {
       const usesTicket = promotedOnly ? isPromoted : (instance: ObservedInstance) => instance.active.length > 0;
       // Standby releases a ticket gracefully: nothing is fenced or frozen unless it was revoked while in use.
-      const lost = !state?.granted && instances.some(usesTicket);
+      const lostInUse = !state?.granted && instances.some(usesTicket);
       const leaveRole = promotedOnly ? "demote" : "stop";
       for (const instance of instances) {
-        const applies = { stop: true, demote: false, freeze: lost, fence: lost && usesTicket(instance) };
+        const applies = { stop: true, demote: false, freeze: lostInUse, fence: lostInUse && usesTicket(instance) };
         const effect = applies[lossPolicy] ? lossPolicy : leaveRole;
         append(restrictions, instance, { source: { kind: "ticket", id, ticket }, effect });
       }
@@ -39,7 +42,7 @@ export function compileTickets(context: Context): TicketRestrictions {
   return restrictions;
 }
 
-function dependentsOf(context: Context, { id, resource, role, sets }: TicketConstraint) {
+function dependentsOf(context: CompileContext, { id, resource, role, sets }: TicketConstraint) {
   return expandSets(context, resource === undefined ? (sets ?? []) : [{ id, members: [resource], role }]).flatMap(
     (set) =>
       set.members.map((member) => ({
@@ -51,17 +54,17 @@ function dependentsOf(context: Context, { id, resource, role, sets }: TicketCons
 
 /** Marks the nodes that `loss-policy=fence` applies to as unclean (Pacemaker Explained, "Dead Man Dependency"). */
 export function withTicketFencing(
-  { input, settings, observation }: Context,
+  { input, settings, observation }: CompileContext,
   restrictions: TicketRestrictions,
 ): Observation {
-  const lost = new Map<number, string>();
-  for (const [instance, list] of restrictions) {
-    const ticket = list.find(({ effect }) => effect === "fence")?.source.ticket;
-    if (ticket !== undefined) for (const { node } of instance.active) lost.set(node, ticket);
+  const lostTicketByNode = new Map<number, string>();
+  for (const [instance, instanceRestrictions] of restrictions) {
+    const ticket = instanceRestrictions.find(({ effect }) => effect === "fence")?.source.ticket;
+    if (ticket !== undefined) for (const { node } of instance.active) lostTicketByNode.set(node, ticket);
   }
-  if (lost.size === 0) return observation;
+  if (lostTicketByNode.size === 0) return observation;
   const nodes = observation.nodes.map((node) => {
-    const ticket = lost.get(node.index);
+    const ticket = lostTicketByNode.get(node.index);
     if (ticket === undefined || node.unclean || !canFence(input, settings, observation.nodes, node)) return node;
     return { ...node, unclean: { kind: "ticket", ticket } as const, fence: true, available: false };
   });

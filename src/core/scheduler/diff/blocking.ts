@@ -4,14 +4,14 @@ import type { Model } from "../compile/model.js";
 import { findCycles, shortestPath } from "./digraph.js";
 import { safetyBlocker } from "./fencing.js";
 import { isActivation } from "./lookup.js";
-import type { Blocker, Dependency, Step } from "./plan.js";
+import type { Blocker, Dependency, LifeCycleStep } from "./plan.js";
 
 export function findBlocked(
   model: Model,
-  steps: readonly Step[],
+  steps: readonly LifeCycleStep[],
   dependencies: readonly Dependency[],
-): Map<Step, Blocker> {
-  const blocked = new Map<Step, Blocker>();
+): Map<LifeCycleStep, Blocker> {
+  const blocked = new Map<LifeCycleStep, Blocker>();
   for (const step of steps) {
     const blocker = policyBlocker(model, step) ?? safetyBlocker(model, step);
     if (blocker) blocked.set(step, blocker);
@@ -25,24 +25,24 @@ export function findBlocked(
   return blocked;
 }
 
-function policyBlocker(model: Model, { instance, operation }: Step): Blocker | undefined {
+function policyBlocker(model: Model, { instance, operation }: LifeCycleStep): Blocker | undefined {
   const source = at(model.instances, instance).startBlocked;
   return source && isActivation(operation) && operation !== "reload" ? { kind: "policy", source } : undefined;
 }
 
 /** The first blocker of a step is kept, because it is the closest to the root cause. */
-function block(blocked: Map<Step, Blocker>, steps: readonly Step[], blocker: Blocker): void {
+function block(blocked: Map<LifeCycleStep, Blocker>, steps: readonly LifeCycleStep[], blocker: Blocker): void {
   for (const step of steps) if (!blocked.has(step)) blocked.set(step, blocker);
 }
 
-function propagate(blocked: Map<Step, Blocker>, dependencies: readonly Dependency[]): void {
+function propagate(blocked: Map<LifeCycleStep, Blocker>, dependencies: readonly Dependency[]): void {
   if (blocked.size === 0) return;
-  const waiting = new Map<Step, { dependency: Dependency; tolerance: number }[]>();
+  const waiting = new Map<LifeCycleStep, { dependency: Dependency; tolerance: number }[]>();
   for (const dependency of dependencies) {
     const counter = { dependency, tolerance: dependency.tolerance };
     for (const step of dependency.earlier) append(waiting, step, counter);
   }
-  // A Map also iterates over what is added meanwhile.
+  // Iterating over a Map also visits the entries that are added during the loop.
   for (const [step, blocker] of blocked) {
     for (const counter of waiting.get(step) ?? []) {
       if (--counter.tolerance !== -1) continue;
@@ -53,12 +53,16 @@ function propagate(blocked: Map<Step, Blocker>, dependencies: readonly Dependenc
 }
 
 /** Quorate rule: no execution can satisfy a cycle of mandatory orders, so its steps are blocked. */
-function blockCycles(blocked: Map<Step, Blocker>, all: readonly Step[], dependencies: readonly Dependency[]): void {
+function blockCycles(
+  blocked: Map<LifeCycleStep, Blocker>,
+  allSteps: readonly LifeCycleStep[],
+  dependencies: readonly Dependency[],
+): void {
   const mandatory = dependencies.filter(({ ordering }) => ordering === "mandatory");
-  const steps = all.filter((step) => !blocked.has(step));
+  const steps = allSteps.filter((step) => !blocked.has(step));
   // The vertices are the dependencies, followed by the steps.
   const vertices = new Map(steps.map((step, index) => [step, mandatory.length + index]));
-  const verticesOf = (list: readonly Step[]) => list.flatMap((step) => vertices.get(step) ?? []);
+  const verticesOf = (list: readonly LifeCycleStep[]) => list.flatMap((step) => vertices.get(step) ?? []);
   const edges = [...mandatory.map(({ later }) => verticesOf(later)), ...steps.map((): number[] => [])];
   mandatory.forEach(({ earlier }, index) => {
     for (const vertex of verticesOf(earlier)) at(edges, vertex).push(index);

@@ -8,7 +8,7 @@ import { planMonitors, planProbes } from "./monitors.js";
 import { instanceNumbers } from "./numbers.js";
 import { orderDependencies } from "./order-dependencies.js";
 import { placementDependencies } from "./placement-dependencies.js";
-import type { Dependency, Plan, Step } from "./plan.js";
+import type { Dependency, LifeCycleStep, Plan } from "./plan.js";
 import { planSteps, stepKey } from "./restarts.js";
 
 export function diff(model: Model, { placement }: Solution): Plan {
@@ -36,18 +36,18 @@ function planLifeCycles(model: Model, placement: Placement): Pick<Plan, "steps" 
   const blockedTriggers = new Set<string>();
   for (;;) {
     const steps = planSteps(model, placement, { unmigratable, blockedTriggers });
-    if (steps.every((own) => own.length === 0)) return { steps, dependencies: [] };
+    if (steps.every((instanceSteps) => instanceSteps.length === 0)) return { steps, dependencies: [] };
     const dependencies = [
       ...steps.flatMap(lifeCycleDependencies),
       ...orderDependencies(model, steps),
       ...placementDependencies({ model, placement, steps }),
     ];
     const blocked = findBlocked(model, steps.flat(), dependencies);
-    const known = unmigratable.size + blockedTriggers.size;
+    const obstacleCount = unmigratable.size + blockedTriggers.size;
     for (const { instance } of blocked.keys()) if (isMigrating(steps, instance)) unmigratable.add(instance);
-    if (unmigratable.size + blockedTriggers.size > known) continue;
+    if (unmigratable.size + blockedTriggers.size > obstacleCount) continue;
     for (const step of blocked.keys()) blockedTriggers.add(stepKey(step));
-    if (unmigratable.size + blockedTriggers.size > known) continue;
+    if (unmigratable.size + blockedTriggers.size > obstacleCount) continue;
     // Dependencies refer to steps by identity, so the new steps are completed in place.
     for (const [step, blocker] of blocked) Object.assign(step, { blocked: blocker });
     return { steps, dependencies };
@@ -55,7 +55,7 @@ function planLifeCycles(model: Model, placement: Placement): Pick<Plan, "steps" 
 }
 
 /** A step follows all previous steps of its instance, except that stops on different nodes are independent. */
-function lifeCycleDependencies(steps: readonly Step[]): Dependency[] {
+function lifeCycleDependencies(steps: readonly LifeCycleStep[]): Dependency[] {
   return steps.slice(1).map((step, index) => ({
     earlier: steps
       .slice(0, index + 1)

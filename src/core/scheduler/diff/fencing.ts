@@ -9,7 +9,7 @@ import { ExecutionStatus } from "../input.js";
 import { describeUnclean } from "../observe/nodes.js";
 import type { Activity, Observation, ObservedInstance, ObservedNode } from "../observe/observation.js";
 import { activityOn, instanceAt, isActivation } from "./lookup.js";
-import type { Blocker, Fencing, Step } from "./plan.js";
+import type { Blocker, Fencing, LifeCycleStep } from "./plan.js";
 
 export function planFencing(model: Model): Fencing[] {
   const action = model.settings.options["stonith-action"] === "reboot" ? "reboot" : "off";
@@ -32,8 +32,8 @@ function priorityDelay({ settings, observation }: Model, target: ObservedNode): 
   const online = observation.nodes.filter(({ presence }) => presence === "online");
   if (delayMs === 0 || online.includes(target) || online.length > observation.nodes.length / 2) return {};
   const priorities = observation.nodes.map(({ index }) => nodePriority(observation, index));
-  const own = at(priorities, target.index);
-  return own === Math.max(...priorities) && own > Math.min(...priorities) ? { delayMs } : {};
+  const targetPriority = at(priorities, target.index);
+  return targetPriority === Math.max(...priorities) && targetPriority > Math.min(...priorities) ? { delayMs } : {};
 }
 
 /** The total priority of the instances on a node. A promoted instance with a priority counts one more. */
@@ -61,7 +61,7 @@ export function isStopImplied(model: Model, instance: ObservedInstance, index: n
 }
 
 /** Whether the step is an implied stop that nothing has to confirm, because the instance does not require fencing. */
-export function isAbandoned(model: Model, step: Step): boolean {
+export function isAbandoned(model: Model, step: LifeCycleStep): boolean {
   if (!step.implied) return false;
   const instance = instanceAt(model, step.instance);
   const { presence } = at(model.observation.nodes, step.node);
@@ -91,7 +91,7 @@ interface SuspectNode {
   readonly reported: ReadonlySet<string>;
 }
 
-const suspectsOf = memoize((model: Model): SuspectNode[] =>
+const findSuspectNodes = memoize((model: Model): SuspectNode[] =>
   model.observation.nodes.flatMap((node) => {
     const state = model.input.states.find(({ name }) => name === node.name);
 
@@ -102,7 +102,7 @@ const suspectsOf = memoize((model: Model): SuspectNode[] =>
 );
 
 /** The nodes whose fencing the step waits for. */
-export function awaitedFencing(model: Model, step: Step): number[] {
+export function awaitedFencing(model: Model, step: LifeCycleStep): number[] {
   if (step.implied) return isAbandoned(model, step) ? [] : [step.node];
   if (!isActivation(step.operation) || step.operation === "reload") return [];
   const instance = instanceAt(model, step.instance);
@@ -110,30 +110,30 @@ export function awaitedFencing(model: Model, step: Step): number[] {
   const isUnrelated = ({ reported }: SuspectNode) =>
     !instance.resource.clone && reported.has(instance.historyId) && isHeldByPartition(model, instance, step);
   const isRequired = (suspect: SuspectNode) => requiresFencing(model, instance) && !isUnrelated(suspect);
-  return suspectsOf(model)
+  return findSuspectNodes(model)
     .filter((suspect) => suspect.node.fence && (isRequired(suspect) || mayRunUnnoticed(model, step, suspect)))
     .map(({ node }) => node.index);
 }
 
 /** Why a node that is neither reachable nor fenced rules out the step. */
-export function safetyBlocker(model: Model, step: Step): Blocker | undefined {
+export function safetyBlocker(model: Model, step: LifeCycleStep): Blocker | undefined {
   if (step.implied) {
     const node = at(model.observation.nodes, step.node);
     return node.fence || isAbandoned(model, step) ? undefined : fencingBlocker(model, step, node);
   }
   if (step.operation !== "start" && step.operation !== "promote") return undefined;
-  const suspect = suspectsOf(model).find((each) => !each.node.fence && mayRunUnnoticed(model, step, each));
+  const suspect = findSuspectNodes(model).find((each) => !each.node.fence && mayRunUnnoticed(model, step, each));
   return suspect && fencingBlocker(model, step, suspect.node);
 }
 
-function fencingBlocker(model: Model, step: Step, { index, presence, unclean }: ObservedNode): Blocker {
+function fencingBlocker(model: Model, step: LifeCycleStep, { index, presence, unclean }: ObservedNode): Blocker {
   const isLeased = instanceAt(model, step.instance).resource.requires === "lease" && model.input.leases === "running";
   if (isLeased && presence === "offline") return { kind: "lease", node: index };
   return { kind: unclean && presence !== "awaited" ? "unfenced" : "unreachable", node: index };
 }
 
 /** Quorate rule: a resource that could be active on a suspect node is not started or promoted elsewhere. */
-function mayRunUnnoticed(model: Model, step: Step, { node, reported }: SuspectNode): boolean {
+function mayRunUnnoticed(model: Model, step: LifeCycleStep, { node, reported }: SuspectNode): boolean {
   const instance = instanceAt(model, step.instance);
   const { requires, isFenceDevice } = instance.resource;
   if (at(model.instances, step.instance).undiscovered.has(node.index)) return false;
@@ -154,7 +154,7 @@ function mayRunUnnoticed(model: Model, step: Step, { node, reported }: SuspectNo
  * Whether an online node holds the role that the step leads to. A failed probe or migration does not count. An unclean
  * node counts only in a frozen partition, which recovers its own resources although it cannot fence the other side.
  */
-function isHeldByPartition(model: Model, instance: ObservedInstance, { operation }: Step): boolean {
+function isHeldByPartition(model: Model, instance: ObservedInstance, { operation }: LifeCycleStep): boolean {
   const isFrozen = !model.input.quorate && model.settings.options["no-quorum-policy"] === "freeze";
   const holds = ({ node, role, failure }: Activity) =>
     at(model.observation.nodes, node).presence === "online" &&
@@ -167,7 +167,7 @@ function isHeldByPartition(model: Model, instance: ObservedInstance, { operation
 }
 
 /** Whether the step starts an instance of a clone that may be active on all nodes at once. */
-function mayRunEverywhere(model: Model, { kind, resource }: ObservedInstance, { operation }: Step): boolean {
+function mayRunEverywhere(model: Model, { kind, resource }: ObservedInstance, { operation }: LifeCycleStep): boolean {
   return (
     kind === "anonymous" && operation === "start" && (resource.clone?.cloneMax ?? 0) >= model.settings.nodes.length
   );

@@ -2,7 +2,7 @@
 import { at, groupBy } from "../../model/collections.js";
 import type { Model, Source } from "../compile/model.js";
 import { isActivation } from "./lookup.js";
-import type { Plan, Step } from "./plan.js";
+import type { LifeCycleStep, Plan } from "./plan.js";
 
 /**
  * Quorate rule: if the plan strands a resource, the instances that an order keeps from stopping become fixed.
@@ -11,7 +11,7 @@ import type { Plan, Step } from "./plan.js";
 export function fixImmovable(model: Model, { steps }: Plan): Model | undefined {
   const byResource = groupBy(steps.flat(), ({ instance }) => at(model.problem.variables, instance).resource);
   if (![...byResource.values()].some(isStranded)) return undefined;
-  const sources = steps.map((own) => immovableBy(model, own));
+  const sources = steps.map((instanceSteps) => findImmovableReason(model, instanceSteps));
   if (!sources.some(Boolean)) return undefined;
   const instances = model.instances.map((each, index) => ({ ...each, fixed: each.fixed ?? sources[index] }));
   const variables = model.problem.variables.map((each, index) => (sources[index] ? { ...each, fixed: true } : each));
@@ -19,14 +19,14 @@ export function fixImmovable(model: Model, { steps }: Plan): Model | undefined {
 }
 
 /** The resource is stopped or demoted, and cannot resume because another instance does not reach its placement. */
-function isStranded(steps: readonly Step[]): boolean {
+function isStranded(steps: readonly LifeCycleStep[]): boolean {
   return (
     steps.some(({ operation, blocked }) => !isActivation(operation) && !blocked) &&
     steps.some(({ operation, blocked }) => isActivation(operation) && blocked && "instance" in blocked)
   );
 }
 
-function immovableBy(model: Model, steps: readonly Step[]): Source | undefined {
+function findImmovableReason(model: Model, steps: readonly LifeCycleStep[]): Source | undefined {
   const [first] = steps;
   if (!first?.blocked || steps.some(({ blocked }) => !blocked)) return undefined;
   if (first.operation !== "stop" && first.operation !== "demote") return undefined;

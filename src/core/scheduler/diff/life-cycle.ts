@@ -2,47 +2,52 @@
 import { at } from "../../model/collections.js";
 import type { Model } from "../compile/model.js";
 import type { Activity, ObservedInstance } from "../observe/observation.js";
-import type { Value } from "../solve/problem.js";
+import type { NodeAndRole } from "../solve/problem.js";
 import { isStopImplied, needsUnfencing } from "./fencing.js";
 import { activityOn } from "./lookup.js";
-import type { Cause, Step, StepOperation } from "./plan.js";
+import type { LifeCycleStep, StepCause, StepOperation } from "./plan.js";
 
 /** The demands that other instances make on an instance, beyond its placement. */
-export interface Demands {
+export interface RestartDemands {
   /** The instance must stop and start again, even if it stays on its node. */
-  readonly restart?: Cause;
+  readonly restart?: StepCause;
   /** The instance must be demoted and promoted again, even if it stays promoted. */
-  readonly repromote?: Cause;
+  readonly repromote?: StepCause;
   /** If it moves, it must stop and start instead of migrating. */
   readonly noMigration?: true;
 }
 
-interface Change {
+interface InstanceGoal {
   readonly model: Model;
   readonly instance: ObservedInstance;
-  readonly target: Value | undefined;
-  readonly demands: Demands;
+  readonly target: NodeAndRole | undefined;
+  readonly demands: RestartDemands;
 }
 
-const PLACEMENT: Cause = { kind: "placement" };
-const UNFINISHED_MIGRATION: Cause = { kind: "unfinished-migration" };
+const PLACEMENT: StepCause = { kind: "placement" };
+const UNFINISHED_MIGRATION: StepCause = { kind: "unfinished-migration" };
 
 /** The steps of one instance in execution order. None of them is marked as blocked yet. */
-export function lifeCycleSteps(change: Change): Step[] {
-  const { model, instance } = change;
+export function lifeCycleSteps(goal: InstanceGoal): LifeCycleStep[] {
+  const { model, instance } = goal;
   if (at(model.instances, instance.index).fixed) return [];
-  const dangling = instance.danglingSources.map((node) => step(change, "stop", node, { kind: "migration-cleanup" }));
-  return [...dangling, ...(migrationSteps(change) ?? ordinarySteps(change))];
+  const dangling = instance.danglingSources.map((node) => buildStep(goal, "stop", node, { kind: "migration-cleanup" }));
+  return [...dangling, ...(migrationSteps(goal) ?? ordinarySteps(goal))];
 }
 
-function step({ model, instance }: Change, operation: StepOperation, node: number, cause: Cause): Step {
+function buildStep(
+  { model, instance }: InstanceGoal,
+  operation: StepOperation,
+  node: number,
+  cause: StepCause,
+): LifeCycleStep {
   const implied = (operation === "stop" || operation === "demote") && isStopImplied(model, instance, node);
   return { instance: instance.index, node, operation, cause, ...(implied ? { implied } : {}) };
 }
 
 /** Undefined unless the instance moves and can do so live (Pacemaker Explained, "Migrating Resources"). */
-function migrationSteps(change: Change): Step[] | undefined {
-  const { model, instance, target, demands } = change;
+function migrationSteps(goal: InstanceGoal): LifeCycleStep[] | undefined {
+  const { model, instance, target, demands } = goal;
   const { active, migration } = instance;
   const [source] = active;
   if (!instance.resource.allowMigrate || !source || !target || source.node === target.node) return undefined;
@@ -52,9 +57,9 @@ function migrationSteps(change: Change): Step[] | undefined {
   if (!resumes && (migration || active.length > 1 || instance.danglingSources.length > 0)) return undefined;
   const cause = resumes ? UNFINISHED_MIGRATION : PLACEMENT;
   return [
-    ...(resumes ? [] : [step(change, "migrate_to", source.node, cause)]),
-    step(change, "migrate_from", target.node, cause),
-    step(change, "stop", source.node, cause),
+    ...(resumes ? [] : [buildStep(goal, "migrate_to", source.node, cause)]),
+    buildStep(goal, "migrate_from", target.node, cause),
+    buildStep(goal, "stop", source.node, cause),
   ];
 }
 
@@ -65,26 +70,29 @@ function isFitToMigrate(model: Model, { node, role, failure, pending, drift }: A
   return presence === "online" && !unclean && role === "Started" && !failure && isSteady && drift !== "restart";
 }
 
-function ordinarySteps(change: Change): Step[] {
-  const { instance, target } = change;
+function ordinarySteps(goal: InstanceGoal): LifeCycleStep[] {
+  const { instance, target } = goal;
   const onTarget = activityOn(instance, target?.node);
-  const restart = restartCause(change, onTarget);
+  const restart = restartCause(goal, onTarget);
   const kept = restart ? undefined : onTarget;
-  const cause: Cause = restart ?? (kept ? { kind: "multiple-active" } : PLACEMENT);
+  const cause: StepCause = restart ?? (kept ? { kind: "multiple-active" } : PLACEMENT);
   const leaving = instance.active.filter((activity) => activity !== kept);
   const steps = [
-    ...leaving.filter(({ role }) => role === "Promoted").map(({ node }) => step(change, "demote", node, cause)),
-    ...leaving.map(({ node }) => step(change, "stop", node, cause)),
+    ...leaving.filter(({ role }) => role === "Promoted").map(({ node }) => buildStep(goal, "demote", node, cause)),
+    ...leaving.map(({ node }) => buildStep(goal, "stop", node, cause)),
   ];
   if (!target) return steps;
-  if (kept) return [...steps, ...stepsInPlace(change, kept, target)];
-  steps.push(step(change, "start", target.node, cause));
-  if (target.promoted) steps.push(step(change, "promote", target.node, cause));
+  if (kept) return [...steps, ...stepsInPlace(goal, kept, target)];
+  steps.push(buildStep(goal, "start", target.node, cause));
+  if (target.promoted) steps.push(buildStep(goal, "promote", target.node, cause));
   return steps;
 }
 
 /** Why the instance must stop everywhere, including the node on which it is placed. */
-function restartCause({ model, instance, target, demands }: Change, onTarget: Activity | undefined): Cause | undefined {
+function restartCause(
+  { model, instance, target, demands }: InstanceGoal,
+  onTarget: Activity | undefined,
+): StepCause | undefined {
   const { restart } = at(model.instances, instance.index);
   const failed = (onTarget && !restart && !instance.migration ? [onTarget] : instance.active).find(
     ({ failure }) => failure && failure.recovery !== "demote",
@@ -105,11 +113,15 @@ function restartCause({ model, instance, target, demands }: Change, onTarget: Ac
  * The steps of an instance that stays on its node. A pending start or promote is planned again so that other steps can
  * wait for it. After a pending stop, the next transition decides.
  */
-function stepsInPlace(change: Change, { node, role, pending, failure, drift }: Activity, target: Value): Step[] {
+function stepsInPlace(
+  goal: InstanceGoal,
+  { node, role, pending, failure, drift }: Activity,
+  target: NodeAndRole,
+): LifeCycleStep[] {
   if (pending === "stop") return [];
-  const steps: Step[] = [];
-  const add = (operation: StepOperation, cause: Cause) => steps.push(step(change, operation, node, cause));
-  const repromote: Cause | undefined = failure ? { kind: "failure", node } : change.demands.repromote;
+  const steps: LifeCycleStep[] = [];
+  const add = (operation: StepOperation, cause: StepCause) => steps.push(buildStep(goal, operation, node, cause));
+  const repromote: StepCause | undefined = failure ? { kind: "failure", node } : goal.demands.repromote;
   const isPromoted = role === "Promoted";
   if (drift === "reload" && pending !== "start") add("reload", { kind: "parameters-changed" });
   if (pending === "start") add("start", PLACEMENT);

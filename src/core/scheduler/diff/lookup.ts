@@ -3,10 +3,10 @@ import type { OrderAction } from "../../cib/configuration.js";
 import { at } from "../../model/collections.js";
 import type { Model, OrderSide } from "../compile/model.js";
 import type { Activity, ObservedInstance } from "../observe/observation.js";
-import type { Step, StepOperation } from "./plan.js";
+import type { LifeCycleStep, StepOperation } from "./plan.js";
 
 /** The steps of each instance, by instance index. */
-export type StepsByInstance = readonly (readonly Step[])[];
+export type StepsByInstance = readonly (readonly LifeCycleStep[])[];
 
 export function instanceAt(model: Model, index: number): ObservedInstance {
   return at(model.observation.instances, index);
@@ -29,8 +29,8 @@ export function findSteps(
   steps: StepsByInstance,
   instances: readonly number[],
   ...operations: StepOperation[]
-): Step[] {
-  const found: Step[] = [];
+): LifeCycleStep[] {
+  const found: LifeCycleStep[] = [];
   for (const instance of instances) {
     for (const step of at(steps, instance)) if (operations.includes(step.operation)) found.push(step);
   }
@@ -42,7 +42,7 @@ export function isOnSide(side: OrderSide, { node }: { readonly node: number }): 
 }
 
 /** The steps that perform the action of one side of an order. A live migration counts as a start. */
-export function findStepsOnSide(steps: StepsByInstance, side: OrderSide): Step[] {
+export function findStepsOnSide(steps: StepsByInstance, side: OrderSide): LifeCycleStep[] {
   const operations: StepOperation[] = side.action === "start" ? ["start", "migrate_from"] : [side.action];
   return findSteps(steps, side.instances, ...operations).filter((step) => isOnSide(side, step));
 }
@@ -52,6 +52,6 @@ export function isMigrating(steps: StepsByInstance, instance: number): boolean {
 }
 
 /** The step with which an activation begins: `migrate_to` for a live migration, otherwise the step itself. */
-export function firstActivationStep(steps: StepsByInstance, step: Step): Step {
+export function firstActivationStep(steps: StepsByInstance, step: LifeCycleStep): LifeCycleStep {
   return step.operation === "migrate_from" ? (findSteps(steps, [step.instance], "migrate_to")[0] ?? step) : step;
 }

@@ -5,7 +5,7 @@ import type { Model } from "../compile/model.js";
 import type { ObservedInstance } from "../observe/observation.js";
 import type { OperationSettings } from "../resolve/settings.js";
 import { activityOn, type StepsByInstance } from "./lookup.js";
-import type { MonitorChange, Probe, Step, StepOperation } from "./plan.js";
+import type { LifeCycleStep, MonitorChange, Probe, StepOperation } from "./plan.js";
 
 /** `usable` nodes can execute operations. A pending probe is planned again so that steps can wait for it. */
 export function planProbes(model: Model, usable: ReadonlySet<number>): Probe[] {
@@ -22,18 +22,18 @@ export function planProbes(model: Model, usable: ReadonlySet<number>): Probe[] {
 /** The recurring operations to start and cancel, so that each node monitors the role that its instances end up in. */
 export function planMonitors(model: Model, steps: StepsByInstance, usable: ReadonlySet<number>): MonitorChange[] {
   return model.observation.instances.flatMap((instance) => {
-    const own = at(steps, instance.index);
-    if (own.length === 0 && isFullyMonitored(model, instance)) return [];
+    const instanceSteps = at(steps, instance.index);
+    if (instanceSteps.length === 0 && isFullyMonitored(model, instance)) return [];
     const isMonitoredEverywhere = instance.resource.recurring.some((each) => appliesTo(each, instance, "Stopped"));
-    const involved = [...instance.active, ...instance.monitors, ...own].map(({ node }) => node);
+    const involved = [...instance.active, ...instance.monitors, ...instanceSteps].map(({ node }) => node);
     return [...(isMonitoredEverywhere ? usable : new Set(involved))]
       .filter((node) => usable.has(node))
       .flatMap((node) =>
-        changesOn(
+        monitorChangesOn(
           model,
           instance,
           node,
-          own.filter((step) => step.node === node && !step.blocked),
+          instanceSteps.filter((step) => step.node === node && !step.blocked),
         ),
       );
   });
@@ -42,11 +42,11 @@ export function planMonitors(model: Model, steps: StepsByInstance, usable: Reado
 /** A shortcut for the common case: exactly the configured operations are armed, and all suit the current role. */
 function isFullyMonitored(model: Model, instance: ObservedInstance): boolean {
   const { active, monitors, resource } = instance;
-  const only = active.length === 1 ? active[0] : undefined;
-  if (!only || resource.maintenance || at(model.observation.nodes, only.node).maintenance) return false;
+  const soleActivity = active.length === 1 ? active[0] : undefined;
+  if (!soleActivity || resource.maintenance || at(model.observation.nodes, soleActivity.node).maintenance) return false;
   const isArmed = (each: OperationSettings) =>
-    appliesTo(each, instance, only.role) &&
-    monitors.some((monitor) => monitor.node === only.node && !monitor.stale && isSame(each, monitor));
+    appliesTo(each, instance, soleActivity.role) &&
+    monitors.some((monitor) => monitor.node === soleActivity.node && !monitor.stale && isSameOperation(each, monitor));
   return monitors.length === resource.recurring.length && resource.recurring.every(isArmed);
 }
 
@@ -64,7 +64,12 @@ function appliesTo({ role: monitored }: OperationSettings, instance: ObservedIns
   return monitored !== "Stopped" && monitored !== "Promoted";
 }
 
-function changesOn(model: Model, instance: ObservedInstance, node: number, steps: readonly Step[]): MonitorChange[] {
+function monitorChangesOn(
+  model: Model,
+  instance: ObservedInstance,
+  node: number,
+  steps: readonly LifeCycleStep[],
+): MonitorChange[] {
   const { recurring, maintenance } = instance.resource;
   const activity = activityOn(instance, node);
   const role = steps.reduce<Role>((before, step) => ROLE_AFTER[step.operation] ?? before, activity?.role ?? "Stopped");
@@ -74,23 +79,27 @@ function changesOn(model: Model, instance: ObservedInstance, node: number, steps
   const isStopping = steps.some(({ operation }) => operation === "stop");
   const armed = isStopping ? [] : instance.monitors.filter((monitor) => monitor.node === node);
   const mayCancelRemoved = isPaused || model.settings.options["stop-orphan-actions"];
-  // An unmanaged resource that was stopped by hand keeps its monitors, which will notice when it is started again.
+  // An unmanaged resource that was stopped manually keeps its monitors, which will notice when it is started again.
   const kept = !isPaused && !instance.resource.managed && role === "Stopped" ? recurring : required;
   const obsolete = armed
-    .filter((monitor) => !kept.some((each) => isSame(each, monitor)))
-    .filter((monitor) => mayCancelRemoved || recurring.some((each) => isSame(each, monitor)));
+    .filter((monitor) => !kept.some((each) => isSameOperation(each, monitor)))
+    .filter((monitor) => mayCancelRemoved || recurring.some((each) => isSameOperation(each, monitor)));
   // Without a step, a failed instance or one with a pending operation has no role that a monitor could expect.
   const isSettled = !activity?.failure && !activity?.pending && !instance.blocked && !instance.migration;
   const missing = required.filter(
-    (each) => steps.length > 0 || (isSettled && !armed.some((monitor) => !monitor.stale && isSame(each, monitor))),
+    (each) =>
+      steps.length > 0 || (isSettled && !armed.some((monitor) => !monitor.stale && isSameOperation(each, monitor))),
   );
-  const where = { instance: instance.index, node };
+  const target = { instance: instance.index, node };
   return [
-    ...missing.map(({ name, interval }) => ({ change: "start" as const, ...where, operation: name, interval })),
-    ...obsolete.map(({ operation, interval }) => ({ change: "cancel" as const, ...where, operation, interval })),
+    ...missing.map(({ name, interval }) => ({ change: "start" as const, ...target, operation: name, interval })),
+    ...obsolete.map(({ operation, interval }) => ({ change: "cancel" as const, ...target, operation, interval })),
   ];
 }
 
-function isSame({ name, interval }: OperationSettings, monitor: { operation: string; interval: number }): boolean {
+function isSameOperation(
+  { name, interval }: OperationSettings,
+  monitor: { operation: string; interval: number },
+): boolean {
   return name === monitor.operation && interval === monitor.interval;
 }

@@ -1,6 +1,6 @@
 /** Applies the order relations of the model to the planned steps (Pacemaker Explained, "Ordering Properties"). */
 import { at } from "../../model/collections.js";
-import type { Model, Order, OrderSide } from "../compile/model.js";
+import type { InstanceOrder, Model, OrderSide } from "../compile/model.js";
 import { isAbandoned } from "./fencing.js";
 import {
   findSteps,
@@ -13,7 +13,7 @@ import {
   isOnSide,
   type StepsByInstance,
 } from "./lookup.js";
-import type { Dependency, Step } from "./plan.js";
+import type { Dependency, LifeCycleStep } from "./plan.js";
 
 export function orderDependencies(model: Model, steps: StepsByInstance): Dependency[] {
   return model.orders.flatMap((order, index) => {
@@ -25,10 +25,10 @@ export function orderDependencies(model: Model, steps: StepsByInstance): Depende
   });
 }
 
-/** `instance` is the one to blame for a negative tolerance. */
+/** A dependency without its origin. If the tolerance is negative, `instance` is the instance that causes it. */
 type DependencyRule = Omit<Dependency, "origin"> & { readonly instance?: number };
 
-function constraintRules(model: Model, steps: StepsByInstance, order: Order): DependencyRule[] {
+function constraintRules(model: Model, steps: StepsByInstance, order: InstanceOrder): DependencyRule[] {
   const { first, then, mandatory } = order;
   const later = findStepsOnSide(steps, then)
     .filter((step) => !isAbandoned(model, step))
@@ -47,7 +47,7 @@ function constraintRules(model: Model, steps: StepsByInstance, order: Order): De
 }
 
 /** Dependents restart after `multiple-active=stop_unexpected` too (Pacemaker Explained, "Resource Meta-Attributes"). */
-export function unexpectedStops(steps: StepsByInstance, { instances }: OrderSide): Step[] {
+export function unexpectedStops(steps: StepsByInstance, { instances }: OrderSide): LifeCycleStep[] {
   return findSteps(steps, instances, "stop").filter(
     ({ cause, implied }) => !implied && cause.kind === "multiple-active",
   );
@@ -56,18 +56,20 @@ export function unexpectedStops(steps: StepsByInstance, { instances }: OrderSide
 /** To an instance that does not migrate, a migration is a stop and a start that both last from beginning to end. */
 function migrationRules(
   steps: StepsByInstance,
-  { first, then }: Order,
-  earlier: Step[],
-  later: Step[],
+  { first, then }: InstanceOrder,
+  earlier: LifeCycleStep[],
+  later: LifeCycleStep[],
 ): DependencyRule[] {
-  const migrates = (step: Step) => isMigrating(steps, step.instance);
-  const others = (list: Step[]) => list.filter((step) => !migrates(step));
-  const ends = first.action === "start" ? earlier.filter(migrates).map(({ instance }) => instance) : [];
-  const beginnings = then.action === "stop" ? findSteps(steps, then.instances, "migrate_to") : [];
+  const migrates = (step: LifeCycleStep) => isMigrating(steps, step.instance);
+  const withoutMigrating = (list: LifeCycleStep[]) => list.filter((step) => !migrates(step));
+  const migratingInstances = first.action === "start" ? earlier.filter(migrates).map(({ instance }) => instance) : [];
+  const migrateToSteps = then.action === "stop" ? findSteps(steps, then.instances, "migrate_to") : [];
   const rule = { ordering: "preferred", tolerance: Infinity } as const;
   return [
-    ...(ends.length > 0 ? [{ ...rule, earlier: findSteps(steps, ends, "stop"), later: others(later) }] : []),
-    ...(beginnings.length > 0 ? [{ ...rule, earlier: others(earlier), later: beginnings }] : []),
+    ...(migratingInstances.length > 0
+      ? [{ ...rule, earlier: findSteps(steps, migratingInstances, "stop"), later: withoutMigrating(later) }]
+      : []),
+    ...(migrateToSteps.length > 0 ? [{ ...rule, earlier: withoutMigrating(earlier), later: migrateToSteps }] : []),
   ];
 }
 
@@ -76,13 +78,18 @@ function isMinority({ input, settings }: Model): boolean {
   return !input.quorate && settings.options["no-quorum-policy"] !== "ignore";
 }
 
-function isCutOff(model: Model, { implied, node }: Step): boolean {
+function isCutOff(model: Model, { implied, node }: LifeCycleStep): boolean {
   return implied === true && isMinority(model) && !at(model.observation.nodes, node).fence;
 }
 
 type Tolerance = Pick<DependencyRule, "tolerance" | "instance">;
 
-function orderTolerance(model: Model, steps: StepsByInstance, order: Order, earlier: readonly Step[]): Tolerance {
+function orderTolerance(
+  model: Model,
+  steps: StepsByInstance,
+  order: InstanceOrder,
+  earlier: readonly LifeCycleStep[],
+): Tolerance {
   const { first, needed } = order;
   if (!isActivation(first.action)) return stopTolerance(model, order, first);
   const isMissing = (index: number) =>
@@ -93,13 +100,13 @@ function orderTolerance(model: Model, steps: StepsByInstance, order: Order, earl
 }
 
 /** All planned stops are needed, but an instance that is meant to keep running is no obstacle. */
-function stopTolerance(model: Model, order: Order, side: OrderSide): Tolerance {
+function stopTolerance(model: Model, order: InstanceOrder, side: OrderSide): Tolerance {
   const instance = side.instances.find((index) => isStuck(model, order, side, index));
   return instance === undefined ? { tolerance: 0 } : { tolerance: -1, instance };
 }
 
 /** Quorate rule: a group stops before it starts, so a member never starts underneath later members that are active. */
-function groupRestartRules(model: Model, steps: StepsByInstance, order: Order): DependencyRule[] {
+function groupRestartRules(model: Model, steps: StepsByInstance, order: InstanceOrder): DependencyRule[] {
   const { first, then } = order;
   if (order.source.kind !== "group" || first.action !== "start") return [];
   const later = findSteps(steps, first.instances, "start");
@@ -109,10 +116,11 @@ function groupRestartRules(model: Model, steps: StepsByInstance, order: Order): 
 }
 
 /**
- * Whether the instance is active and cannot be stopped, so that what it depends on must stay. Quorate rule: one that is
- * merely unmanaged holds only its own group, because the operator has taken responsibility for it.
+ * Whether the instance is active and cannot be stopped, so that the resources it depends on must keep running. Quorate
+ * rule: an instance that is merely unmanaged blocks only its own group, because the operator has taken responsibility
+ * for it.
  */
-function isStuck(model: Model, order: Order, side: OrderSide, index: number): boolean {
+function isStuck(model: Model, order: InstanceOrder, side: OrderSide, index: number): boolean {
   const { fixed } = at(model.instances, index);
   if (!fixed) return false;
   const { active, blocked } = instanceAt(model, index);

@@ -15,26 +15,28 @@ import {
   type Selector,
 } from "../solve/problem.js";
 import { findSteps, firstActivationStep, hasSteps, instanceAt, type StepsByInstance } from "./lookup.js";
-import type { Dependency, Step } from "./plan.js";
+import type { Dependency, LifeCycleStep } from "./plan.js";
 
-interface Context {
+interface PlannedPlacement {
   readonly model: Model;
   readonly placement: Placement;
   readonly steps: StepsByInstance;
 }
 
-export function placementDependencies(context: Context): Dependency[] {
+export function placementDependencies(context: PlannedPlacement): Dependency[] {
   return context.model.problem.relations.flatMap((relation) => {
-    if (relation.kind === "limit") return limit(context, relation);
-    if (relation.kind === "capacity") return capacity(context, relation);
+    if (relation.kind === "limit") return limitDependencies(context, relation);
+    if (relation.kind === "capacity") return capacityDependencies(context, relation);
     if (relation.kind !== "colocation" || Math.abs(relation.score) < MANDATORY_SCORE) return [];
     if (!hasSteps(context.steps, relation.dependent.variables)) return [];
-    return relation.score > 0 ? colocation(context, relation) : antiColocation(context, relation);
+    return relation.score > 0
+      ? colocationDependencies(context, relation)
+      : antiColocationDependencies(context, relation);
   });
 }
 
 /** The steps after which an instance matches the selector. */
-function arrivals({ steps, placement }: Context, { variables, role }: Selector): Step[] {
+function arrivals({ steps, placement }: PlannedPlacement, { variables, role }: Selector): LifeCycleStep[] {
   if (role === "promoted") return findSteps(steps, variables, "promote");
   if (role === undefined) return findSteps(steps, variables, "start", "migrate_from");
   return findSteps(steps, variables, "start", "demote").filter(
@@ -43,13 +45,13 @@ function arrivals({ steps, placement }: Context, { variables, role }: Selector):
 }
 
 /** The steps after which an instance no longer matches the selector. */
-function departures({ steps }: Context, { variables, role }: Selector): Step[] {
+function departures({ steps }: PlannedPlacement, { variables, role }: Selector): LifeCycleStep[] {
   if (role === "unpromoted") return findSteps(steps, variables, "stop", "promote");
   return findSteps(steps, variables, role === "promoted" ? "demote" : "stop");
 }
 
 /** The node of each instance that matches the selector in the final placement. */
-function placedNodes({ placement }: Context, { variables, role }: Selector): number[] {
+function placedNodes({ placement }: PlannedPlacement, { variables, role }: Selector): number[] {
   return variables.flatMap((index) => {
     const value = placement[index];
     return value && (role === undefined || value.promoted === (role === "promoted")) ? [value.node] : [];
@@ -57,42 +59,53 @@ function placedNodes({ placement }: Context, { variables, role }: Selector): num
 }
 
 /** A dependent does not start where its primary cannot (Pacemaker Explained, "Mandatory Placement"). */
-function colocation(context: Context, { dependent, primary, classes }: Colocation<Source>): Dependency[] {
+function colocationDependencies(
+  context: PlannedPlacement,
+  { dependent, primary, classes }: Colocation<Source>,
+): Dependency[] {
   const arriving = arrivals(context, dependent).filter(({ operation }) => operation !== "demote");
   if (arriving.length === 0) return [];
   const classOf = (node: number) => classes?.[node] ?? node;
   const primaries = groupBy(arrivals(context, primary), ({ node }) => classOf(node));
   const placed = groupBy(placedNodes(context, primary), classOf);
-  return [...groupBy(arriving, ({ node }) => classOf(node))].map(([key, later]) => ({
-    earlier: primaries.get(key) ?? [],
+  return [...groupBy(arriving, ({ node }) => classOf(node))].map(([nodeClass, later]) => ({
+    earlier: primaries.get(nodeClass) ?? [],
     later,
     ordering: "none",
-    tolerance: (placed.get(key)?.length ?? 1) - 1,
+    tolerance: (placed.get(nodeClass)?.length ?? 1) - 1,
     origin: { kind: "colocation" },
   }));
 }
 
 /** Quorate rule: instances that must not share a node do not share it during the transition either. */
-function antiColocation(context: Context, { dependent, primary, classes }: Colocation<Source>): Dependency[] {
+function antiColocationDependencies(
+  context: PlannedPlacement,
+  { dependent, primary, classes }: Colocation<Source>,
+): Dependency[] {
   return [
-    ...makeRoom(context, departures(context, primary), arrivals(context, dependent), classes),
-    ...makeRoom(context, departures(context, dependent), arrivals(context, primary), classes),
+    ...departBeforeArrival(context, departures(context, primary), arrivals(context, dependent), classes),
+    ...departBeforeArrival(context, departures(context, dependent), arrivals(context, primary), classes),
   ];
 }
 
 /** Quorate rule: instances leave a node before others take up its capacity. */
-function capacity(context: Context, { demands }: Capacity<Source>): Dependency[] {
+function capacityDependencies(context: PlannedPlacement, { demands }: Capacity<Source>): Dependency[] {
   const consumers = { variables: [...demands].flatMap(([index, demand]) => (demand > 0 ? [index] : [])) };
-  return makeRoom(context, departures(context, consumers), arrivals(context, consumers));
+  return departBeforeArrival(context, departures(context, consumers), arrivals(context, consumers));
 }
 
 /** On each node, or each class of nodes, the arriving steps wait for the departing ones. */
-function makeRoom({ steps }: Context, departing: Step[], arriving: Step[], classes?: readonly number[]): Dependency[] {
+function departBeforeArrival(
+  { steps }: PlannedPlacement,
+  departing: LifeCycleStep[],
+  arriving: LifeCycleStep[],
+  classes?: readonly number[],
+): Dependency[] {
   if (departing.length === 0) return [];
-  const classOf = ({ node }: Step) => classes?.[node] ?? node;
+  const classOf = ({ node }: LifeCycleStep) => classes?.[node] ?? node;
   const departingFrom = groupBy(departing, classOf);
-  return [...groupBy(arriving, classOf)].map(([key, later]) => ({
-    earlier: departingFrom.get(key) ?? [],
+  return [...groupBy(arriving, classOf)].map(([nodeClass, later]) => ({
+    earlier: departingFrom.get(nodeClass) ?? [],
     later: later.map((step) => firstActivationStep(steps, step)),
     ordering: "preferred",
     tolerance: 0,
@@ -101,7 +114,7 @@ function makeRoom({ steps }: Context, departing: Step[], arriving: Step[], class
 }
 
 /** `clone-max`, `promoted-max` and their limits per node hold throughout (Pacemaker Explained, "Clone Options"). */
-function limit(context: Context, { members, total, perNode }: Limit<Source>): Dependency[] {
+function limitDependencies(context: PlannedPlacement, { members, total, perNode }: Limit<Source>): Dependency[] {
   const { model, placement } = context;
   const earlier = departures(context, members.role === "promoted" ? withOrphans(model, members) : members);
   if (earlier.length === 0) return [];
@@ -115,7 +128,7 @@ function limit(context: Context, { members, total, perNode }: Limit<Source>): De
     tolerance: Math.max(0, (total ?? Infinity) - placedNodes(context, members).length),
     origin,
   };
-  return [acrossNodes, ...(perNode === undefined ? [] : makeRoom(context, earlier, arriving))];
+  return [acrossNodes, ...(perNode === undefined ? [] : departBeforeArrival(context, earlier, arriving))];
 }
 
 /** Adds the former instances of the same primitive, which a change of `clone-max` or `globally-unique` has orphaned. */

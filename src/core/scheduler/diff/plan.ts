@@ -7,7 +7,7 @@ import type { Source } from "../compile/source.js";
 
 export interface Plan {
   /** Life cycle steps, blocked ones included, by instance index. Each list is in life cycle order. */
-  readonly steps: readonly (readonly Step[])[];
+  readonly steps: readonly (readonly LifeCycleStep[])[];
   readonly dependencies: readonly Dependency[];
   /** The clone instance number of each instance that has one, by instance index. */
   readonly numbers: readonly (number | undefined)[];
@@ -19,11 +19,11 @@ export interface Plan {
 export type StepOperation = "demote" | "migrate_to" | "migrate_from" | "stop" | "start" | "reload" | "promote";
 
 /** One life cycle operation of an instance on a node. */
-export interface Step {
+export interface LifeCycleStep {
   readonly instance: number;
   readonly node: number;
   readonly operation: StepOperation;
-  readonly cause: Cause;
+  readonly cause: StepCause;
   /** A stop or demote that no agent executes, because the node is fenced or its leases have expired. */
   readonly implied?: true;
   /** The step is needed but cannot run in this transition, so it is not in the graph. */
@@ -31,7 +31,7 @@ export interface Step {
 }
 
 /** Why a step is needed. */
-export type Cause =
+export type StepCause =
   /** The solution differs from the observed node or role. */
   | { readonly kind: "placement" }
   /** Recovery from a failed operation on `node`; the observation has the details. */
@@ -70,8 +70,8 @@ export type Blocker =
 
 /** The `later` steps depend on the `earlier` ones. */
 export interface Dependency {
-  readonly earlier: readonly Step[];
-  readonly later: readonly Step[];
+  readonly earlier: readonly LifeCycleStep[];
+  readonly later: readonly LifeCycleStep[];
   /**
    * Whether the later steps wait for the earlier ones. `mandatory` dependencies between unblocked steps have no cycle.
    * A `preferred` ordering is dropped if it would close one.

@@ -3,9 +3,9 @@
  * one that it depends on is not (Pacemaker Explained, "Symmetric and asymmetric ordering").
  */
 import { append, at } from "../../model/collections.js";
-import type { Model, Order } from "../compile/model.js";
+import type { InstanceOrder, Model } from "../compile/model.js";
 import type { Placement } from "../solve/problem.js";
-import { type Demands, lifeCycleSteps } from "./life-cycle.js";
+import { lifeCycleSteps, type RestartDemands } from "./life-cycle.js";
 import {
   activityOn,
   findSteps,
@@ -16,12 +16,12 @@ import {
   type StepsByInstance,
 } from "./lookup.js";
 import { countSatisfied, unexpectedStops } from "./order-dependencies.js";
-import type { Step } from "./plan.js";
+import type { LifeCycleStep } from "./plan.js";
 
 /** The changes to the first side of an order. */
 interface Disruption {
   /** The steps after which dependents must start again. */
-  readonly triggers: readonly Step[];
+  readonly triggers: readonly LifeCycleStep[];
   /** Fewer instances than the order needs stay in their state throughout the transition. */
   readonly isOutage: boolean;
   /** Instances both stop and start, so the source and the target of a migration are never served at the same time. */
@@ -36,7 +36,7 @@ export interface Obstacles {
   readonly blockedTriggers: ReadonlySet<string>;
 }
 
-export function stepKey({ instance, operation }: Pick<Step, "instance" | "operation">): string {
+export function stepKey({ instance, operation }: Pick<LifeCycleStep, "instance" | "operation">): string {
   return `${operation} ${instance}`;
 }
 
@@ -45,18 +45,20 @@ export function planSteps(
   placement: Placement,
   { unmigratable, blockedTriggers }: Obstacles,
 ): StepsByInstance {
-  const demands = placement.map((_, index): Demands => (unmigratable.has(index) ? { noMigration: true } : {}));
-  const plan = (index: number) =>
+  const demands = placement.map((_, index): RestartDemands => (unmigratable.has(index) ? { noMigration: true } : {}));
+  const planInstance = (index: number) =>
     lifeCycleSteps({
       model,
       instance: instanceAt(model, index),
       target: placement[index],
       demands: at(demands, index),
     });
-  const steps = placement.map((_, index) => plan(index));
+  const steps = placement.map((_, index) => planInstance(index));
   const ordersAfter = restartingOrders(model);
-  const queue = new Set(steps.flatMap((own, index) => (own.length > 0 && ordersAfter.get(index)) || []));
-  // A Set also iterates over what is added meanwhile. Demands only grow, so the loop ends.
+  const queue = new Set(
+    steps.flatMap((instanceSteps, index) => (instanceSteps.length > 0 && ordersAfter.get(index)) || []),
+  );
+  // Iterating over a Set also visits the items that are added during the loop. Demands only grow, so the loop ends.
   for (const index of queue) {
     queue.delete(index);
     const order = at(model.orders, index);
@@ -66,7 +68,7 @@ export function planSteps(
       const demand = newDemand(model, { placement, steps, disruption }, index, dependent);
       if (!demand || Object.keys(demand).every((key) => key in at(demands, dependent))) continue;
       demands[dependent] = { ...demands[dependent], ...demand };
-      steps[dependent] = plan(dependent);
+      steps[dependent] = planInstance(dependent);
       for (const next of ordersAfter.get(dependent) ?? []) queue.add(next);
     }
   }
@@ -86,7 +88,7 @@ function restartingOrders(model: Model): Map<number, number[]> {
 function findDisruption(
   model: Model,
   steps: StepsByInstance,
-  { first, needed }: Order,
+  { first, needed }: InstanceOrder,
   blocked: ReadonlySet<string>,
 ): Disruption | undefined {
   // An instance stays available while it migrates.
@@ -107,7 +109,7 @@ function newDemand(
   { placement, steps, disruption }: { placement: Placement; steps: StepsByInstance; disruption: Disruption },
   order: number,
   dependent: number,
-): Demands | undefined {
+): RestartDemands | undefined {
   if (isMigrating(steps, dependent)) return disruption.preventsMigration ? { noMigration: true } : undefined;
   const { then } = at(model.orders, order);
   const instance = instanceAt(model, dependent);

@@ -2,10 +2,10 @@
 
 import { at } from "../../model/collections.js";
 import { causeCode } from "../../model/trace.js";
-import type { Order } from "../compile/model.js";
-import type { Blocker, Step, StepOperation } from "../diff/plan.js";
-import type { Change } from "../graph.js";
-import { type Context, type ExplanationPoint, formatList, sameValue } from "./context.js";
+import type { InstanceOrder } from "../compile/model.js";
+import type { Blocker, LifeCycleStep, StepOperation } from "../diff/plan.js";
+import type { ChangeKind } from "../graph.js";
+import { type ExplainContext, type ExplanationPoint, formatList, sameValue } from "./context.js";
 import {
   describeFailure,
   describeNode,
@@ -19,27 +19,27 @@ import { whyNot, whyNowhere } from "./why-not.js";
 
 export interface InstanceChange {
   readonly instance: number;
-  readonly change: Exclude<Change, "fence" | "unfence" | "leave">;
+  readonly change: Exclude<ChangeKind, "fence" | "unfence" | "leave">;
   readonly from: number | undefined;
   readonly to: number | undefined;
-  readonly steps: readonly Step[];
+  readonly steps: readonly LifeCycleStep[];
   /** The steps are needed, but cannot run in this transition. */
   readonly blocked: boolean;
 }
 
 /** The changes to an instance, followed by those that are blocked. Empty if the instance needs none. */
-export function instanceChanges(context: Context, instance: number): InstanceChange[] {
+export function instanceChanges(context: ExplainContext, instance: number): InstanceChange[] {
   return [false, true].flatMap((blocked) => {
     const steps = context.steps(instance).filter((step) => (step.blocked !== undefined) === blocked);
     if (steps.length === 0) return [];
-    const main = { instance, steps, blocked, ...classify(steps) };
+    const main = { instance, steps, blocked, ...classifySteps(steps) };
     const otherStops = steps.filter(({ operation, node }) => operation === "stop" && node !== main.from);
-    const stops = otherStops.map((step) => ({ instance, steps: [step], blocked, ...classify([step]) }));
+    const stops = otherStops.map((step) => ({ instance, steps: [step], blocked, ...classifySteps([step]) }));
     return [main, ...stops];
   });
 }
 
-function classify(steps: readonly Step[]): Pick<InstanceChange, "change" | "from" | "to"> {
+function classifySteps(steps: readonly LifeCycleStep[]): Pick<InstanceChange, "change" | "from" | "to"> {
   const nodeOf = (operation: StepOperation) =>
     (
       steps.find((step) => step.operation === operation && !step.implied) ??
@@ -59,7 +59,7 @@ function classify(steps: readonly Step[]): Pick<InstanceChange, "change" | "from
 }
 
 /** Why a change is made or, if it is blocked, why it cannot be made. */
-export function whyChanged(context: Context, change: InstanceChange): ExplanationPoint[] {
+export function whyChanged(context: ExplainContext, change: InstanceChange): ExplanationPoint[] {
   const { instance, steps } = change;
   if (change.blocked)
     return steps.flatMap(({ blocked }) => (blocked ? describeBlocker(context, instance, blocked) : []));
@@ -72,7 +72,7 @@ export function whyChanged(context: Context, change: InstanceChange): Explanatio
   // An order does not explain a step that the new placement needs anyway.
   const [current, placed] = [context.variable(instance).current, context.placed(instance)];
   const stays = sameValue(current, placed);
-  const isExtra = ({ operation }: Step) => stays || (operation === "stop" && current?.node === placed?.node);
+  const isExtra = ({ operation }: LifeCycleStep) => stays || (operation === "stop" && current?.node === placed?.node);
   const causes = steps.flatMap((step) =>
     step.cause.kind !== "order" || isExtra(step) ? describeCause(context, step) : [],
   );
@@ -81,7 +81,7 @@ export function whyChanged(context: Context, change: InstanceChange): Explanatio
 
 /** Why the placement differs from the current state: first why the instance leaves, then why it goes where it goes. */
 export function whyPlaced(
-  context: Context,
+  context: ExplainContext,
   { instance, from, to, steps }: InstanceChange,
 ): readonly ExplanationPoint[] {
   const placed = context.placed(instance);
@@ -99,8 +99,8 @@ export function whyPlaced(
   ];
 }
 
-/** Each completes "will ..." and "should ...". */
-export const VERBS: Readonly<Record<InstanceChange["change"], string>> = {
+/** The verb phrase for each change. It completes "will ..." and "should ...". */
+export const CHANGE_VERBS: Readonly<Record<InstanceChange["change"], string>> = {
   start: "start",
   stop: "stop",
   move: "move",
@@ -112,7 +112,7 @@ export const VERBS: Readonly<Record<InstanceChange["change"], string>> = {
   demote: "be demoted",
 };
 
-function describeCause(context: Context, { instance, node, cause }: Step): ExplanationPoint[] {
+function describeCause(context: ExplainContext, { instance, node, cause }: LifeCycleStep): ExplanationPoint[] {
   const name = context.name(instance);
   const { resource } = context.observed(instance);
   switch (cause.kind) {
@@ -144,14 +144,14 @@ function describeCause(context: Context, { instance, node, cause }: Step): Expla
       ];
     case "order": {
       const [other] = instanceChanges(context, cause.instance);
-      const outcome = other ? `${other.blocked ? "must" : "will"} ${VERBS[other.change]}` : "is stopped";
+      const outcome = other ? `${other.blocked ? "must" : "will"} ${CHANGE_VERBS[other.change]}` : "is stopped";
       return [describeOrder(context, instance, cause.order, cause.instance, outcome)];
     }
   }
 }
 
 function describeOrder(
-  context: Context,
+  context: ExplainContext,
   instance: number,
   order: number,
   other: number,
@@ -166,21 +166,21 @@ function describeOrder(
   return {
     code: causeCode("ordered-after", context.name(other), sourceId(source)),
     text: `${link} ${context.name(other)}, which ${outcome}`,
-    next: nextInstance(context, other),
+    next: followUpOn(context, other),
   };
 }
 
-function nextInstance(context: Context, instance: number): ExplanationPoint["next"] {
+function followUpOn(context: ExplainContext, instance: number): ExplanationPoint["next"] {
   return { instance, points: () => whyInState(context, instance) };
 }
 
-function whyInState(context: Context, instance: number): readonly ExplanationPoint[] {
+function whyInState(context: ExplainContext, instance: number): readonly ExplanationPoint[] {
   const changes = instanceChanges(context, instance);
   if (changes.length > 0) return changes.flatMap((change) => whyChanged(context, change));
   return context.placed(instance) && !context.variable(instance).fixed ? [] : whyNowhere(context, instance, false);
 }
 
-function describeBlocker(context: Context, instance: number, blocker: Blocker): ExplanationPoint[] {
+function describeBlocker(context: ExplainContext, instance: number, blocker: Blocker): ExplanationPoint[] {
   const { orders } = context.model;
   const name = context.name(instance);
   switch (blocker.kind) {
@@ -201,13 +201,13 @@ function describeBlocker(context: Context, instance: number, blocker: Blocker): 
         other === name
           ? `another instance of ${name} must stop or be demoted first, and is blocked`
           : `${other} must make room for ${name} first, and is blocked`;
-      return [{ text, next: nextInstance(context, blocker.instance) }];
+      return [{ text, next: followUpOn(context, blocker.instance) }];
     }
     case "order":
       return [describeWait(context, instance, at(orders, blocker.order), blocker.instance)];
     case "colocation": {
       const text = `${name} has a mandatory colocation with ${context.name(blocker.instance)}, which is blocked`;
-      return [{ text, next: nextInstance(context, blocker.instance) }];
+      return [{ text, next: followUpOn(context, blocker.instance) }];
     }
     case "cycle": {
       const sources = blocker.orders.flatMap((order) => orders[order]?.source ?? []);
@@ -218,19 +218,19 @@ function describeBlocker(context: Context, instance: number, blocker: Blocker): 
 }
 
 function describeWait(
-  context: Context,
+  context: ExplainContext,
   instance: number,
-  { first, source }: Order,
+  { first, source }: InstanceOrder,
   other = first.instances[0],
 ): ExplanationPoint {
   const rule = `${describeSource(source)} makes ${context.name(instance)} wait for`;
   if (other === undefined) return { text: `${rule} a resource without instances` };
   // A group member also waits for the later members, which must stop before it can start.
-  const verb = VERBS[first.instances.includes(other) ? first.action : "stop"];
-  return { text: `${rule} ${context.name(other)}, which will not ${verb}`, next: nextInstance(context, other) };
+  const verb = CHANGE_VERBS[first.instances.includes(other) ? first.action : "stop"];
+  return { text: `${rule} ${context.name(other)}, which will not ${verb}`, next: followUpOn(context, other) };
 }
 
-function describeUnfenced({ model }: Context, name: string, node: string): ExplanationPoint {
+function describeUnfenced({ model }: ExplainContext, name: string, node: string): ExplanationPoint {
   const text = `${name} may be active on ${node}, which is unclean and cannot be fenced`;
   const command = `crm node clearstate ${node}  # only after making sure that ${node} is powered off`;
   if (!model.settings.options["stonith-enabled"]) return { text: `${text} (stonith-enabled is false)`, command };

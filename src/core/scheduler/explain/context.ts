@@ -2,10 +2,10 @@
 import type { Constraint } from "../../cib/configuration.js";
 import { at } from "../../model/collections.js";
 import type { Model, Source } from "../compile/model.js";
-import type { Plan, Step } from "../diff/plan.js";
+import type { LifeCycleStep, Plan } from "../diff/plan.js";
 import type { TransitionGraph } from "../graph.js";
 import type { ObservedInstance } from "../observe/observation.js";
-import type { Relation, Selector, Solution, Value, Variable } from "../solve/problem.js";
+import type { NodeAndRole, Relation, Selector, Solution, Variable } from "../solve/problem.js";
 
 /** The part of a `SchedulerRun` that explanations read. */
 export interface ExplainedRun {
@@ -35,14 +35,15 @@ interface FollowUp {
 }
 
 /** An instance with a node and role that it has or could have. */
-export interface Assignment extends Value {
+export interface Assignment extends NodeAndRole {
   readonly instance: number;
 }
 
 /** Enough to ask about every node of the largest supported cluster. */
 const MAX_SOLVER_RUNS = 32;
 
-export class Context {
+/** Indexed read access to one scheduler run. Instances and nodes are array indexes. */
+export class ExplainContext {
   readonly model: Model;
 
   private constraints: ReadonlyMap<string, Constraint> | undefined;
@@ -75,7 +76,7 @@ export class Context {
     return at(this.model.problem.variables, instance);
   }
 
-  placed(instance: number): Value | undefined {
+  placed(instance: number): NodeAndRole | undefined {
     return this.run.solution.placement[instance];
   }
 
@@ -84,7 +85,7 @@ export class Context {
     return this.byNode[node];
   }
 
-  steps(instance: number): readonly Step[] {
+  steps(instance: number): readonly LifeCycleStep[] {
     return this.run.plan.steps[instance] ?? [];
   }
 
@@ -98,7 +99,7 @@ export class Context {
     return at(this.model.observation.nodes, node).name;
   }
 
-  /** The nodes that come into question for an instance: all, or the one to which an anonymous instance belongs. */
+  /** The nodes on which an instance could run: all, or the one to which an anonymous instance belongs. */
   nodesFor(instance: number): readonly number[] {
     const { node } = this.observed(instance);
     return node === undefined ? this.model.observation.nodes.map(({ index }) => index) : [node];
@@ -144,7 +145,7 @@ function participants(relation: Relation<Source>): Iterable<number> {
 }
 
 /** Whether a value is active in the role that the selector asks for. */
-export function hasRole({ role }: Selector, value: Value | undefined): value is Value {
+export function hasRole({ role }: Selector, value: NodeAndRole | undefined): value is NodeAndRole {
   return value !== undefined && (role === undefined || value.promoted === (role === "promoted"));
 }
 
@@ -152,7 +153,7 @@ export function selects(selector: Selector, assignment: Assignment): boolean {
   return selector.variables.includes(assignment.instance) && hasRole(selector, assignment);
 }
 
-export function sameValue(a: Value | undefined, b: Value | undefined): boolean {
+export function sameValue(a: NodeAndRole | undefined, b: NodeAndRole | undefined): boolean {
   return a?.node === b?.node && a?.promoted === b?.promoted;
 }
 
@@ -160,13 +161,16 @@ const MAX_LISTED = 5;
 
 /** `a, b and c`, without duplicates. A long list ends in `and 7 more`. */
 export function formatList(items: readonly string[], conjunction = "and"): string {
-  const all = [...new Set(items)];
-  const shown = all.length > MAX_LISTED + 1 ? [...all.slice(0, MAX_LISTED), `${all.length - MAX_LISTED} more`] : all;
+  const distinct = [...new Set(items)];
+  const shown =
+    distinct.length > MAX_LISTED + 1
+      ? [...distinct.slice(0, MAX_LISTED), `${distinct.length - MAX_LISTED} more`]
+      : distinct;
   return shown.length < 2 ? shown.join("") : `${shown.slice(0, -1).join(", ")} ${conjunction} ${shown.at(-1)}`;
 }
 
-/** The links of a dependency chain that are shown before skipping to the root cause. */
-const MAX_LINKS = 3;
+/** How many links of a dependency chain are shown before skipping to the root cause. */
+const MAX_CHAIN_LINKS = 3;
 
 /**
  * Follows each point to its root cause, depth first, and drops repetitions. Instances for which `explainedElsewhere`
@@ -184,7 +188,7 @@ export function withRootCauses(
     const { text, code, command, next } = top.point;
     const follow = next && !explainedElsewhere(next.instance) && isNew(`${next.node} ${text}`);
     const causes = follow ? next.points() : [];
-    if (isNew(text) && (causes.length === 0 || top.depth < MAX_LINKS)) {
+    if (isNew(text) && (causes.length === 0 || top.depth < MAX_CHAIN_LINKS)) {
       // The remedy for a chain is at its root: do not suggest deleting a constraint that only passes the problem on.
       result.push({ text, code, command: causes.length === 0 && command && isNew(command) ? command : undefined });
     }

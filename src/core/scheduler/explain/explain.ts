@@ -1,8 +1,8 @@
 /** The answers of `crm why` and `crm explain`. An unknown resource or node has no paragraphs. */
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { Reason } from "../reason.js";
-import { type InstanceChange, instanceChanges, VERBS, whyChanged, whyPlaced } from "./changes.js";
-import { Context, type ExplainedRun, type ExplanationPoint, withRootCauses } from "./context.js";
+import { CHANGE_VERBS, type InstanceChange, instanceChanges, whyChanged, whyPlaced } from "./changes.js";
+import { ExplainContext, type ExplainedRun, type ExplanationPoint, withRootCauses } from "./context.js";
 import { topLevelId } from "./sources.js";
 import { whyLeftAlone } from "./stuck.js";
 import { whyHere } from "./why-here.js";
@@ -15,15 +15,17 @@ export interface Paragraph {
 
 /** The state of each instance of a resource, what happens to it next, and why. */
 export function explainState(run: ExplainedRun, resource: ResourceId): Paragraph[] {
-  const context = new Context(run, true);
-  const all = instancesNamed(context, resource);
+  const context = new ExplainContext(run, true);
+  const instances = instancesNamed(context, resource);
   const inUse = (each: number) => context.observed(each).active.length > 0 || context.placed(each) !== undefined;
-  const used = new Set(all.filter(inUse).map((each) => context.name(each)));
+  const namesInUse = new Set(instances.filter(inUse).map((each) => context.name(each)));
   const explained = new Set<number>();
-  return all.flatMap((instance) => {
-    if (explained.has(instance) || (!inUse(instance) && used.has(context.name(instance)))) return [];
+  return instances.flatMap((instance) => {
+    if (explained.has(instance) || (!inUse(instance) && namesInUse.has(context.name(instance)))) return [];
     // An anonymous clone that runs nowhere gets one paragraph, not one per node.
-    const covered = inUse(instance) ? [instance] : all.filter((each) => context.name(each) === context.name(instance));
+    const covered = inUse(instance)
+      ? [instance]
+      : instances.filter((each) => context.name(each) === context.name(instance));
     const points = withRootCauses(
       covered.flatMap((each) => statePoints(context, each)),
       (each) => explained.has(each) && !context.placed(each) === !context.placed(instance),
@@ -35,7 +37,7 @@ export function explainState(run: ExplainedRun, resource: ResourceId): Paragraph
 
 /** Why a resource is, or is not, placed on a node. */
 export function explainNode(run: ExplainedRun, resource: ResourceId, name: NodeName): Paragraph[] {
-  const context = new Context(run, true);
+  const context = new ExplainContext(run, true);
   const node = run.model.settings.nodesByName.get(name)?.index;
   if (node === undefined) return [];
   const placedOnNode = instancesNamed(context, resource).filter((each) => context.placed(each)?.node === node);
@@ -48,7 +50,7 @@ export function explainNode(run: ExplainedRun, resource: ResourceId, name: NodeN
 
 /** `explainState`, followed by the reasons against every other node. */
 export function explainPlacement(run: ExplainedRun, resource: ResourceId): Paragraph[] {
-  const context = new Context(run, true);
+  const context = new ExplainContext(run, true);
   const absences = run.model.observation.nodes.flatMap(({ index }) => explainAbsence(context, resource, index));
   return [...explainState(run, resource), ...absences];
 }
@@ -60,19 +62,19 @@ export function placementReasons(run: ExplainedRun, resource: ResourceId, notOn?
 }
 
 /** Also finds orphans and single instances of a unique clone. */
-function instancesNamed({ model }: Context, id: ResourceId): readonly number[] {
+function instancesNamed({ model }: ExplainContext, id: ResourceId): readonly number[] {
   const configured = model.instancesOf(id);
   if (configured.length > 0) return configured;
   return model.observation.instances.filter(({ historyId }) => historyId === id).map(({ index }) => index);
 }
 
 /** Explains the first primitive of a resource that is missing from a node. The rest of a group only follows it. */
-function explainAbsence(context: Context, resource: ResourceId, node: number): Paragraph[] {
-  const all = instancesNamed(context, resource).filter((each) => context.nodesFor(each).includes(node));
+function explainAbsence(context: ExplainContext, resource: ResourceId, node: number): Paragraph[] {
+  const instances = instancesNamed(context, resource).filter((each) => context.nodesFor(each).includes(node));
   const present = new Set(
-    all.filter((each) => context.placed(each)?.node === node).map((each) => context.observed(each).resource),
+    instances.filter((each) => context.placed(each)?.node === node).map((each) => context.observed(each).resource),
   );
-  const instance = all.find((each) => !present.has(context.observed(each).resource));
+  const instance = instances.find((each) => !present.has(context.observed(each).resource));
   if (instance === undefined) return [];
   const name = context.nodeName(node);
   const candidate = { instance, node, promoted: false };
@@ -84,7 +86,7 @@ function explainAbsence(context: Context, resource: ResourceId, node: number): P
   return [{ heading, points: withRootCauses([...preference, ...whyNot(context, candidate)]) }];
 }
 
-function statePoints(context: Context, instance: number): readonly ExplanationPoint[] {
+function statePoints(context: ExplainContext, instance: number): readonly ExplanationPoint[] {
   const changes = instanceChanges(context, instance);
   if (changes.length > 0) {
     const changeCauses = (change: InstanceChange) =>
@@ -101,15 +103,15 @@ function statePoints(context: Context, instance: number): readonly ExplanationPo
     : whyHere(context, { instance, node, promoted });
 }
 
-function stateHeading(context: Context, instance: number): string {
+function stateHeading(context: ExplainContext, instance: number): string {
   const { active } = context.observed(instance);
-  const plans = instanceChanges(context, instance).map((change) => describeChange(context, change));
+  const plannedChanges = instanceChanges(context, instance).map((change) => describeChange(context, change));
   const settled = active.length > 0 ? "stays there" : "stays stopped";
-  const plannedState = plans.join(", and ") || (context.variable(instance).fixed ? "is left alone" : settled);
+  const plannedState = plannedChanges.join(", and ") || (context.variable(instance).fixed ? "is left alone" : settled);
   return `${context.name(instance)} ${describeState(context, instance)} and ${plannedState}.`;
 }
 
-function describeState(context: Context, instance: number): string {
+function describeState(context: ExplainContext, instance: number): string {
   const states = context.observed(instance).active.map(({ node, role, failure, pending }) => {
     const where = `on ${context.nodeName(node)}`;
     if (failure) return `has failed ${where}`;
@@ -120,11 +122,11 @@ function describeState(context: Context, instance: number): string {
   return states.join(", ") || "is not running";
 }
 
-function describeChange(context: Context, { instance, change, from, to, blocked }: InstanceChange): string {
+function describeChange(context: ExplainContext, { instance, change, from, to, blocked }: InstanceChange): string {
   const node = to ?? from;
   const { active } = context.observed(instance);
   const isObvious = node === undefined || (active.length === 1 && active[0]?.node === node);
   const preposition = change === "move" || change === "migrate" ? "to" : "on";
-  const action = `${VERBS[change]}${isObvious ? "" : ` ${preposition} ${context.nodeName(node)}`}`;
+  const action = `${CHANGE_VERBS[change]}${isObvious ? "" : ` ${preposition} ${context.nodeName(node)}`}`;
   return blocked ? `should ${action}, but is blocked` : `will ${action}`;
 }

@@ -4,7 +4,7 @@ import type { NodeName, ResourceId } from "../../model/names.js";
 import type { Action } from "../graph.js";
 import type { ScheduleInput } from "../input.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
-import { Context, type ExplainedRun } from "./context.js";
+import { ExplainContext, type ExplainedRun } from "./context.js";
 
 export interface Outage {
   /** A top-level resource, or a primitive if the outage is indefinite. */
@@ -23,7 +23,7 @@ interface Interruption {
   readonly fencing: readonly NodeName[];
 }
 
-interface Span {
+interface TimeSpan {
   readonly begin: Millis;
   readonly end: Millis;
 }
@@ -43,7 +43,7 @@ function outageLine({ resource, duration, fencing }: Outage): string {
 
 /** Live migrations, fence devices and clones that keep an instance in service cause no outage. */
 export function outages(run: ExplainedRun): Outage[] {
-  const context = new Context(run, false);
+  const context = new ExplainContext(run, false);
   const durations = measuredDurations(run.model.input);
   const spans = operationSpans(run.graph.actions, durations);
   const services = new Map<ResourceId, Interruption[]>();
@@ -52,20 +52,20 @@ export function outages(run: ExplainedRun): Outage[] {
     const service = spans.has(durationKey(id, each.up)) ? ((clone ?? group)?.id ?? id) : id;
     services.set(service, [...(services.get(service) ?? []), each]);
   }
-  return [...services].map(([resource, parts]) => {
+  return [...services].map(([resource, serviceInterruptions]) => {
     const begin = Math.min(
-      ...parts.map(({ primitive, down }) => spans.get(durationKey(primitive.id, down))?.begin ?? 0),
+      ...serviceInterruptions.map(({ primitive, down }) => spans.get(durationKey(primitive.id, down))?.begin ?? 0),
     );
     const end = Math.max(
-      ...parts.map(({ primitive, up }) => spans.get(durationKey(primitive.id, up))?.end ?? Infinity),
+      ...serviceInterruptions.map(({ primitive, up }) => spans.get(durationKey(primitive.id, up))?.end ?? Infinity),
     );
-    const measured = parts.every(({ primitive, up }) => durations.has(durationKey(primitive.id, up)));
+    const measured = serviceInterruptions.every(({ primitive, up }) => durations.has(durationKey(primitive.id, up)));
     const duration = end === Infinity ? "indefinite" : measured ? Math.max(0, end - begin) : "unknown";
-    return { resource, duration, fencing: [...new Set(parts.flatMap(({ fencing }) => fencing))] };
+    return { resource, duration, fencing: [...new Set(serviceInterruptions.flatMap(({ fencing }) => fencing))] };
   });
 }
 
-function interruptions(context: Context): Interruption[] {
+function interruptions(context: ExplainContext): Interruption[] {
   const { instancesOf, instances } = context.model.observation;
   const orphans = instances.filter(({ resource }) => !instancesOf.has(resource.id)).map((orphan) => [orphan]);
   return [...instancesOf.values(), ...orphans].flatMap((siblings) => {
@@ -105,13 +105,13 @@ function measuredDurations({ states }: ScheduleInput): Map<string, Millis> {
 }
 
 /** When each operation first runs, if every action begins as soon as its predecessors have ended. */
-function operationSpans(actions: readonly Action[], durations: ReadonlyMap<string, Millis>): Map<string, Span> {
+function operationSpans(actions: readonly Action[], durations: ReadonlyMap<string, Millis>): Map<string, TimeSpan> {
   const states = new Map(
     actions.map((action) => [action.id, { action, begin: 0, waiting: action.after.length, next: [] as number[] }]),
   );
   for (const { id, after } of actions) for (const earlier of after) states.get(earlier)?.next.push(id);
   const ready = [...states.values()].filter(({ waiting }) => waiting === 0);
-  const spans = new Map<string, Span>();
+  const spans = new Map<string, TimeSpan>();
   for (const { action, begin, next } of ready) {
     const key = action.kind === "resource" ? durationKey(action.resource, action.operation) : "";
     const end = begin + (durations.get(key) ?? 0);

@@ -2,12 +2,12 @@
 import { causeCode } from "../../model/trace.js";
 import type { Source } from "../compile/model.js";
 import type { Capacity, Colocation, Limit, Relation, Selector } from "../solve/problem.js";
-import { type Assignment, type Context, type ExplanationPoint, formatList, selects } from "./context.js";
+import { type Assignment, type ExplainContext, type ExplanationPoint, formatList, selects } from "./context.js";
 import { describeSource, removalCommand, sourceId } from "./sources.js";
-import { type Dependency, isDependency, Trial, totalDemand } from "./trial.js";
+import { type DependencyRelation, isDependency, Trial, totalDemand } from "./trial.js";
 
 /** `db`, or `promoted db`. */
-export function selectorName(context: Context, { variables, role }: Selector): string {
+export function selectorName(context: ExplainContext, { variables, role }: Selector): string {
   const names = variables.map((each) =>
     variables.length > 1 ? context.observed(each).resource.id : context.name(each),
   );
@@ -15,20 +15,24 @@ export function selectorName(context: Context, { variables, role }: Selector): s
 }
 
 /** `web is in group g with vip`, or `constraint c keeps vip with db`. */
-export function describeColocation(context: Context, relation: Colocation<Source>): string {
+export function describeColocation(context: ExplainContext, relation: Colocation<Source>): string {
   const dependent = selectorName(context, relation.dependent);
   const primary = selectorName(context, relation.primary);
   if (relation.source.kind === "group") return `${dependent} follows ${primary} in group ${relation.source.id}`;
   // An order between interleaved clones is compiled to a colocation.
   if (context.constraint(relation.source)?.kind.startsWith("order"))
     return `${describeSource(relation.source)} makes ${dependent} depend on the local instance of ${primary}`;
-  const bond = relation.score > 0 ? "with" : "away from";
+  const preposition = relation.score > 0 ? "with" : "away from";
   const scope = relation.classes ? " (by node attribute)" : "";
-  return `${describeSource(relation.source)} keeps ${dependent} ${bond} ${primary}${scope}`;
+  return `${describeSource(relation.source)} keeps ${dependent} ${preposition} ${primary}${scope}`;
 }
 
-/** Says what a dependent needs, and what becomes of that primary. `missingOn` is the node that lacks it. */
-export function describeDependency(context: Context, relation: Dependency, missingOn?: number): ExplanationPoint {
+/** Describes the primary that a dependent needs, and its planned state. `missingOn` is the node that lacks it. */
+export function describeDependency(
+  context: ExplainContext,
+  relation: DependencyRelation,
+  missingOn?: number,
+): ExplanationPoint {
   const { source, dependent, primary } = relation;
   const command = removalCommand(context, source);
   const code = causeCode(
@@ -59,7 +63,7 @@ export function describeDependency(context: Context, relation: Dependency, missi
 }
 
 /** `runs on lb1`, `will be promoted on lb2`, `will stop`... */
-function describeOutcome(context: Context, { variables, role }: Selector, missingOn?: number): string {
+function describeOutcome(context: ExplainContext, { variables, role }: Selector, missingOn?: number): string {
   const placed = new Trial(context).matching({ variables, role });
   const state = role ? `be ${role}` : "run";
   if (placed.length === 0) {
@@ -74,27 +78,29 @@ function describeOutcome(context: Context, { variables, role }: Selector, missin
   return `${steps.length > 0 ? future : role ? `is ${role}` : "runs"} on ${placedOn(context, placed)}`;
 }
 
-function placedOn(context: Context, instances: readonly number[]): string {
+function placedOn(context: ExplainContext, instances: readonly number[]): string {
   return formatList(instances.flatMap((each) => context.placed(each) ?? []).map(({ node }) => context.nodeName(node)));
 }
 
 /** Says how an assignment of a trial violates a relation. */
 export function describeViolation(
-  context: Context,
+  context: ExplainContext,
   trial: Trial,
-  at: Assignment,
+  assignment: Assignment,
   relation: Relation<Source>,
 ): ExplanationPoint {
   if (relation.kind === "limit") return describeLimit(relation);
-  if (relation.kind === "capacity") return describeShortage(context, trial, relation, at.node);
+  if (relation.kind === "capacity") return describeShortage(context, trial, relation, assignment.node);
   if (relation.kind === "requirement" || isDependency(relation)) return describeDependency(context, relation);
-  const variables = trial.avoided(relation, at);
-  const { role } = selects(relation.dependent, at) ? relation.primary : relation.dependent;
+  const variables = trial.avoided(relation, assignment);
+  const { role } = selects(relation.dependent, assignment) ? relation.primary : relation.dependent;
   const other = selectorName(context, { variables, role });
   const together = variables.some((each) => trial.changes.has(each));
   const plannedState = together ? "would have to move with it" : describeOutcome(context, { variables });
-  const outranks = variables.some((each) => context.variable(each).priority > context.variable(at.instance).priority);
-  const rule = `${describeSource(relation.source)} keeps ${context.name(at.instance)} away from ${other}`;
+  const outranks = variables.some(
+    (each) => context.variable(each).priority > context.variable(assignment.instance).priority,
+  );
+  const rule = `${describeSource(relation.source)} keeps ${context.name(assignment.instance)} away from ${other}`;
   return {
     text: `${rule}, which ${outranks ? "has a higher priority and " : ""}${plannedState}`,
     command: removalCommand(context, relation.source),
@@ -112,14 +118,19 @@ export function describeLimit({ source, members, total, perNode }: Limit<Source>
   };
 }
 
-function describeShortage(context: Context, trial: Trial, capacity: Capacity<Source>, node: number): ExplanationPoint {
+function describeShortage(
+  context: ExplainContext,
+  trial: Trial,
+  capacity: Capacity<Source>,
+  node: number,
+): ExplanationPoint {
   const consumers = trial.consumers(capacity, node);
   const arriving = consumers.filter((each) => trial.changes.has(each));
   const present = consumers.filter((each) => !trial.changes.has(each));
   const names = (instances: readonly number[]) => formatList(instances.map((each) => context.name(each)));
   const free = Math.max(0, (capacity.available[node] ?? 0) - totalDemand(capacity, present));
-  const own = Math.max(...arriving.map((each) => context.variable(each).priority));
-  const rank = present.every((each) => context.variable(each).priority > own) ? "higher-priority " : "";
+  const arrivingPriority = Math.max(...arriving.map((each) => context.variable(each).priority));
+  const rank = present.every((each) => context.variable(each).priority > arrivingPriority) ? "higher-priority " : "";
   const others = present.length > 0 ? ` after ${rank}${names(present)}` : "";
   const amounts = `${totalDemand(capacity, arriving)} needed, ${free} free${others}`;
   return {

@@ -4,14 +4,14 @@ import { formatScore, INFINITY } from "../../model/score.js";
 import { causeCode } from "../../model/trace.js";
 import type { Source, Term } from "../compile/model.js";
 import { type Colocation, MANDATORY_SCORE } from "../solve/problem.js";
-import { type Assignment, Context, type ExplainedRun, type ExplanationPoint } from "./context.js";
+import { type Assignment, ExplainContext, type ExplainedRun, type ExplanationPoint } from "./context.js";
 import { describeColocation, selectorName } from "./relations.js";
 import { describeSource, describeTerm, removalCommand, sourceId } from "./sources.js";
 import { Trial } from "./trial.js";
 
 /** One line per instance, node and role, with the terms of the score. Colocations are not part of these scores. */
 export function scoreLines(run: ExplainedRun): string[] {
-  const context = new Context(run, false);
+  const context = new ExplainContext(run, false);
   return run.model.observation.instances.flatMap(({ index: instance, resource }) => {
     const roles = resource.clone?.promotable ? [false, true] : [false];
     return context
@@ -20,30 +20,33 @@ export function scoreLines(run: ExplainedRun): string[] {
   });
 }
 
-function scoreLine(context: Context, at: Assignment): string {
-  const terms = scoreTerms(context, at).filter(({ score }) => score !== 0);
+function scoreLine(context: ExplainContext, assignment: Assignment): string {
+  const terms = scoreTerms(context, assignment).filter(({ score }) => score !== 0);
   const parts = terms.map(({ source, score }) => `${describeSource(source)}: ${formatScore(score)}`).join(", ");
-  const kind = at.promoted ? "promotion score" : "score";
-  const subject = `${context.name(at.instance)} ${kind} on ${context.nodeName(at.node)}`;
-  return `${subject}: ${formatScore(context.score(at) ?? -INFINITY)}${parts && ` (${parts})`}`;
+  const kind = assignment.promoted ? "promotion score" : "score";
+  const subject = `${context.name(assignment.instance)} ${kind} on ${context.nodeName(assignment.node)}`;
+  return `${subject}: ${formatScore(context.score(assignment) ?? -INFINITY)}${parts && ` (${parts})`}`;
 }
 
-/** The terms of an assignment. `subject` is promoted only for those that apply to the promotion. */
-export function scoreTerms({ model }: Context, at: Assignment): (Term & { readonly subject: Assignment })[] {
-  const running = model.termsOf(at.instance, at.node, false);
-  const all = at.promoted ? model.termsOf(at.instance, at.node, true) : running;
-  return all.map((term, index) => ({ ...term, subject: { ...at, promoted: index >= running.length } }));
+/** The score terms of an assignment. `subject.promoted` is true only for the terms that apply to the promotion. */
+export function scoreTerms(
+  { model }: ExplainContext,
+  assignment: Assignment,
+): (Term & { readonly subject: Assignment })[] {
+  const running = model.termsOf(assignment.instance, assignment.node, false);
+  const terms = assignment.promoted ? model.termsOf(assignment.instance, assignment.node, true) : running;
+  return terms.map((term, index) => ({ ...term, subject: { ...assignment, promoted: index >= running.length } }));
 }
 
 /** By how much the solution's score exceeds that of a trial. */
-export function scoreLost(context: Context, trial: Trial): number {
-  const total = (side: Trial) =>
-    trial.changed(side).reduce((sum, at) => sum + (context.score(at) ?? 0), 0) +
-    advisoryTerms(context, side, trial).reduce((sum, { relation }) => sum + relation.score, 0);
+export function scoreLost(context: ExplainContext, trial: Trial): number {
+  const total = (placement: Trial) =>
+    trial.changed(placement).reduce((sum, assignment) => sum + (context.score(assignment) ?? 0), 0) +
+    advisoryTerms(context, placement, trial).reduce((sum, { relation }) => sum + relation.score, 0);
   return total(new Trial(context)) - total(trial);
 }
 
-/** A large group has a stickiness term for each member. */
+/** The most terms to list in one comparison. A large group has a stickiness term for each member. */
 const MAX_TERMS = 5;
 
 interface ScoredPoint extends ExplanationPoint {
@@ -54,12 +57,12 @@ interface ScoredPoint extends ExplanationPoint {
 }
 
 /** The terms that favor the solution over a trial, largest first. A detailed explanation adds those that do not. */
-export function scoreDifferences(context: Context, trial: Trial): ExplanationPoint[] {
+export function scoreDifferences(context: ExplainContext, trial: Trial): ExplanationPoint[] {
   const actual = scoredPoints(context, new Trial(context), trial);
   const tried = scoredPoints(context, trial, trial);
   const differences = [
-    ...without(actual, tried),
-    ...without(tried, actual).map((point) => ({ ...point, score: -point.score })),
+    ...subtractPoints(actual, tried),
+    ...subtractPoints(tried, actual).map((point) => ({ ...point, score: -point.score })),
   ].sort((a, b) => Math.abs(b.score) - Math.abs(a.score));
   const outweighed = context.detailed ? differences.filter(({ score }) => score < 0) : [];
   const shown = [
@@ -78,50 +81,54 @@ export function scoreDifferences(context: Context, trial: Trial): ExplanationPoi
   return [...shown, ...links];
 }
 
-function without(points: readonly ScoredPoint[], others: readonly ScoredPoint[]): ScoredPoint[] {
+function subtractPoints(points: readonly ScoredPoint[], others: readonly ScoredPoint[]): ScoredPoint[] {
   const keys = new Set(others.map(({ key }) => key));
   return points.filter(({ key }) => !keys.has(key));
 }
 
-function scoredPoints(context: Context, side: Trial, trial: Trial): ScoredPoint[] {
-  const keyOf = (at: Assignment, { source, score }: Term) =>
-    `${context.name(at.instance)} ${at.promoted} ${describeSource(source)} ${score}`;
-  const own = trial
-    .changed(side)
-    .flatMap((at) => scoreTerms(context, at))
+function scoredPoints(context: ExplainContext, placement: Trial, trial: Trial): ScoredPoint[] {
+  const keyOf = (assignment: Assignment, { source, score }: Term) =>
+    `${context.name(assignment.instance)} ${assignment.promoted} ${describeSource(source)} ${score}`;
+  const instancePoints = trial
+    .changed(placement)
+    .flatMap((assignment) => scoreTerms(context, assignment))
     .map((term) => ({
       ...describeTerm(context, term.subject, term),
       instance: term.subject.instance,
       score: term.score,
       key: keyOf(term.subject, term),
     }));
-  const advisory = advisoryTerms(context, side, trial).map(({ relation, at }) => {
+  const advisory = advisoryTerms(context, placement, trial).map(({ relation, at: assignment }) => {
     const { source, score, primary } = relation;
     const other = selectorName(context, primary);
-    const effect = `gives ${context.name(at.instance)} a score of ${score} for running with ${other}`;
-    const text = `${describeSource(source)} ${effect} on ${context.nodeName(at.node)}`;
+    const effect = `gives ${context.name(assignment.instance)} a score of ${score} for running with ${other}`;
+    const text = `${describeSource(source)} ${effect} on ${context.nodeName(assignment.node)}`;
     return {
       code: causeCode("colocation-score", sourceId(source), score),
       text,
       command: removalCommand(context, source),
-      instance: at.instance,
+      instance: assignment.instance,
       score,
       key: `${describeSource(source)} ${effect}`,
     };
   });
-  return [...own, ...advisory];
+  return [...instancePoints, ...advisory];
 }
 
-/** The advisory colocations that score on `side`, among those that `trial` can affect. */
+/** The advisory colocations that add to the score of `placement`, among those that `trial` can affect. */
 function advisoryTerms(
-  context: Context,
-  side: Trial,
+  context: ExplainContext,
+  placement: Trial,
   trial: Trial,
 ): { relation: Colocation<Source>; at: Assignment }[] {
   const relations = new Set([...trial.changes.keys()].flatMap((instance) => context.relationsOf(instance)));
   return [...relations].flatMap((relation) => {
     if (relation.kind !== "colocation" || Math.abs(relation.score) >= MANDATORY_SCORE) return [];
-    const dependents = side.matching(relation.dependent).flatMap((instance) => side.assignment(instance) ?? []);
-    return dependents.filter(({ node }) => side.hasPrimary(relation, node)).map((at) => ({ relation, at }));
+    const dependents = placement
+      .matching(relation.dependent)
+      .flatMap((instance) => placement.assignment(instance) ?? []);
+    return dependents
+      .filter(({ node }) => placement.hasPrimary(relation, node))
+      .map((assignment) => ({ relation, at: assignment }));
   });
 }

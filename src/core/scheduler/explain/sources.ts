@@ -10,7 +10,7 @@ import type { Source, Term, Unavailability } from "../compile/source.js";
 import type { OperationHistory } from "../input.js";
 import { describeUnclean } from "../observe/nodes.js";
 import { classifyResult as classify } from "../observe/results.js";
-import { type Assignment, type Context, type ExplanationPoint, formatList } from "./context.js";
+import { type Assignment, type ExplainContext, type ExplanationPoint, formatList } from "./context.js";
 
 /** A short name for a source, such as `constraint c-web` or `group g-web`. */
 export function describeSource(source: Source): string {
@@ -26,7 +26,7 @@ export function sourceId(source: Source): string | undefined {
 }
 
 /** The command that removes a constraint. Undefined for other sources. */
-export function removalCommand(context: Context, source: Source): string | undefined {
+export function removalCommand(context: ExplainContext, source: Source): string | undefined {
   const constraint = context.constraint(source);
   if (constraint?.kind === "location" && isCliConstraint(constraint))
     return `crm resource clear ${constraint.resource}`;
@@ -34,7 +34,7 @@ export function removalCommand(context: Context, source: Source): string | undef
 }
 
 /** The values of the node attributes that the rules of a location constraint read, as in ` (pingd=0)`. */
-function ruleInputs(context: Context, source: Source, node: number): string {
+function describeRuleInputs(context: ExplainContext, source: Source, node: number): string {
   const constraint = context.constraint(source);
   if (constraint?.kind !== "location-rule") return "";
   const { attributes } = at(context.model.settings.nodes, node);
@@ -67,13 +67,13 @@ function attributesIn(rule: Rule): string[] {
 }
 
 /** Describes a term of an assignment. `subject.promoted` says that the term applies to the promotion only. */
-export function describeTerm(context: Context, subject: Assignment, term: Term): ExplanationPoint {
+export function describeTerm(context: ExplainContext, subject: Assignment, term: Term): ExplanationPoint {
   const { source, score } = term;
   const code = causeCode(source.kind, sourceId(source), `${context.nodeName(subject.node)}=${formatScore(score)}`);
   return { code, ...termText(context, subject, term) };
 }
 
-function termText(context: Context, subject: Assignment, { source, score }: Term): ExplanationPoint {
+function termText(context: ExplainContext, subject: Assignment, { source, score }: Term): ExplanationPoint {
   const { instance } = subject;
   const name = context.name(instance);
   const node = context.nodeName(subject.node);
@@ -86,7 +86,10 @@ function termText(context: Context, subject: Assignment, { source, score }: Term
       const ban = subject.promoted ? `forbids promoting ${name} on` : `bans ${name} from`;
       const preference = `gives ${name} a ${subject.promoted ? "promotion " : ""}score of ${amount} on`;
       const text = `${describeSource(source)} ${banned ? ban : preference} ${node}`;
-      return { text: text + ruleInputs(context, source, subject.node), command: removalCommand(context, source) };
+      return {
+        text: text + describeRuleInputs(context, source, subject.node),
+        command: removalCommand(context, source),
+      };
     }
     case "node":
       return describeNode(context, subject.node, source.state);
@@ -122,12 +125,12 @@ function termText(context: Context, subject: Assignment, { source, score }: Term
 }
 
 /** Describes a source that restricts an instance regardless of the node. */
-export function describeRestriction(context: Context, instance: number, source: Source): ExplanationPoint {
+export function describeRestriction(context: ExplainContext, instance: number, source: Source): ExplanationPoint {
   const detail = "policy" in source ? source.policy : "role" in source ? source.role : sourceId(source);
   return { code: causeCode(source.kind, detail), ...restrictionText(context, instance, source) };
 }
 
-function restrictionText(context: Context, instance: number, source: Source): ExplanationPoint {
+function restrictionText(context: ExplainContext, instance: number, source: Source): ExplanationPoint {
   const name = context.name(instance);
   const { active, resource, node } = context.observed(instance);
   switch (source.kind) {
@@ -184,7 +187,7 @@ function restrictionText(context: Context, instance: number, source: Source): Ex
   }
 }
 
-export function topLevelId(context: Context, instance: number): string {
+export function topLevelId(context: ExplainContext, instance: number): string {
   const { resource } = context.observed(instance);
   return (resource.clone ?? resource.group ?? resource).id;
 }
@@ -199,7 +202,7 @@ const NODE_STATES: Readonly<Record<Unavailability, readonly [state: string, comm
   shutdown: ["is shutting down"],
 };
 
-export function describeNode(context: Context, node: number, state: Unavailability): ExplanationPoint {
+export function describeNode(context: ExplainContext, node: number, state: Unavailability): ExplanationPoint {
   const name = context.nodeName(node);
   const { standbyOnFail: failed, unclean } = at(context.model.observation.nodes, node);
   if (state === "standby" && failed !== undefined) {
@@ -217,20 +220,21 @@ export function describeNode(context: Context, node: number, state: Unavailabili
 }
 
 function describeFailCount(
-  context: Context,
-  at: Assignment,
+  context: ExplainContext,
+  assignment: Assignment,
   source: Source & { kind: "fail-count" },
 ): ExplanationPoint {
-  const name = context.name(at.instance);
-  const { resource, failCounts } = context.observed(at.instance);
-  const node = context.nodeName(at.node);
+  const name = context.name(assignment.instance);
+  const { resource, failCounts } = context.observed(assignment.instance);
+  const node = context.nodeName(assignment.node);
   const times = source.count === 1 ? "once" : `${source.count} times`;
   const text =
     source.count >= INFINITY
       ? `${name} failed on ${node} and is not retried there (fail count INFINITY)`
       : `${name} failed ${times} on ${node} (migration-threshold=${source.threshold})`;
-  const expiresAt = context.detailed ? failCounts.find((each) => each.node === at.node)?.expiresAt : undefined;
-  const expiry = expiresAt === undefined ? "" : `; this expires in ${timeSpan(expiresAt - context.model.input.now)}`;
+  const expiresAt = context.detailed ? failCounts.find((each) => each.node === assignment.node)?.expiresAt : undefined;
+  const expiry =
+    expiresAt === undefined ? "" : `; this expires in ${formatTimeSpan(expiresAt - context.model.input.now)}`;
   return {
     code: causeCode("fail-count", node, source.count >= INFINITY ? "INFINITY" : `${source.count}/${source.threshold}`),
     text: text + expiry,
@@ -238,7 +242,7 @@ function describeFailCount(
   };
 }
 
-function timeSpan(ms: number): string {
+function formatTimeSpan(ms: number): string {
   return ms < 120_000 ? `${Math.max(1, Math.ceil(ms / 1000))} s` : `${Math.round(ms / 60_000)} min`;
 }
 
@@ -251,7 +255,7 @@ const FAILURE_EFFECTS: Readonly<Record<string, string>> = {
 };
 
 /** Describes the failure that affects an instance on a node. A migration may have failed on its other node. */
-export function describeFailure(context: Context, instance: number, node: number): ExplanationPoint {
+export function describeFailure(context: ExplainContext, instance: number, node: number): ExplanationPoint {
   const { resource, active, bans } = context.observed(context.counterpart(instance, node));
   const name = context.nodeName(node);
   const command = `crm resource cleanup ${resource.id} ${name}`;
@@ -289,7 +293,7 @@ export function describeFailure(context: Context, instance: number, node: number
 }
 
 function describeFailedOperation(
-  context: Context,
+  context: ExplainContext,
   instance: number,
   node: string,
   record: OperationHistory,
@@ -313,7 +317,11 @@ function describeFailedOperation(
  * Finds what ended the migration that began with the `migrate_to` record `departure`. The observation attaches that
  * record to each node of the migration that has no failure of its own, whichever operation failed and wherever it ran.
  */
-function describeFailedMigration(context: Context, instance: number, departure: OperationHistory): ExplanationPoint {
+function describeFailedMigration(
+  context: ExplainContext,
+  instance: number,
+  departure: OperationHistory,
+): ExplanationPoint {
   const { active, historyId } = context.observed(instance);
   const { migrateSource: source, migrateTarget: target } = departure;
   if (classify(departure) === "failure") {
@@ -323,8 +331,8 @@ function describeFailedMigration(context: Context, instance: number, departure: 
     if (origin) return describeFailure(context, instance, origin.node);
     if (source !== undefined) return describeFailedOperation(context, instance, source, departure);
   }
-  const culprit = active.find(({ failure }) => failure && failure.record.operation !== "migrate_to");
-  if (culprit) return describeFailure(context, instance, culprit.node);
+  const failedActivity = active.find(({ failure }) => failure && failure.record.operation !== "migrate_to");
+  if (failedActivity) return describeFailure(context, instance, failedActivity.node);
   // Once the target has been stopped, only its history tells that migrate_from failed.
   const histories = context.model.input.states.find(({ name }) => name === target)?.histories;
   const arrival = histories
@@ -350,7 +358,7 @@ function describeResult({ status, rc, exitReason }: OperationHistory): string {
   return exitReason ? `${result}: ${exitReason}` : result;
 }
 
-function describeUnmanaged(context: Context, instance: number): ExplanationPoint {
+function describeUnmanaged(context: ExplainContext, instance: number): ExplanationPoint {
   const { resource, active, node } = context.observed(instance);
   const { settings, observation } = context.model;
   if (settings.options["maintenance-mode"]) return describeProperty("maintenance-mode");
@@ -367,15 +375,15 @@ function describeProperty(name: string): ExplanationPoint {
 
 /** Names the place where a meta-attribute is set, which may be a parent, a template or the defaults. */
 function describeMeta(
-  context: Context,
+  context: ExplainContext,
   instance: number,
   name: string,
   value: string,
   verb: string,
-  rest = "",
+  commandSuffix = "",
 ): ExplanationPoint {
   const { resource } = context.observed(instance);
   const origin = resource.originOf(name) ?? resource.id;
   const target = context.model.settings.resourcesById.has(origin) ? origin : topLevelId(context, instance);
-  return { text: `${origin} has ${name}=${value}`, command: `crm resource ${verb} ${target}${rest}` };
+  return { text: `${origin} has ${name}=${value}`, command: `crm resource ${verb} ${target}${commandSuffix}` };
 }

@@ -1,9 +1,9 @@
 /** Active instances that need an action, but that the cluster has to leave alone. */
-import type { Context, ExplanationPoint } from "./context.js";
+import type { ExplainContext, ExplanationPoint } from "./context.js";
 import { describeFailure, describeNode, describeRestriction } from "./sources.js";
 
 /** Whether an active instance is blocked for a reason that the transition summary should report. */
-export function isStuck(context: Context, instance: number): boolean {
+export function isStuck(context: ExplainContext, instance: number): boolean {
   const fixed = context.model.instances[instance]?.fixed;
   if (!fixed) return false;
   return context.observed(instance).active.some(({ node, failure }) => {
@@ -15,7 +15,7 @@ export function isStuck(context: Context, instance: number): boolean {
 }
 
 /** Describes the problem of an instance, then why the cluster leaves it alone. Empty unless the instance is fixed. */
-export function whyLeftAlone(context: Context, instance: number): ExplanationPoint[] {
+export function whyLeftAlone(context: ExplainContext, instance: number): ExplanationPoint[] {
   const fixed = context.model.instances[instance]?.fixed;
   if (!fixed) return [];
   const problems = context

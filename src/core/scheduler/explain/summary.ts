@@ -5,7 +5,7 @@ import { instanceLabel } from "../diff/numbers.js";
 import type { Fencing } from "../diff/plan.js";
 import { type ExplainedLine, MAX_EXPLAINED_LINES } from "../graph.js";
 import { type InstanceChange, instanceChanges, whyChanged } from "./changes.js";
-import { Context, type ExplainedRun, type ExplanationPoint, withRootCauses } from "./context.js";
+import { ExplainContext, type ExplainedRun, type ExplanationPoint, withRootCauses } from "./context.js";
 import { isStuck, whyLeftAlone } from "./stuck.js";
 import { whyNowhere } from "./why-not.js";
 
@@ -13,11 +13,11 @@ import { whyNowhere } from "./why-not.js";
 const MAX_REASONS = 6;
 
 /** How often a report may solve again to explain resources that have no node. */
-const SOLVER_RUNS = 4;
+const MAX_SOLVER_RUNS = 4;
 
 /** The transition's changes, without blocked ones. Only the first `MAX_EXPLAINED_LINES` lines have reasons. */
 export function summarize(run: ExplainedRun): ExplainedLine[] {
-  const context = new Context(run, false);
+  const context = new ExplainContext(run, false);
 
   const lines = run.plan.fencing.map(
     ({ node, action, reason }): ExplainedLine => ({
@@ -48,7 +48,7 @@ export function summarize(run: ExplainedRun): ExplainedLine[] {
  * resources that are stuck, or that should run but have no node, are listed too.
  */
 export function transitionSummary(run: ExplainedRun, { why = false } = {}): string[] {
-  const context = new Context(run, false, 0, why);
+  const context = new ExplainContext(run, false, 0, why);
 
   const changes = allChanges(context);
   const unchanged = why ? [...stuckInstances(context), ...unplacedResources(context)] : [];
@@ -67,14 +67,14 @@ export function transitionSummary(run: ExplainedRun, { why = false } = {}): stri
 }
 
 /** A "Leave" line. `state` is `Stopped`, or a state for each node, as in `FAILED lb1`. */
-interface Unchanged {
+interface UnchangedResource {
   readonly label: string;
   readonly state: string;
   readonly reasons: readonly Cause[];
 }
 
-function stuckInstances({ run }: Context): Unchanged[] {
-  const context = new Context(run, true);
+function stuckInstances({ run }: ExplainContext): UnchangedResource[] {
+  const context = new ExplainContext(run, true);
   const { model, plan } = run;
   const stuck = model.observation.instances.filter(({ index }) => isStuck(context, index));
   return stuck.map(({ index, active, resource }) => {
@@ -82,14 +82,14 @@ function stuckInstances({ run }: Context): Unchanged[] {
       const state = failure ? "FAILED" : model.observation.nodes[node]?.unclean ? "UNCLEAN" : role;
       return `${state} ${context.nodeName(node)}`;
     });
-    const reasons = abridge(withRootCauses(whyLeftAlone(context, index)), resource.id);
+    const reasons = truncateReasons(withRootCauses(whyLeftAlone(context, index)), resource.id);
     return { label: instanceLabel(model, plan, index), state: states.join(", "), reasons };
   });
 }
 
 /** The enabled, managed primitives that neither run nor will start. Contradictory constraints are named here. */
-function unplacedResources({ run }: Context): Unchanged[] {
-  const context = new Context(run, true, SOLVER_RUNS);
+function unplacedResources({ run }: ExplainContext): UnchangedResource[] {
+  const context = new ExplainContext(run, true, MAX_SOLVER_RUNS);
   const unplaced = [...run.model.observation.instancesOf].filter(
     ([, instances]) =>
       instances.length > 0 &&
@@ -105,40 +105,40 @@ function unplacedResources({ run }: Context): Unchanged[] {
       (each) => explained.has(each),
     );
     for (const { index } of instances) explained.add(index);
-    return { label, state: "Stopped", reasons: abridge(points, label) };
+    return { label, state: "Stopped", reasons: truncateReasons(points, label) };
   });
 }
 
-interface Entry extends InstanceChange {
+interface LabeledChange extends InstanceChange {
   readonly label: string;
   /** The change itself, or the stop and the start that make up the move of an anonymous clone instance. */
   readonly parts: readonly InstanceChange[];
 }
 
-function allChanges(context: Context): Entry[] {
+function allChanges(context: ExplainContext): LabeledChange[] {
   const { model, plan } = context.run;
   const entries = plan.steps.flatMap((steps, instance) => {
     if (steps.length === 0) return [];
     const label = instanceLabel(model, plan, instance);
-    return instanceChanges(context, instance).map((change): Entry => ({ ...change, label, parts: [change] }));
+    return instanceChanges(context, instance).map((change): LabeledChange => ({ ...change, label, parts: [change] }));
   });
   const byLabel = (change: string) =>
     new Map(entries.filter((each) => each.change === change && !each.blocked).map((each) => [each.label, each]));
   const [starts, stops] = [byLabel("start"), byLabel("stop")];
-  return entries.flatMap((entry): Entry[] => {
+  return entries.flatMap((entry): LabeledChange[] => {
     const [start, stop] = [starts.get(entry.label), stops.get(entry.label)];
     if (start && entry === stop) return [{ ...entry, change: "move", to: start.to, parts: [entry, start] }];
     return stop && entry === start ? [] : [entry];
   });
 }
 
-function reasonsFor(context: Context, change: Entry): Cause[] {
+function reasonsFor(context: ExplainContext, change: LabeledChange): Cause[] {
   const hasOwnLine = (instance: number) => context.steps(instance).some(({ blocked }) => change.blocked || !blocked);
   const points = change.parts.flatMap((part) => whyChanged(context, part));
-  return abridge(withRootCauses(points, hasOwnLine), context.observed(change.instance).resource.id);
+  return truncateReasons(withRootCauses(points, hasOwnLine), context.observed(change.instance).resource.id);
 }
 
-function abridge(points: readonly ExplanationPoint[], id: string): Cause[] {
+function truncateReasons(points: readonly ExplanationPoint[], id: string): Cause[] {
   const reasons = points.map(({ code = "other", text }) => ({ code, text }));
   if (reasons.length <= MAX_REASONS) return reasons;
   return [
@@ -154,12 +154,12 @@ function fencingCode({ model }: ExplainedRun, node: number, action: Fencing["act
   return causeCode(kind, ...Object.values(details).map(String));
 }
 
-function fencingLine(context: Context, { node, action, reason }: Fencing): string {
+function fencingLine(context: ExplainContext, { node, action, reason }: Fencing): string {
   return `  * Fence (${action}) ${context.nodeName(node)} '${reason}'`;
 }
 
 /** `lb1 -> lb2`; in a promotable clone with roles, as in `Unpromoted -> Promoted lb1`. */
-function formatRoute(context: Context, { instance, change, from, to, steps }: InstanceChange): string {
+function formatRoute(context: ExplainContext, { instance, change, from, to, steps }: InstanceChange): string {
   const path = (parts: readonly (string | undefined)[]) => [...new Set(parts)].filter(Boolean).join(" -> ");
   const nodes = path([from, to].map((node) => (node === undefined ? undefined : context.nodeName(node))));
   const { resource, active } = context.observed(instance);

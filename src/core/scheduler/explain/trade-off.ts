@@ -1,13 +1,13 @@
 /** Why other resources did not make room: forces an assignment, solves again, and reports what that would cost. */
 import { solveAssuming } from "../solve/alternatives.js";
 import type { Placement } from "../solve/problem.js";
-import { type Assignment, type Context, type ExplanationPoint, formatList, sameValue } from "./context.js";
+import { type Assignment, type ExplainContext, type ExplanationPoint, formatList, sameValue } from "./context.js";
 import { scoreDifferences, scoreLost } from "./scores.js";
 import { describeSource } from "./sources.js";
 import { Trial } from "./trial.js";
 
 /** Empty unless the explanation is detailed, because solving again would delay a failover. */
-export function tradeOff(context: Context, { instance, node, promoted }: Assignment): ExplanationPoint[] {
+export function explainTradeOff(context: ExplainContext, { instance, node, promoted }: Assignment): ExplanationPoint[] {
   if (!context.takeSolverRun()) return [];
   const role = promoted ? "promoted" : undefined;
   const alternative = solveAssuming(context.model.problem, { variables: [instance], role, node });
@@ -18,21 +18,23 @@ export function tradeOff(context: Context, { instance, node, promoted }: Assignm
   return sources.size > 1 ? [{ text: `${action} is ruled out by the combination of ${[...sources].join(", ")}` }] : [];
 }
 
-function describeCost(context: Context, placement: Placement, instance: number, action: string): ExplanationPoint[] {
+function describeCost(
+  context: ExplainContext,
+  placement: Placement,
+  instance: number,
+  action: string,
+): ExplanationPoint[] {
   const trial = new Trial(context);
   for (const [each, value] of placement.entries())
     if (!sameValue(value, context.placed(each))) trial.changes.set(each, value);
-  const losers = displaced(context, trial);
-  if (losers.length > 0) {
-    const names = formatList(losers.map((each) => context.name(each)));
-    const state = losers.some((each) => !trial.value(each)) ? "stopped" : "unpromoted";
-    const highest = Math.max(...losers.map((each) => context.variable(each).priority));
-    const own = context.variable(instance).priority;
-    return [
-      {
-        text: `${action} would leave ${names} ${state}${highest > own ? ` (priority ${highest} against ${own})` : ""}`,
-      },
-    ];
+  const displacedInstances = findDisplaced(context, trial);
+  if (displacedInstances.length > 0) {
+    const names = formatList(displacedInstances.map((each) => context.name(each)));
+    const state = displacedInstances.some((each) => !trial.value(each)) ? "stopped" : "unpromoted";
+    const highest = Math.max(...displacedInstances.map((each) => context.variable(each).priority));
+    const ownPriority = context.variable(instance).priority;
+    const priorities = highest > ownPriority ? ` (priority ${highest} against ${ownPriority})` : "";
+    return [{ text: `${action} would leave ${names} ${state}${priorities}` }];
   }
   const moved = [...trial.changes.keys()].filter((each) => each !== instance).map((each) => context.name(each));
   if (moved.length === 0) return [];
@@ -42,7 +44,7 @@ function describeCost(context: Context, placement: Placement, instance: number, 
 }
 
 /** The instances that a trial stops or demotes, unless another instance of the same clone takes over. */
-function displaced(context: Context, trial: Trial): number[] {
+function findDisplaced(context: ExplainContext, trial: Trial): number[] {
   const rank = (value: Placement[number]) => (value ? 1 + Number(value.promoted) : 0);
   const gain = (instance: number) => rank(trial.value(instance)) - rank(context.placed(instance));
   const balance = new Map<string, number>();

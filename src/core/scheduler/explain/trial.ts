@@ -8,24 +8,24 @@ import {
   type Colocation,
   type Limit,
   MANDATORY_SCORE,
+  type NodeAndRole,
   type Relation,
   type Requirement,
   type Selector,
-  type Value,
 } from "../solve/problem.js";
-import { type Assignment, type Context, hasRole, selects } from "./context.js";
+import { type Assignment, type ExplainContext, hasRole, selects } from "./context.js";
 
-export type Dependency = Colocation<Source> | Requirement<Source>;
+export type DependencyRelation = Colocation<Source> | Requirement<Source>;
 
 export class Trial {
   /** The instances that differ from the solution. Undefined means stopped. */
-  readonly changes = new Map<number, Value | undefined>();
+  readonly changes = new Map<number, NodeAndRole | undefined>();
   /** The assignment that is tried, followed by those of the instances that would have to come along. */
   readonly arrivals: Arrival[] = [];
 
-  constructor(private readonly context: Context) {}
+  constructor(private readonly context: ExplainContext) {}
 
-  value(instance: number): Value | undefined {
+  value(instance: number): NodeAndRole | undefined {
     return this.changes.has(instance) ? this.changes.get(instance) : this.context.placed(instance);
   }
 
@@ -34,9 +34,9 @@ export class Trial {
     return value && { instance, node: value.node, promoted: value.promoted };
   }
 
-  /** The assignments of the changed instances, in this trial or in another one. */
-  changed(side: Trial = this): Assignment[] {
-    return [...this.changes.keys()].flatMap((instance) => side.assignment(instance) ?? []);
+  /** The assignments that the instances changed by this trial have in `placement`, by default in this trial itself. */
+  changed(placement: Trial = this): Assignment[] {
+    return [...this.changes.keys()].flatMap((instance) => placement.assignment(instance) ?? []);
   }
 
   /** The instances that a selector matches, on any node or on those of the same class as `node`. */
@@ -58,9 +58,11 @@ export class Trial {
   }
 
   /** The violated relations in which the assignment lacks a primary. */
-  unmetDependencies(assignment: Assignment): Dependency[] {
+  unmetDependencies(assignment: Assignment): DependencyRelation[] {
     const relations = this.context.relationsOf(assignment.instance);
-    return relations.filter((each): each is Dependency => isDependency(each) && this.violates(each, assignment));
+    return relations.filter(
+      (each): each is DependencyRelation => isDependency(each) && this.violates(each, assignment),
+    );
   }
 
   /** The instances that use a capacity on a node. */
@@ -113,14 +115,14 @@ export function totalDemand({ demands }: Capacity<Source>, instances: readonly n
 }
 
 /** Makes an assignment and moves everything along that mandatory colocations tie to it, except its own primaries. */
-export function tryAssignment(context: Context, assignment: Assignment, replaces = assignment.instance): Trial {
+export function tryAssignment(context: ExplainContext, assignment: Assignment, replaces = assignment.instance): Trial {
   const trial = new Trial(context);
   addArrival(trial, { ...assignment, replaces });
   if (trial.unmetDependencies(assignment).length > 0) return trial;
   for (const arrival of trial.arrivals) {
     for (const via of context.relationsOf(arrival.replaces)) {
       if (via.kind !== "colocation" || !isDependency(via)) continue;
-      for (const other of leftBehind(trial, via, arrival)) {
+      for (const other of findRequiredCompanions(trial, via, arrival)) {
         const instance = context.counterpart(other.instance, arrival.node);
         addArrival(trial, { instance, node: arrival.node, promoted: other.promoted, replaces: other.instance, via });
       }
@@ -130,7 +132,7 @@ export function tryAssignment(context: Context, assignment: Assignment, replaces
 }
 
 /** The dependents that lose their primary through an arrival, or the only primary of an arriving dependent. */
-function leftBehind(trial: Trial, via: Colocation<Source>, arrival: Arrival): Assignment[] {
+function findRequiredCompanions(trial: Trial, via: Colocation<Source>, arrival: Arrival): Assignment[] {
   const unchanged = (selector: Selector) =>
     trial.matching(selector).flatMap((each) => (trial.changes.has(each) ? [] : (trial.assignment(each) ?? [])));
   if (selects(via.primary, { ...arrival, instance: arrival.replaces }))

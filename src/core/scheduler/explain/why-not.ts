@@ -11,7 +11,7 @@ import type { Source } from "../compile/model.js";
 import type { Limit } from "../solve/problem.js";
 import {
   type Assignment,
-  type Context,
+  type ExplainContext,
   type ExplanationPoint,
   formatList,
   hasRole,
@@ -21,8 +21,8 @@ import {
 import { describeColocation, describeDependency, describeLimit, describeViolation, selectorName } from "./relations.js";
 import { scoreDifferences, scoreLost, scoreTerms } from "./scores.js";
 import { describeRestriction, describeTerm } from "./sources.js";
-import { tradeOff } from "./trade-off.js";
-import { type Arrival, type Dependency, Trial, tryAssignment } from "./trial.js";
+import { explainTradeOff } from "./trade-off.js";
+import { type Arrival, type DependencyRelation, Trial, tryAssignment } from "./trial.js";
 
 /** Why an assignment was not chosen. The points are computed on demand. */
 export interface Rejection {
@@ -36,7 +36,11 @@ export interface Rejection {
  * `neededBy` is a dependent that cannot run without the assignment. Keeping a resource running outranks all scores, so
  * scores are then never the cause.
  */
-export function whyNot(context: Context, candidate: Assignment, neededBy?: Assignment): readonly ExplanationPoint[] {
+export function whyNot(
+  context: ExplainContext,
+  candidate: Assignment,
+  neededBy?: Assignment,
+): readonly ExplanationPoint[] {
   if (sameValue(context.placed(candidate.instance), candidate)) return [];
   const { kind, points } = evaluateCandidate(context, candidate, neededBy);
   const limit = kind === "forbidden" ? undefined : exhaustedLimit(context, candidate);
@@ -44,16 +48,16 @@ export function whyNot(context: Context, candidate: Assignment, neededBy?: Assig
   const immovable = new Trial(context).matching(limit.members).filter((each) => context.variable(each).fixed);
   return [
     describeLimit(limit),
-    ...immovable.flatMap((instance) => bans(context, { ...candidate, instance })),
+    ...immovable.flatMap((instance) => describeBans(context, { ...candidate, instance })),
     ...points(),
   ];
 }
 
 /** In a clone that is at its limit, the assignment is tried in exchange for the instance with the lowest score. */
-export function evaluateCandidate(context: Context, candidate: Assignment, neededBy?: Assignment): Rejection {
-  if (isBanned(context, candidate)) return forbidden(() => bans(context, candidate));
+export function evaluateCandidate(context: ExplainContext, candidate: Assignment, neededBy?: Assignment): Rejection {
+  if (isBanned(context, candidate)) return forbidden(() => describeBans(context, candidate));
   const limit = exhaustedLimit(context, candidate);
-  const rival = new Trial(context).assignment((limit && weakestHolder(context, limit)) ?? candidate.instance);
+  const rival = new Trial(context).assignment((limit && lowestScoringHolder(context, limit)) ?? candidate.instance);
   const isExchange = rival !== undefined && (rival.promoted || !candidate.promoted);
   const trial = tryAssignment(context, candidate, rival?.instance);
   const unmet = trial.unmetDependencies(candidate);
@@ -64,30 +68,38 @@ export function evaluateCandidate(context: Context, candidate: Assignment, neede
   }
   const stuck = trial.arrivals.find((each) => isBanned(context, each) || trial.unmetDependencies(each).length > 0);
   if (stuck) return forbidden(() => whyCannotFollow(context, trial, stuck));
-  return compare(context, trial, neededBy ?? candidate, isExchange && !neededBy ? rival : undefined);
+  return evaluateTrial(context, trial, neededBy ?? candidate, isExchange && !neededBy ? rival : undefined);
 }
 
 function forbidden(points: Rejection["points"]): Rejection {
   return { kind: "forbidden", lost: 0, points };
 }
 
-/** Judges a trial that breaks no ban and no dependency. Scores count only if it competes with a `rival`. */
-function compare(context: Context, trial: Trial, candidate: Assignment, rival: Assignment | undefined): Rejection {
+/** Evaluates a trial that breaks no ban and no dependency. Scores count only if it competes with a `rival`. */
+function evaluateTrial(
+  context: ExplainContext,
+  trial: Trial,
+  candidate: Assignment,
+  rival: Assignment | undefined,
+): Rejection {
   const lost = rival ? scoreLost(context, trial) : 0;
-  const conflicts = trial.changed().flatMap((at) => trial.violatedBy(at).map((relation) => ({ at, relation })));
+  const conflicts = trial
+    .changed()
+    .flatMap((assignment) => trial.violatedBy(assignment).map((relation) => ({ at: assignment, relation })));
   const scores = () => (lost > 0 ? scoreDifferences(context, trial) : []);
   if (conflicts.length > 0) {
-    const rivals = () => conflicts.map(({ at, relation }) => describeViolation(context, trial, at, relation));
+    const rivals = () =>
+      conflicts.map(({ at: assignment, relation }) => describeViolation(context, trial, assignment, relation));
     return {
       kind: "occupied",
       lost,
-      points: () => [...scores(), ...rivals(), ...(lost > 0 ? [] : tradeOff(context, candidate))],
+      points: () => [...scores(), ...rivals(), ...(lost > 0 ? [] : explainTradeOff(context, candidate))],
     };
   }
   if (lost > 0) return { kind: "lower-score", lost, points: scores };
   if (rival && lost === 0)
     return { kind: "tie", lost, points: () => [describeTie(context, rival, context.nodeName(candidate.node))] };
-  return { kind: "trade-off", lost, points: () => whyPassedOver(context, trial, candidate) };
+  return { kind: "trade-off", lost, points: () => whyBetterTrialLost(context, trial, candidate) };
 }
 
 /** Pacemaker Explained, "Placement Strategy". */
@@ -98,7 +110,7 @@ const TIE_BREAKERS = {
   minimal: "node order",
 } as const;
 
-export function describeTie(context: Context, winner: Assignment, losers: string): ExplanationPoint {
+export function describeTie(context: ExplainContext, winner: Assignment, losers: string): ExplanationPoint {
   const node = context.nodeName(winner.node);
   const code = causeCode(winner.promoted ? "promotion-tie" : "tie", node);
   const tie = `${node} ties with ${losers} on ${winner.promoted ? "promotion " : ""}score`;
@@ -112,7 +124,7 @@ export function describeTie(context: Context, winner: Assignment, losers: string
 }
 
 /** The trial is valid and better, so a criterion that outranks scores must have decided. */
-function whyPassedOver(context: Context, trial: Trial, candidate: Assignment): readonly ExplanationPoint[] {
+function whyBetterTrialLost(context: ExplainContext, trial: Trial, candidate: Assignment): readonly ExplanationPoint[] {
   const name = context.name(candidate.instance);
   const anchored = trial.arrivals.find(({ replaces }) => context.variable(replaces).anchored);
   if (anchored) return [{ text: `${context.name(anchored.replaces)} has infinite stickiness` }];
@@ -120,19 +132,19 @@ function whyPassedOver(context: Context, trial: Trial, candidate: Assignment): r
     return [{ text: `the search for a better placement of ${name} reached its step limit` }];
   }
   const relations = trial.arrivals.flatMap(({ replaces }) => context.relationsOf(replaces));
-  const powerless = relations.flatMap((each) =>
+  const withoutInfluence = relations.flatMap((each) =>
     each.kind === "colocation" &&
     !each.influence &&
     each.primary.variables.some((primary) => trial.changes.has(primary))
       ? selectorName(context, each.dependent)
       : [],
   );
-  if (powerless.length === 0) return tradeOff(context, candidate);
+  if (withoutInfluence.length === 0) return explainTradeOff(context, candidate);
   const held = context.name(trial.arrivals[0]?.instance ?? candidate.instance);
-  return [{ text: `${held} is not moved for ${formatList(powerless)} (critical=false or influence=false)` }];
+  return [{ text: `${held} is not moved for ${formatList(withoutInfluence)} (critical=false or influence=false)` }];
 }
 
-function isBanned(context: Context, candidate: Assignment): boolean {
+function isBanned(context: ExplainContext, candidate: Assignment): boolean {
   return context.variable(candidate.instance).fixed || context.score(candidate) === undefined;
 }
 
@@ -147,7 +159,7 @@ const GLOBAL_BANS: readonly Source["kind"][] = [
   "multiple-active",
 ];
 
-function bans(context: Context, candidate: Assignment): ExplanationPoint[] {
+function describeBans(context: ExplainContext, candidate: Assignment): ExplanationPoint[] {
   const fixed = context.model.instances[candidate.instance]?.fixed;
   if (fixed) return [describeRestriction(context, candidate.instance, fixed)];
   const negative = scoreTerms(context, candidate).filter(({ score }) => score < 0);
@@ -159,17 +171,17 @@ function bans(context: Context, candidate: Assignment): ExplanationPoint[] {
 }
 
 /** Why a dependent could not come along: its bans, or the other primaries that it would lose. */
-function whyCannotFollow(context: Context, trial: Trial, dependent: Arrival): ExplanationPoint[] {
+function whyCannotFollow(context: ExplainContext, trial: Trial, dependent: Arrival): ExplanationPoint[] {
   const link = dependent.via ? [{ text: describeColocation(context, dependent.via) }] : [];
-  if (isBanned(context, dependent)) return [...bans(context, dependent), ...link];
+  if (isBanned(context, dependent)) return [...describeBans(context, dependent), ...link];
   const unmet = trial.unmetDependencies(dependent).map((each) => describeDependency(context, each, dependent.node));
   return [...link, ...unmet];
 }
 
 /** Names an unmet dependency, and continues with the question why the primary is not where it is needed. */
 function missingPrimary(
-  context: Context,
-  unmet: Dependency,
+  context: ExplainContext,
+  unmet: DependencyRelation,
   dependent: Assignment,
   neededBy?: Assignment,
 ): ExplanationPoint {
@@ -182,7 +194,7 @@ function missingPrimary(
   const promoted = role === "promoted";
   const instance = context.counterpart(first, node);
   if (relation.kind === "colocation" && context.observed(instance).blocked) {
-    const points = () => bans(context, { instance, node, promoted });
+    const points = () => describeBans(context, { instance, node, promoted });
     return { text: describeColocation(context, relation), next: { instance, node, points } };
   }
   const present = new Trial(context).matching(relation.primary);
@@ -207,7 +219,11 @@ function missingPrimary(
 }
 
 /** Reduces a dependency to one dependent and the primary to blame: the first missing member of a set or group. */
-function narrowDependency(context: Context, relation: Dependency, { instance, node }: Assignment): Dependency {
+function narrowDependency(
+  context: ExplainContext,
+  relation: DependencyRelation,
+  { instance, node }: Assignment,
+): DependencyRelation {
   const solution = new Trial(context);
   const dependent = { ...relation.dependent, variables: [instance] };
   let { primary } = relation;
@@ -234,7 +250,7 @@ function narrowDependency(context: Context, relation: Dependency, { instance, no
 }
 
 /** The total limit of a clone that has no room for one more instance. */
-function exhaustedLimit(context: Context, candidate: Assignment): Limit<Source> | undefined {
+function exhaustedLimit(context: ExplainContext, candidate: Assignment): Limit<Source> | undefined {
   return context.relationsOf(candidate.instance).find((relation): relation is Limit<Source> => {
     if (relation.kind !== "limit" || relation.total === undefined || !selects(relation.members, candidate))
       return false;
@@ -243,7 +259,7 @@ function exhaustedLimit(context: Context, candidate: Assignment): Limit<Source> 
   });
 }
 
-function weakestHolder(context: Context, { members }: Limit<Source>): number | undefined {
+function lowestScoringHolder(context: ExplainContext, { members }: Limit<Source>): number | undefined {
   const solution = new Trial(context);
   const holders = solution.matching(members).flatMap((each) => solution.assignment(each) ?? []);
   const movable = holders.filter(({ instance }) => !context.variable(instance).fixed);
@@ -251,7 +267,7 @@ function weakestHolder(context: Context, { members }: Limit<Source>): number | u
 }
 
 /** Why an instance runs, or is promoted, on no node. The node on which it is active now comes first. */
-export function whyNowhere(context: Context, instance: number, promoted: boolean): readonly ExplanationPoint[] {
+export function whyNowhere(context: ExplainContext, instance: number, promoted: boolean): readonly ExplanationPoint[] {
   const { current, fixed, candidates } = context.variable(instance);
   const nodes = context
     .nodesFor(instance)
@@ -259,9 +275,9 @@ export function whyNowhere(context: Context, instance: number, promoted: boolean
   const [node] = nodes;
   if (node === undefined) return [{ text: "the cluster has no nodes" }];
   const candidate = { instance, node, promoted };
-  if (fixed) return bans(context, candidate);
-  const global = scoreTerms(context, candidate).filter(({ source }) => GLOBAL_BANS.includes(source.kind));
-  if (global.length > 0) return global.map((term) => describeTerm(context, term.subject, term));
+  if (fixed) return describeBans(context, candidate);
+  const globalBans = scoreTerms(context, candidate).filter(({ source }) => GLOBAL_BANS.includes(source.kind));
+  if (globalBans.length > 0) return globalBans.map((term) => describeTerm(context, term.subject, term));
   const solution = new Trial(context);
   const stoppedPrimaries = solution
     .unmetDependencies(candidate)

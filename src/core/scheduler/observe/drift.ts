@@ -10,8 +10,8 @@ import { computeDigest, computeNamedDigest, operationDigest } from "../resolve/d
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
 import type { Activity } from "./observation.js";
 
-/** Used where a record does not list its sensitive parameters. */
-const CREDENTIALS: readonly string[] = ["user", "password", "passwd"];
+/** The parameters that count as sensitive if a record does not list its own. */
+const DEFAULT_SENSITIVE_NAMES: readonly string[] = ["user", "password", "passwd"];
 
 /**
  * How to apply the current parameters of a recorded operation. Undefined if they are unchanged or were not recorded.
@@ -41,6 +41,6 @@ export function hasHiddenValues(parameters: Values): boolean {
 }
 
 /** The digest of the parameters that are not sensitive. */
-export function publicDigest(parameters: Values, sensitive = CREDENTIALS): string {
+export function publicDigest(parameters: Values, sensitive = DEFAULT_SENSITIVE_NAMES): string {
   return computeDigest(Object.fromEntries(Object.entries(parameters).filter(([name]) => !sensitive.includes(name))));
 }

@@ -64,8 +64,8 @@ export function latestFailure(counters: readonly FailCounter[]): number {
   return Math.max(0, ...counters.map(({ lastFailure }) => lastFailure));
 }
 
-function expiryAfter({ failureTimeout }: PrimitiveSettings, seconds: number): number {
-  return failureTimeout > 0 && seconds > 0 ? seconds * 1000 + failureTimeout : Infinity;
+function expiryAfter({ failureTimeout }: PrimitiveSettings, failedAtSeconds: number): number {
+  return failureTimeout > 0 && failedAtSeconds > 0 ? failedAtSeconds * 1000 + failureTimeout : Infinity;
 }
 
 /** Quorate rule: an explicit `on-fail=block` asks for an administrator's attention, so it does not time out. */

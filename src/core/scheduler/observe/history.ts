@@ -48,10 +48,10 @@ export const NO_HISTORY: Readonly<LocalState> = {
 };
 
 /** The role after an operation, by result. `active` keeps an active role and otherwise means `Started`. */
-type Transition = Readonly<Record<"success" | "failure" | "pending", LocalRole | "active">>;
+type RoleAfterResult = Readonly<Record<"success" | "failure" | "pending", LocalRole | "active">>;
 
 /** Quorate rule: an operation that failed or has not finished may have taken effect, so assume the higher role. */
-const TRANSITIONS: ReadonlyMap<string, Transition> = new Map([
+const ROLE_AFTER_OPERATION: ReadonlyMap<string, RoleAfterResult> = new Map([
   ["start", { success: "Started", failure: "Started", pending: "Started" }],
   ["stop", { success: "Stopped", failure: "active", pending: "active" }],
   ["promote", { success: "Promoted", failure: "Promoted", pending: "Promoted" }],
@@ -69,17 +69,17 @@ const REPORTED_ROLES: ReadonlyMap<number, LocalRole> = new Map([
   [OcfRc.promoted, "Promoted"],
 ]);
 
-const STARTS: ReadonlySet<string> = new Set(["start", "migrate_from"]);
-const APPLIES_PARAMETERS: ReadonlySet<string> = new Set([...STARTS, "reload-agent", "reload"]);
-const BY_SEVERITY: readonly Recovery[] = ["demote", "restart", "stop", "standby", "block", "fence"];
+const START_OPERATIONS: ReadonlySet<string> = new Set(["start", "migrate_from"]);
+const APPLIES_PARAMETERS: ReadonlySet<string> = new Set([...START_OPERATIONS, "reload-agent", "reload"]);
+const RECOVERIES_BY_SEVERITY: readonly Recovery[] = ["demote", "restart", "stop", "standby", "block", "fence"];
 
 export function foldHistory(records: readonly OperationHistory[], policy: HistoryPolicy): Readonly<LocalState> {
   const state = { ...NO_HISTORY };
   for (const record of sortChronologically(records)) {
     const result = classifyResult(record);
     if (result === "irrelevant") continue;
-    track(state, record, result === "pending");
-    if (result === "pending") enter(state, TRANSITIONS.get(record.operation)?.pending);
+    trackOperation(state, record, result === "pending");
+    if (result === "pending") enterRole(state, ROLE_AFTER_OPERATION.get(record.operation)?.pending);
     else if (result === "success") applySuccess(state, record, withoutDegraded(record.rc));
     else if (policy.isExpired(record)) applyExpiredFailure(state, record);
     else if (result === "unusable") applyInactive(state, { record, recovery: "restart" });
@@ -89,7 +89,7 @@ export function foldHistory(records: readonly OperationHistory[], policy: Histor
 }
 
 /** The bookkeeping that does not depend on whether the operation succeeded. */
-function track(state: LocalState, record: OperationHistory, pending: boolean): void {
+function trackOperation(state: LocalState, record: OperationHistory, pending: boolean): void {
   const { operation } = record;
   if (record.interval > 0) {
     const others = state.monitors.filter((other) => !isSameOperation(other, record));
@@ -100,9 +100,9 @@ function track(state: LocalState, record: OperationHistory, pending: boolean): v
   }
   state.pending = pending ? record : undefined;
   if (!pending) state.last = record;
-  if (STARTS.has(operation) || (operation === "stop" && !pending)) state.monitors = [];
+  if (START_OPERATIONS.has(operation) || (operation === "stop" && !pending)) state.monitors = [];
   if (operation === "migrate_to") state.departure = record;
-  else if (STARTS.has(operation) || (isProbe(record) && !pending)) state.departure = undefined;
+  else if (START_OPERATIONS.has(operation) || (isProbe(record) && !pending)) state.departure = undefined;
   if (replacesDefinition(state.definition, record)) state.definition = record;
 }
 
@@ -115,7 +115,7 @@ function replacesDefinition(current: OperationHistory | undefined, record: Opera
   return !authoritative && record.digest !== current.digest;
 }
 
-function enter(state: LocalState, role: LocalRole | "active" | undefined): void {
+function enterRole(state: LocalState, role: LocalRole | "active" | undefined): void {
   if (role === undefined) return;
   state.known = true;
   if (role !== "active") state.role = role;
@@ -127,9 +127,9 @@ function enter(state: LocalState, role: LocalRole | "active" | undefined): void 
 
 function applySuccess(state: LocalState, record: OperationHistory, rc: number): void {
   // A start that was expected to report "not running" and did so is read like a probe.
-  const reports = record.operation === "monitor" || rc === OcfRc.notRunning;
-  const role = reports ? REPORTED_ROLES.get(rc) : TRANSITIONS.get(record.operation)?.success;
-  enter(state, role);
+  const reportsRole = record.operation === "monitor" || rc === OcfRc.notRunning;
+  const role = reportsRole ? REPORTED_ROLES.get(rc) : ROLE_AFTER_OPERATION.get(record.operation)?.success;
+  enterRole(state, role);
   if (role && state.failure && provesRecovery(record, state.failure, state.last)) state.failure = undefined;
 }
 
@@ -153,14 +153,14 @@ function applyFailure(state: LocalState, record: OperationHistory, { resource }:
     // Quorate rule: a failed probe does not show that the resource is stopped, even if the failure is ignored.
     applySuccess(state, record, isProbe(record) ? OcfRc.ok : (record.expectedRc ?? OcfRc.ok));
   } else if (!resource.managed && record.operation === "monitor" && record.rc === OcfRc.notRunning) {
-    // An administrator may stop an unmanaged resource by hand.
-    enter(state, "Stopped");
+    // An administrator may stop an unmanaged resource manually.
+    enterRole(state, "Stopped");
   } else {
     const failure = { record, recovery };
-    enter(state, roleAfterFailure(failure, resource));
+    enterRole(state, roleAfterFailure(failure, resource));
     state.failures = [...state.failures, failure];
     const worst = state.failure?.recovery ?? recovery;
-    if (BY_SEVERITY.indexOf(recovery) >= BY_SEVERITY.indexOf(worst)) state.failure = failure;
+    if (RECOVERIES_BY_SEVERITY.indexOf(recovery) >= RECOVERIES_BY_SEVERITY.indexOf(worst)) state.failure = failure;
   }
 }
 
@@ -168,11 +168,11 @@ function roleAfterFailure({ record, recovery }: Failure, resource: PrimitiveSett
   if (record.operation === "demote" && recovery === "block") return "Promoted";
   const reportsPromoted = withoutDegraded(record.rc) === OcfRc.promoted || record.rc === OcfRc.failedPromoted;
   if (reportsPromoted && resource.clone?.promotable && record.operation !== "demote") return "Promoted";
-  return TRANSITIONS.get(record.operation)?.failure ?? "active";
+  return ROLE_AFTER_OPERATION.get(record.operation)?.failure ?? "active";
 }
 
 function applyInactive(state: LocalState, failure: Failure): void {
-  enter(state, "Stopped");
+  enterRole(state, "Stopped");
   state.failures = [...state.failures, failure];
 }
 

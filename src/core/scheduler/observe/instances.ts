@@ -71,11 +71,11 @@ class InstanceRegistry {
         continue;
       }
       const status = statusOf(instance, history);
-      const rival = statusOn(instance, node);
+      const existing = statusOn(instance, node);
       // A node may have several numbered histories for an anonymous clone, but only one can be its instance.
-      if (!rival) instance.statuses.push(status);
-      else if (rival.activity && status.activity) this.orphan(history).statuses.push(status);
-      else if (relevance(status) > relevance(rival)) instance.statuses.splice(-1, 1, status);
+      if (!existing) instance.statuses.push(status);
+      else if (existing.activity && status.activity) this.orphan(history).statuses.push(status);
+      else if (relevance(status) > relevance(existing)) instance.statuses.splice(-1, 1, status);
     }
     for (const instance of counters.keys()) {
       if (!statusOn(instance, node)) instance.statuses.push(statusOf(instance, undefined));
@@ -104,8 +104,8 @@ class InstanceRegistry {
 
   /** A surplus clone instance keeps the settings of its primitive, so that it is stopped with the right parameters. */
   private orphan({ resource: id, agent }: ResourceHistory): ReportedInstance {
-    const known = this.orphans.get(id);
-    if (known) return known;
+    const existing = this.orphans.get(id);
+    if (existing) return existing;
     const [, base = id, number] = NUMBERED_ID.exec(id) ?? [];
     const configured = this.settings.resourcesById.get(base);
     const orphan =

@@ -41,15 +41,15 @@ interface Penalties {
   readonly bans: readonly FailureBan[];
   /** Why the fail count no longer applies. */
   readonly reset: Cleanup["cause"] | undefined;
-  /** When (ms) the next of these effects ends, or Infinity. */
+  /** Wall-clock time (ms) at which the next of these effects ends, or Infinity. */
   readonly expiresAt: number;
 }
 
-/** `now` is wall-clock time in milliseconds. It decides which failures have expired. */
-export function computeLocalStatus(resource: PrimitiveSettings, report: InstanceReport, now: number): LocalStatus {
+/** `nowMs` is wall-clock time. It decides which failures have expired. */
+export function computeLocalStatus(resource: PrimitiveSettings, report: InstanceReport, nowMs: number): LocalStatus {
   const { node, nodeSettings, history, counters } = report;
   const isExpired = (record: OperationHistory) =>
-    recordExpiry(resource, counters, record) <= now ||
+    recordExpiry(resource, counters, record) <= nowMs ||
     (classifyResult(record) === "unusable" && isOutdated(resource, report, record));
   const folded = history ? foldHistory(history.operations, { resource, isExpired }) : NO_HISTORY;
   const agent = history?.agent ?? resource.agent;
@@ -66,7 +66,7 @@ export function computeLocalStatus(resource: PrimitiveSettings, report: Instance
     state,
     activity: state.role === "Stopped" ? undefined : buildActivity(resource, report, state, agent),
     monitors,
-    penalties: failed ? computePenalties(resource, report, state, now) : undefined,
+    penalties: failed ? computePenalties(resource, report, state, nowMs) : undefined,
   };
 }
 
@@ -120,7 +120,7 @@ function computePenalties(
   resource: PrimitiveSettings,
   report: InstanceReport,
   state: Readonly<LocalState>,
-  now: number,
+  nowMs: number,
 ): Penalties {
   const { node, history, counters } = report;
   const current = state.failures.filter(({ record }) => !isOutdated(resource, report, record));
@@ -130,7 +130,7 @@ function computePenalties(
     isReplaced(resource, history?.agent ?? resource.agent);
   const changed = outdated && resource.managed && state.failure?.recovery !== "block";
   const expiry = countExpiry(resource, counters, history?.operations ?? []);
-  const reset = expiry <= now ? "expired" : changed ? "definition-changed" : undefined;
+  const reset = expiry <= nowMs ? "expired" : changed ? "definition-changed" : undefined;
   const counted = reset ? [] : counters;
   const count = totalCount(counted);
   const expiries = state.failures.map(({ record }) => recordExpiry(resource, counters, record));

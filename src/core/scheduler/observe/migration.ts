@@ -76,13 +76,13 @@ function happenedAfter(record: OperationHistory, departure: OperationHistory, gl
 }
 
 /** The source only has to clean up. If that stop has failed, the resource still counts as active there. */
-function afterArrival(before: InstanceLocation, { activity, report }: LocalStatus): InstanceLocation {
-  if (!activity || activity.failure) return before;
+function afterArrival(location: InstanceLocation, { activity, report }: LocalStatus): InstanceLocation {
+  if (!activity || activity.failure) return location;
   const dangling = report.node.presence === "online" && !report.node.maintenance ? [activity.node] : [];
   return {
-    ...before,
-    active: before.active.filter(({ node }) => node !== activity.node),
-    danglingSources: [...before.danglingSources, ...dangling],
+    ...location,
+    active: location.active.filter(({ node }) => node !== activity.node),
+    danglingSources: [...location.danglingSources, ...dangling],
   };
 }
 
@@ -94,24 +94,24 @@ interface Interruption {
 }
 
 function afterInterruption(
-  before: InstanceLocation,
+  location: InstanceLocation,
   resource: PrimitiveSettings,
   interruption: Interruption,
 ): InstanceLocation {
   const { source, target, departure, waiting } = interruption;
-  const from = source.activity;
-  if (!from && !waiting) return before;
-  const to = target?.activity ?? (target && waiting ? presumedActivity(resource, target) : undefined);
-  const ends = [from, to].filter((end) => end !== undefined);
-  const others = before.active.filter(({ node }) => node !== from?.node && node !== to?.node);
-  const resumable = resource.allowMigrate && ends.length === 2 && others.length === 0 && canResume(interruption);
+  const onSource = source.activity;
+  if (!onSource && !waiting) return location;
+  const onTarget = target?.activity ?? (target && waiting ? presumedActivity(resource, target) : undefined);
+  const endpoints = [onSource, onTarget].filter((endpoint) => endpoint !== undefined);
+  const others = location.active.filter(({ node }) => node !== onSource?.node && node !== onTarget?.node);
+  const resumable = resource.allowMigrate && endpoints.length === 2 && others.length === 0 && canResume(interruption);
   const running = source.state.pending === departure && isHealthy(source);
   const state = running ? "running" : resumable ? "partial" : "failed";
   const failure = state === "failed" ? ({ record: departure, recovery: "restart" } as const) : undefined;
   return {
-    ...before,
-    active: [...ends.map((end) => ({ ...end, failure: end.failure ?? failure })), ...others],
-    migration: from && to ? { source: from.node, target: to.node, state } : before.migration,
+    ...location,
+    active: [...endpoints.map((endpoint) => ({ ...endpoint, failure: endpoint.failure ?? failure })), ...others],
+    migration: onSource && onTarget ? { source: onSource.node, target: onTarget.node, state } : location.migration,
   };
 }
 

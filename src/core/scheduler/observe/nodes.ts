@@ -16,18 +16,21 @@ export function observeNode(
   { index, name, attributes }: NodeSettings,
   state: NodeStateInput | undefined,
 ): ObservedNode {
-  const shutdown = isSet(attributes.shutdown);
-  const maintenance = isSet(attributes.maintenance);
+  const shutdown = isAttributeSet(attributes.shutdown);
+  const maintenance = isAttributeSet(attributes.maintenance);
   const fencing = settings.options["stonith-enabled"];
   const membership = fencing ? membershipWithFencing(settings, state, shutdown) : membershipWithoutFencing(state);
   let { presence, unclean } = membership;
-  if (fencing && (isFencingRequested(input, name) || (presence !== "offline" && isSet(attributes.terminate)))) {
+  if (
+    fencing &&
+    (isFencingRequested(input, name) || (presence !== "offline" && isAttributeSet(attributes.terminate)))
+  ) {
     unclean = { kind: "requested" };
     if (presence === "awaited") presence = "offline";
   } else if (presence === "online" && !shutdown && !maintenance && fencesOnQuorumLoss(input, settings, state)) {
     unclean = { kind: "no-quorum" };
   }
-  const standby = isSet(attributes.standby);
+  const standby = isAttributeSet(attributes.standby);
   return {
     index,
     name,
@@ -44,7 +47,7 @@ export function observeNode(
 }
 
 /** Whether a special node attribute is true or a nonzero number, such as a timestamp. */
-export function isSet(value: string | undefined): boolean {
+export function isAttributeSet(value: string | undefined): boolean {
   return value !== undefined && (parseBoolean(value) ?? Boolean(Number.parseInt(value, 10)));
 }
 
@@ -74,9 +77,9 @@ function membershipWithoutFencing(state: NodeStateInput | undefined): Membership
 
 /** When (ms) `node-pending-timeout` ends for a member whose daemon has not appeared. Infinity if it does not apply. */
 export function joinDeadline({ options }: Settings, { inCluster, peerOnline }: NodeStateInput): number {
-  const timeout = options["node-pending-timeout"];
+  const timeoutMs = options["node-pending-timeout"];
   const waiting = typeof inCluster === "number" && inCluster > 0 && !peerOnline;
-  return waiting && timeout > 0 ? inCluster * 1000 + timeout : Infinity;
+  return waiting && timeoutMs > 0 ? inCluster * 1000 + timeoutMs : Infinity;
 }
 
 /**

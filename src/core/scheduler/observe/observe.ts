@@ -49,7 +49,7 @@ export function observe(input: ScheduleInput, settings: Settings): Observation {
   };
 }
 
-interface Context {
+interface ObserveContext {
   readonly input: ScheduleInput;
   readonly settings: Settings;
   readonly nodes: readonly ObservedNode[];
@@ -60,14 +60,14 @@ interface Context {
 /**
  * Quorate rule: a failed start does not expire while the resource works elsewhere, as each retry would be an outage.
  */
-function keepStartFailures(instance: ReportedInstance, now: number): ReportedInstance {
+function keepStartFailures(instance: ReportedInstance, nowMs: number): ReportedInstance {
   const failedToStart = ({ activity, report }: LocalStatus) =>
     !activity && report.counters.some(({ operation }) => operation === "start");
-  const works = ({ activity, report }: LocalStatus) => activity && !activity.failure && report.node.available;
-  if (!instance.statuses.some(failedToStart) || !instance.statuses.some(works)) return instance;
+  const isHealthy = ({ activity, report }: LocalStatus) => activity && !activity.failure && report.node.available;
+  if (!instance.statuses.some(failedToStart) || !instance.statuses.some(isHealthy)) return instance;
   const resource = { ...instance.resource, failureTimeout: 0 };
   const statuses = instance.statuses.map((each) =>
-    failedToStart(each) ? computeLocalStatus(resource, each.report, now) : each,
+    failedToStart(each) ? computeLocalStatus(resource, each.report, nowMs) : each,
   );
   return { ...instance, statuses };
 }
@@ -103,7 +103,10 @@ function escalateFailures(nodes: readonly ObservedNode[], instances: readonly Re
   }));
 }
 
-function decideFencing({ input, settings, nodes }: Context, instances: readonly ObservedInstance[]): ObservedNode[] {
+function decideFencing(
+  { input, settings, nodes }: ObserveContext,
+  instances: readonly ObservedInstance[],
+): ObservedNode[] {
   const devices = instances.filter(({ resource, kind }) => resource.providesUnfencing && kind !== "orphan");
   return nodes.map((node) => {
     if (node.unclean) return { ...node, fence: canFence(input, settings, nodes, node) };
@@ -127,7 +130,7 @@ function isStoppedOrphan({ kind, statuses }: ReportedInstance): boolean {
   return kind === "orphan" && !statuses.some(({ activity }) => activity);
 }
 
-function observeInstance(context: Context, instance: ReportedInstance, index: number): ObservedInstance {
+function observeInstance(context: ObserveContext, instance: ReportedInstance, index: number): ObservedInstance {
   const { input, settings, nodes, cloneBans } = context;
   const { kind, resource, number, node, statuses } = instance;
   const { active, migration, danglingSources } = locateInstance(resource, statuses, input.globalCallIds ?? false);
@@ -160,7 +163,7 @@ function observeInstance(context: Context, instance: ReportedInstance, index: nu
   };
 }
 
-function observeMonitoring({ kind, node, statuses, neverStarted }: ReportedInstance, { online }: Context) {
+function observeMonitoring({ kind, node, statuses, neverStarted }: ReportedInstance, { online }: ObserveContext) {
   const probed = [...neverStarted];
   const probing: NodeIndex[] = [];
   const monitors: Monitor[] = [];
@@ -182,7 +185,7 @@ function groupByResource({ primitives }: Settings, instances: readonly ObservedI
   return groups;
 }
 
-function findCleanups({ settings, nodes }: Context, instance: ReportedInstance): readonly Cleanup[] {
+function findCleanups({ settings, nodes }: ObserveContext, instance: ReportedInstance): readonly Cleanup[] {
   const cleanups: Cleanup[] = [];
   const { historyId: resource, statuses } = instance;
   const obsolete = isStoppedOrphan(instance);
@@ -199,7 +202,7 @@ function findCleanups({ settings, nodes }: Context, instance: ReportedInstance):
   return cleanups;
 }
 
-function nextTimeout({ input, settings }: Context, instances: readonly ReportedInstance[]): number | undefined {
+function nextTimeout({ input, settings }: ObserveContext, instances: readonly ReportedInstance[]): number | undefined {
   let earliest = Infinity;
   const consider = (time = Infinity) => {
     if (time > settings.now) earliest = Math.min(earliest, time);

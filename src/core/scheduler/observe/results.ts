@@ -4,7 +4,7 @@ import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { ExecutionStatus, type OperationHistory } from "../input.js";
 
 /** `unusable`: a probe showed that the resource cannot run on this node, so it is not running there either. */
-export type Result = "pending" | "success" | "failure" | "unusable" | "irrelevant";
+export type ResultClass = "pending" | "success" | "failure" | "unusable" | "irrelevant";
 
 const STATE_CODES: ReadonlySet<ExitCode> = new Set([OcfRc.ok, OcfRc.notRunning, OcfRc.promoted]);
 const UNUSABLE_CODES: ReadonlySet<ExitCode> = new Set([OcfRc.invalidParameter, OcfRc.notInstalled]);
@@ -20,7 +20,7 @@ const HARD_STATUSES: ReadonlySet<number> = new Set([
 ]);
 
 /** Follows Pacemaker Administration, "How Are OCF Return Codes Interpreted?" and "OCF Return Codes". */
-export function classifyResult(record: OperationHistory): Result {
+export function classifyResult(record: OperationHistory): ResultClass {
   const { operation, interval, status } = record;
   if (operation === "notify" || status === ExecutionStatus.cancelled) return "irrelevant";
   if (status === ExecutionStatus.pending) return "pending";

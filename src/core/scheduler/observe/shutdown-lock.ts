@@ -14,14 +14,14 @@ export interface ShutdownLock {
 export function findShutdownLock({ options }: Settings, instance: ReportedInstance): ShutdownLock | undefined {
   if (!options["shutdown-lock"] || instance.kind !== "primitive" || instance.resource.isFenceDevice) return undefined;
   const active = instance.statuses.filter(({ activity }) => activity);
-  const holder = (active.length > 0 ? active : instance.statuses).find((status) => lockedSince(status) > 0);
+  const holder = (active.length > 0 ? active : instance.statuses).find((status) => lockedSinceSeconds(status) > 0);
   if (!holder || active.length > 1) return undefined;
-  const limit = options["shutdown-lock-limit"];
-  return { node: holder.report.node, expiresAt: limit > 0 ? lockedSince(holder) * 1000 + limit : Infinity };
+  const limitMs = options["shutdown-lock-limit"];
+  return { node: holder.report.node, expiresAt: limitMs > 0 ? lockedSinceSeconds(holder) * 1000 + limitMs : Infinity };
 }
 
 /** Seconds since the epoch; 0 if this node holds no lock. */
-function lockedSince({ activity, report: { node, nodeSettings, history } }: LocalStatus): number {
+function lockedSinceSeconds({ activity, report: { node, nodeSettings, history } }: LocalStatus): number {
   if (!activity) return history?.shutdownLock ?? 0;
   return node.presence === "online" ? Number(nodeSettings.attributes.shutdown) || 0 : 0;
 }

@@ -3,7 +3,7 @@ import type { Values } from "../../cib/configuration.js";
 import { computeDigest } from "../resolve/digest.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
 import { publicDigest } from "./drift.js";
-import { isSet } from "./nodes.js";
+import { isAttributeSet } from "./nodes.js";
 import type { ObservedInstance, Unfencing } from "./observation.js";
 
 /** `instances`: those of the fence devices that provide unfencing. */
@@ -11,7 +11,7 @@ export function observeUnfencing(node: NodeSettings, instances: readonly Observe
   const devices = [...new Set(instances.map(({ resource }) => resource))];
   const all = digestEntries(devices, node, computeDigest);
   const digests = { all: all.join(""), secure: digestEntries(devices, node, publicDigest).join("") };
-  if (!isSet(node.attributes["#node-unfenced"])) return { cause: "never-unfenced", digests };
+  if (!isAttributeSet(node.attributes["#node-unfenced"])) return { cause: "never-unfenced", digests };
   // Entries of cloned devices may carry an instance number.
   const recorded = node.attributes["#digests-all"]?.replace(/:\d+:/g, ":");
   const changed = recorded

@@ -4,7 +4,7 @@ import type { AttributeCondition } from "../../cib/configuration.js";
 type ValueType = NonNullable<AttributeCondition["type"]>;
 
 /** For each operator, the results of `compare` that satisfy it. */
-const ACCEPTED = { lt: [-1], lte: [-1, 0], eq: [0], ne: [-1, 1], gte: [0, 1], gt: [1] };
+const ACCEPTED_ORDERINGS = { lt: [-1], lte: [-1, 0], eq: [0], ne: [-1, 1], gte: [0, 1], gt: [1] };
 
 /** Quorate rule: a missing value equals only another missing value, and is neither less nor greater than anything. */
 export function comparisonHolds(
@@ -17,7 +17,7 @@ export function comparisonHolds(
   if (actual === undefined || reference === undefined) return operation === (actual === reference ? "eq" : "ne");
   const numericType = actual.includes(".") || reference.includes(".") ? "number" : "integer";
   const defaultType = operation === "eq" || operation === "ne" ? "string" : numericType;
-  return ACCEPTED[operation].includes(compareAs(type ?? defaultType, actual, reference));
+  return ACCEPTED_ORDERINGS[operation].includes(compareAs(type ?? defaultType, actual, reference));
 }
 
 /** Quorate rule: strings are compared without regard to case, as existing configurations expect. */

@@ -29,7 +29,7 @@ export interface OperationScope {
 }
 
 /** A configured operation, with its rules evaluated. */
-interface Definition {
+interface OperationDefinition {
   readonly name: string;
   readonly interval: Millis;
   readonly role: Role | undefined;
@@ -59,13 +59,18 @@ export function resolveOperations(
   configs: readonly OperationConfig[],
   scope: OperationScope,
 ): Pick<PrimitiveSettings, "recurring" | "operation"> {
-  const all = configs.map((config) => define(config, scope));
-  const definitions = all.filter(isEnabled);
+  const includingDisabled = configs.map((config) => buildDefinition(config, scope));
+  const definitions = includingDisabled.filter(isEnabled);
   const resolved: OperationSettings[] = [];
   const operation = (name: string, interval: Millis) => {
     for (const cached of resolved) if (cached.interval === interval && cached.name === name) return cached;
     // Quorate rule: pausing a monitor does not change the response to its earlier failures.
-    const settings = resolveOperation(name, interval, interval > 0 ? [...definitions, ...all] : definitions, scope);
+    const settings = resolveOperation(
+      name,
+      interval,
+      interval > 0 ? [...definitions, ...includingDisabled] : definitions,
+      scope,
+    );
     resolved.push(settings);
     return settings;
   };
@@ -75,11 +80,11 @@ export function resolveOperations(
   return { operation, recurring: [...new Set(recurring)] };
 }
 
-function isEnabled({ meta }: Definition): boolean {
+function isEnabled({ meta }: OperationDefinition): boolean {
   return readOperationOptions(meta).enabled;
 }
 
-function define(config: OperationConfig, { now, agent, splitOptions }: OperationScope): Definition {
+function buildDefinition(config: OperationConfig, { now, agent, splitOptions }: OperationScope): OperationDefinition {
   const { name, interval, options, metaSets = [], paramSets } = config;
   const { properties, parameters } = splitOptions(options);
   const meta = override(evaluateSets(metaSets, { now, agent, operation: config }), properties);
@@ -112,25 +117,25 @@ export function optionSplitter(): OptionSplitter {
 function resolveOperation(
   name: string,
   interval: Millis,
-  definitions: readonly Definition[],
+  definitions: readonly OperationDefinition[],
   scope: OperationScope,
 ): OperationSettings {
-  const own = definitions.find((each) => each.name === name && each.interval === interval);
+  const definition = definitions.find((each) => each.name === name && each.interval === interval);
   // In order of increasing precedence.
   const meta = [
     evaluateSets(scope.defaults, { now: scope.now, agent: scope.agent, operation: { name, interval } }),
     name === "monitor" && interval === 0 ? probeDefaults(definitions) : NO_VALUES,
-    own?.meta ?? NO_VALUES,
+    definition?.meta ?? NO_VALUES,
     name === "monitor" && scope.monitorTimeout ? { timeout: scope.monitorTimeout } : NO_VALUES,
   ].reduce(override);
   const { timeout, "on-fail": onFail } = readOperationOptions(meta);
-  const { parametersOn, digestedParametersOn } = resolveParameters(own?.parameters ?? [], scope);
-  const role = own?.role;
+  const { parametersOn, digestedParametersOn } = resolveParameters(definition?.parameters ?? [], scope);
+  const role = definition?.role;
   const policy = onFail && isValidOnFail(onFail, name, interval, role) ? onFail : defaultOnFail(name, definitions);
   return {
     name,
     interval,
-    configured: own !== undefined && isEnabled(own),
+    configured: definition !== undefined && isEnabled(definition),
     role,
     timeout,
     onFail: scope.fencingEnabled ? policy : withoutFencing(policy, name),
@@ -141,19 +146,19 @@ function resolveOperation(
 }
 
 function resolveParameters(
-  own: readonly AttributeSet[],
+  operationSets: readonly AttributeSet[],
   { parametersOn, now }: OperationScope,
 ): Pick<OperationSettings, "parametersOn" | "digestedParametersOn"> {
-  if (own.length === 0) return { parametersOn, digestedParametersOn: parametersOn };
-  const ownOn = evaluatePerNode([own], now);
+  if (operationSets.length === 0) return { parametersOn, digestedParametersOn: parametersOn };
+  const operationParametersOn = evaluatePerNode([operationSets], now);
   return {
-    parametersOn: (node) => override(parametersOn(node), ownOn(node)),
-    digestedParametersOn: (node) => override(ownOn(node), parametersOn(node)),
+    parametersOn: (node) => override(parametersOn(node), operationParametersOn(node)),
+    digestedParametersOn: (node) => override(operationParametersOn(node), parametersOn(node)),
   };
 }
 
 /** Quorate rule: a probe does the same work as the most frequent monitor, so it gets the same timeout by default. */
-function probeDefaults(definitions: readonly Definition[]): Values {
+function probeDefaults(definitions: readonly OperationDefinition[]): Values {
   const monitors = definitions.filter(({ name, interval }) => name === "monitor" && interval > 0);
   const timeout = monitors.sort((a, b) => a.interval - b.interval)[0]?.meta.timeout;
   return timeout === undefined ? NO_VALUES : { timeout };
@@ -165,7 +170,7 @@ function isValidOnFail(onFail: OnFail, name: string, interval: Millis, role: Rol
   return (onFail !== "stop" && onFail !== "standby") || name !== "stop";
 }
 
-function defaultOnFail(name: string, definitions: readonly Definition[]): OnFail {
+function defaultOnFail(name: string, definitions: readonly OperationDefinition[]): OnFail {
   if (name === "stop") return "fence";
   if (name !== "demote") return "restart";
   const monitorPolicies = definitions

@@ -34,7 +34,7 @@ export interface ClusterScope {
 }
 
 /** The options written on one resource and its template. */
-interface Layer {
+interface OptionLayer {
   readonly id: string;
   readonly template: Template | undefined;
   readonly meta: Values;
@@ -44,7 +44,7 @@ interface Layer {
 
 /** The containers of a resource. Layers are ordered from the outermost inwards. */
 interface Ancestors {
-  readonly layers: readonly Layer[];
+  readonly layers: readonly OptionLayer[];
   readonly group?: GroupSettings;
   readonly clone?: CloneSettings | undefined;
 }
@@ -62,17 +62,19 @@ function resolveCloneable(resource: Primitive | Group, scope: ClusterScope, ance
   return resolvePrimitive(resource, scope, ancestors);
 }
 
-function buildLayer(resource: Resource, { templates, input: { now } }: ClusterScope): Layer {
+function buildLayer(resource: Resource, { templates, input: { now } }: ClusterScope): OptionLayer {
   const primitive = resource.kind === "primitive" ? resource : undefined;
   const template = templates.get(primitive?.template ?? "");
   const context = { now, agent: primitive?.agent };
   const metaSets = toAttributeSets(resource.meta, resource.metaSets).map(withoutPlaceholders);
-  const own = evaluateSets(metaSets, context);
+  const metaWithoutTemplate = evaluateSets(metaSets, context);
   return {
     id: resource.id,
     template,
-    meta: template ? evaluateSets(toAttributeSets(template.meta, template.metaSets).concat(metaSets), context) : own,
-    metaWithoutTemplate: own,
+    meta: template
+      ? evaluateSets(toAttributeSets(template.meta, template.metaSets).concat(metaSets), context)
+      : metaWithoutTemplate,
+    metaWithoutTemplate,
     parameters: toAttributeSets(template?.params, template?.paramSets).concat(
       toAttributeSets(resource.params, resource.paramSets),
     ),
@@ -86,7 +88,7 @@ function withoutPlaceholders(set: AttributeSet): AttributeSet {
 }
 
 /** `layers` ends with the resource's own. `clone` is the clone that contains it. */
-function resolveCommon(resource: Resource, layers: readonly Layer[], scope: ClusterScope, clone?: CloneSettings) {
+function resolveCommon(resource: Resource, layers: readonly OptionLayer[], scope: ClusterScope, clone?: CloneSettings) {
   const { now } = scope.input;
   const agent = resource.kind === "primitive" ? resource.agent : undefined;
   const defaults = evaluateSets(scope.resourceDefaults, { now, agent });
@@ -115,7 +117,7 @@ function highestRole(targetRole: Role, promotable: boolean): CommonSettings["tar
   return targetRole === "Stopped" || (targetRole === "Unpromoted" && promotable) ? targetRole : "Started";
 }
 
-function findOptionOrigin(name: string, layers: readonly Layer[]): string {
+function findOptionOrigin(name: string, layers: readonly OptionLayer[]): string {
   const layer = layers.findLast(({ meta }) => meta[name] !== undefined);
   if (!layer) return "rsc_defaults";
   return layer.template && layer.metaWithoutTemplate[name] !== layer.meta[name] ? layer.template.id : layer.id;

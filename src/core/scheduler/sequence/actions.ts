@@ -6,7 +6,7 @@ import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import type { Model } from "../compile/model.js";
 import { activityOn, instanceAt, isActivation } from "../diff/lookup.js";
 import { instanceLabel } from "../diff/numbers.js";
-import type { Fencing, MonitorChange, Plan, Probe, Step } from "../diff/plan.js";
+import type { Fencing, LifeCycleStep, MonitorChange, Plan, Probe } from "../diff/plan.js";
 import type { FenceAction, ResourceAction } from "../graph.js";
 import { operationDigest } from "../resolve/digest.js";
 import { type AgentCall, agentEnvironment } from "./agent-environment.js";
@@ -41,7 +41,12 @@ export function resourceAction(model: Model, plan: Plan, call: InstanceCall): Ac
 }
 
 /** An implied step becomes a barrier, so that orderings still pass through it. */
-export function stepAction(model: Model, plan: Plan, step: Step, notification: Values | undefined): ActionDraft {
+export function stepAction(
+  model: Model,
+  plan: Plan,
+  step: LifeCycleStep,
+  notification: Values | undefined,
+): ActionDraft {
   const { instance, node } = step;
   if (step.implied) {
     return { kind: "pseudo", task: `implied ${step.operation} of ${instanceLabel(model, plan, instance)}` };
@@ -58,7 +63,7 @@ export function stepAction(model: Model, plan: Plan, step: Step, notification: V
 }
 
 /** Pacemaker Explained, "Cluster Options" (`shutdown-lock`). */
-function lockTakenBy(model: Model, { instance, node, operation }: Step): Pick<ResourceAction, "shutdownLock"> {
+function lockTakenBy(model: Model, { instance, node, operation }: LifeCycleStep): Pick<ResourceAction, "shutdownLock"> {
   if (operation !== "stop" || instanceAt(model, instance).lockedTo !== node) return {};
   return { shutdownLock: Number(at(model.settings.nodes, node).attributes.shutdown) };
 }
@@ -73,17 +78,17 @@ function findMigration(model: Model, plan: Plan, instance: number): AgentCall["m
 
 /** A probe expects what the plan assumed, so that any other result aborts the transition. */
 export function probeAction(model: Model, plan: Plan, { instance, node }: Probe): ActionDraft {
-  const expectedRc = expectedIn(activityOn(instanceAt(model, instance), node)?.role ?? "Stopped");
+  const expectedRc = expectedRcForRole(activityOn(instanceAt(model, instance), node)?.role ?? "Stopped");
   return resourceAction(model, plan, { instance, node, operation: "monitor", expectedRc });
 }
 
 export function monitorAction(model: Model, plan: Plan, monitor: MonitorChange): ActionDraft {
   if (monitor.change === "cancel") return { ...resourceAction(model, plan, monitor), operation: "cancel" };
   const { role } = instanceAt(model, monitor.instance).resource.operation(monitor.operation, monitor.interval);
-  return resourceAction(model, plan, { ...monitor, expectedRc: expectedIn(role) });
+  return resourceAction(model, plan, { ...monitor, expectedRc: expectedRcForRole(role) });
 }
 
-function expectedIn(role: string | undefined): ExitCode {
+function expectedRcForRole(role: string | undefined): ExitCode {
   if (role === "Stopped") return OcfRc.notRunning;
   return role === "Promoted" ? OcfRc.promoted : OcfRc.ok;
 }

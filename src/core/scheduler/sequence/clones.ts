@@ -4,16 +4,16 @@ import { at, groupBy } from "../../model/collections.js";
 import type { CloneScope, Model } from "../compile/model.js";
 import { findSteps, instanceAt, isActivation } from "../diff/lookup.js";
 import { instanceLabel } from "../diff/numbers.js";
-import type { Plan, Step, StepOperation } from "../diff/plan.js";
+import type { LifeCycleStep, Plan, StepOperation } from "../diff/plan.js";
 import { resourceAction } from "./actions.js";
 import type { Vertex } from "./graph-builder.js";
 import { type NotifiedInstance, notificationVariables, notifyVariables } from "./notification-variables.js";
-import type { Transition } from "./transition.js";
+import type { TransitionBuilder } from "./transition.js";
 
 /** Agents interpret the notification variables on the assumption that a clone's steps run in these phases. */
 const PHASES = ["demote", "stop", "start", "promote"] as const;
 
-export function orderClonePhases(transition: Transition): void {
+export function orderClonePhases(transition: TransitionBuilder): void {
   const { model, graph, steps } = transition;
   for (const { replicas, ordered } of model.clones) {
     const lists = PHASES.flatMap((phase) => {
@@ -27,13 +27,13 @@ export function orderClonePhases(transition: Transition): void {
 }
 
 /** Each phase is announced to the instances that are active before it, and confirmed to those that are active after. */
-export function addNotifications(transition: Transition): void {
+export function addNotifications(transition: TransitionBuilder): void {
   for (const clone of transition.model.clones) if (clone.notify) notifyClone(transition, clone);
 }
 
-type Recipient = Pick<Step, "instance" | "node">;
+type Recipient = Pick<LifeCycleStep, "instance" | "node">;
 
-function notifyClone(transition: Transition, clone: CloneScope): void {
+function notifyClone(transition: TransitionBuilder, clone: CloneScope): void {
   const { model, graph } = transition;
   const instances = clone.replicas.flat();
   let recipients = instances.flatMap((instance) => recipientsOf(model, instance));
@@ -42,20 +42,20 @@ function notifyClone(transition: Transition, clone: CloneScope): void {
     const steps = findSteps(transition.steps, instances, phase);
     if (steps.length === 0) continue;
     const vertices = transition.vertices(steps);
-    const before = recipients.map((recipient) => notify(transition, recipient, "pre", phase));
+    const preNotifications = recipients.map((recipient) => notify(transition, recipient, "pre", phase));
     if (phase === "start") recipients = [...recipients, ...steps];
-    if (phase === "stop") recipients = recipients.filter((each) => !steps.some((step) => isSame(step, each)));
-    const after = recipients.map((recipient) => notify(transition, recipient, "post", phase));
-    const done = graph.barrier(`${clone.id} notified of ${phase}`, [...vertices, ...after]);
-    graph.require(previous, before);
-    graph.require([...before, ...vertices], after);
-    graph.prefer([...previous, ...before], vertices);
+    if (phase === "stop") recipients = recipients.filter((each) => !steps.some((step) => isSameRecipient(step, each)));
+    const postNotifications = recipients.map((recipient) => notify(transition, recipient, "post", phase));
+    const done = graph.barrier(`${clone.id} notified of ${phase}`, [...vertices, ...postNotifications]);
+    graph.require(previous, preNotifications);
+    graph.require([...preNotifications, ...vertices], postNotifications);
+    graph.prefer([...previous, ...preNotifications], vertices);
     for (const step of steps) transition.notified.set(step, done);
     previous = [done];
   }
 }
 
-function isSame(a: Recipient, b: Recipient): boolean {
+function isSameRecipient(a: Recipient, b: Recipient): boolean {
   return a.instance === b.instance && a.node === b.node;
 }
 
@@ -68,7 +68,12 @@ function recipientsOf(model: Model, instance: number): Recipient[] {
 }
 
 /** A confirmation is sent even if the transition is aborted, because no later transition would send it. */
-function notify(transition: Transition, { instance, node }: Recipient, type: "pre" | "post", phase: string): Vertex {
+function notify(
+  transition: TransitionBuilder,
+  { instance, node }: Recipient,
+  type: "pre" | "post",
+  phase: string,
+): Vertex {
   const { model, plan, graph, variables } = transition;
   const notification = notifyVariables(variables.get(instance) ?? {}, type, phase);
   const action = resourceAction(model, plan, { instance, node, operation: "notify", notification });

@@ -33,7 +33,7 @@ export class GraphBuilder {
     for (const input of this.join(earlier, later)) for (const vertex of later) at(this.inputs, vertex).push(input);
   }
 
-  /** Like `require`, but gives way to all required orderings and to those that were preferred before. */
+  /** Like `require`, but an ordering is dropped if it would form a cycle with required or earlier preferred ones. */
   prefer(earlier: Vertices, later: Vertices): void {
     for (const input of this.join(earlier, later)) {
       for (const vertex of later) if (input !== vertex) this.preferences.push({ earlier: input, later: vertex });
@@ -42,8 +42,8 @@ export class GraphBuilder {
 
   /** Prefers each list to follow the previous one that is not empty. */
   preferChain(lists: readonly Vertices[]): void {
-    const filled = lists.filter((list) => list.length > 0);
-    for (let index = 1; index < filled.length; index++) this.prefer(at(filled, index - 1), at(filled, index));
+    const nonEmpty = lists.filter((list) => list.length > 0);
+    for (let index = 1; index < nonEmpty.length; index++) this.prefer(at(nonEmpty, index - 1), at(nonEmpty, index));
   }
 
   /** Vertices of different lists never run at the same time. The lists run in the given order if possible. */
@@ -67,9 +67,11 @@ export class GraphBuilder {
   /** Only an edge inside a strongly connected component can close a cycle, so only those need a search. */
   private applyPreferences(): void {
     if (this.preferences.length === 0) return;
-    const all = this.inputs.map((inputs) => [...inputs]);
-    for (const { earlier, later } of this.preferences) at(all, later).push(earlier);
-    const components = new Map(findCycles(all).flatMap((members, index) => members.map((vertex) => [vertex, index])));
+    const withPreferences = this.inputs.map((inputs) => [...inputs]);
+    for (const { earlier, later } of this.preferences) at(withPreferences, later).push(earlier);
+    const components = new Map(
+      findCycles(withPreferences).flatMap((members, index) => members.map((vertex) => [vertex, index])),
+    );
     for (const { earlier, later } of this.preferences) {
       const mayCloseCycle = components.has(later) && components.get(later) === components.get(earlier);
       if (!mayCloseCycle || !shortestPath(this.inputs, earlier, later)) at(this.inputs, later).push(earlier);

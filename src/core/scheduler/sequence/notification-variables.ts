@@ -29,7 +29,7 @@ const unpromoted: NodeSelector = ({ current }, promotable) =>
   current.filter((each) => promotable && !each.promoted).map(({ node }) => node);
 
 /** Each entry becomes two parallel lists, `NAME_resource` and `NAME_uname`. */
-const LISTS: Readonly<Record<string, NodeSelector>> = {
+const NOTIFY_LISTS: Readonly<Record<string, NodeSelector>> = {
   start: ({ start }) => (start === undefined ? [] : [start]),
   promote: ({ promote }) => (promote === undefined ? [] : [promote]),
   stop: ({ stop }) => stop,
@@ -51,7 +51,7 @@ export function notificationVariables({ promotable, instances, availableNodes, a
     CRM_meta_notify_available_uname: formatList(availableNodes),
     CRM_meta_notify_all_uname: formatList(allNodes),
   };
-  for (const [name, nodesOf] of Object.entries(LISTS)) {
+  for (const [name, nodesOf] of Object.entries(NOTIFY_LISTS)) {
     const pairs = sorted.flatMap((each) => nodesOf(each, promotable).map((node) => ({ label: each.label, node })));
     variables[`CRM_meta_notify_${name}_resource`] = formatList(pairs.map(({ label }) => label));
     variables[`CRM_meta_notify_${name}_uname`] = formatList(pairs.map(({ node }) => node));

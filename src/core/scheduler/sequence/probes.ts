@@ -5,12 +5,12 @@
 import { at, groupBy } from "../../model/collections.js";
 import type { Model } from "../compile/model.js";
 import { isActivation } from "../diff/lookup.js";
-import type { Step } from "../diff/plan.js";
+import type { LifeCycleStep } from "../diff/plan.js";
 import { connectedComponents } from "../solve/graphs.js";
-import type { Transition } from "./transition.js";
+import type { TransitionBuilder } from "./transition.js";
 
 /** A start waits for the probes on all nodes (Pacemaker Explained, "Monitoring Resources for Failure"). */
-export function orderOwnProbes(transition: Transition): void {
+export function orderOwnProbes(transition: TransitionBuilder): void {
   if (transition.plan.probes.length === 0) return;
   for (const replicas of groupBy(transition.model.observation.instances, ({ resource }) => resource).values()) {
     const instances = replicas.map(({ index }) => index);
@@ -33,10 +33,10 @@ export function orderOwnProbes(transition: Transition): void {
  * Quorate rule: a step waits for the probes of all related instances, whose results could make it unnecessary or wrong.
  * Recovery does not wait, because a slow probe would prolong the outage.
  */
-export function orderRelatedProbes(transition: Transition): void {
+export function orderRelatedProbes(transition: TransitionBuilder): void {
   const { model, plan, steps } = transition;
   if (plan.probes.length === 0) return;
-  const isRecovery = ({ cause, implied }: Step) => implied || cause.kind === "failure";
+  const isRecovery = ({ cause, implied }: LifeCycleStep) => implied || cause.kind === "failure";
   for (const instances of relatedInstances(model)) {
     if (instances.some((instance) => at(steps, instance).some(isRecovery))) continue;
     transition.prefer(transition.probesOf(instances), transition.executedSteps(instances));

@@ -3,16 +3,16 @@ import { at, groupBy } from "../../model/collections.js";
 import type { Model, OrderSide } from "../compile/model.js";
 import { awaitedFencing, isAbandoned, needsUnfencing } from "../diff/fencing.js";
 import { findStepsOnSide, firstActivationStep, instanceAt, isActivation } from "../diff/lookup.js";
-import type { Plan, Probe, Step } from "../diff/plan.js";
+import type { LifeCycleStep, Plan, Probe } from "../diff/plan.js";
 import type { TransitionGraph } from "../graph.js";
 import { monitorAction } from "./actions.js";
 import { addNotifications, orderClonePhases, variablesByInstance } from "./clones.js";
 import type { Vertex } from "./graph-builder.js";
 import { orderOwnProbes, orderRelatedProbes } from "./probes.js";
-import { Transition } from "./transition.js";
+import { TransitionBuilder } from "./transition.js";
 
 /** The precedence rules. Where preferred orderings contradict each other, those of the earlier rule win. */
-const RULES: readonly ((transition: Transition) => void)[] = [
+const ORDERING_RULES: readonly ((transition: TransitionBuilder) => void)[] = [
   orderFencing,
   orderUnfencing,
   orderOwnProbes,
@@ -28,8 +28,8 @@ const RULES: readonly ((transition: Transition) => void)[] = [
 ];
 
 export function sequence(model: Model, plan: Plan): TransitionGraph {
-  const transition = new Transition(model, plan, variablesByInstance(model, plan));
-  for (const rule of RULES) rule(transition);
+  const transition = new TransitionBuilder(model, plan, variablesByInstance(model, plan));
+  for (const rule of ORDERING_RULES) rule(transition);
   const { "batch-limit": batchLimit, "migration-limit": migrationLimit } = model.settings.options;
   return {
     actions: transition.graph.build(),
@@ -39,7 +39,7 @@ export function sequence(model: Model, plan: Plan): TransitionGraph {
 }
 
 /** Quorate rule: the DC is fenced last, because that ends the transition. */
-function orderFencing(transition: Transition): void {
+function orderFencing(transition: TransitionBuilder): void {
   const { model, plan, graph, steps } = transition;
   const fencing = plan.fencing.filter(({ action }) => action !== "on");
   if (fencing.length === 0) return;
@@ -57,10 +57,10 @@ function orderFencing(transition: Transition): void {
 }
 
 /** Pacemaker Explained, "Unfencing". Instances that used the previous access stop before it is renewed. */
-function orderUnfencing(transition: Transition): void {
+function orderUnfencing(transition: TransitionBuilder): void {
   const { model, plan, steps } = transition;
   for (const unfencing of plan.fencing.filter(({ action }) => action === "on")) {
-    const isAffected = ({ instance, node }: Probe | Step) =>
+    const isAffected = ({ instance, node }: Probe | LifeCycleStep) =>
       node === unfencing.node && needsUnfencing(model, instanceAt(model, instance), node);
     const affected = steps.flat().filter(isAffected);
     transition.require([unfencing], plan.probes.filter(isAffected));
@@ -76,7 +76,7 @@ function orderUnfencing(transition: Transition): void {
 }
 
 /** Making room comes before optional orders, because it upholds a mandatory relation. */
-function orderDependencies(transition: Transition): void {
+function orderDependencies(transition: TransitionBuilder): void {
   const { dependencies } = transition.plan;
   const makingRoom = dependencies.filter(({ origin }) => origin.kind === "occupied");
   const others = dependencies.filter(({ origin }) => origin.kind !== "occupied");
@@ -87,9 +87,9 @@ function orderDependencies(transition: Transition): void {
 }
 
 /** Quorate rule: in a chain of orders such as a group, a stopped member does not lift the order between the others. */
-function orderAcrossStoppedInstances(transition: Transition): void {
+function orderAcrossStoppedInstances(transition: TransitionBuilder): void {
   const { model, graph, steps } = transition;
-  if (steps.every((own) => own.length === 0)) return;
+  if (steps.every((instanceSteps) => instanceSteps.length === 0)) return;
   const placeholders = new Map<string, Vertex>();
   const placeholdersOf = (side: OrderSide): Vertex[] => {
     const isSkipped = (index: number) =>
@@ -113,7 +113,7 @@ function orderAcrossStoppedInstances(transition: Transition): void {
 }
 
 /** For other resources, a step of a clone is complete only when its instances have been notified. */
-function orderAfterNotifications(transition: Transition): void {
+function orderAfterNotifications(transition: TransitionBuilder): void {
   const { model, plan, graph, notified } = transition;
   if (notified.size === 0) return;
   for (const { earlier, later, origin } of plan.dependencies) {
@@ -123,7 +123,7 @@ function orderAfterNotifications(transition: Transition): void {
 }
 
 /** A monitor is cancelled before the role changes, and started once the role is reached and announced. */
-function addMonitors(transition: Transition): void {
+function addMonitors(transition: TransitionBuilder): void {
   const { model, plan, graph, notified } = transition;
   for (const monitor of plan.monitors) {
     const vertex = graph.add(monitorAction(model, plan, monitor));
@@ -142,10 +142,10 @@ function addMonitors(transition: Transition): void {
 }
 
 /**
- * Failures are forgotten before anything new is recorded. History is forgotten only after the stop, because until
- * then it is the evidence that the resource is active.
+ * Failures are cleared before anything new is recorded. History is cleared only after the stop, because until then it
+ * is the evidence that the resource is active.
  */
-function addCleanups(transition: Transition): void {
+function addCleanups(transition: TransitionBuilder): void {
   const { model, plan, graph } = transition;
   if (model.observation.cleanups.length === 0) return;
   const byHistoryId = groupBy(model.observation.instances, ({ historyId }) => historyId);
@@ -162,7 +162,7 @@ function addCleanups(transition: Transition): void {
 }
 
 /** See `Serialize` in Pacemaker Explained, "Ordering Properties". */
-function orderSerializations(transition: Transition): void {
+function orderSerializations(transition: TransitionBuilder): void {
   for (const { members } of transition.model.serializations) {
     transition.graph.serialize(members.map((instances) => transition.vertices(transition.executedSteps(instances))));
   }

@@ -3,19 +3,19 @@ import type { Values } from "../../cib/configuration.js";
 import { append } from "../../model/collections.js";
 import type { Model } from "../compile/model.js";
 import type { StepsByInstance } from "../diff/lookup.js";
-import type { Fencing, Plan, Probe, Step } from "../diff/plan.js";
+import type { Fencing, LifeCycleStep, Plan, Probe } from "../diff/plan.js";
 import { fenceAction, probeAction, stepAction } from "./actions.js";
 import { GraphBuilder, type Vertex } from "./graph-builder.js";
 
-type Entry = Fencing | Probe | Step;
+type PlanEntry = Fencing | Probe | LifeCycleStep;
 
-export class Transition {
+export class TransitionBuilder {
   readonly graph = new GraphBuilder();
   /** The unblocked steps of each instance. */
   readonly steps: StepsByInstance;
   /** For a step of a clone with notifications, the barrier after the notifications that follow it. */
-  readonly notified = new Map<Step, Vertex>();
-  private readonly vertexOf = new Map<Entry, Vertex>();
+  readonly notified = new Map<LifeCycleStep, Vertex>();
+  private readonly vertexOf = new Map<PlanEntry, Vertex>();
   private readonly probes = new Map<number, Probe[]>();
 
   /** Ready actions are dispatched in the order in which they are added, so the most urgent ones come first. */
@@ -38,7 +38,7 @@ export class Transition {
   }
 
   /** Blocked steps have no vertex and are skipped. */
-  vertices(entries: readonly Entry[]): Vertex[] {
+  vertices(entries: readonly PlanEntry[]): Vertex[] {
     return entries.map((entry) => this.vertexOf.get(entry)).filter((vertex) => vertex !== undefined);
   }
 
@@ -47,15 +47,15 @@ export class Transition {
   }
 
   /** The unblocked steps of the instances that an agent executes. */
-  executedSteps(instances: readonly number[]): Step[] {
+  executedSteps(instances: readonly number[]): LifeCycleStep[] {
     return instances.flatMap((instance) => this.steps[instance] ?? []).filter(({ implied }) => !implied);
   }
 
-  require(earlier: readonly Entry[], later: readonly Entry[]): void {
+  require(earlier: readonly PlanEntry[], later: readonly PlanEntry[]): void {
     this.graph.require(this.vertices(earlier), this.vertices(later));
   }
 
-  prefer(earlier: readonly Entry[], later: readonly Entry[]): void {
+  prefer(earlier: readonly PlanEntry[], later: readonly PlanEntry[]): void {
     this.graph.prefer(this.vertices(earlier), this.vertices(later));
   }
 }

@@ -8,21 +8,22 @@ import { solve } from "./solve.js";
  * Solves the problem again with the assumption as its highest priority. As always, a primary does not stop for its
  * dependent, and does not move for one without influence: an assumption that needs either is a conflict.
  */
-export function solveAssuming<S>(problem: Problem<S>, assumption: Assumption): Alternative<S> {
+export function solveAssuming<TSource>(problem: Problem<TSource>, assumption: Assumption): Alternative<TSource> {
   const upstream = upstreamProblem(problem, assumption);
-  const isConflict = (relations: readonly Relation<S>[]) =>
-    attempt({ ...upstream, relations }, assumption) === "impossible";
+  const isConflict = (relations: readonly Relation<TSource>[]) =>
+    solveWithAssumption({ ...upstream, relations }, assumption) === "impossible";
   if (isConflict(upstream.relations)) return { kind: "conflict", relations: minimize(upstream.relations, isConflict) };
-  const placement = attempt(problem, assumption);
+  const placement = solveWithAssumption(problem, assumption);
   if (placement === "unknown") return { kind: "unknown" };
   if (placement !== "impossible") return { kind: "possible", placement };
   // The conflict involves a relation outside the upstream problem, which holds a primary on its node.
-  const holds = (relations: readonly Relation<S>[]) => attempt({ ...problem, relations }, assumption) === "impossible";
+  const holds = (relations: readonly Relation<TSource>[]) =>
+    solveWithAssumption({ ...problem, relations }, assumption) === "impossible";
   return { kind: "conflict", relations: minimize(problem.relations, holds) };
 }
 
 /** Adds a variable of the highest priority that can only run if the assumption holds. */
-function attempt(problem: Problem<unknown>, assumption: Assumption): Placement | "impossible" | "unknown" {
+function solveWithAssumption(problem: Problem<unknown>, assumption: Assumption): Placement | "impossible" | "unknown" {
   if (problem.nodeCount === 0) return "impossible";
   const index = problem.variables.length;
   const value = { node: assumption.node ?? 0, promoted: false, score: 0 };
@@ -53,8 +54,8 @@ function attempt(problem: Problem<unknown>, assumption: Assumption): Placement |
 }
 
 /** The part of the problem that the assumed variables depend on. All other variables are stopped, unless fixed. */
-function upstreamProblem<S>(problem: Problem<S>, assumption: Assumption): Problem<S> {
-  const bySubject = new Map<number, Relation<S>[]>();
+function upstreamProblem<TSource>(problem: Problem<TSource>, assumption: Assumption): Problem<TSource> {
+  const bySubject = new Map<number, Relation<TSource>[]>();
   for (const relation of problem.relations)
     for (const index of constrainedVariables(relation)) append(bySubject, index, relation);
   const relationsOf = (index: number) => bySubject.get(index) ?? [];
@@ -73,13 +74,13 @@ function constrainedVariables(relation: Relation<unknown>): Iterable<number> {
   return (relation.kind === "limit" ? relation.members : relation.dependent).variables;
 }
 
-/** Removes ever smaller runs of items, last ones first, as long as `holds` stays true for the rest. */
+/** Finds a minimal subset for which `holds` stays true, by removing ever smaller runs of items, last ones first. */
 function minimize<T>(items: readonly T[], holds: (items: readonly T[]) => boolean): readonly T[] {
   let kept = items;
   for (let size = kept.length; size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
     for (let end = kept.length; end > 0; end -= size) {
-      const rest = kept.slice(0, Math.max(0, end - size)).concat(kept.slice(end));
-      if (holds(rest)) kept = rest;
+      const candidate = kept.slice(0, Math.max(0, end - size)).concat(kept.slice(end));
+      if (holds(candidate)) kept = candidate;
     }
   }
   return kept;

@@ -40,7 +40,7 @@ export function buildBlockIndex({ problem, vertices, constraints }: Network): Bl
   return {
     blocks,
     blockOf,
-    scopeOf: (some) => [...some].flat().sort((a, b) => at(ranks, a.index) - at(ranks, b.index)),
+    scopeOf: (selected) => [...selected].flat().sort((a, b) => at(ranks, a.index) - at(ranks, b.index)),
     components() {
       const items = new Map(blocks.map((block, index) => [block, { block, index }]));
       const itemOf = (vertex: Vertex) => items.get(blockOf(vertex)) as { block: Block; index: number };
@@ -68,9 +68,9 @@ function byImportance(vertices: readonly Vertex[], byScore: boolean): Vertex[] {
   if (!byScore) return vertices.toSorted((a, b) => b.priority - a.priority);
   const keys = vertices.map((vertex) => {
     const { candidates, current } = vertex.variable;
-    const here = candidates.find(({ node }) => node === current?.node)?.score ?? -Number.MAX_VALUE;
-    const best = candidates.reduce((highest, { score }) => Math.max(highest, score), -Number.MAX_VALUE);
-    return { vertex, here, best };
+    const currentScore = candidates.find(({ node }) => node === current?.node)?.score ?? -Number.MAX_VALUE;
+    const bestScore = candidates.reduce((highest, { score }) => Math.max(highest, score), -Number.MAX_VALUE);
+    return { vertex, here: currentScore, best: bestScore };
   });
   keys.sort((a, b) => b.vertex.priority - a.vertex.priority || b.here - a.here || b.best - a.best);
   return keys.map(({ vertex }) => vertex);

@@ -16,7 +16,7 @@ interface Subtree {
   /** The colocation with the parent. */
   readonly link: Constraint | undefined;
   readonly children: Subtree[];
-  readonly term: Term;
+  readonly term: Summand;
   /** The best utility of the subtree for each option in the domain. */
   table: bigint[];
   /** Derived from the table, for a root under a limit. */
@@ -32,7 +32,7 @@ interface Gains {
 }
 
 /** One summand of the bound: a single tree, or the trees whose roots share limits. */
-interface Term {
+interface Summand {
   readonly roots: Subtree[];
   limits: readonly Constraint[];
   value: bigint;
@@ -45,7 +45,7 @@ export const descending = (a: bigint, b: bigint): number => (a > b ? -1 : a < b 
 
 export class Bound {
   private readonly subtrees = new Map<Vertex, Subtree>();
-  private readonly staleTerms = new Set<Term>();
+  private readonly staleTerms = new Set<Summand>();
   private sum = 0n;
 
   constructor(
@@ -107,7 +107,7 @@ export class Bound {
   }
 
   /** The term of a root with these limits. A term keeps only the limits that all of its roots have. */
-  private termFor(limits: readonly Constraint[]): Term {
+  private termFor(limits: readonly Constraint[]): Summand {
     const [limit] = limits;
     const sibling = limit?.subjects.find((vertex) => this.subtrees.has(vertex));
     const term = sibling && this.subtrees.get(sibling)?.term;
@@ -148,18 +148,19 @@ export class Bound {
     });
     const best = child.table.reduce(max);
     const bestIndex = byNode.indexOf(best);
-    const bestWithout = (index: number) => (index === bestIndex ? byNode.with(index, undefined).reduce(better) : best);
+    const bestWithout = (index: number) =>
+      index === bestIndex ? byNode.with(index, undefined).reduce(maxDefined) : best;
     this.domains.of(parent.vertex).forEach(({ node }, position) => {
-      const here = node < 0 || kind === "avoid" ? undefined : byNode[node + 1];
+      const sameNodeUtility = node < 0 || kind === "avoid" ? undefined : byNode[node + 1];
       const apart = kind === "need" ? byNode[0] : node < 0 ? best : bestWithout(node + 1);
-      const together = here !== undefined && kind === "prefer" ? here + reward : here;
+      const together = sameNodeUtility !== undefined && kind === "prefer" ? sameNodeUtility + reward : sameNodeUtility;
       // If neither is possible, propagation rejects the option, and any value will do.
-      parent.table[position] = (parent.table[position] as bigint) + (better(together, apart) ?? best);
+      parent.table[position] = (parent.table[position] as bigint) + (maxDefined(together, apart) ?? best);
     });
   }
 
   /** Starts from all undecided roots stopped, and adds the largest gains from starting and from promoting them. */
-  private limitedValue(term: Term): bigint {
+  private limitedValue(term: Summand): bigint {
     const { roots } = term;
     let value = 0n;
     const starts: bigint[] = [];
@@ -173,20 +174,21 @@ export class Bound {
       if (start > 0n) starts.push(start);
       if (promotion > 0n) promotions.push(promotion);
     }
-    return value + this.largest(starts, term, undefined) + this.largest(promotions, term, "promoted");
+    return value + this.sumOfLargest(starts, term, undefined) + this.sumOfLargest(promotions, term, "promoted");
   }
 
   /** The sum of as many gains as the limits on a role admit. */
-  private largest(gains: bigint[], { roots, limits }: Term, role: "promoted" | undefined): bigint {
+  private sumOfLargest(gains: bigint[], { roots, limits }: Summand, role: "promoted" | undefined): bigint {
     let count = gains.length;
     if (count === 0) return 0n;
-    for (const limit of limits) if (limit.subjectRole === role) count = Math.min(count, this.room(limit, roots));
+    for (const limit of limits)
+      if (limit.subjectRole === role) count = Math.min(count, this.remainingSlots(limit, roots));
     if (count < gains.length) gains.sort(descending).length = count;
     return gains.reduce((a, b) => a + b, 0n);
   }
 
   /** How many more variables a limit admits in the classes that the undecided roots can reach. */
-  private room(limit: Constraint, roots: readonly Subtree[]): number {
+  private remainingSlots(limit: Constraint, roots: readonly Subtree[]): number {
     if (limit.maximum.length === 1) return Math.max(0, this.domains.remaining(limit, 0));
     const byClass: number[] = [];
     for (const { vertex } of roots) {
@@ -215,6 +217,6 @@ function computeGains(domain: Domain, table: readonly bigint[]): Gains {
 }
 
 /** The larger of two utilities, where undefined means impossible. */
-function better(a: bigint | undefined, b: bigint | undefined): bigint | undefined {
+function maxDefined(a: bigint | undefined, b: bigint | undefined): bigint | undefined {
   return a === undefined || (b !== undefined && b > a) ? b : a;
 }

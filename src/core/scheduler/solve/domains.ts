@@ -5,9 +5,9 @@
  * remaining option, and any other counts only decided variables. So they are exact once all variables are decided.
  */
 import { at } from "../../model/collections.js";
-import { type Constraint, matches, type Network, type Option, STOPPED, type Vertex } from "./network.js";
+import { type Constraint, type DomainOption, matches, type Network, STOPPED, type Vertex } from "./network.js";
 
-export type Domain = readonly Option[];
+export type Domain = readonly DomainOption[];
 
 /** Counts the work done. One step is roughly the evaluation of one option. */
 export interface StepCounter {
@@ -17,7 +17,7 @@ export interface StepCounter {
 export class Domains {
   /** The number of decided, active variables on each node. */
   readonly load: number[];
-  /** Called for each constraint that may now judge its subjects differently. */
+  /** Called for each constraint whose result for its subjects may have changed. */
   onAffected: ((constraint: Constraint) => void) | undefined;
   private readonly domains: Domain[];
   private readonly counters: Float64Array;
@@ -38,8 +38,8 @@ export class Domains {
   }
 
   /** The option of a decided variable. */
-  chosen(vertex: Vertex): Option {
-    return this.of(vertex)[0] as Option;
+  chosen(vertex: Vertex): DomainOption {
+    return this.of(vertex)[0] as DomainOption;
   }
 
   set(vertex: Vertex, domain: Domain): void {
@@ -52,7 +52,7 @@ export class Domains {
   }
 
   /** Decides each of `vertices` for the option at the same position. */
-  assign(vertices: readonly Vertex[], options: readonly Option[]): void {
+  assign(vertices: readonly Vertex[], options: readonly DomainOption[]): void {
     for (const [position, vertex] of vertices.entries()) this.set(vertex, [at(options, position)]);
   }
 
@@ -67,7 +67,7 @@ export class Domains {
   }
 
   /** Whether a mandatory constraint can still hold if its subject takes this option from its domain. */
-  allows(constraint: Constraint, subject: Vertex, option: Option): boolean {
+  allows(constraint: Constraint, subject: Vertex, option: DomainOption): boolean {
     if (!matches(option, constraint.subjectRole)) return true;
     if (constraint.kind === "need") return this.count(constraint, option.node) >= constraint.minimum;
     if (constraint.kind === "avoid") return this.count(constraint, option.node) === 0;
@@ -76,12 +76,12 @@ export class Domains {
   }
 
   /** The most that an advisory constraint can add to an option of its subject. */
-  reward(constraint: Constraint, option: Option): bigint {
+  reward(constraint: Constraint, option: DomainOption): bigint {
     return matches(option, constraint.subjectRole) && this.count(constraint, option.node) > 0 ? constraint.reward : 0n;
   }
 
   /** The most that an option can be worth, including its advisory constraints other than `except`. */
-  utility(vertex: Vertex, option: Option, except?: Constraint): bigint {
+  utility(vertex: Vertex, option: DomainOption, except?: Constraint): bigint {
     let utility = option.utility;
     if (vertex.advisory.length === 0) return utility;
     for (const constraint of vertex.advisory) if (constraint !== except) utility += this.reward(constraint, option);
@@ -98,7 +98,7 @@ export class Domains {
   revise(constraint: Constraint, subject: Vertex): Domain | undefined {
     const domain = this.of(subject);
     this.meter.steps += domain.length;
-    const allowed = (option: Option) => this.allows(constraint, subject, option);
+    const allowed = (option: DomainOption) => this.allows(constraint, subject, option);
     return domain.every(allowed) ? undefined : domain.filter(allowed);
   }
 
@@ -125,7 +125,7 @@ export class Domains {
 
   private tally(vertex: Vertex, domain: Domain, sign: 1 | -1): void {
     const decided = domain.length === 1;
-    const { node } = domain[0] as Option;
+    const { node } = domain[0] as DomainOption;
     if (decided && node >= 0) this.load[node] = at(this.load, node) + sign;
     for (const constraint of vertex.countedBy) {
       if (!decided && !constraint.attracts) continue;
@@ -133,7 +133,7 @@ export class Domains {
       let affected = false;
       this.meter.steps += domain.length;
       for (let position = 0; position < domain.length; position++) {
-        const option = domain[position] as Option;
+        const option = domain[position] as DomainOption;
         if (!matches(option, constraint.countedRole)) continue;
         const nodeClass = constraint.classes[option.node] as number;
         const count = (this.counters[constraint.offset + nodeClass] as number) + change;
@@ -160,7 +160,7 @@ function crossesThreshold(constraint: Constraint, nodeClass: number, count: numb
 }
 
 /** The next lower role on the same node. */
-function stepDown(vertex: Vertex, option: Option): Option {
+function stepDown(vertex: Vertex, option: DomainOption): DomainOption {
   if (!option.promoted) return STOPPED;
   return vertex.options.find(({ node, promoted }) => node === option.node && !promoted) ?? STOPPED;
 }

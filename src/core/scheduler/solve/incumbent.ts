@@ -7,7 +7,7 @@ import { at } from "../../model/collections.js";
 import { type Block, type BlockIndex, buildBlockIndex } from "./blocks.js";
 import { Bound, descending } from "./bound.js";
 import { Domains, type StepCounter } from "./domains.js";
-import { type Network, type Option, STOPPED, sameValue, type Vertex } from "./network.js";
+import { type DomainOption, type Network, STOPPED, sameValue, type Vertex } from "./network.js";
 import { findAdvisoryDependents, type SearchResult, search } from "./search.js";
 
 /** The steps per option that placing a single block may take. They are granted even if the budget has run out. */
@@ -50,7 +50,7 @@ export class Incumbent {
     return this.placed.chosen(vertex) === STOPPED && this.possible.of(vertex).length > 1;
   }
 
-  /** Looks for better options for `scope` while everything else stays. */
+  /** Searches for better options for `scope` while all other variables keep theirs. `budget` is in solver steps. */
   improve(scope: readonly Vertex[], budget = BLOCK_STEPS * countOptions(scope)): SearchResult {
     const { placed, possible } = this;
     const observers = findAdvisoryDependents(scope);
@@ -69,7 +69,7 @@ export class Incumbent {
     components: readonly (readonly Vertex[])[],
     blocks: readonly Block[],
     release: (vertex: Vertex) => boolean,
-    forced?: { readonly vertex: Vertex; readonly option: Option },
+    forced?: { readonly vertex: Vertex; readonly option: DomainOption },
   ): void {
     const { placed, possible } = this;
     const previous = components.map((vertices) => ({
@@ -102,10 +102,10 @@ export class Incumbent {
     const active = block.filter((vertex) => placed.chosen(vertex) !== STOPPED);
     if (active.length === 0 || placed.remaining(limit, 0) > 0) return false;
     const utilities = active.map((vertex) => placed.utility(vertex, placed.chosen(vertex)));
-    const least = at(utilities.sort(descending), active.length - 1);
+    const lowestUtility = at(utilities.sort(descending), active.length - 1);
     return block.every((vertex) =>
       placed.chosen(vertex) === STOPPED
-        ? possible.of(vertex).every((option) => possible.utility(vertex, option) <= least)
+        ? possible.of(vertex).every((option) => possible.utility(vertex, option) <= lowestUtility)
         : this.hasBestOption(vertex),
     );
   }
@@ -115,9 +115,9 @@ export class Incumbent {
     return this.possible.of(vertex).every((option) => this.possible.utility(vertex, option) <= utility);
   }
 
-  private currentOption(vertex: Vertex): Option {
+  private currentOption(vertex: Vertex): DomainOption {
     const { current } = vertex.variable;
-    const here = this.possible.of(vertex).filter(({ node }) => node === current?.node);
-    return here.find((option) => sameValue(option, current)) ?? here[0] ?? STOPPED;
+    const onCurrentNode = this.possible.of(vertex).filter(({ node }) => node === current?.node);
+    return onCurrentNode.find((option) => sameValue(option, current)) ?? onCurrentNode[0] ?? STOPPED;
   }
 }

@@ -16,24 +16,29 @@ import type { Colocation, Placement, Problem, Relation } from "./problem.js";
 const MAX_ROUNDS = 3;
 
 /** The problem with each such primary restricted to the value that `place` gives it without those colocations. */
-export function holdPrimaries<S>(problem: Problem<S>, place: (problem: Problem<S>) => Placement): Problem<S> {
+export function holdPrimaries<TSource>(
+  problem: Problem<TSource>,
+  place: (problem: Problem<TSource>) => Placement,
+): Problem<TSource> {
   const colocations = problem.relations.filter((relation) => relation.kind === "colocation");
-  const runningPrimaries = ({ primary }: Colocation<S>) =>
+  const runningPrimaries = ({ primary }: Colocation<TSource>) =>
     primary.variables.filter((index) => isRunning(at(problem.variables, index)));
-  let deferred = colocations.filter((c) => !c.influence && c.score !== 0 && runningPrimaries(c).length > 0);
+  let deferred = colocations.filter(
+    (colocation) => !colocation.influence && colocation.score !== 0 && runningPrimaries(colocation).length > 0,
+  );
   let { variables } = problem;
   for (let round = 0; round < MAX_ROUNDS && deferred.length > 0; round++) {
     const waiting = transitiveDependents(deferred, colocations);
-    const mustWait = ({ primary }: Colocation<S>) => primary.variables.some((index) => waiting.has(index));
+    const mustWait = ({ primary }: Colocation<TSource>) => primary.variables.some((index) => waiting.has(index));
     const held = new Set(deferred.filter((colocation) => !mustWait(colocation)).flatMap(runningPrimaries));
     if (held.size === 0) break;
-    const omitted = new Set<Relation<S>>(deferred);
+    const omitted = new Set<Relation<TSource>>(deferred);
     const placement = place({ ...problem, variables, relations: problem.relations.filter((r) => !omitted.has(r)) });
     variables = variables.map((variable, index) => {
       const value = placement[index];
       if (!value || !held.has(index)) return variable;
       const candidates = variable.candidates.filter(
-        (c) => sameValue(c, value) || (c.node === value.node && !c.promoted),
+        (candidate) => sameValue(candidate, value) || (candidate.node === value.node && !candidate.promoted),
       );
       return { ...variable, candidates };
     });
@@ -42,10 +47,13 @@ export function holdPrimaries<S>(problem: Problem<S>, place: (problem: Problem<S
   return { ...problem, variables };
 }
 
-/** The dependents of `some` colocations, and whatever is colocated with them in turn. */
-function transitiveDependents<S>(roots: readonly Colocation<S>[], all: readonly Colocation<S>[]): Set<number> {
+/** The dependents of the `roots` colocations, and the variables that are colocated with them in turn. */
+function transitiveDependents<TSource>(
+  roots: readonly Colocation<TSource>[],
+  colocations: readonly Colocation<TSource>[],
+): Set<number> {
   const dependents = new Map<number, (readonly number[])[]>();
-  for (const { primary, dependent } of all) {
+  for (const { primary, dependent } of colocations) {
     for (const index of primary.variables) append(dependents, index, dependent.variables);
   }
   return reachable(

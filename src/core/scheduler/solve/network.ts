@@ -8,19 +8,19 @@ import {
   type Colocation,
   type Limit,
   MANDATORY_SCORE,
+  type NodeAndRole,
   type Problem,
   type Relation,
   type Selector,
-  type Value,
   type Variable,
 } from "./problem.js";
 
 /** A value that a variable can take. */
-export interface Option extends Value {
+export interface DomainOption extends NodeAndRole {
   readonly utility: bigint;
 }
 
-export const STOPPED: Option = { node: -1, promoted: false, utility: 0n };
+export const STOPPED: DomainOption = { node: -1, promoted: false, utility: 0n };
 
 /** A variable with its place in the network. */
 export interface Vertex {
@@ -29,7 +29,7 @@ export interface Vertex {
   /** Includes inherited priority. */
   readonly priority: number;
   /** Ends with STOPPED, unless the variable is fixed. */
-  readonly options: readonly Option[];
+  readonly options: readonly DomainOption[];
   /** The mandatory constraints of which it is a subject. */
   readonly mandatory: Constraint[];
   /** The advisory constraints of which it is a subject. */
@@ -76,11 +76,11 @@ export interface Network {
 }
 
 /** Whether an option is active, and in `role` if one is given. */
-export function matches(option: Value, role: Selector["role"]): boolean {
+export function matches(option: NodeAndRole, role: Selector["role"]): boolean {
   return option.node >= 0 && (role === undefined || option.promoted === (role === "promoted"));
 }
 
-export function sameValue(a: Value | undefined, b: Value | undefined): boolean {
+export function sameValue(a: NodeAndRole | undefined, b: NodeAndRole | undefined): boolean {
   return a?.node === b?.node && a?.promoted === b?.promoted;
 }
 
@@ -94,7 +94,7 @@ export function buildNetwork(problem: Problem<unknown>): Network {
 
 function buildVertex(variable: Variable, index: number, objective: Objective): Vertex {
   const { fixed, current, candidates } = variable;
-  const option = ({ node, promoted }: Value, utility: bigint): Option => ({ node, promoted, utility });
+  const option = ({ node, promoted }: NodeAndRole, utility: bigint): DomainOption => ({ node, promoted, utility });
   const options = fixed ? [] : candidates.map((candidate) => option(candidate, objective.utility(index, candidate)));
   options.push(fixed && current ? option(current, 0n) : STOPPED);
   return { index, variable, priority: objective.priority(index), options, mandatory: [], advisory: [], countedBy: [] };
@@ -164,8 +164,8 @@ class NetworkBuilder {
     if (onNode.some((count) => count > perNode)) add({ maximum: onNode.map(() => perNode) });
   }
 
-  private select({ variables, role }: Selector, which: "fixed" | "free"): Selector {
-    const fixed = which === "fixed";
+  private select({ variables, role }: Selector, group: "fixed" | "free"): Selector {
+    const fixed = group === "fixed";
     return { variables: variables.filter((index) => at(this.vertices, index).variable.fixed === fixed), role };
   }
 

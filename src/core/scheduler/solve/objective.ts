@@ -27,7 +27,7 @@ interface Goal {
   readonly avoids: Goal[];
 }
 
-interface Resource {
+interface ResourceGoals {
   instances: number;
   readonly active: Goal;
   promoted?: Goal;
@@ -70,8 +70,8 @@ export function buildObjective(problem: Problem<unknown>): Objective {
 }
 
 /** The resource of each variable. */
-function resourcesByVariable(variables: readonly Variable[]): Resource[] {
-  const byKey = new Map<Variable["resource"], Resource>();
+function resourcesByVariable(variables: readonly Variable[]): ResourceGoals[] {
+  const byKey = new Map<Variable["resource"], ResourceGoals>();
   const goal = (priority: number, needs: Goal[]): Goal => ({
     priority,
     depth: 0,
@@ -98,7 +98,10 @@ function resourcesByVariable(variables: readonly Variable[]): Resource[] {
  * The clones in which one instance may have to stop so that another can start. That is a move, so both instances must
  * have the same weight, or no score could ever cause it.
  */
-function interchangeableResources({ relations }: Problem<unknown>, resources: readonly Resource[]): Set<Resource> {
+function interchangeableResources(
+  { relations }: Problem<unknown>,
+  resources: readonly ResourceGoals[],
+): Set<ResourceGoals> {
   const restricted = relations.flatMap((relation) => {
     if (relation.kind === "colocation") {
       return Math.abs(relation.score) >= MANDATORY_SCORE ? relation.dependent.variables : [];
@@ -109,7 +112,7 @@ function interchangeableResources({ relations }: Problem<unknown>, resources: re
   return new Set(restricted.map((index) => at(resources, index)).filter(({ instances }) => instances > 1));
 }
 
-function linkGoals({ relations }: Problem<unknown>, resources: readonly Resource[]): void {
+function linkGoals({ relations }: Problem<unknown>, resources: readonly ResourceGoals[]): void {
   const goalsOf = ({ variables, role }: Selector) => {
     const goals: Goal[] = [];
     for (const index of variables) {

@@ -1,6 +1,6 @@
 /**
- * The placement problem and its solution. Nodes and variables are referred to by array index. `S` is the type of a
- * relation's source, which the solver only hands back.
+ * The placement problem and its solution. Nodes and variables are referred to by array index. `TSource` is the type
+ * of a relation's source, which the solver only hands back.
  *
  * A placement gives each variable one of its candidates, or stops it. It is valid if every mandatory relation holds.
  * Stopping all variables that are not fixed is always valid, so every problem has a solution.
@@ -26,12 +26,12 @@
  */
 
 /** Where and in which role an instance is active. */
-export interface Value {
+export interface NodeAndRole {
   readonly node: number;
   readonly promoted: boolean;
 }
 
-export interface Candidate extends Value {
+export interface Candidate extends NodeAndRole {
   /**
    * The whole score of this value, including stickiness and, if promoted, the promotion score. A finite integer:
    * INFINITY is 1,000,000. A negative score does not forbid the value; a ban is expressed by omitting the candidate.
@@ -47,7 +47,7 @@ export interface Variable {
   readonly candidates: readonly Candidate[];
   readonly priority: number;
   /** Where the instance is active now. It need not be a candidate. */
-  readonly current: Value | undefined;
+  readonly current: NodeAndRole | undefined;
   /**
    * The variable keeps `current` (or stays stopped) whatever its candidates are. It acts as a primary and uses up
    * limits and capacity, but never violates a relation: its requirements are ignored, and its mandatory colocations
@@ -73,7 +73,7 @@ export interface Selector {
 }
 
 /** A matching dependent is "with" the primary if some matching primary is on a node of the same class. */
-export interface Colocation<S> {
+export interface Colocation<TSource> {
   readonly kind: "colocation";
   readonly dependent: Selector;
   readonly primary: Selector;
@@ -89,53 +89,53 @@ export interface Colocation<S> {
    * The solver checks whether it is running.
    */
   readonly influence: boolean;
-  readonly source: S;
+  readonly source: TSource;
 }
 
 /** A dependent may match only if at least `minimum` primaries match, on any nodes. */
-export interface Requirement<S> {
+export interface Requirement<TSource> {
   readonly kind: "requirement";
   readonly dependent: Selector;
   readonly primary: Selector;
   readonly minimum: number;
-  readonly source: S;
+  readonly source: TSource;
 }
 
 /**
  * At most `total` members match, and at most `perNode` on one node. If fixed members exceed that, no other may match.
  * Give each primitive of a cloned group its own limits, even if they are implied: the search uses them as bounds.
  */
-export interface Limit<S> {
+export interface Limit<TSource> {
   readonly kind: "limit";
   readonly members: Selector;
   readonly total?: number | undefined;
   readonly perNode?: number | undefined;
-  readonly source: S;
+  readonly source: TSource;
 }
 
 /** One utilization attribute. A variable with a demand may be active only on a node whose capacity is not exceeded. */
-export interface Capacity<S> {
+export interface Capacity<TSource> {
   readonly kind: "capacity";
   /** The capacity of each node. */
   readonly available: readonly number[];
   /** The demand by variable. Demands that are not positive are ignored. */
   readonly demands: ReadonlyMap<number, number>;
-  readonly source: S;
+  readonly source: TSource;
 }
 
-export type Relation<S> = Colocation<S> | Requirement<S> | Limit<S> | Capacity<S>;
+export type Relation<TSource> = Colocation<TSource> | Requirement<TSource> | Limit<TSource> | Capacity<TSource>;
 
-export interface Problem<S> {
+export interface Problem<TSource> {
   /** Nodes are numbered in configuration order, which breaks ties. */
   readonly nodeCount: number;
   readonly variables: readonly Variable[];
-  readonly relations: readonly Relation<S>[];
+  readonly relations: readonly Relation<TSource>[];
   /** Only breaks ties (Pacemaker Explained, "Placement Strategy"). Capacity relations apply whenever present. */
   readonly strategy: "default" | "utilization" | "balanced" | "minimal";
 }
 
 /** The value of each variable; undefined means stopped. */
-export type Placement = readonly (Value | undefined)[];
+export type Placement = readonly (NodeAndRole | undefined)[];
 
 export interface Solution {
   /** Always valid. */
@@ -151,11 +151,13 @@ export interface Assumption extends Selector {
   readonly node?: number | undefined;
 }
 
-export type Alternative<S> =
-  /** The best placement under the assumption. Compare it with the solution to see what stops or which scores go. */
+export type Alternative<TSource> =
+  /**
+   * The best placement under the assumption. Compare it with the solution to see which instances and scores it loses.
+   */
   | { readonly kind: "possible"; readonly placement: Placement }
   /** These relations rule it out, and no proper subset does. Empty if no candidate fits the assumption. */
-  | { readonly kind: "conflict"; readonly relations: readonly Relation<S>[] }
+  | { readonly kind: "conflict"; readonly relations: readonly Relation<TSource>[] }
   /** The step budget ran out before either was found. */
   | { readonly kind: "unknown" };
 

@@ -11,7 +11,7 @@ import { at } from "../../model/collections.js";
 import type { Block } from "./blocks.js";
 import { descending } from "./bound.js";
 import { countOptions, type Incumbent } from "./incumbent.js";
-import { type Constraint, matches, type Option, type Vertex } from "./network.js";
+import { type Constraint, type DomainOption, matches, type Vertex } from "./network.js";
 import { search } from "./search.js";
 
 /**
@@ -21,7 +21,7 @@ import { search } from "./search.js";
 const SEARCH_STEPS = 250_000;
 const SEARCH_STEPS_PER_OPTION = 15;
 
-/** The number of blocks from which a region takes in its neighbors before they get in its way. */
+/** A region of at least this many blocks is merged with its neighbors without waiting for a conflict. */
 const LARGE_REGION = 16;
 
 interface Region {
@@ -58,15 +58,15 @@ export function optimize(incumbent: Incumbent, component: readonly Block[], budg
   }
 }
 
-/** Moves the blocks of all parts into the largest one, and takes the parts off the queue. */
-function merge(parts: readonly Region[], regions: Map<Block, Region>, queue: Set<Region>): Region {
-  const largest = parts.reduce((a, b) => (b.blocks.length > a.blocks.length ? b : a));
+/** Moves the blocks of all `merged` regions into the largest one, and takes those regions off the queue. */
+function merge(merged: readonly Region[], regions: Map<Block, Region>, queue: Set<Region>): Region {
+  const largest = merged.reduce((a, b) => (b.blocks.length > a.blocks.length ? b : a));
   largest.ceiling = undefined;
-  for (const part of new Set(parts)) {
-    queue.delete(part);
-    if (part === largest) continue;
-    largest.blocks.push(...part.blocks);
-    for (const block of part.blocks) regions.set(block, largest);
+  for (const region of new Set(merged)) {
+    queue.delete(region);
+    if (region === largest) continue;
+    largest.blocks.push(...region.blocks);
+    for (const block of region.blocks) regions.set(block, largest);
   }
   return largest;
 }
@@ -111,7 +111,7 @@ export function findObstacles(incumbent: Incumbent, scope: readonly Vertex[], bu
 }
 
 /** The variables outside `scope` that keep it from taking `options` at their full utility, or that would suffer. */
-function conflictsWith(incumbent: Incumbent, scope: readonly Vertex[], options: readonly Option[]): Vertex[] {
+function conflictsWith(incumbent: Incumbent, scope: readonly Vertex[], options: readonly DomainOption[]): Vertex[] {
   const { placed } = incumbent;
   const inside = new Set(scope);
   const dependents = [...new Set(scope.flatMap(({ countedBy }) => countedBy))]
@@ -128,7 +128,7 @@ function conflictsWith(incumbent: Incumbent, scope: readonly Vertex[], options: 
       const nodeClass = at(constraint.classes, placed.chosen(vertex).node);
       if (examined.has(constraint.offset + nodeClass)) continue;
       examined.add(constraint.offset + nodeClass);
-      conflicts.push(...culprits(incumbent, constraint, nodeClass, inside));
+      conflicts.push(...findInterferingVariables(incumbent, constraint, nodeClass, inside));
     }
   }
   placed.assign(scope, previous);
@@ -142,7 +142,7 @@ function isSatisfied({ placed }: Incumbent, constraint: Constraint, subject: Ver
 }
 
 /** The variables outside that could satisfy a constraint by entering or leaving a class of nodes. */
-function culprits(
+function findInterferingVariables(
   incumbent: Incumbent,
   constraint: Constraint,
   nodeClass: number,
@@ -150,7 +150,7 @@ function culprits(
 ): Vertex[] {
   const { possible, placed, meter } = incumbent;
   const domains = constraint.attracts ? possible : placed;
-  const counts = (option: Option) =>
+  const counts = (option: DomainOption) =>
     constraint.classes[option.node] === nodeClass && matches(option, constraint.countedRole);
   meter.steps += constraint.counted.length;
   const found = constraint.counted.filter((v) => !v.variable.fixed && domains.of(v).some(counts) && !inside.has(v));

@@ -3,7 +3,7 @@
 import { append, at } from "../../model/collections.js";
 import { Bound, descending } from "./bound.js";
 import type { Domain, Domains } from "./domains.js";
-import { type Constraint, type Option, STOPPED, type Vertex } from "./network.js";
+import { type Constraint, type DomainOption, STOPPED, type Vertex } from "./network.js";
 import { compareNodes } from "./ties.js";
 
 export interface SearchRequest {
@@ -23,7 +23,7 @@ export interface SearchRequest {
 
 export interface SearchResult {
   /** The best options found, parallel to the scope. */
-  readonly options: readonly Option[] | undefined;
+  readonly options: readonly DomainOption[] | undefined;
   readonly exhausted: boolean;
 }
 
@@ -31,7 +31,7 @@ export interface SearchResult {
 interface Branch {
   readonly position: number;
   /** The options not yet tried, best last. No result with an option is better than its ceiling. */
-  readonly untried: { readonly option: Option; readonly ceiling: bigint }[];
+  readonly untried: { readonly option: DomainOption; readonly ceiling: bigint }[];
   readonly trailLength: number;
 }
 
@@ -65,7 +65,7 @@ class Search {
   private readonly branches: Branch[] = [];
   private order: readonly Vertex[] = [];
   private floor: bigint | undefined;
-  private best: Option[] | undefined;
+  private best: DomainOption[] | undefined;
 
   constructor(
     private readonly domains: Domains,
@@ -130,10 +130,10 @@ class Search {
       const vertex = at(this.order, position);
       if (this.domains.of(vertex).length === 1) continue;
       const choices = this.rankOptions(vertex);
-      const rest = this.bound.isAdditive(vertex) ? ceiling - at(choices, 0).estimate : undefined;
+      const ceilingOfOthers = this.bound.isAdditive(vertex) ? ceiling - at(choices, 0).estimate : undefined;
       const untried = choices.map(({ option, estimate }) => ({
         option,
-        ceiling: rest === undefined ? ceiling : rest + estimate,
+        ceiling: ceilingOfOthers === undefined ? ceiling : ceilingOfOthers + estimate,
       }));
       this.branches.push({ position, untried: untried.reverse(), trailLength: this.trail.length });
       return true;
@@ -223,6 +223,6 @@ class Search {
 
 interface Choice {
   readonly vertex: Vertex;
-  readonly option: Option;
+  readonly option: DomainOption;
   readonly estimate: bigint;
 }

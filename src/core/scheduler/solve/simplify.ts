@@ -5,12 +5,12 @@ import { MANDATORY_SCORE, type Problem, type Relation, type Selector } from "./p
  * Drops the requirements that a mandatory colocation implies, as in every group. Merges the mandatory relations that
  * differ only in their dependents, so that a clone is counted once however many resources need it.
  */
-export function simplify<S>({ relations, variables: declared }: Problem<S>): Relation<S>[] {
+export function simplify<TSource>({ relations, variables: declared }: Problem<TSource>): Relation<TSource>[] {
   const dependentsByNeed = new Map<
     string,
-    { relation: Extract<Relation<S>, { primary: Selector }>; all: Set<number> }
+    { relation: Extract<Relation<TSource>, { primary: Selector }>; all: Set<number> }
   >();
-  const others: Relation<S>[] = [];
+  const others: Relation<TSource>[] = [];
   for (const relation of relations) {
     const colocates = relation.kind === "colocation" && relation.score >= MANDATORY_SCORE && !relation.classes;
     if (!colocates && relation.kind !== "requirement") others.push(relation);
@@ -24,8 +24,8 @@ export function simplify<S>({ relations, variables: declared }: Problem<S>): Rel
     }
   }
   for (const { relation, all } of dependentsByNeed.values()) {
-    const weaker = relation.kind === "requirement" && relation.minimum <= 1;
-    const colocated = weaker ? dependentsByNeed.get(relationKey(relation, "node"))?.all : undefined;
+    const mayBeImplied = relation.kind === "requirement" && relation.minimum <= 1;
+    const colocated = mayBeImplied ? dependentsByNeed.get(relationKey(relation, "node"))?.all : undefined;
     const variables = [...all].filter((index) => !colocated?.has(index));
     if (variables.length > 0) others.push({ ...relation, dependent: { variables, role: relation.dependent.role } });
   }

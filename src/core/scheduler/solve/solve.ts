@@ -14,7 +14,7 @@ import { applyHeuristics } from "./fallback.js";
 import { countOptions, Incumbent } from "./incumbent.js";
 import { holdPrimaries } from "./influence.js";
 import { buildNetwork, sameValue } from "./network.js";
-import { MANDATORY_SCORE, type Problem, type Solution, type Value, type Variable } from "./problem.js";
+import { MANDATORY_SCORE, type NodeAndRole, type Problem, type Solution, type Variable } from "./problem.js";
 import { optimize } from "./regions.js";
 import { simplify } from "./simplify.js";
 
@@ -30,7 +30,7 @@ const HEURISTIC_SHARE = 1 / 4;
 const MAX_RERUNS = 10;
 
 /** Deterministic. Never fails: contradictory relations stop the variables that are subject to them. */
-export function solve<S>(problem: Problem<S>, options: SolveOptions = {}): Solution {
+export function solve<TSource>(problem: Problem<TSource>, options: SolveOptions = {}): Solution {
   const meter: StepCounter = { steps: 0 };
   const held = holdPrimaries(problem, (partial) => solveToFixedPoint(partial, options, meter).placement);
   return solveToFixedPoint(held, options, meter);
@@ -52,8 +52,9 @@ function solveToFixedPoint(problem: Problem<unknown>, options: SolveOptions, met
   return { ...latest, exhausted: first.exhausted };
 }
 
-function movedTo(variable: Variable, current: Value | undefined): Variable {
-  const bonus = (node: number, value: Value | undefined) => (node === value?.node ? (variable.stickiness ?? 0) : 0);
+function movedTo(variable: Variable, current: NodeAndRole | undefined): Variable {
+  const bonus = (node: number, value: NodeAndRole | undefined) =>
+    node === value?.node ? (variable.stickiness ?? 0) : 0;
   const candidates = variable.candidates.map(({ node, promoted, score }) => ({
     node,
     promoted,

@@ -6,26 +6,26 @@ import { Precedence } from "./precedence.js";
 import { verify } from "./verify.js";
 import type { Violation } from "./violation.js";
 
-/** Removing actions can make others unsafe, such as the start of a colocated resource. This bounds the repetitions. */
+/** Removing actions can make others unsafe, such as the start of a colocated resource. This limits the rounds. */
 const MAX_ROUNDS = 10;
 
 /** The part of the graph that is safe to execute in spite of `violations`. */
 export function safeSubgraph(model: Model, graph: TransitionGraph, violations: readonly Violation[]): TransitionGraph {
-  let [rest, found] = [graph, violations];
+  let [remaining, remainingViolations] = [graph, violations];
   for (let round = 0; round < MAX_ROUNDS; round++) {
-    const unsafe = found.flatMap(({ action }) => action ?? []);
-    if (unsafe.length === 0) return rest;
-    const affected = affectedActions(model, rest, unsafe);
-    rest = { ...rest, actions: rest.actions.filter((action) => !affected.has(action)) };
-    if (rest.actions.every(({ kind }) => kind === "pseudo")) break;
-    found = verify(model, rest, new Set());
+    const unsafe = remainingViolations.flatMap(({ action }) => action ?? []);
+    if (unsafe.length === 0) return remaining;
+    const affected = affectedActions(model, remaining, unsafe);
+    remaining = { ...remaining, actions: remaining.actions.filter((action) => !affected.has(action)) };
+    if (remaining.actions.every(({ kind }) => kind === "pseudo")) break;
+    remainingViolations = verify(model, remaining, new Set());
   }
   return { ...graph, actions: [] };
 }
 
 /**
- * The unsafe actions, what waits for them, and the other operations of the same top-level resources. Stops that only
- * prepare for one of these are included, because they would take a service down for nothing.
+ * The unsafe actions, the actions that wait for them, and the other operations of the same top-level resources. Stops
+ * that only prepare for one of these are included, because they would take a service down for nothing.
  */
 function affectedActions(model: Model, graph: TransitionGraph, unsafe: readonly Action[]): ReadonlySet<Action> {
   const precedence = new Precedence(graph);

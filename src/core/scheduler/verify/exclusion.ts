@@ -3,7 +3,7 @@ import { OcfRc } from "../../model/ocf.js";
 import type { Action } from "../graph.js";
 import type { OperationHistory } from "../input.js";
 import { isPresumedStopped, nodeName, type Replay, type Timeline } from "./replay.js";
-import { unsafe, type Violation } from "./violation.js";
+import { unsafeAction, type Violation } from "./violation.js";
 
 export function* checkSingleActivity(replay: Replay): Iterable<Violation> {
   const starting = replay.changing.filter(
@@ -15,12 +15,15 @@ export function* checkSingleActivity(replay: Replay): Iterable<Violation> {
     const { instance, changes } = timeline;
     const holders = [...instance.active.map(({ node }) => node), ...(recorded.get(instance.historyId) ?? [])];
     for (const [position, { action, node }] of changes.filter(({ effect }) => effect === "start").entries()) {
-      if (position > 0) yield unsafe("exclusion", action, "is the second start of the instance");
+      if (position > 0) yield unsafeAction("exclusion", action, "is the second start of the instance");
       const resumesMigration = action.operation === "migrate_from" && instance.migration?.target === node;
       const source = resumesMigration ? instance.migration?.source : undefined;
-      const holder = holders.find((on) => on !== node && on !== source && !isReleased(replay, timeline, on, action));
+      const holder = holders.find(
+        (holderNode) =>
+          holderNode !== node && holderNode !== source && !isReleased(replay, timeline, holderNode, action),
+      );
       if (holder === undefined) continue;
-      yield unsafe("exclusion", action, `can run while the resource is active on ${nodeName(replay, holder)}`);
+      yield unsafeAction("exclusion", action, `can run while the resource is active on ${nodeName(replay, holder)}`);
     }
   }
 }
@@ -72,9 +75,10 @@ export function* checkPromotionLimits(replay: Replay): Iterable<Violation> {
     for (const { action, node, effect } of timelines.flatMap(({ changes }) => changes)) {
       if (effect !== "promote") continue;
       const promoted = timelines.flatMap((timeline) => promotedDuring(replay, timeline, action));
-      if (promoted.length > (clone?.promotedMax ?? 0)) yield unsafe("exclusion", action, "can exceed promoted-max");
+      if (promoted.length > (clone?.promotedMax ?? 0))
+        yield unsafeAction("exclusion", action, "can exceed promoted-max");
       else if (promoted.filter((other) => other === node).length > (clone?.promotedNodeMax ?? 0)) {
-        yield unsafe("exclusion", action, "can exceed promoted-node-max");
+        yield unsafeAction("exclusion", action, "can exceed promoted-node-max");
       }
     }
   }
@@ -82,11 +86,11 @@ export function* checkPromotionLimits(replay: Replay): Iterable<Violation> {
 
 /** The nodes on which the instance can be promoted by the time that `promotion` completes. */
 function promotedDuring(replay: Replay, timeline: Timeline, promotion: Action): number[] {
-  const still = timeline.instance.active.filter(
+  const stillPromoted = timeline.instance.active.filter(
     ({ node, role }) => role === "Promoted" && !isReleased(replay, timeline, node, promotion),
   );
-  const already = timeline.changes.filter(
+  const newlyPromoted = timeline.changes.filter(
     ({ effect, action }) => effect === "promote" && !replay.precedence.precedes(promotion, action),
   );
-  return [...new Set([...still, ...already].map(({ node }) => node))];
+  return [...new Set([...stillPromoted, ...newlyPromoted].map(({ node }) => node))];
 }

@@ -4,19 +4,19 @@
  */
 import type { ObservedNode } from "../observe/observation.js";
 import { activations, isPresumedStopped, type Replay, type RoleChange, type Timeline } from "./replay.js";
-import { unsafe, type Violation } from "./violation.js";
+import { unsafeAction, type Violation } from "./violation.js";
 
 export function* checkFencing(replay: Replay): Iterable<Violation> {
   const { nodes } = replay.model.observation;
   for (const { index, unclean } of nodes) {
     const action = replay.fencing[index];
-    if (action && !unclean) yield unsafe("fencing", action, "targets a node that is not unclean");
+    if (action && !unclean) yield unsafeAction("fencing", action, "targets a node that is not unclean");
   }
   const lost = nodes.filter(({ unclean, presence }) => presence === "awaited" || (unclean && presence === "offline"));
   for (const timeline of replay.changing) {
     for (const change of activations(timeline)) {
       const problem = unmetRequirement(replay, timeline, change, lost);
-      if (problem) yield unsafe("fencing", change.action, problem);
+      if (problem) yield unsafeAction("fencing", change.action, problem);
     }
   }
 }

@@ -1,13 +1,13 @@
 /** Checks that the graph can be executed, and that each instance follows the OCF life cycle. */
 import { nodeName, type Replay, type RoleChange, type Timeline } from "./replay.js";
-import { unordered, unsafe, type Violation } from "./violation.js";
+import { missingOrdering, unsafeAction, type Violation } from "./violation.js";
 
 export function* checkGraph({ precedence, undeliverable }: Replay): Iterable<Violation> {
   for (const action of precedence.unrunnable) {
-    yield unsafe("graph", action, "can never run because of a cycle or an invalid action id");
+    yield unsafeAction("graph", action, "can never run because of a cycle or an invalid action id");
   }
   for (const action of undeliverable) {
-    yield unsafe("graph", action, "is for an unknown resource or a node that is not online");
+    yield unsafeAction("graph", action, "is for an unknown resource or a node that is not online");
   }
 }
 
@@ -15,11 +15,14 @@ export function* checkLifeCycles(replay: Replay): Iterable<Violation> {
   for (const timeline of replay.changing) {
     for (const [position, change] of timeline.changes.entries()) {
       const previous = timeline.changes.slice(0, position).findLast(({ node }) => node === change.node);
-      const firsts = [...(previous ? [previous.action] : []), ...(change.effect === "start" ? timeline.probes : [])];
-      const first = replay.precedence.firstNotPreceding(firsts, change.action);
-      if (first) yield unordered("life-cycle", first, change.action);
+      const prerequisites = [
+        ...(previous ? [previous.action] : []),
+        ...(change.effect === "start" ? timeline.probes : []),
+      ];
+      const first = replay.precedence.firstNotPreceding(prerequisites, change.action);
+      if (first) yield missingOrdering("life-cycle", first, change.action);
       const problem = lifeCycleProblem(replay, timeline, change, previous);
-      if (problem) yield unsafe("life-cycle", change.action, problem);
+      if (problem) yield unsafeAction("life-cycle", change.action, problem);
     }
   }
 }
@@ -36,8 +39,8 @@ function lifeCycleProblem(
   }
   const isActive = previous ? previous.effect !== "stop" : active.some((activity) => activity.node === node);
   if ((effect === "promote" || effect === "demote") && !isActive) return "is for an instance that is not active there";
-  const unknown = effect === "start" ? missingProbe(replay, timeline) : undefined;
-  return unknown === undefined ? undefined : `has no probe on ${nodeName(replay, unknown)}`;
+  const unprobedNode = effect === "start" ? missingProbe(replay, timeline) : undefined;
+  return unprobedNode === undefined ? undefined : `has no probe on ${nodeName(replay, unprobedNode)}`;
 }
 
 /** A node on which the instance could be running unnoticed. */

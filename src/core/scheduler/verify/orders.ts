@@ -1,28 +1,28 @@
 /** Checks mandatory orders (Pacemaker Explained, "Ordering Properties"). */
 import type { OrderAction } from "../../cib/configuration.js";
-import type { Model, Order, OrderSide } from "../compile/model.js";
+import type { InstanceOrder, Model, OrderSide } from "../compile/model.js";
 import type { Action } from "../graph.js";
 import { type Replay, timelinesOf } from "./replay.js";
-import { unordered, unsafe, type Violation } from "./violation.js";
+import { missingOrdering, unsafeAction, type Violation } from "./violation.js";
 
-type MandatoryOrder = Pick<Order, "first" | "then" | "needed">;
+type MandatoryOrder = Pick<InstanceOrder, "first" | "then" | "needed">;
 
 export function* checkOrders(replay: Replay): Iterable<Violation> {
   const { model, precedence, timelines } = replay;
   if (replay.changing.length === 0) return;
   for (const order of [...model.orders.filter(({ mandatory }) => mandatory), ...configuredOrders(model)]) {
     if (!order.then.instances.some((index) => timelines[index]?.changes.length)) continue;
-    const thens = actionsOf(replay, order.then);
-    if (thens.length === 0) continue;
-    const firsts = actionsOf(replay, order.first);
+    const thenActions = actionsOf(replay, order.then);
+    if (thenActions.length === 0) continue;
+    const firstActions = actionsOf(replay, order.first);
     const missing = missingPrerequisite(replay, order);
-    for (const then of thens) {
+    for (const then of thenActions) {
       const first = precedence.firstNotPreceding(
-        firsts.filter((action) => action !== then),
+        firstActions.filter((action) => action !== then),
         then,
       );
-      if (first) yield unordered("order", first, then);
-      if (missing) yield unsafe("order", then, `needs ${missing} to ${order.first.action} first`);
+      if (first) yield missingOrdering("order", first, then);
+      if (missing) yield unsafeAction("order", then, `needs ${missing} to ${order.first.action} first`);
     }
   }
 }

@@ -1,51 +1,51 @@
 /** Checks the state after the transition against the hard constraints. */
 import { INFINITY } from "../../model/score.js";
 import type { Source } from "../compile/model.js";
-import type { Capacity, Colocation, Limit, Relation, Selector, Value } from "../solve/problem.js";
+import type { Capacity, Colocation, Limit, NodeAndRole, Relation, Selector } from "../solve/problem.js";
 import { activations, nodeName, type Replay, type Timeline, timelinesOf } from "./replay.js";
-import { unsafe, type Violation } from "./violation.js";
+import { unsafeAction, type Violation } from "./violation.js";
 
 /** An instance on a node where it is active after the transition. */
-interface PlacedInstance extends Value {
+interface PlacedInstance extends NodeAndRole {
   readonly timeline: Timeline;
 }
 
 /**
- * No action may create a breach. An existing breach must be repaired, unless an instance that takes part in it is
+ * No action may create a violation. An existing violation must be repaired, unless an instance that takes part in it is
  * fixed, is in `blocked` or has an operation in flight.
  */
 export function* checkPlacement(replay: Replay, blocked: ReadonlySet<number>): Iterable<Violation> {
   const { variables, relations } = replay.model.problem;
   const isBusy = (index: number) => replay.timelines[index]?.instance.active.some(({ pending }) => pending) === true;
   const isStuck = (index: number) => blocked.has(index) || variables[index]?.fixed === true || isBusy(index);
-  for (const place of selectInstances(replay, { variables: [...variables.keys()] })) {
-    const ban = findBan(replay, place);
-    if (ban) yield* report(replay, place, ban, isStuck(place.timeline.instance.index));
+  for (const placed of selectInstances(replay, { variables: [...variables.keys()] })) {
+    const ban = findBan(replay, placed);
+    if (ban) yield* reportViolation(replay, placed, ban, isStuck(placed.timeline.instance.index));
   }
-  for (const [place, id] of bannedByLocation(replay)) {
-    yield* report(replay, place, `constraint ${id}`, isStuck(place.timeline.instance.index));
+  for (const [placed, id] of bannedByLocation(replay)) {
+    yield* reportViolation(replay, placed, `constraint ${id}`, isStuck(placed.timeline.instance.index));
   }
   for (const relation of relations) {
-    const places = breaches(replay, relation);
-    if (places.length === 0) continue;
+    const placedInstances = findViolators(replay, relation);
+    if (placedInstances.length === 0) continue;
     const { kind, source } = relation;
     const rule = "id" in source ? `the ${kind} of ${source.kind} ${source.id}` : `a ${kind}`;
     const excused = participants(relation).some(isStuck);
     // Every instance starts unpromoted, and stays so if its promotion is blocked.
     if (excused && "primary" in relation && [relation.primary.role, relation.dependent.role].includes("unpromoted"))
       continue;
-    for (const place of places) yield* report(replay, place, rule, excused);
+    for (const placed of placedInstances) yield* reportViolation(replay, placed, rule, excused);
   }
 }
 
-function* report(
+function* reportViolation(
   replay: Replay,
   { timeline, node }: PlacedInstance,
   rule: string,
   excused: boolean,
 ): Iterable<Violation> {
   const cause = activations(timeline).findLast((change) => change.node === node);
-  if (cause) yield unsafe("placement", cause.action, `violates ${rule}`);
+  if (cause) yield unsafeAction("placement", cause.action, `violates ${rule}`);
   else if (!excused) {
     const message = `${timeline.instance.historyId} stays on ${nodeName(replay, node)}, which violates ${rule}`;
     yield { property: "placement", message };
@@ -53,19 +53,19 @@ function* report(
 }
 
 function selectInstances(replay: Replay, { variables, role }: Selector): PlacedInstance[] {
-  const places: PlacedInstance[] = [];
+  const placedInstances: PlacedInstance[] = [];
   for (const timeline of timelinesOf(replay, variables)) {
     const variable = replay.model.problem.variables[timeline.instance.index];
     for (const { node, promoted } of timeline.final) {
       // The model gives a fixed instance one node, even if it is active on several.
       if (variable?.fixed && node !== variable.current?.node && timeline.changes.length === 0) continue;
-      if (role === undefined || promoted === (role === "promoted")) places.push({ timeline, node, promoted });
+      if (role === undefined || promoted === (role === "promoted")) placedInstances.push({ timeline, node, promoted });
     }
   }
-  return places;
+  return placedInstances;
 }
 
-/** The candidates should already reflect the target role and the node's state. Checking those too covers compile. */
+/** The candidates should already reflect target-role and node state. Checking both again tests the compile stage. */
 function findBan({ model }: Replay, { timeline, node, promoted }: PlacedInstance): string | undefined {
   const { index, resource } = timeline.instance;
   if (resource.targetRole === "Stopped" || (promoted && resource.targetRole === "Unpromoted")) return "its target-role";
@@ -79,8 +79,8 @@ function findBan({ model }: Replay, { timeline, node, promoted }: PlacedInstance
 function* bannedByLocation(replay: Replay): Iterable<readonly [PlacedInstance, string]> {
   for (const ban of replay.model.input.configuration.constraints) {
     if (ban.kind !== "location" || ban.score > -INFINITY || ban.role || ban.until) continue;
-    for (const place of selectInstances(replay, { variables: replay.model.instancesOf(ban.resource) })) {
-      if (nodeName(replay, place.node) === ban.node) yield [place, ban.id];
+    for (const placed of selectInstances(replay, { variables: replay.model.instancesOf(ban.resource) })) {
+      if (nodeName(replay, placed.node) === ban.node) yield [placed, ban.id];
     }
   }
 }
@@ -91,48 +91,54 @@ function participants(relation: Relation<Source>): readonly number[] {
   return [...relation.dependent.variables, ...relation.primary.variables];
 }
 
-function breaches(replay: Replay, relation: Relation<Source>): readonly PlacedInstance[] {
+function findViolators(replay: Replay, relation: Relation<Source>): readonly PlacedInstance[] {
   switch (relation.kind) {
     case "colocation":
-      return colocationBreaches(replay, relation);
+      return colocationViolators(replay, relation);
     case "requirement":
       return selectInstances(replay, relation.primary).length < relation.minimum
         ? selectInstances(replay, relation.dependent)
         : [];
     case "limit":
-      return limitBreaches(replay, relation);
+      return limitViolators(replay, relation);
     case "capacity":
-      return capacityBreaches(replay, relation);
+      return capacityViolators(replay, relation);
   }
 }
 
-function colocationBreaches(
+function colocationViolators(
   replay: Replay,
   { dependent, primary, score, classes }: Colocation<Source>,
 ): PlacedInstance[] {
   if (Math.abs(score) < INFINITY) return [];
   const classOf = ({ node }: PlacedInstance) => classes?.[node] ?? node;
   const occupied = new Set(selectInstances(replay, primary).map(classOf));
-  return selectInstances(replay, dependent).filter((place) => occupied.has(classOf(place)) !== score > 0);
+  return selectInstances(replay, dependent).filter((placed) => occupied.has(classOf(placed)) !== score > 0);
 }
 
-function limitBreaches(replay: Replay, { members, total, perNode }: Limit<Source>): PlacedInstance[] {
-  const places = selectInstances(replay, members);
-  if (total !== undefined && new Set(places.map(({ timeline }) => timeline)).size > total) return places;
+function limitViolators(replay: Replay, { members, total, perNode }: Limit<Source>): PlacedInstance[] {
+  const placedInstances = selectInstances(replay, members);
+  if (total !== undefined && new Set(placedInstances.map(({ timeline }) => timeline)).size > total)
+    return placedInstances;
   if (perNode === undefined) return [];
-  const counts = sumByNode(places, () => 1);
-  return places.filter(({ node }) => (counts[node] ?? 0) > perNode);
+  const counts = sumByNode(placedInstances, () => 1);
+  return placedInstances.filter(({ node }) => (counts[node] ?? 0) > perNode);
 }
 
-function capacityBreaches(replay: Replay, { available, demands }: Capacity<Source>): PlacedInstance[] {
+function capacityViolators(replay: Replay, { available, demands }: Capacity<Source>): PlacedInstance[] {
   const demandOf = ({ timeline }: PlacedInstance) => demands.get(timeline.instance.index) ?? 0;
-  const places = selectInstances(replay, { variables: [...demands.keys()] }).filter((place) => demandOf(place) > 0);
-  const used = sumByNode(places, demandOf);
-  return places.filter(({ node }) => (used[node] ?? 0) > (available[node] ?? 0));
+  const placedInstances = selectInstances(replay, { variables: [...demands.keys()] }).filter(
+    (placed) => demandOf(placed) > 0,
+  );
+  const used = sumByNode(placedInstances, demandOf);
+  return placedInstances.filter(({ node }) => (used[node] ?? 0) > (available[node] ?? 0));
 }
 
-function sumByNode(places: readonly PlacedInstance[], weight: (place: PlacedInstance) => number): readonly number[] {
+function sumByNode(
+  placedInstances: readonly PlacedInstance[],
+  weight: (placed: PlacedInstance) => number,
+): readonly number[] {
   const sums: number[] = [];
-  for (const place of places) sums[place.node] = (sums[place.node] ?? 0) + weight(place);
+  for (const placed of placedInstances) sums[placed.node] = (sums[placed.node] ?? 0) + weight(placed);
   return sums;
 }

@@ -51,13 +51,13 @@ export class Precedence {
   }
 
   /**
-   * One of `firsts` that `then` does not wait for, if any. The search goes backwards, breadth first, and ends when it
+   * One of `candidates` that `then` does not wait for, if any. The search goes backwards, breadth first, and ends when it
    * has found them all. In a correct graph that usually takes one or two levels.
    */
-  firstNotPreceding(firsts: readonly Action[], then: Action): Action | undefined {
-    if (firsts.length === 0) return undefined;
-    const missing = new Set(firsts.map(({ id }) => id));
-    const minDepth = firsts.reduce((min, { id }) => Math.min(min, this.depth(id)), Number.POSITIVE_INFINITY);
+  firstNotPreceding(candidates: readonly Action[], then: Action): Action | undefined {
+    if (candidates.length === 0) return undefined;
+    const missing = new Set(candidates.map(({ id }) => id));
+    const minDepth = candidates.reduce((min, { id }) => Math.min(min, this.depth(id)), Number.POSITIVE_INFINITY);
     const queue = new Set([then.id]);
     for (const current of queue) {
       for (const id of this.vertices.get(current)?.action.after ?? []) {
@@ -65,6 +65,6 @@ export class Precedence {
         if (this.depth(id) > minDepth) queue.add(id);
       }
     }
-    return firsts.find(({ id }) => missing.has(id));
+    return candidates.find(({ id }) => missing.has(id));
   }
 }

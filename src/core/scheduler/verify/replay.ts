@@ -3,7 +3,7 @@ import { isProbe } from "../../cib/operation-result.js";
 import type { Model } from "../compile/model.js";
 import type { FenceAction, ResourceAction, TransitionGraph } from "../graph.js";
 import type { ObservedInstance, ObservedNode } from "../observe/observation.js";
-import type { Value } from "../solve/problem.js";
+import type { NodeAndRole } from "../solve/problem.js";
 import { Precedence } from "./precedence.js";
 
 /** An action that changes the role of an instance on a node. */
@@ -19,7 +19,7 @@ export interface Timeline {
   readonly changes: readonly RoleChange[];
   readonly probes: readonly ResourceAction[];
   /** Where the instance is active after the transition. */
-  readonly final: readonly Value[];
+  readonly final: readonly NodeAndRole[];
 }
 
 export interface Replay {
@@ -76,7 +76,7 @@ export function replayGraph(model: Model, graph: TransitionGraph): Replay {
     const isFixed = model.instances[instance.index]?.fixed !== undefined;
     const initial = instance.active
       .filter(({ node }) => isFixed || !(fencing[node] || isPresumedStopped(model, instance, nodes[node])))
-      .map(({ node, role }): Value => ({ node, promoted: role === "Promoted" }));
+      .map(({ node, role }): NodeAndRole => ({ node, promoted: role === "Promoted" }));
     return { instance, changes, probes, final: changes.reduce(applyChange, initial) };
   });
   const changing = timelines.filter(({ changes }) => changes.length > 0);
@@ -92,8 +92,8 @@ function instanceFinder(instances: readonly ObservedInstance[]): (id: string, no
   return (id, node) => byId.get(id)?.get(node) ?? byId.get(id)?.get(undefined);
 }
 
-function applyChange(places: Value[], { node, effect }: RoleChange): Value[] {
-  const others = places.filter((place) => place.node !== node);
+function applyChange(placements: NodeAndRole[], { node, effect }: RoleChange): NodeAndRole[] {
+  const others = placements.filter((placement) => placement.node !== node);
   return effect === "stop" ? others : [...others, { node, promoted: effect === "promote" }];
 }
 

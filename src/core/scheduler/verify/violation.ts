@@ -13,10 +13,10 @@ export interface Violation {
 }
 
 /** `problem` continues a sentence whose subject is the action. */
-export function unsafe(property: SafetyProperty, action: Action, problem: string): Violation {
+export function unsafeAction(property: SafetyProperty, action: Action, problem: string): Violation {
   return { property, action, message: `"${describeAction(action)}" ${problem}` };
 }
 
-export function unordered(property: SafetyProperty, first: Action, then: Action): Violation {
-  return unsafe(property, then, `does not wait for "${describeAction(first)}"`);
+export function missingOrdering(property: SafetyProperty, first: Action, then: Action): Violation {
+  return unsafeAction(property, then, `does not wait for "${describeAction(first)}"`);
 }

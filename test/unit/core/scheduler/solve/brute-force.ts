@@ -1,11 +1,11 @@
 /** A literal reading of solve/problem.ts that tries every placement. It shares no code with the solver. */
 import type {
   Colocation,
+  NodeAndRole,
   Placement,
   Problem,
   Relation,
   Selector,
-  Value,
   Variable,
 } from "../../../../../src/core/scheduler/solve/problem.js";
 
@@ -52,9 +52,10 @@ function holds(problem: AnyProblem, relation: Relation<unknown>, placement: Plac
   }
 }
 
-const same = (a: Value | undefined, b: Value | undefined) => a?.node === b?.node && a?.promoted === b?.promoted;
+const same = (a: NodeAndRole | undefined, b: NodeAndRole | undefined) =>
+  a?.node === b?.node && a?.promoted === b?.promoted;
 
-function domains({ variables }: AnyProblem): (Value | undefined)[][] {
+function domains({ variables }: AnyProblem): (NodeAndRole | undefined)[][] {
   return variables.map(({ fixed, current, candidates }) => (fixed ? [current] : [undefined, ...candidates]));
 }
 
