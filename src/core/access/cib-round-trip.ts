@@ -5,7 +5,7 @@
  */
 import type { AttributeSet, Configuration } from "../cib/configuration.js";
 
-type Fields = Readonly<Record<string, unknown>>;
+type PlainObject = Readonly<Record<string, unknown>>;
 
 /** The values of `model` that differ in `readBack`, by dotted path. Normally there are none. */
 export function valuesLostInCib(model: Configuration, readBack: Configuration): ReadonlyMap<string, unknown> {
@@ -30,13 +30,13 @@ function collectDifferences(
   for (const key of new Set([...Object.keys(modelFields), ...Object.keys(readBackFields)])) {
     // Conversion to a CIB generates missing ids.
     if (key === "id" && !modelFields.id) continue;
-    const id = Array.isArray(model) && (modelFields[key] as Fields | undefined)?.id;
+    const id = Array.isArray(model) && (modelFields[key] as PlainObject | undefined)?.id;
     collectDifferences(modelFields[key], readBackFields[key], [...path, id ? String(id) : key], lostValues);
   }
 }
 
 /** An absent list or record is the same as an empty one. */
-function isContainer(value: unknown): value is Fields | undefined {
+function isContainer(value: unknown): value is PlainObject | undefined {
   return value === undefined || typeof value === "object";
 }
 
@@ -52,7 +52,7 @@ const PLAIN_FIELDS = {
 };
 
 /** A single set without a rule is read back as plain values, and means the same. */
-function normalize(fields: Fields): Fields {
+function normalize(fields: PlainObject): PlainObject {
   let result = fields;
   for (const [setsField, plainField] of Object.entries(PLAIN_FIELDS)) {
     const [firstSet, ...otherSets]: readonly AttributeSet[] = Array.isArray(fields[setsField]) ? fields[setsField] : [];

@@ -26,7 +26,7 @@ export function migrationEndpoints({
  * Whether the operation is recorded in the status. Notifications are not, because they change no state and their
  * results are ignored (Pacemaker Administration, "Clone Notifications").
  */
-export function leavesRecord({ operation }: Pick<OperationRecord, "operation">): boolean {
+export function isRecordedInStatus({ operation }: Pick<OperationRecord, "operation">): boolean {
   return operation !== "notify";
 }
 

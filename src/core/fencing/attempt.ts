@@ -18,12 +18,12 @@ import { deviceDelay } from "./delay.js";
 import { type FenceDevice, fenceDevices, maxTries } from "./device.js";
 import { candidateExecutors, isBusy, runOrQueueCommand, withProgress } from "./device-command.js";
 import {
+  chainStep,
   type DeviceCommand,
   type FencerEnvironment,
   type FencerState,
   type FencerStep,
   type FencingAttempt,
-  then,
   trace,
   withAttempt,
 } from "./fencer-state.js";
@@ -160,7 +160,7 @@ function startDelay(
     ],
   };
   const waiting: FencingAttempt = { ...attempt, delayedDevices: [...attempt.delayedDevices, device.id] };
-  return then(started, (updated) => checkPowerDuringDelay(updated, waiting, device, now.mono + totalMs, env, now));
+  return chainStep(started, (updated) => checkPowerDuringDelay(updated, waiting, device, now.mono + totalMs, env, now));
 }
 
 function checkPowerDuringDelay(
@@ -208,7 +208,7 @@ function handlePowerCheck(
       ),
     ],
   };
-  return then(traceStep, (updated) => runNextAction(updated, resetCommand(attempt), env, now));
+  return chainStep(traceStep, (updated) => runNextAction(updated, resetCommand(attempt), env, now));
 }
 
 /** Continues an attempt whose fencing delay has elapsed. */
@@ -246,7 +246,7 @@ function runCommand(
 export function startQueuedCommands(state: FencerState, env: FencerEnvironment, now: Now): FencerStep {
   return Object.values(state.attempts).reduce<FencerStep>(
     (result, { request: { target } }) =>
-      then(result, (updated) => {
+      chainStep(result, (updated) => {
         const attempt = updated.attempts[target];
         if (attempt?.phase.kind !== "queued") return { state: updated, effects: [] };
         const { command } = attempt.phase;
@@ -348,7 +348,9 @@ function handleQueryResult(
   };
   const failures = isAnswered ? attempt.failures : [...attempt.failures, failure];
   const unplanned: FencingAttempt = { ...resetCommand(attempt), levels: undefined, failures };
-  return then(traceStep, (updated) => planQueriedDevice(withAttempt(updated, unplanned), unplanned, device, env, now));
+  return chainStep(traceStep, (updated) =>
+    planQueriedDevice(withAttempt(updated, unplanned), unplanned, device, env, now),
+  );
 }
 
 /** Plans a level for the device that just answered a query. All earlier devices have already failed. */
@@ -386,7 +388,7 @@ function handleActionSuccess(
   const reported = isPoweredOff
     ? reportPoweredOff(state, succeeded, now)
     : { state: withAttempt(state, succeeded), effects: [] };
-  return then(reported, (updated) =>
+  return chainStep(reported, (updated) =>
     runNextAction(updated, { ...succeeded, successReported: succeeded.successReported || isPoweredOff }, env, now),
   );
 }
@@ -438,7 +440,7 @@ function retryCommand(
     state: withAttempt(state, retried),
     effects: [trace("error", "fencing.retrying", { cause: failure }, `${failure.text}; trying again`)],
   };
-  return then(traceStep, (updated) => runCommand(updated, retried, command, env, now));
+  return chainStep(traceStep, (updated) => runCommand(updated, retried, command, env, now));
 }
 
 function failLevel(
@@ -458,7 +460,7 @@ function failLevel(
       ? [trace("error", "fencing.next-device", { cause: failure }, `${failure.text}; trying the next device`)]
       : [],
   };
-  return then(traceStep, (updated) => runNextAction(updated, remaining, env, now));
+  return chainStep(traceStep, (updated) => runNextAction(updated, remaining, env, now));
 }
 
 function hasUnqueriedDevice(

@@ -50,7 +50,7 @@ export function buildAgentSpec(
 }
 
 /** Builds the invocation for a monitor operation on a device. `timeoutMs` covers all tries together. */
-export function monitorRun(spec: OperationSpec): { readonly run: FenceAgentSpec; readonly tries: number } {
+export function buildMonitorSpec(spec: OperationSpec): { readonly run: FenceAgentSpec; readonly tries: number } {
   const { resource: device, agent, params } = spec;
   const timeoutMs = actionTimeout(params, "monitor") ?? spec.timeoutMs;
   const action = agentAction(params, "monitor");

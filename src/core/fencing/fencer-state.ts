@@ -133,7 +133,7 @@ export function withAttempt(state: FencerState, attempt: FencingAttempt): Fencer
 }
 
 /** Runs `nextStep` on the state of `result` and concatenates the effects. */
-export function then(result: FencerStep, nextStep: (state: FencerState) => FencerStep): FencerStep {
+export function chainStep(result: FencerStep, nextStep: (state: FencerState) => FencerStep): FencerStep {
   const next = nextStep(result.state);
   return { state: next.state, effects: [...result.effects, ...next.effects] };
 }

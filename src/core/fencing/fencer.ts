@@ -18,6 +18,7 @@ import type { Now } from "../model/step.js";
 import { cause, storedText } from "../model/trace.js";
 import { advanceAttempt, handleAgentResult, handleDelayExpired, startQueuedCommands } from "./attempt.js";
 import {
+  chainStep,
   type FenceRequest,
   type FencerEffect,
   type FencerEnvironment,
@@ -26,7 +27,6 @@ import {
   type FencerStep,
   type FencingAttempt,
   newFencer,
-  then,
   trace,
   withAttempt,
 } from "./fencer-state.js";
@@ -34,8 +34,8 @@ import { cancelAttempt, pendingRecord, repeatedFencingDelay, retryKey } from "./
 import { updateWatchdogWaits } from "./watchdog-wait.js";
 
 export function stepFencer(state: FencerState, input: FencerInput, env: FencerEnvironment, now: Now): FencerStep {
-  const handled = then(handleInput(state, input, env, now), (next) => startDeferredRequests(next, env, now));
-  return then(handled, (next) => startQueuedCommands(next, env, now));
+  const handled = chainStep(handleInput(state, input, env, now), (next) => startDeferredRequests(next, env, now));
+  return chainStep(handled, (next) => startQueuedCommands(next, env, now));
 }
 
 function handleInput(state: FencerState, input: FencerInput, env: FencerEnvironment, now: Now): FencerStep {
@@ -45,14 +45,14 @@ function handleInput(state: FencerState, input: FencerInput, env: FencerEnvironm
     case "agent-finished":
       return handleAgentResult(state, input.correlationId, input.result, env, now);
     case "changed":
-      return then(resendCommands({ ...state, answers: {} }, env, now), (next) =>
-        then(retryLostCommands(next, env, now), (updated) => updateWatchdogWaits(updated, env, now)),
+      return chainStep(resendCommands({ ...state, answers: {} }, env, now), (next) =>
+        chainStep(retryLostCommands(next, env, now), (updated) => updateWatchdogWaits(updated, env, now)),
       );
     case "scheduled":
       return cancelUnneededAttempts(state, input.targets, now);
     case "time":
-      return then(timeOutCommands(state, env, now), (next) =>
-        then(expireDelays(next, env, now), (updated) => updateWatchdogWaits(updated, env, now)),
+      return chainStep(timeOutCommands(state, env, now), (next) =>
+        chainStep(expireDelays(next, env, now), (updated) => updateWatchdogWaits(updated, env, now)),
       );
     default:
       return assertNever(input);
@@ -82,7 +82,7 @@ function handleRequest(state: FencerState, fenceRequest: FenceRequest, env: Fenc
   const current = state.attempts[fenceRequest.target];
   const isFencing = fenceRequest.action !== "on";
   if (current && isFencing && current.request.action === "on") {
-    return then(
+    return chainStep(
       cancelAttempt(state, current, cause("superseded", [], "superseded by a fencing request"), now),
       (next) => handleRequest(next, fenceRequest, env, now),
     );
@@ -106,7 +106,7 @@ function startDeferredRequests(state: FencerState, env: FencerEnvironment, now: 
     nextRequest && phase.kind === "deciding" ? [nextRequest] : [],
   );
   return deferred.reduce<FencerStep>(
-    (result, fenceRequest) => then(result, (next) => startAttempt(next, fenceRequest, env, now)),
+    (result, fenceRequest) => chainStep(result, (next) => startAttempt(next, fenceRequest, env, now)),
     {
       state,
       effects: [],
@@ -145,7 +145,7 @@ function startAttempt(state: FencerState, fenceRequest: FenceRequest, env: Fence
       ),
     ],
   };
-  return then(started, (next) => advanceAttempt(next, fenceRequest.target, env, now));
+  return chainStep(started, (next) => advanceAttempt(next, fenceRequest.target, env, now));
 }
 
 /** Restarts the commands whose executor has left the view, since their results will never arrive. */
@@ -155,7 +155,7 @@ function retryLostCommands(state: FencerState, env: FencerEnvironment, now: Now)
   );
   return lost.reduce<FencerStep>(
     (result, attempt) =>
-      then(result, (next) =>
+      chainStep(result, (next) =>
         advanceAttempt(
           withAttempt(next, { ...attempt, phase: { kind: "deciding" } }),
           attempt.request.target,
@@ -180,7 +180,7 @@ function cancelUnneededAttempts(state: FencerState, targets: readonly NodeName[]
   };
   return fencings.reduce<FencerStep>(
     (result, attempt) =>
-      then(result, (next) => {
+      chainStep(result, (next) => {
         const needed = targets.includes(attempt.request.target);
         if (needed || isActionInFlight(attempt))
           return { state: withAttempt(next, { ...attempt, needed }), effects: [] };
@@ -222,7 +222,7 @@ function timeOutCommands(state: FencerState, env: FencerEnvironment, now: Now): 
   );
   return overdue.reduce<FencerStep>(
     (result, { correlationId, node, run: { timeoutMs } }) =>
-      then(result, (next) => {
+      chainStep(result, (next) => {
         const exitReason = `no answer from ${node}`;
         const timeout = { kind: "timed-out", rc: 1, output: "", exitReason, execMs: timeoutMs } as const;
         return handleAgentResult(next, correlationId, timeout, env, now);
@@ -236,7 +236,7 @@ function expireDelays(state: FencerState, env: FencerEnvironment, now: Now): Fen
     ({ phase }) => phase.kind === "delayed" && phase.until <= now.mono,
   );
   return expired.reduce<FencerStep>(
-    (result, attempt) => then(result, (next) => handleDelayExpired(next, attempt, env, now)),
+    (result, attempt) => chainStep(result, (next) => handleDelayExpired(next, attempt, env, now)),
     {
       state,
       effects: [],

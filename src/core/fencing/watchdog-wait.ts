@@ -14,11 +14,11 @@ import type { NodeName } from "../model/names.js";
 import type { Now } from "../model/step.js";
 import { type Cause, cause } from "../model/trace.js";
 import {
+  chainStep,
   type FencerEnvironment,
   type FencerState,
   type FencerStep,
   type FencingAttempt,
-  then,
   trace,
   withAttempt,
 } from "./fencer-state.js";
@@ -101,7 +101,7 @@ function waitRecord(attempt: FencingAttempt, env: FencerEnvironment, now: Now): 
  */
 export function updateWatchdogWaits(state: FencerState, env: FencerEnvironment, now: Now): FencerStep {
   return Object.keys(state.attempts).reduce<FencerStep>(
-    (result, target) => then(result, (next) => updateWatchdogWait(next, next.attempts[target], env, now)),
+    (result, target) => chainStep(result, (next) => updateWatchdogWait(next, next.attempts[target], env, now)),
     { state, effects: [] },
   );
 }

@@ -12,7 +12,7 @@
 import { compareNames, type NodeName } from "../model/names.js";
 import { compareViewIds, sameViewId, type ViewId } from "../model/view-id.js";
 import { type CliquePreference, partitionIntoCliques } from "./clique.js";
-import { differenceSize, emptySet, has, include, intersection, type NodeSet, setFromRanks } from "./node-set.js";
+import { addRank, differenceSize, emptySet, hasRank, intersection, type NodeSet, setFromRanks } from "./node-set.js";
 import { type MembershipState, sameMember } from "./state.js";
 import type { Member, View } from "./view.js";
 
@@ -47,7 +47,7 @@ export function findCandidateView(
     links,
     buildPreference(state, allCandidates),
   );
-  const clique = selfAndReachable.filter(({ node }) => node === self || has(ownClique, rankOf(state, node)));
+  const clique = selfAndReachable.filter(({ node }) => node === self || hasRank(ownClique, rankOf(state, node)));
   const view = membersIfConnected(state, reachable, reachability);
   return view && view.length >= clique.length ? view : clique;
 }
@@ -87,7 +87,7 @@ function cliqueContaining(
   links: readonly NodeSet[],
   preference: CliquePreference,
 ): NodeSet {
-  for (const clique of partitionIntoCliques(nodes, links, preference)) if (has(clique, self)) return clique;
+  for (const clique of partitionIntoCliques(nodes, links, preference)) if (hasRank(clique, self)) return clique;
   return [];
 }
 
@@ -125,7 +125,7 @@ function withIndirectNodes(
   const indirectRanks = indirect.map(({ node }) => rankOf(state, node));
   return reachability.map((set, rank) => {
     if (!indirectRanks.includes(rank)) return set;
-    const observers = reachability.flatMap((other, index) => (has(other, rank) ? index : []));
+    const observers = reachability.flatMap((other, index) => (hasRank(other, rank) ? index : []));
     return setFromRanks(observers, reachability.length);
   });
 }
@@ -135,9 +135,9 @@ function bidirectionalLinks(reachability: readonly NodeSet[]): readonly NodeSet[
   const links = reachability.map(() => emptySet(reachability.length));
   for (let a = 0; a < reachability.length; a++) {
     for (let b = 0; b < a; b++) {
-      if (!has(reachability[a] as NodeSet, b) || !has(reachability[b] as NodeSet, a)) continue;
-      include(links[a] as number[], b);
-      include(links[b] as number[], a);
+      if (!hasRank(reachability[a] as NodeSet, b) || !hasRank(reachability[b] as NodeSet, a)) continue;
+      addRank(links[a] as number[], b);
+      addRank(links[b] as number[], a);
     }
   }
   return links;

@@ -11,7 +11,16 @@
  * a better result. It is exact on small inputs. On a badly fragmented network it returns the best result within its
  * budget.
  */
-import { compareSets, differenceSize, has, include, intersection, type NodeSet, sizeOf, withRank } from "./node-set.js";
+import {
+  addRank,
+  compareSets,
+  differenceSize,
+  hasRank,
+  intersection,
+  type NodeSet,
+  sizeOf,
+  withRank,
+} from "./node-set.js";
 
 /** Tie-breakers between cliques of equal size: more nodes of `kept`, then containing `first`, then the lowest ranks. */
 export interface CliquePreference {
@@ -59,7 +68,7 @@ function largestClique(nodes: NodeSet, links: readonly NodeSet[], preference: Cl
 
 function linkedWith(candidates: NodeSet, node: number, links: readonly NodeSet[]): NodeSet {
   const linked = [...intersection(candidates, links[node] ?? [])];
-  include(linked, node);
+  addRank(linked, node);
   return linked;
 }
 
@@ -68,7 +77,7 @@ function mostIsolated(nodes: NodeSet, links: readonly NodeSet[]): number | undef
   let mostIsolatedNode: number | undefined;
   let mostMissing = 0;
   for (let node = 0; node < links.length; node++) {
-    if (!has(nodes, node)) continue;
+    if (!hasRank(nodes, node)) continue;
     const missing = differenceSize(nodes, links[node] ?? []) - 1;
     if (missing > 0 && missing >= mostMissing) [mostIsolatedNode, mostMissing] = [node, missing];
   }
@@ -79,6 +88,6 @@ function mostIsolated(nodes: NodeSet, links: readonly NodeSet[]): number | undef
 function isBetter(a: NodeSet, b: NodeSet, { kept, first }: CliquePreference): boolean {
   const keptDifference = sizeOf(intersection(a, kept)) - sizeOf(intersection(b, kept));
   if (keptDifference !== 0) return keptDifference > 0;
-  if (first !== undefined && has(a, first) !== has(b, first)) return has(a, first);
+  if (first !== undefined && hasRank(a, first) !== hasRank(b, first)) return hasRank(a, first);
   return compareSets(a, b) < 0;
 }

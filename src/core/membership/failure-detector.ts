@@ -13,8 +13,8 @@
 import type { NodeName } from "../model/names.js";
 import { sameViewId } from "../model/view-id.js";
 import { chooseCoordinator, findCandidateView } from "./candidate-view.js";
-import type { Heartbeat, Overdue } from "./heartbeat.js";
-import { has, type NodeSet, setFromRanks, withRank } from "./node-set.js";
+import type { Heartbeat, OverduePeer } from "./heartbeat.js";
+import { hasRank, type NodeSet, setFromRanks, withRank } from "./node-set.js";
 import {
   buildRoster,
   HEARTBEATS_PER_TOKEN,
@@ -23,7 +23,7 @@ import {
   type MembershipState,
   type MembershipStep,
   NEVER,
-  overdueAfter,
+  overdueAfterMs,
   type Peer,
   sameMembers,
   silenceMs,
@@ -58,7 +58,7 @@ export function recordHeartbeat(
   const previous = state.peers[from];
   if (rank === undefined || (previous && heartbeat.incarnation < previous.incarnation))
     return { state, review: "none" };
-  const wasOverdue = now - (state.lastHeartbeatAt[rank] ?? NEVER) >= overdueAfter(state);
+  const wasOverdue = now - (state.lastHeartbeatAt[rank] ?? NEVER) >= overdueAfterMs(state);
   const lastHeartbeatAt = [...state.lastHeartbeatAt];
   lastHeartbeatAt[rank] = now;
   if (previous && isUnchanged(state, previous, heartbeat)) {
@@ -298,7 +298,7 @@ function lastSeenByOthers(state: MembershipState, node: NodeName): number {
   let lastSeenAt = NEVER;
   for (const observer of state.reachable) {
     const { reachableRanks: reachesNode = EMPTY, overdue = EMPTY } = state.peers[observer.node] ?? {};
-    if (observer.node === node || !has(reachesNode, rank)) continue;
+    if (observer.node === node || !hasRank(reachesNode, rank)) continue;
     const reportedAt = state.lastHeartbeatAt[state.roster.ranks[observer.node] ?? -1] ?? NEVER;
     const silentMs =
       overdue.find((entry) => entry.node === node)?.silentMs ?? state.settings.tokenMs / HEARTBEATS_PER_TOKEN;
@@ -317,7 +317,7 @@ function unreachablePeers(state: MembershipState, reachable: readonly Member[]):
 
 /** The peers that get extra heartbeats, because their heartbeats are overdue here or ours are overdue there. */
 function urgentPeers(state: MembershipState, reachable: readonly Member[], now: number): readonly NodeName[] {
-  const overdueMs = overdueAfter(state);
+  const overdueMs = overdueAfterMs(state);
   const { self } = state.settings;
   const urgent = reachable.filter(
     ({ node }) => silenceMs(state, node, now) >= overdueMs || includesNode(state.peers[node]?.overdue ?? EMPTY, self),
@@ -336,14 +336,14 @@ function peerTimeout(state: MembershipState, node: NodeName, now: number): numbe
   const { tokenMs } = state.settings;
   const silentMs = silenceMs(state, node, now);
   const lastHeartbeatAt = now - silentMs;
-  if (silentMs < overdueAfter(state)) return lastHeartbeatAt + overdueAfter(state);
+  if (silentMs < overdueAfterMs(state)) return lastHeartbeatAt + overdueAfterMs(state);
   if (silentMs < tokenMs) return lastHeartbeatAt + tokenMs;
   return Math.min(lastHeartbeatAt + EXTENDED_TIMEOUT_TOKENS * tokenMs, lastSeenByOthers(state, node) + tokenMs);
 }
 
 /** The `overdue` list for this node's heartbeats. */
-export function overduePeers(state: MembershipState, now: number): readonly Overdue[] {
-  const overdueMs = overdueAfter(state);
+export function overduePeers(state: MembershipState, now: number): readonly OverduePeer[] {
+  const overdueMs = overdueAfterMs(state);
   const overdue = state.reachable.filter(({ node }) => silenceMs(state, node, now) >= overdueMs);
   if (overdue.length === 0) return EMPTY;
   return overdue.map(({ node }) => ({ node, silentMs: Math.floor(silenceMs(state, node, now)) }));

@@ -13,7 +13,7 @@
 import type { NodeName } from "../model/names.js";
 import {
   type FlapRecord,
-  heartbeatInterval,
+  heartbeatIntervalMs,
   type MembershipEffect,
   type MembershipState,
   NEVER,
@@ -97,7 +97,7 @@ function droppedNodes(state: MembershipState, view: View): readonly NodeName[] {
 
 /** Tracks since when each flapping node has been in the candidate view with regular heartbeats. */
 export function updateProbation(state: MembershipState, now: number): MembershipState {
-  const maxGapMs = MAX_GAP_HEARTBEATS * heartbeatInterval(state);
+  const maxGapMs = MAX_GAP_HEARTBEATS * heartbeatIntervalMs(state);
   let flaps: Record<NodeName, FlapRecord> | undefined;
   for (const node in state.flaps) {
     const previous = state.flaps[node];

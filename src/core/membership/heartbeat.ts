@@ -14,7 +14,7 @@ export interface Heartbeat {
   /** The peers from which the sender has received a heartbeat within the last token timeout. */
   readonly reachable: readonly Member[];
   /** The reachable peers whose heartbeats are late at the time of sending. Normally empty. */
-  readonly overdue: readonly Overdue[];
+  readonly overdue: readonly OverduePeer[];
   /** Known peers whose heartbeats no longer arrive. Lets a node detect a stale incarnation (own-incarnation.ts). */
   readonly unreachable: readonly Member[];
   /** The last view that the sender installed. */
@@ -74,7 +74,7 @@ export interface DownLinks {
   readonly links: readonly number[];
 }
 
-export interface Overdue {
+export interface OverduePeer {
   readonly node: NodeName;
   /** Whole milliseconds since the peer's last heartbeat. */
   readonly silentMs: number;

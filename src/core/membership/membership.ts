@@ -21,8 +21,9 @@ import type { Heartbeat } from "./heartbeat.js";
 import { checkIncarnation, handleIncarnationPersisted, isIncarnationStale } from "./own-incarnation.js";
 import {
   buildRoster,
+  chainStep,
   type Exclusions,
-  heartbeatInterval,
+  heartbeatIntervalMs,
   type MembershipEffect,
   type MembershipInput,
   type MembershipSettings,
@@ -30,12 +31,11 @@ import {
   type MembershipStep,
   NEVER,
   otherNodes,
-  overdueAfter,
+  overdueAfterMs,
   sameMember,
   scheduleReview,
   silenceMs,
   stopActing,
-  then,
   updateState,
 } from "./state.js";
 import { type Member, memberNames, type View } from "./view.js";
@@ -212,7 +212,7 @@ function handleHeartbeat(state: MembershipState, from: NodeName, heartbeat: Hear
   const { state: next, review: urgency } = recordHeartbeat(state, from, heartbeat, now);
   if (shouldCoalesceHeartbeat(next, now)) return review(updateState(next, { nextHeartbeatAt: now }), now);
   if (urgency === "none") return { state: next, effects: NO_EFFECTS };
-  const dueAt = urgency === "now" ? now : state.reviewedAt + scaledInterval(state, REVIEW_GAP_TOKENS_PER_NODE);
+  const dueAt = urgency === "now" ? now : state.reviewedAt + scaledIntervalMs(state, REVIEW_GAP_TOKENS_PER_NODE);
   return dueAt <= now ? review(next, now) : { state: scheduleReview(next, dueAt), effects: NO_EFFECTS };
 }
 
@@ -220,7 +220,7 @@ function handleHeartbeat(state: MembershipState, from: NodeName, heartbeat: Hear
 function shouldCoalesceHeartbeat(state: MembershipState, now: number): boolean {
   return (
     state.roster.nodes.length <= MAX_COALESCE_NODES &&
-    now >= state.nextHeartbeatAt - COALESCE_FRACTION * heartbeatInterval(state)
+    now >= state.nextHeartbeatAt - COALESCE_FRACTION * heartbeatIntervalMs(state)
   );
 }
 
@@ -261,7 +261,7 @@ function applyExclusions(state: MembershipState, exclusions: Exclusions, now: nu
     fields: {},
     text: "this node is making no progress and withdraws from the cluster",
   } as const;
-  return then(stopActing(updateState(next, { attempt: { kind: "none" } }), reason, now), (stopped) =>
+  return chainStep(stopActing(updateState(next, { attempt: { kind: "none" } }), reason, now), (stopped) =>
     review(stopped, now),
   );
 }
@@ -287,16 +287,16 @@ function handleStall(state: MembershipState, forMs: number, now: number): Member
   const ms = Math.round(forMs);
   const reason = { name: "membership.stalled", fields: { ms }, text: `stalled for ${ms} ms` } as const;
   const stopped = stopActing(updateState(adjusted, { attempt: { kind: "none" } }), reason, now);
-  return then(stopped, (next) => review(updateState(next, { graceUntil: now + state.settings.tokenMs }), now));
+  return chainStep(stopped, (next) => review(updateState(next, { graceUntil: now + state.settings.tokenMs }), now));
 }
 
 /** Re-evaluates the membership from the current state. All timeouts and proposals originate here. */
 function review(state: MembershipState, now: number): MembershipStep {
   const detected = detectFailures(updateState(state, { reviewedAt: now, reviewAt: Number.POSITIVE_INFINITY }), now);
-  const viewChecked = then(detected, (next) => leaveStaleView(next, now));
-  const attemptChecked = then(viewChecked, (next) => dropStaleAttempt(next, now));
-  const incarnationChecked = then(attemptChecked, (next) => checkIncarnation(next, now));
-  const proposalStep = then(incarnationChecked, (next) => considerProposing(next, now));
+  const viewChecked = chainStep(detected, (next) => leaveStaleView(next, now));
+  const attemptChecked = chainStep(viewChecked, (next) => dropStaleAttempt(next, now));
+  const incarnationChecked = chainStep(attemptChecked, (next) => checkIncarnation(next, now));
+  const proposalStep = chainStep(incarnationChecked, (next) => considerProposing(next, now));
   return sendHeartbeatIfDue(state, proposalStep, now);
 }
 
@@ -325,7 +325,7 @@ function considerProposing(initial: MembershipState, now: number): MembershipSte
   const state = countOutOfViewMembers(updateProbation(initial, now), outOfViewMembers(initial, now), now);
   if (state.coordinator !== state.settings.self) return waitForCoordinator(state, now);
   const { proposed, state: next } = selectMembers(state, now);
-  const dueAt = proposalDue(next, proposed, now);
+  const dueAt = proposalDueAt(next, proposed, now);
   if (dueAt === undefined) return { state: next, effects: [] };
   if (dueAt > now) return { state: scheduleReview(next, dueAt), effects: [] };
   return prepareProposal(next, proposed, now);
@@ -353,7 +353,7 @@ function selectMembers(
   const members = memberNames(state.view);
   const unconnected = state.view ? state.exclusions.unconnected : [];
   const isAvailable = (node: NodeName) =>
-    members.includes(node) || (silenceMs(state, node, now) < overdueAfter(state) && !unconnected.includes(node));
+    members.includes(node) || (silenceMs(state, node, now) < overdueAfterMs(state) && !unconnected.includes(node));
   const responsive = state.candidate.filter(
     ({ node }) => node === self || ((state.skippedUntil[node] ?? NEVER) <= now && isAvailable(node)),
   );
@@ -368,7 +368,7 @@ function selectMembers(
 }
 
 /** When to propose, or undefined if the view needs no change. Failures are handled at once; joins are batched. */
-function proposalDue(state: MembershipState, proposed: readonly Member[], now: number): number | undefined {
+function proposalDueAt(state: MembershipState, proposed: readonly Member[], now: number): number | undefined {
   const { tokenMs, nodeIds } = state.settings;
   const hasAllNodes = proposed.length === Object.keys(nodeIds).length;
   const notBefore = state.notBefore;
@@ -443,7 +443,7 @@ function sendHeartbeatIfDue(before: MembershipState, result: MembershipStep, now
   if (effects.some((effect) => effect.kind === "send-heartbeat"))
     return { state: markHeartbeatSent(state, now), effects };
   const nextHeartbeatAt = heartbeatChanged(before, state)
-    ? Math.min(state.nextHeartbeatAt, state.heartbeatSentAt + scaledInterval(state, HEARTBEAT_GAP_TOKENS_PER_NODE))
+    ? Math.min(state.nextHeartbeatAt, state.heartbeatSentAt + scaledIntervalMs(state, HEARTBEAT_GAP_TOKENS_PER_NODE))
     : state.nextHeartbeatAt;
   if (now >= nextHeartbeatAt) {
     const heartbeat: MembershipEffect = { kind: "send-heartbeat", to: otherNodes(state) };
@@ -453,7 +453,7 @@ function sendHeartbeatIfDue(before: MembershipState, result: MembershipStep, now
     return { state: updateState(state, { nextHeartbeatAt }), effects };
   const heartbeat: MembershipEffect = { kind: "send-heartbeat", to: state.urgent };
   return {
-    state: updateState(state, { nextHeartbeatAt, nextUrgentHeartbeatAt: now + urgentInterval(state) }),
+    state: updateState(state, { nextHeartbeatAt, nextUrgentHeartbeatAt: now + urgentIntervalMs(state) }),
     effects: [heartbeat, ...effects],
   };
 }
@@ -470,16 +470,16 @@ function heartbeatChanged(before: MembershipState, state: MembershipState): bool
 function markHeartbeatSent(state: MembershipState, now: number): MembershipState {
   return updateState(state, {
     heartbeatSentAt: now,
-    nextHeartbeatAt: now + heartbeatInterval(state),
-    nextUrgentHeartbeatAt: now + urgentInterval(state),
+    nextHeartbeatAt: now + heartbeatIntervalMs(state),
+    nextUrgentHeartbeatAt: now + urgentIntervalMs(state),
   });
 }
 
-function urgentInterval(state: MembershipState): number {
+function urgentIntervalMs(state: MembershipState): number {
   return state.settings.tokenMs / URGENT_HEARTBEATS_PER_TOKEN;
 }
 
 /** An interval in milliseconds that grows with the cluster size, up to the urgent heartbeat interval. */
-function scaledInterval(state: MembershipState, tokensPerNode: number): number {
+function scaledIntervalMs(state: MembershipState, tokensPerNode: number): number {
   return Math.min(1 / URGENT_HEARTBEATS_PER_TOKEN, tokensPerNode * state.roster.nodes.length) * state.settings.tokenMs;
 }

@@ -13,22 +13,22 @@ export function emptySet(size: number): number[] {
 
 export function setFromRanks(ranks: Iterable<number>, size: number): number[] {
   const set = emptySet(size);
-  for (const rank of ranks) include(set, rank);
+  for (const rank of ranks) addRank(set, rank);
   return set;
 }
 
-export function include(set: number[], rank: number): void {
+export function addRank(set: number[], rank: number): void {
   const word = Math.floor(rank / WORD_BITS);
   set[word] = (set[word] ?? 0) | (1 << (rank % WORD_BITS));
 }
 
-export function has(set: NodeSet, rank: number): boolean {
+export function hasRank(set: NodeSet, rank: number): boolean {
   return (((set[Math.floor(rank / WORD_BITS)] ?? 0) >>> (rank % WORD_BITS)) & 1) === 1;
 }
 
 /** Returns the set with `rank` added or removed. */
 export function withRank(set: NodeSet, rank: number, present: boolean): NodeSet {
-  if (has(set, rank) === present) return set;
+  if (hasRank(set, rank) === present) return set;
   const word = Math.floor(rank / WORD_BITS);
   return set.map((bits, index) => (index === word ? bits ^ (1 << (rank % WORD_BITS)) : bits));
 }

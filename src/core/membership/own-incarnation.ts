@@ -10,7 +10,7 @@
  * Only `unreachable` lists trigger a restart. A higher incarnation in a `reachable` list means that a second daemon is
  * running under this node's name. The two would outbid each other forever, so this one logs an error and stays out.
  */
-import { has } from "./node-set.js";
+import { hasRank } from "./node-set.js";
 import { type MembershipState, type MembershipStep, scheduleReview, trace, updateState } from "./state.js";
 import type { Member } from "./view.js";
 
@@ -79,7 +79,7 @@ function findHigherIncarnation(
   let higherIncarnation: number | undefined;
   for (const { node } of state.reachable) {
     const peer = state.peers[node];
-    if (!peer || has(peer.reachableRanks, rank)) continue;
+    if (!peer || hasRank(peer.reachableRanks, rank)) continue;
     const reported = list(peer).find((member) => member.node === self)?.incarnation;
     if (reported !== undefined && reported > (higherIncarnation ?? incarnation)) higherIncarnation = reported;
   }

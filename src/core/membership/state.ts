@@ -9,7 +9,7 @@ import { compareNames, type NodeName, sortedKeys } from "../model/names.js";
 import type { Step } from "../model/step.js";
 import { type TraceEvent, type TraceFields, type TraceLevel, type TraceName } from "../model/trace.js";
 import type { ViewId } from "../model/view-id.js";
-import type { Heartbeat, Overdue } from "./heartbeat.js";
+import type { Heartbeat, OverduePeer } from "./heartbeat.js";
 import type { MembershipMessage } from "./messages.js";
 import type { NodeSet } from "./node-set.js";
 import type { Member, View } from "./view.js";
@@ -35,7 +35,7 @@ export interface Peer {
   readonly reachable: readonly Member[];
   /** `reachable` as a bit set, limited to the incarnations that this node knows. */
   readonly reachableRanks: NodeSet;
-  readonly overdue: readonly Overdue[];
+  readonly overdue: readonly OverduePeer[];
   readonly unreachable: readonly Member[];
   readonly view?: ViewId;
   readonly acting: boolean;
@@ -245,12 +245,12 @@ export const NEVER = Number.NEGATIVE_INFINITY;
 export const HEARTBEATS_PER_TOKEN = 5;
 
 /** Milliseconds between two heartbeats. */
-export function heartbeatInterval(state: MembershipState): number {
+export function heartbeatIntervalMs(state: MembershipState): number {
   return state.settings.tokenMs / HEARTBEATS_PER_TOKEN;
 }
 
 /** Milliseconds of silence after which a peer is overdue: two heartbeat intervals. */
-export function overdueAfter(state: MembershipState): number {
+export function overdueAfterMs(state: MembershipState): number {
   return (2 / HEARTBEATS_PER_TOKEN) * state.settings.tokenMs;
 }
 
@@ -300,7 +300,10 @@ export function trace(level: TraceLevel, name: TraceName, fields: TraceFields, t
 }
 
 /** Runs `nextStep` on the state of `result` and concatenates the effects. */
-export function then(result: MembershipStep, nextStep: (state: MembershipState) => MembershipStep): MembershipStep {
+export function chainStep(
+  result: MembershipStep,
+  nextStep: (state: MembershipState) => MembershipStep,
+): MembershipStep {
   const next = nextStep(result.state);
   if (result.effects.length === 0) return next;
   return { state: next.state, effects: [...result.effects, ...next.effects] };

@@ -15,19 +15,19 @@ import { reachableWithin } from "./failure-detector.js";
 import { countFailedJoins, countFlaps, traceFlapping } from "./flap-damping.js";
 import type { MembershipMessage } from "./messages.js";
 import {
+  chainStep,
   formatMembers,
   HEARTBEATS_PER_TOKEN,
-  heartbeatInterval,
+  heartbeatIntervalMs,
   isExcluded,
   type MembershipSettings,
   type MembershipState,
   type MembershipStep,
   otherNodes,
-  overdueAfter,
+  overdueAfterMs,
   sameMember,
   scheduleReview,
   stopActing,
-  then,
   trace,
   updateState,
   type ViewChangeAttempt,
@@ -55,7 +55,7 @@ export function prepareProposal(state: MembershipState, members: readonly Member
   const view: View = { id: { epoch, node: state.settings.self, incarnation: state.settings.incarnation }, members };
   const text = `proposing view ${formatViewId(view.id)}: ${formatMembers(members)}`;
   const stopped = stopActing(state, { name: "membership.proposed", fields: viewFields(view), text }, now);
-  return then(stopped, (next) => ({
+  return chainStep(stopped, (next) => ({
     state: updateState(next, { promised: epoch, highestEpoch: epoch, attempt: { kind: "preparing", view } }),
     effects: [{ kind: "persist-epoch", epoch }],
   }));
@@ -77,7 +77,7 @@ function propose(state: MembershipState, view: View, now: number): MembershipSte
         ? []
         : [{ kind: "send", to: others, message: { kind: "propose", view: view.id, members: view.members } }],
   };
-  return then(sent, (next) => installIfAgreed(next, now));
+  return chainStep(sent, (next) => installIfAgreed(next, now));
 }
 
 /** On the coordinator: counts a promise, and installs the view once every member has promised. */
@@ -137,7 +137,7 @@ export function handleRejection(
   };
   // Without any view, this node could not stop its resources while it keeps retrying.
   return next.failures >= MAX_REJECTIONS
-    ? then(traceStep, (updated) => prepareProposal(updated, [selfMember(updated)], now))
+    ? chainStep(traceStep, (updated) => prepareProposal(updated, [selfMember(updated)], now))
     : traceStep;
 }
 
@@ -165,7 +165,7 @@ export function handleProposal(state: MembershipState, from: NodeName, view: Vie
   }
   const text = `accepting proposed view ${formatViewId(view.id)}: ${formatMembers(view.members)}`;
   const stopped = stopActing(next, { name: "membership.promised", fields: viewFields(view), text }, now);
-  return then(stopped, (inactive) => ({
+  return chainStep(stopped, (inactive) => ({
     state: updateState(inactive, {
       promised: view.id.epoch,
       attempt: { kind: "promising", view, ...attemptDeadlines(state, now) },
@@ -184,7 +184,7 @@ function includesSelf(view: View, { self, incarnation }: MembershipSettings): bo
  */
 function wouldAbandonPeers(state: MembershipState, view: View, now: number): boolean {
   if (!state.acting || !state.view || view.members.length > state.view.members.length) return false;
-  const recentlyReachable = reachableWithin(state, now, overdueAfter(state));
+  const recentlyReachable = reachableWithin(state, now, overdueAfterMs(state));
   const connected =
     intactView(state, recentlyReachable, view) ??
     findCandidateView(state, recentlyReachable, { indirect: [], proposal: view });
@@ -275,7 +275,7 @@ function install(state: MembershipState, view: View, allSeen: boolean, now: numb
     reviewAt: now,
   });
   return {
-    state: updateState(installed, { heartbeatSentAt: now, nextHeartbeatAt: now + heartbeatInterval(installed) }),
+    state: updateState(installed, { heartbeatSentAt: now, nextHeartbeatAt: now + heartbeatIntervalMs(installed) }),
     effects: [
       trace("info", "membership.installed", { ...viewFields(view), lost: lost.map(({ node }) => node) }, text),
       ...traceFlapping(state, flaps, view),
@@ -304,7 +304,7 @@ function extendDeadline(
   attempt: Extract<ViewChangeAttempt, { deadline: number }>,
   now: number,
 ): MembershipStep {
-  const deadline = Math.min(attempt.maxDeadline, now + heartbeatInterval(state));
+  const deadline = Math.min(attempt.maxDeadline, now + heartbeatIntervalMs(state));
   return { state: updateState(state, { attempt: { ...attempt, deadline } }), effects: [] };
 }
 

@@ -1,5 +1,5 @@
 /** Parses and formats durations: `20s`, `500ms`, `2min`, `1h`, ISO 8601 (`PT10S`), or a bare number of seconds. */
-import { DAY, fixedLength, parseIsoDuration } from "./iso8601.js";
+import { DAY, fixedLengthMs, parseIsoDuration } from "./iso8601.js";
 
 /** A duration or a point in time, in milliseconds. */
 export type Millis = number;
@@ -33,7 +33,7 @@ export function parseDuration(text: string): Millis | undefined {
   const iso = parseIsoDuration(text.trim());
   const [, amount, unit = ""] = /^(\d+(?:\.\d+)?)\s*([a-z]*)$/.exec(text.trim().toLowerCase()) ?? [];
   const ms = iso
-    ? (365 * iso.years + 30 * iso.months) * DAY + fixedLength(iso)
+    ? (365 * iso.years + 30 * iso.months) * DAY + fixedLengthMs(iso)
     : Math.round(Number(amount) * Number(UNITS[unit]));
   return isValidDuration(ms) ? ms : undefined;
 }

@@ -114,11 +114,11 @@ export function parseIsoDuration(text: string): CalendarDuration | undefined {
 }
 
 /** The length in milliseconds of a duration without its years and months, whose lengths vary. */
-export function fixedLength({ weeks, days, hours, minutes, seconds }: CalendarDuration): number {
+export function fixedLengthMs({ weeks, days, hours, minutes, seconds }: CalendarDuration): number {
   return weeks * WEEK + days * DAY + hours * HOUR + minutes * MINUTE + seconds * SECOND;
 }
 
 /** Adds a duration to a time. Years and months follow the calendar, as in `addMonths`. */
 export function addDuration(time: number, duration: CalendarDuration): number {
-  return addMonths(time, 12 * duration.years + duration.months) + fixedLength(duration);
+  return addMonths(time, 12 * duration.years + duration.months) + fixedLengthMs(duration);
 }

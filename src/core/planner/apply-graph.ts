@@ -2,11 +2,11 @@
  * Simulates a transition: executes its graph against a scheduler input and returns the input of the next scheduler run.
  * `crm_simulate`, the DC's check of move requests and the scheduler's tests all use this.
  */
-import { leavesRecord, migrationEndpoints } from "../cib/operation-result.js";
+import { isRecordedInStatus, migrationEndpoints } from "../cib/operation-result.js";
 import type { ExitCode } from "../model/ocf.js";
 import type { Action, FenceAction, ResourceAction, TransitionGraph } from "../scheduler/graph.js";
 import type { ScheduleInput } from "../scheduler/input.js";
-import { Progress } from "../transition/progress.js";
+import { GraphProgress } from "../transition/progress.js";
 import { unfencedAttributes } from "../transition/unfencing.js";
 import { StatusEditor } from "./status-editor.js";
 
@@ -29,7 +29,7 @@ export interface AppliedGraph {
 /** As in the DC, an unexpected result aborts the transition, and only urgent actions still run after that. */
 export function applyGraph(input: ScheduleInput, graph: TransitionGraph, options: ApplyOptions = {}): AppliedGraph {
   const status = new StatusEditor(input);
-  const progress = Progress.of(graph.actions);
+  const progress = GraphProgress.of(graph.actions);
   const queue = progress.ready();
   const executed: Action[] = [];
   let abortedBy: AppliedGraph["abortedBy"];
@@ -39,7 +39,7 @@ export function applyGraph(input: ScheduleInput, graph: TransitionGraph, options
     if (abortedBy && !action.urgent && action.kind !== "pseudo") continue;
     const rc = options.execute?.(action);
     const unexpected =
-      action.kind === "resource" && leavesRecord(action) && rc !== undefined && rc !== action.expectedRc;
+      action.kind === "resource" && isRecordedInStatus(action) && rc !== undefined && rc !== action.expectedRc;
     if (unexpected) abortedBy ??= { action, rc };
     if (action.kind === "resource") recordOperation(status, action, rc ?? action.expectedRc);
     if (action.kind === "fence") recordFencing(status, action, input.now);
@@ -58,7 +58,7 @@ export function applyGraph(input: ScheduleInput, graph: TransitionGraph, options
 function recordOperation(status: StatusEditor, action: ResourceAction, rc: ExitCode): void {
   const { node, resource, agent, operation, interval, expectedRc, digest, shutdownLock } = action;
   if (operation === "cancel") status.cancel(node, resource, interval);
-  else if (leavesRecord(action)) {
+  else if (isRecordedInStatus(action)) {
     const details = { ...migrationEndpoints(action), ...(digest === "" ? {} : { digest }) };
     status.record({ node, resource, agent, operation, interval, rc, expectedRc, ...details });
     // A lock lasts until the resource starts again (Pacemaker Explained, "Cluster Options", `shutdown-lock`).

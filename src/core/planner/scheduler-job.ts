@@ -17,13 +17,13 @@ import { type Schedule, schedule, verificationError } from "../scheduler/schedul
 import { type ClusterSnapshot, snapshotToInput } from "../scheduler/snapshot.js";
 import { applyGraph } from "./apply-graph.js";
 
-export type Move = Extract<OneShotRequest, { kind: "move" }>;
+export type OneShotMove = Extract<OneShotRequest, { kind: "move" }>;
 
 export type SchedulerJob =
   /** Compute the next transition. */
   | { readonly kind: "decide"; readonly input: ClusterSnapshot }
   /** Check that a move request would succeed and would not be undone by the next run. */
-  | { readonly kind: "check-move"; readonly input: ClusterSnapshot; readonly move: Move };
+  | { readonly kind: "check-move"; readonly input: ClusterSnapshot; readonly move: OneShotMove };
 
 export type SchedulerResult =
   /** The scheduler threw, timed out or ran out of memory. */
@@ -51,7 +51,7 @@ export function runSchedulerJob(job: SchedulerJob): SchedulerResult {
 }
 
 /** Refuses a move that is impossible, or that the next scheduler run would undo unless a constraint is added. */
-function checkMove(input: ScheduleInput, move: Move): Refusal | undefined {
+function checkMove(input: ScheduleInput, move: OneShotMove): Refusal | undefined {
   const id = move.resource;
   const run = runScheduler({ ...input, oneShotRequests: [...input.oneShotRequests, move] });
   const movedInput = { ...applyGraph(run.input, run.graph).input, oneShotRequests: input.oneShotRequests };

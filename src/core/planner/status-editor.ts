@@ -20,7 +20,7 @@ import { resourceFailureAttributes } from "../transition/clear-history.js";
 import { countFailure } from "../transition/fail-counts.js";
 
 /** A completed operation of a resource agent. */
-export interface OperationResult extends Pick<OperationHistory, "digest" | "migrateSource" | "migrateTarget"> {
+export interface SimulatedOperation extends Pick<OperationHistory, "digest" | "migrateSource" | "migrateTarget"> {
   readonly node: NodeName;
   readonly resource: ResourceId;
   readonly agent: AgentName;
@@ -31,13 +31,13 @@ export interface OperationResult extends Pick<OperationHistory, "digest" | "migr
 }
 
 /** `down` is a node that stopped cleanly or was fenced; `lost` is one that disappeared. */
-const MEMBERSHIP = {
+const MEMBERSHIP_FIELDS = {
   up: { inCluster: true, peerOnline: true, join: "member", expected: "member" },
   down: { inCluster: false, peerOnline: false, join: "down", expected: "down" },
   lost: { inCluster: false, peerOnline: false, join: "down", expected: "member" },
 } as const;
 
-export type Membership = keyof typeof MEMBERSHIP;
+export type SimulatedMembership = keyof typeof MEMBERSHIP_FIELDS;
 
 interface EditedNode {
   state: Omit<NodeStateInput, "histories">;
@@ -65,9 +65,9 @@ export class StatusEditor {
   }
 
   /** A node that goes down loses its history and its transient attributes, but keeps its shutdown locks. */
-  setMembership(name: NodeName, membership: Membership): void {
+  setMembership(name: NodeName, membership: SimulatedMembership): void {
     const node = this.node(name);
-    node.state = { ...node.state, ...MEMBERSHIP[membership], awaited: false };
+    node.state = { ...node.state, ...MEMBERSHIP_FIELDS[membership], awaited: false };
     if (membership !== "down") return;
     node.state = { ...node.state, attributes: {} };
     for (const [resource, history] of node.histories) {
@@ -91,7 +91,7 @@ export class StatusEditor {
   }
 
   /** Adds the result to the history. A failure is also counted, and kept as the resource's last failure. */
-  record({ node: name, resource, agent, ...result }: OperationResult): void {
+  record({ node: name, resource, agent, ...result }: SimulatedOperation): void {
     const { configuration, now } = this.input;
     const { histories, state } = this.node(name);
     const key = operationKey(resource, result.operation, result.interval);

@@ -250,7 +250,7 @@ export interface WitnessStatus {
 }
 
 /** Identifies a request by the node that received it and its id on that node. */
-export interface Client {
+export interface RequestOrigin {
   readonly node: NodeName;
   readonly id: number;
 }

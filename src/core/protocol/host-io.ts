@@ -13,7 +13,7 @@ import type { ClusterKey, Keyring } from "../cib/credentials.js";
 import type { Feature } from "../cib/feature-level.js";
 import type { MembershipConfig, WitnessOptions } from "../cib/membership-config.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
-import type { Trace } from "../cib/options/tracing.js";
+import type { TraceSettings } from "../cib/options/tracing.js";
 import type { Revision } from "../cib/revision.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../fencing/agent-call.js";
 import type { JournalEntry } from "../journal/entry.js";
@@ -169,7 +169,7 @@ export interface DiskState {
 
 export interface OperationRun extends OperationSpec {
   /** Present if the agent's execution is to be traced. */
-  readonly trace?: Trace;
+  readonly trace?: TraceSettings;
 }
 
 export interface OperationResult {

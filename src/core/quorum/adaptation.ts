@@ -18,7 +18,7 @@ import { type NodeName, sortedNames } from "../model/names.js";
 import { type Cause, cause, joinCauses } from "../model/trace.js";
 import { tieBreakerOf, votersOf } from "./quorum.js";
 
-export interface Adaptation {
+export interface MembershipAdaptation {
   readonly config: MembershipConfig;
   /** The reason to record in the configuration history. */
   readonly cause: Cause;
@@ -28,7 +28,7 @@ export function adaptMembership(
   config: MembershipConfig,
   members: readonly NodeName[],
   windowElapsed: boolean,
-): Adaptation | undefined {
+): MembershipAdaptation | undefined {
   const voters = nextVoters(config, members, windowElapsed);
   const tieBreaker = nextTieBreaker(config, members);
   const next = withStanding(config, voters, tieBreaker);

@@ -24,7 +24,7 @@ interface GraphIndex {
   readonly dependents: readonly (readonly number[])[];
 }
 
-export class Progress {
+export class GraphProgress {
   private running = 0;
 
   private constructor(
@@ -34,7 +34,7 @@ export class Progress {
     private readonly missing: Int32Array,
   ) {}
 
-  static of(vertices: readonly GraphVertex[]): Progress {
+  static of(vertices: readonly GraphVertex[]): GraphProgress {
     const positions = new Map(vertices.map((vertex, position) => [vertex.id, position]));
     const dependents: number[][] = vertices.map(() => []);
     const missing = new Int32Array(vertices.length);
@@ -44,11 +44,11 @@ export class Progress {
         missing[position] = (missing[position] ?? 0) + 1;
       }
     });
-    return new Progress({ positions, dependents }, new Uint8Array(vertices.length), missing);
+    return new GraphProgress({ positions, dependents }, new Uint8Array(vertices.length), missing);
   }
 
-  copy(): Progress {
-    const copy = new Progress(this.index, this.states.slice(), this.missing.slice());
+  copy(): GraphProgress {
+    const copy = new GraphProgress(this.index, this.states.slice(), this.missing.slice());
     copy.running = this.running;
     return copy;
   }

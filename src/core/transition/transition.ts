@@ -8,14 +8,14 @@
  * results.
  */
 import { type Action, describeAction, type ResourceAction, type TransitionGraph } from "../scheduler/graph.js";
-import { Progress } from "./progress.js";
+import { GraphProgress } from "./progress.js";
 
 export interface Transition {
   /** Increases with each transition of a DC. */
   readonly id: number;
   readonly graph: TransitionGraph;
   /** Treat as immutable: copy it before changing it. */
-  readonly progress: Progress;
+  readonly progress: GraphProgress;
   /** The graph has actions that still run after an abort (clone notifications). */
   readonly hasUrgent: boolean;
   /** The reason for the abort, if the transition was aborted. */
@@ -23,7 +23,12 @@ export interface Transition {
 }
 
 export function beginTransition(id: number, graph: TransitionGraph): Transition {
-  return { id, graph, progress: Progress.of(graph.actions), hasUrgent: graph.actions.some(({ urgent }) => urgent) };
+  return {
+    id,
+    graph,
+    progress: GraphProgress.of(graph.actions),
+    hasUrgent: graph.actions.some(({ urgent }) => urgent),
+  };
 }
 
 /** Actions that may start, in the order of the graph. Delayed actions do not count towards its limits. */

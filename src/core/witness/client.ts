@@ -94,10 +94,10 @@ export function holdsVotes(
   now: Millis,
 ): boolean {
   const isValid = lease !== undefined && sameViewId(lease.view, view?.id) && now < lease.until;
-  return isValid && (change === undefined || sameChange(lease.change, change));
+  return isValid && (change === undefined || sameOptionalVersion(lease.change, change));
 }
 
-function sameChange(a: RevisionVersion | undefined, b: RevisionVersion | undefined): boolean {
+function sameOptionalVersion(a: RevisionVersion | undefined, b: RevisionVersion | undefined): boolean {
   return a === b || (a !== undefined && b !== undefined && compareVersions(a, b) === 0);
 }
 
@@ -183,11 +183,11 @@ function requestSubject(view: View, change: RevisionVersion | undefined): { view
 }
 
 function hasSubject(request: RequestSubject | undefined, view: View, change: RevisionVersion | undefined): boolean {
-  return sameViewId(request?.view, view.id) && sameChange(request?.change, change);
+  return sameViewId(request?.view, view.id) && sameOptionalVersion(request?.change, change);
 }
 
 function sameSubject(a: RequestSubject | undefined, b: RequestSubject | undefined): boolean {
-  return sameViewId(a?.view, b?.view) && sameChange(a?.change, b?.change);
+  return sameViewId(a?.view, b?.view) && sameOptionalVersion(a?.change, b?.change);
 }
 
 function handleInput(

@@ -24,7 +24,7 @@ import { RestartParameters } from "../../agents/restart-parameters.js";
 import type { AgentName } from "../../core/cib/configuration.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
-import { monitorRun } from "../../core/fencing/device.js";
+import { buildMonitorSpec } from "../../core/fencing/device.js";
 import { assertNever, errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
@@ -306,7 +306,7 @@ function syntheticResult(rc: number, stderr = ""): AgentResult {
  * Busy devices often fail, so the action is retried within the timeout (`pcmk_monitor_retries`).
  */
 async function monitorDevice(spec: OperationSpec): Promise<AgentResult> {
-  const { run, tries } = monitorRun(spec);
+  const { run, tries } = buildMonitorSpec(spec);
   const startedAt = performance.now();
   let result = await invokeFenceAgent(run);
   for (let attempt = 1; attempt < tries && result.kind === "exited" && result.rc !== OcfRc.ok; attempt++) {

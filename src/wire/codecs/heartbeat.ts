@@ -1,7 +1,14 @@
 /** Codecs for heartbeats (proto/heartbeat.proto). */
 import * as enums from "#enums";
 import type { NodeFault } from "../../core/membership/faults.js";
-import type { DownLinks, Heartbeat, HeartbeatAcks, Overdue, PeerInfo, Stall } from "../../core/membership/heartbeat.js";
+import type {
+  DownLinks,
+  Heartbeat,
+  HeartbeatAcks,
+  OverduePeer,
+  PeerInfo,
+  Stall,
+} from "../../core/membership/heartbeat.js";
 import { count, enumeration, flag, list, name, number, optional, optionalItems, record, text } from "../codec.js";
 import { member, revisionVersion, viewId } from "./common.js";
 
@@ -16,7 +23,7 @@ export const heartbeat = record<Heartbeat>({
   incarnation: count,
   number: count,
   reachable: list(member),
-  overdue: list(record<Overdue>({ node: name, silentMs: count })),
+  overdue: list(record<OverduePeer>({ node: name, silentMs: count })),
   unreachable: list(member),
   view: optional(viewId),
   inView: flag,

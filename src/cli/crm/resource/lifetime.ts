@@ -3,7 +3,7 @@
  * `1h`.
  */
 import { parseDuration } from "../../../core/model/duration.js";
-import { fixedLength, parseIsoDuration } from "../../../core/model/iso8601.js";
+import { fixedLengthMs, parseIsoDuration } from "../../../core/model/iso8601.js";
 
 const DATE = /^\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d)?(Z|[+-]\d\d:?\d\d)?)?$/;
 
@@ -25,7 +25,7 @@ function isoDurationExpiry(word: string, now: number): number | undefined {
   if (!duration) return undefined;
   const end = new Date(now);
   end.setUTCFullYear(end.getUTCFullYear() + duration.years, end.getUTCMonth() + duration.months);
-  return end.getTime() + fixedLength(duration);
+  return end.getTime() + fixedLengthMs(duration);
 }
 
 /** A date without a time zone is in local time. */

@@ -2,7 +2,11 @@
 import { parseBoolean } from "../../../core/model/boolean.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { OcfRc } from "../../../core/model/ocf.js";
-import { type Membership, type OperationResult, StatusEditor } from "../../../core/planner/status-editor.js";
+import {
+  type SimulatedMembership,
+  type SimulatedOperation,
+  StatusEditor,
+} from "../../../core/planner/status-editor.js";
 import type { ScheduleInput, TicketState } from "../../../core/scheduler/input.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
 import type { OperationSettings } from "../../../core/scheduler/resolve/settings.js";
@@ -54,7 +58,10 @@ export function applyModifications(original: ScheduleInput, modifications: Parti
 }
 
 /** Turns an argument of `--op-inject` or `--op-fail` into a result. Throws CommandError if it names nothing. */
-export function resolveOutcome(input: ScheduleInput, { text, resource, ...outcome }: InjectedResult): OperationResult {
+export function resolveOutcome(
+  input: ScheduleInput,
+  { text, resource, ...outcome }: InjectedResult,
+): SimulatedOperation {
   checkNode(input, outcome.node);
   const primitive = resolve(input).resourcesById.get(resource.replace(/:\d+$/, ""));
   if (primitive?.kind !== "primitive") throw noSuchObject(`${text}: there is no primitive resource '${resource}'`);
@@ -88,7 +95,7 @@ function withNode(input: ScheduleInput, name: NodeName): ScheduleInput {
   return { ...input, nodes: [...input.nodes, { name, id: name }] };
 }
 
-function withMembership(input: ScheduleInput, node: NodeName, membership: Membership): ScheduleInput {
+function withMembership(input: ScheduleInput, node: NodeName, membership: SimulatedMembership): ScheduleInput {
   checkNode(input, node);
   const status = new StatusEditor(input);
   status.setMembership(node, membership);

@@ -24,7 +24,7 @@ export function sectionIds(configuration: Configuration): readonly string[] {
   return [...sets, ...(configuration.fencingTopology.length > 0 ? [TOPOLOGY_ID] : [])];
 }
 
-export interface Removal {
+export interface RemovalResult {
   readonly configuration: Configuration;
   /** Groups and clones that were removed because they became empty. */
   readonly emptied: readonly string[];
@@ -33,7 +33,7 @@ export interface Removal {
 }
 
 /** Removes the objects with these ids, and all references to them. Unknown ids are ignored. */
-export function removeObjects(configuration: Configuration, ids: readonly string[]): Removal {
+export function removeObjects(configuration: Configuration, ids: readonly string[]): RemovalResult {
   const removed = new Set(ids);
   const { templates, tags, alerts, aclRoles, aclTargets } = configuration;
   const emptied: string[] = [];

@@ -29,15 +29,21 @@ function mergeValue(base: unknown, ours: unknown, theirs: unknown, path: Path, c
   return ours;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
+type PlainObject = Readonly<Record<string, unknown>>;
 
-function isRecord(value: unknown): value is Fields {
+function isRecord(value: unknown): value is PlainObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-function mergeRecord(base: Fields, ours: Fields, theirs: Fields, path: Path, conflicts: Path[]): Fields {
+function mergeRecord(
+  base: PlainObject,
+  ours: PlainObject,
+  theirs: PlainObject,
+  path: Path,
+  conflicts: Path[],
+): PlainObject {
   const names = new Set([...Object.keys(theirs), ...Object.keys(ours)]);
-  const getOwn = (fields: Fields, name: string) => (Object.hasOwn(fields, name) ? fields[name] : undefined);
+  const getOwn = (fields: PlainObject, name: string) => (Object.hasOwn(fields, name) ? fields[name] : undefined);
   return Object.fromEntries(
     [...names].flatMap((name) => {
       const value = mergeValue(

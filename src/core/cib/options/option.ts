@@ -75,7 +75,7 @@ export function findOption(table: readonly OptionSpec[], name: string): OptionSp
 }
 
 /** The text that is set under any name of the option. */
-export function writtenValue(spec: OptionSpec, values: Values): string | undefined {
+export function configuredValue(spec: OptionSpec, values: Values): string | undefined {
   const name = optionNames(spec).find((each) => values[each] !== undefined);
   return name === undefined ? undefined : values[name];
 }
@@ -92,7 +92,7 @@ export function readOption<Spec extends OptionSpec, Name extends Spec["name"]>(
   const spec = findOption(table, name);
   invariant(spec, "the option must be in the registry", { name });
   const { value: kind, defaultValue } = spec;
-  const text = writtenValue(spec, values);
+  const text = configuredValue(spec, values);
   // Pacemaker CIBs, which crm_simulate reads without validation, spell keywords in any case.
   const value = text === undefined ? undefined : parseValue(kind, kind.kind === "enum" ? text.toLowerCase() : text);
   return (value ?? (defaultValue === "" ? undefined : parseValue(kind, defaultValue))) as OptionValue<Spec, Name>;

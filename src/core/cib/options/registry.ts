@@ -11,6 +11,7 @@ import { LIMITS } from "../validation/limits.js";
 import {
   BOOLEAN,
   COUNT,
+  configuredValue,
   DURATION,
   findOption,
   type OptionTraits,
@@ -22,7 +23,6 @@ import {
   TEXT,
   TIMEOUT,
   type ValueKind,
-  writtenValue,
 } from "./option.js";
 import { plainProperties } from "./plain-values.js";
 
@@ -491,7 +491,7 @@ export function propertyNames(): readonly string[] {
 /** The text of a cluster property under any of its names, or its default. Undefined for an unknown property. */
 export function effectiveProperty(properties: Values, name: string): string | undefined {
   const spec = findOption(CLUSTER_PROPERTIES, name);
-  return spec && (writtenValue(spec, properties) ?? spec.defaultValue);
+  return spec && (configuredValue(spec, properties) ?? spec.defaultValue);
 }
 
 export type PropertyName = (typeof CLUSTER_PROPERTIES)[number]["name"];

@@ -17,7 +17,7 @@ export const ALL_RUNS = "all";
 export const TRACEABLE_OPERATIONS: readonly string[] = [...OPERATION_NAMES, "probe"];
 
 /** The trace settings for one run. */
-export interface Trace {
+export interface TraceSettings {
   /** The default is the daemon's trace directory. */
   readonly directory?: string;
   /** Parameters to mask in the trace, in addition to passwords. */
@@ -31,11 +31,15 @@ interface TracedRun {
 
 interface TraceConfig {
   readonly selectors: readonly string[];
-  readonly trace: Trace;
+  readonly trace: TraceSettings;
 }
 
 /** The trace settings for a run, or undefined if it is not traced. `resource` has no instance number. */
-export function traceForRun(configuration: Configuration, resource: ResourceId, run: TracedRun): Trace | undefined {
+export function traceForRun(
+  configuration: Configuration,
+  resource: ResourceId,
+  run: TracedRun,
+): TraceSettings | undefined {
   const config = traceConfigs(configuration).get(resource);
   return config?.selectors.some((selector) => matchesRun(selector, run)) ? config.trace : undefined;
 }

@@ -4,7 +4,7 @@ import { findOption } from "../options/option.js";
 import { ALERT_META } from "../options/registry.js";
 import type { Path } from "../path.js";
 import { type Issues, quoteInput, reportUnknownName } from "./issue.js";
-import { checkFreeValues, checkId, checkOptionValue, checkText } from "./options.js";
+import { checkId, checkOptionValue, checkText, checkUserDefinedValues } from "./options.js";
 
 export function checkAlert(issues: Issues, alert: Alert): void {
   const path = ["alerts", alert.id];
@@ -32,7 +32,7 @@ function checkAlertOptions(
   path: Path,
   { attributes, meta }: { attributes: Values; meta: Values },
 ): void {
-  checkFreeValues(issues, [...path, "attributes"], attributes);
+  checkUserDefinedValues(issues, [...path, "attributes"], attributes);
   for (const [name, value] of Object.entries(meta)) {
     const itemPath = [...path, "meta", name];
     const spec = findOption(ALERT_META, name);

@@ -37,7 +37,7 @@ export function checkText(issues: Issues, path: Path, label: string, text: strin
 }
 
 /** Validates user-defined options, which may have any well-formed name and value. */
-export function checkFreeValues(issues: Issues, path: Path, values: Values): void {
+export function checkUserDefinedValues(issues: Issues, path: Path, values: Values): void {
   for (const [name, value] of Object.entries(values)) {
     checkName(issues, [...path, name], name);
     checkText(issues, [...path, name], name, value);

@@ -30,7 +30,7 @@ import { isSecretName, OBSCURED } from "../passwords.js";
 import type { Path } from "../path.js";
 import type { KnownNames } from "./constraints.js";
 import { type Issues, quoteInput, reportUnknownName } from "./issue.js";
-import { checkFreeValues, checkId, checkName, checkOption, checkOptions, checkText } from "./options.js";
+import { checkId, checkName, checkOption, checkOptions, checkText, checkUserDefinedValues } from "./options.js";
 import { checkValuesOrSets } from "./rules.js";
 
 const META_BY_KIND: Partial<Record<Resource["kind"], readonly OptionSpec[]>> = {
@@ -148,7 +148,7 @@ function checkParams(
   { params, paramSets }: Partial<Pick<Primitive, "params" | "paramSets">>,
 ) {
   checkValuesOrSets(issues, [...path, "params"], params, paramSets, (itemPath, values) => {
-    checkFreeValues(issues, itemPath, values);
+    checkUserDefinedValues(issues, itemPath, values);
     for (const [name, value] of Object.entries(values)) {
       if (isSecretName(name) && value === OBSCURED)
         issues.error([...itemPath, name], `${name} is obscured (${OBSCURED}): replace it with the real value`);
@@ -269,7 +269,7 @@ function checkOperation(issues: Issues, path: Path, operation: OperationConfig):
     issues.error([...path, "interval"], `only a monitor can have an interval, not ${name}`);
   checkOptions(issues, path, "operation", OPERATION_OPTIONS, options);
   checkValuesOrSets(issues, [...path, "params"], undefined, operation.paramSets, (itemPath, values) =>
-    checkFreeValues(issues, itemPath, values),
+    checkUserDefinedValues(issues, itemPath, values),
   );
   checkValuesOrSets(issues, [...path, "meta"], undefined, operation.metaSets, (itemPath, values) =>
     checkOptions(issues, itemPath, "operation", OPERATION_OPTIONS, values),

@@ -26,7 +26,7 @@ import { checkConstraint, checkTags, checkTopology, knownNames } from "./constra
 import { checkCycles } from "./cycles.js";
 import { type Issue, Issues, reportUnknownName } from "./issue.js";
 import { limitIssues } from "./limits.js";
-import { checkFreeValues, checkId, checkOption, checkOptions, checkOptionValue, checkText } from "./options.js";
+import { checkId, checkOption, checkOptions, checkOptionValue, checkText, checkUserDefinedValues } from "./options.js";
 import { resourcesWithPaths } from "./resource-paths.js";
 import { checkResource, checkTemplate, checkUtilization } from "./resources.js";
 import { checkValuesOrSets } from "./rules.js";
@@ -96,7 +96,7 @@ function checkProperties(issues: Issues, { properties, propertySets }: Configura
   checkValuesOrSets(issues, ["properties"], properties, propertySets, (path, values, set) => {
     if (set && isAgentPropertySet(set)) {
       checkId(issues, path, "property set", set.id);
-      checkFreeValues(issues, path, values);
+      checkUserDefinedValues(issues, path, values);
       return;
     }
     for (const [name, value] of Object.entries(values)) {
@@ -130,7 +130,7 @@ function checkNodes(issues: Issues, { nodes }: Configuration, names: readonly No
     if (node.type === "remote") issues.unsupported(path, `${name}: remote nodes are not supported yet`);
     else if (!names.includes(name)) reportUnknownName(issues, path, "key", "node", name, names);
     checkValuesOrSets(issues, [...path, "attributes"], node.attributes, node.attributeSets, (itemPath, values) => {
-      checkFreeValues(issues, itemPath, values);
+      checkUserDefinedValues(issues, itemPath, values);
       for (const [attribute, value] of Object.entries(values)) {
         const spec = findOption(NODE_ATTRIBUTES, attribute);
         if (spec) checkOptionValue(issues, [...itemPath, attribute], attribute, spec.value, value);

@@ -21,7 +21,7 @@ import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause, traceCause } from "../../model/trace.js";
-import type { Client } from "../../protocol/client-api.js";
+import type { RequestOrigin } from "../../protocol/client-api.js";
 import { evaluateQuorum } from "../../quorum/quorum.js";
 import { currentMembershipConfig, isQuorate } from "../context/queries.js";
 import { replyToClient } from "../context/reply.js";
@@ -133,7 +133,7 @@ function selectSecrets(context: StepContext, { configuration, secrets }: Revisio
  */
 export function commitRevision(
   context: StepContext,
-  client: Client | undefined,
+  client: RequestOrigin | undefined,
   revision: Revision,
   message: string,
   error: string,
@@ -162,7 +162,7 @@ export function commitIfWitnessStored(context: StepContext): boolean {
 /** Writes a revision that undoes `failed`. The client gets its reply only after that write. */
 export function rollBackRevision(
   context: StepContext,
-  client: Client | undefined,
+  client: RequestOrigin | undefined,
   failed: Revision,
   error: string,
 ): void {
@@ -198,7 +198,7 @@ export function rollBackRevision(
 /** Replies once every member has stored the rollback revision, or has failed to. `error` caused the rollback. */
 export function onRollbackWritten(
   context: StepContext,
-  client: Client | undefined,
+  client: RequestOrigin | undefined,
   revision: Revision,
   error: string,
 ): void {
@@ -228,7 +228,11 @@ function isRevertFinal(context: StepContext, { version, parent = version }: Revi
  * returns. A view that has not written a revision yet therefore writes an unchanged one, like the no-op entry of a new
  * Raft leader.
  */
-export function confirmCurrentRevision(context: StepContext, client: Client, message: string): Refusal | undefined {
+export function confirmCurrentRevision(
+  context: StepContext,
+  client: RequestOrigin,
+  message: string,
+): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `cannot confirm the current configuration: ${obstacle}` };
   const { version, configuration, layout: membershipConfig, layoutBefore } = context.dc.revision;

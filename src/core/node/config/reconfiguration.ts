@@ -43,7 +43,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause, traceCause } from "../../model/trace.js";
-import type { Client, QueuedRequest, Request } from "../../protocol/client-api.js";
+import type { QueuedRequest, Request, RequestOrigin } from "../../protocol/client-api.js";
 import { adaptMembership } from "../../quorum/adaptation.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../quorum/membership-edits.js";
 import { haveSameQuorums } from "../../quorum/quorum.js";
@@ -106,7 +106,7 @@ export function changeMembership(
   const { configuration } = context.dc.revision;
   const members = memberNames(context.dc.view);
   const target = adaptMembership(edited.config, members, false)?.config ?? edited.config;
-  const client: Client = { node: queued.from, id: queued.id };
+  const client: RequestOrigin = { node: queued.from, id: queued.id };
   if (deepEqual(oldConfig, target)) return confirmCurrentRevision(context, client, "no change needed");
   const obstacle =
     checkQuorumForChange(context, target, request.force) ??
@@ -208,7 +208,7 @@ function requireOthersDown(context: StepContext): Refusal | undefined {
 }
 
 /** Ends wait_for_all: the administrator confirms that the nodes not seen yet are down. */
-export function cancelWaitForAll(context: StepContext, client: Client): Refusal | undefined {
+export function cancelWaitForAll(context: StepContext, client: RequestOrigin): Refusal | undefined {
   const { membershipConfig, membership } = context.state;
   if (!membershipConfig.quorum.waitForAll) return { code: "already-exists", message: "wait_for_all is off" };
   if (membership.allSeen) return { code: "already-exists", message: "all nodes have already been seen" };
@@ -229,7 +229,7 @@ interface MembershipChange {
   readonly credentials?: Credentials | undefined;
   /** The reply for the client `to`. An automatic change has no client. */
   readonly message: string;
-  readonly to?: Client;
+  readonly to?: RequestOrigin;
   /** Skips the joint revision, because the administrator has confirmed that all other nodes are down. */
   readonly skipJoint: boolean;
 }
@@ -280,7 +280,7 @@ function withoutRemovedNodes(
 /** Continues after the joint revision was written by every member, or rolls it back if one reported an `error`. */
 export function onJointRevisionWritten(
   context: StepContext,
-  client: Client | undefined,
+  client: RequestOrigin | undefined,
   revision: Revision,
   message: string,
   error: string,
@@ -298,7 +298,7 @@ export function onJointRevisionWritten(
 /**
  * Proposes the final revision, with the author and comment of the joint one unless another revision came in between.
  */
-function proposeFinalRevision(context: StepContext, client: Client | undefined, message: string): void {
+function proposeFinalRevision(context: StepContext, client: RequestOrigin | undefined, message: string): void {
   const { author, comment, configuration, layout, layoutBefore } = context.dc.revision;
   const attribution = comment.startsWith(JOINT_COMMENT_PREFIX)
     ? { author, comment: comment.slice(JOINT_COMMENT_PREFIX.length) }
@@ -321,7 +321,7 @@ function proposeFinalRevision(context: StepContext, client: Client | undefined, 
  */
 function cancelRemoval(
   context: StepContext,
-  client: Client | undefined,
+  client: RequestOrigin | undefined,
   nodes: readonly NodeName[],
   target: MembershipConfig,
 ): void {
@@ -337,7 +337,7 @@ function cancelRemoval(
 /** Continues after the final revision of a joint change, or a change that needs only one revision, was written. */
 export function onFinalRevisionWritten(
   context: StepContext,
-  client: Client | undefined,
+  client: RequestOrigin | undefined,
   revision: Revision,
   message: string,
   error: string,

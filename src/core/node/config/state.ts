@@ -5,7 +5,7 @@ import { type MembershipConfig, nodeIdsByName } from "../../cib/membership-confi
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
 import type { NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
-import type { Client } from "../../protocol/client-api.js";
+import type { RequestOrigin } from "../../protocol/client-api.js";
 import type { NodeSettings, WitnessKeyUpdate } from "../../protocol/host-io.js";
 
 export interface ConfigSlice {
@@ -30,10 +30,10 @@ export interface ConfigDcSlice {
   readonly lastProposed: number;
   /** A revision that is on every disk but not acknowledged by the witness, whose votes the quorum depends on. */
   readonly awaitingWitnessAck:
-    | { readonly to: Client | undefined; readonly revision: Revision; readonly message: string }
+    | { readonly to: RequestOrigin | undefined; readonly revision: Revision; readonly message: string }
     | undefined;
   /** The reply to send for a membership change whose joint configuration is written and still lacks quorum. */
-  readonly pendingReconfiguration: { readonly to?: Client; readonly message: string } | undefined;
+  readonly pendingReconfiguration: { readonly to?: RequestOrigin; readonly message: string } | undefined;
   /** Monotonic time before which the DC proposes no membership or credential change on its own. */
   readonly proposalRetryAt: number;
 }

@@ -1,7 +1,7 @@
 /** Processes operation results on the DC: updates the status, fail counts, journal and current transition. */
 
 import { arrivedDuringStop, unconfirmedOnCompletion } from "../../cib/migrations.js";
-import { isFailedOperation, isProbe, leavesRecord } from "../../cib/operation-result.js";
+import { isFailedOperation, isProbe, isRecordedInStatus } from "../../cib/operation-result.js";
 import { type OperationRecord, operationKey } from "../../cib/status.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
@@ -24,7 +24,7 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
     setControllerState(context, { earlyResults: [...context.dc.earlyResults, { node, record }] });
     return;
   }
-  if (!leavesRecord(record)) {
+  if (!isRecordedInStatus(record)) {
     handleNotifyResult(context, node, record);
     return;
   }

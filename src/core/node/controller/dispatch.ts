@@ -4,7 +4,7 @@
  * Never: an action that could activate a resource is sent before every member has recorded it as pending.
  */
 
-import { leavesRecord, migrationEndpoints } from "../../cib/operation-result.js";
+import { isRecordedInStatus, migrationEndpoints } from "../../cib/operation-result.js";
 import { lastFailureKey, type OperationRecord, operationKey } from "../../cib/status.js";
 import { clearingChanges, type StatusChange } from "../../cib/status-changes.js";
 import { invariant } from "../../model/invariant.js";
@@ -100,7 +100,7 @@ function failIfLeaseDenied(context: StepContext, { id, operation, resource, node
 const ACTIVATING_OPERATIONS: ReadonlySet<string> = new Set(["start", "migrate_from"]);
 
 function isReadOnly(action: ResourceAction): boolean {
-  return action.operation === "monitor" || !leavesRecord(action);
+  return action.operation === "monitor" || !isRecordedInStatus(action);
 }
 
 /**

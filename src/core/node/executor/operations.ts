@@ -5,7 +5,7 @@
  * Never: an operation dispatched in another view is run; two runs of a recurring monitor overlap; its schedule drifts.
  */
 
-import { leavesRecord, migrationEndpoints } from "../../cib/operation-result.js";
+import { isRecordedInStatus, migrationEndpoints } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { traceForRun } from "../../cib/options/tracing.js";
 import { secretNames } from "../../cib/secret-values.js";
@@ -219,7 +219,7 @@ function sameResult(a: OperationRecord | undefined, b: OperationRecord): boolean
 }
 
 function reportResult(context: StepContext, key: string, record: OperationRecord, isFirstRun: boolean): void {
-  if (leavesRecord(record)) recordOwnResult(context, key, record);
+  if (isRecordedInStatus(record)) recordOwnResult(context, key, record);
   alertOnOperation(context, record, isFirstRun);
   const view = actingView(context.state.membership);
   if (view) context.send([view.id.node], { kind: "executed", view: view.id, record });

@@ -13,7 +13,7 @@
  */
 
 import { includesVersion } from "../../cib/revision.js";
-import { monitorRun } from "../../fencing/device.js";
+import { buildMonitorSpec } from "../../fencing/device.js";
 import {
   describeFault,
   type FaultReport,
@@ -23,7 +23,7 @@ import {
   type NodeFault,
 } from "../../membership/faults.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
-import { type Exclusions, HEARTBEATS_PER_TOKEN, NEVER, overdueAfter, silenceMs } from "../../membership/state.js";
+import { type Exclusions, HEARTBEATS_PER_TOKEN, NEVER, overdueAfterMs, silenceMs } from "../../membership/state.js";
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
@@ -113,7 +113,7 @@ function sampleConnection(
   const previous = progress.connections[from];
   const sameIncarnation = previous?.incarnation === incarnation ? previous : undefined;
   const hasNewData = receivedBytes > 0 && receivedBytes !== sameIncarnation?.receivedBytes;
-  const elapsedMs = Math.min(silenceMs(membership, from, context.now.mono), overdueAfter(membership));
+  const elapsedMs = Math.min(silenceMs(membership, from, context.now.mono), overdueAfterMs(membership));
   const idleMs =
     sameIncarnation && !hasNewData && receivesHeartbeatsOf(context.self, heartbeat)
       ? sameIncarnation.idleMs + elapsedMs
@@ -159,7 +159,7 @@ export function trackAgentRuns(context: StepContext, input: NodeInput): void {
       runs[effect.correlationId] = { queue: `fence ${effect.correlationId}`, timeoutMs: effect.run.timeoutMs };
     } else if (effect.kind === "run-operation") {
       const { operation } = effect;
-      const deviceMs = operation.agent.class === "stonith" ? monitorRun(operation).run.timeoutMs : 0;
+      const deviceMs = operation.agent.class === "stonith" ? buildMonitorSpec(operation).run.timeoutMs : 0;
       runs[effect.correlationId] = {
         queue: operation.resource,
         timeoutMs: Math.max(operation.timeoutMs, deviceMs) + queueMs,
@@ -213,7 +213,7 @@ function makeFaults(kind: NodeFault["kind"], subjects: readonly string[]): reado
 /** Adds the time since the last check to each pending task. Returns the faults of those that are overdue. */
 function advancePendingTasks(context: StepContext): Record<"warned" | "expired", readonly NodeFault[]> {
   const { state, now } = context;
-  const elapsedMs = Math.min(now.mono - state.progress.checkedAt, overdueAfter(state.membership));
+  const elapsedMs = Math.min(now.mono - state.progress.checkedAt, overdueAfterMs(state.membership));
   const waitedMs: Record<string, Millis> = {};
   const warned: NodeFault[] = [];
   const expired: NodeFault[] = [];

@@ -6,7 +6,7 @@ import type { ClusterStatus, OperationRecord } from "../../cib/status.js";
 import type { FenceAgentSpec } from "../../fencing/agent-call.js";
 import type { NodeName } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
-import type { Client } from "../../protocol/client-api.js";
+import type { RequestOrigin } from "../../protocol/client-api.js";
 import type { DiskState } from "../../protocol/host-io.js";
 import type { StorageHealth } from "../../protocol/peer-messages.js";
 
@@ -99,13 +99,33 @@ export type Continuation =
       readonly run: FenceAgentSpec;
     }
   | { readonly kind: "execute"; readonly calls: readonly { readonly action: number; readonly callId: number }[] }
-  | { readonly kind: "reply"; readonly to: Client; readonly message: string }
+  | { readonly kind: "reply"; readonly to: RequestOrigin; readonly message: string }
   /** In this and the next three variants, `to` is absent if the DC made the change automatically. */
-  | { readonly kind: "commit-revision"; readonly to?: Client; readonly revision: Revision; readonly message: string }
+  | {
+      readonly kind: "commit-revision";
+      readonly to?: RequestOrigin;
+      readonly revision: Revision;
+      readonly message: string;
+    }
   /** The joint and the final revision of a membership change. Single-revision automatic changes use the second too. */
-  | { readonly kind: "joint-written"; readonly to?: Client; readonly revision: Revision; readonly message: string }
-  | { readonly kind: "final-written"; readonly to?: Client; readonly revision: Revision; readonly message: string }
+  | {
+      readonly kind: "joint-written";
+      readonly to?: RequestOrigin;
+      readonly revision: Revision;
+      readonly message: string;
+    }
+  | {
+      readonly kind: "final-written";
+      readonly to?: RequestOrigin;
+      readonly revision: Revision;
+      readonly message: string;
+    }
   /** `error` is the reason for the rollback. */
-  | { readonly kind: "rollback-written"; readonly to?: Client; readonly revision: Revision; readonly error: string }
+  | {
+      readonly kind: "rollback-written";
+      readonly to?: RequestOrigin;
+      readonly revision: Revision;
+      readonly error: string;
+    }
   | { readonly kind: "watchdog-released"; readonly node: NodeName }
   | { readonly kind: "grant-shutdown"; readonly node: NodeName };

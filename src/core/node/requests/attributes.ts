@@ -3,7 +3,7 @@
 import type { NodeName } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause } from "../../model/trace.js";
-import type { Client, Request } from "../../protocol/client-api.js";
+import type { Request, RequestOrigin } from "../../protocol/client-api.js";
 import { replyToClient } from "../context/reply.js";
 import type { StepContext } from "../context/step-context.js";
 import { cancelDampening, dampenChange } from "../controller/attribute-dampening.js";
@@ -36,7 +36,7 @@ export function absorbAttributeUpdate(
 
 export function setAttributes(
   context: StepContext,
-  client: Client,
+  client: RequestOrigin,
   request: Extract<Request, { kind: "set-status-attributes" }>,
 ): Refusal | undefined {
   const { node, set, remove } = request;
@@ -51,7 +51,7 @@ export function setAttributes(
 }
 
 /** A node is the authority on its own attributes, so agents that repeat a value at every monitor cost no round trip. */
-export function confirmAttributes(context: StepContext, client: Client, node: NodeName): void {
+export function confirmAttributes(context: StepContext, client: RequestOrigin, node: NodeName): void {
   if (client.node === node) replyToClient(context, client, { kind: "done", message: "" });
   else changeStatus(context, [], { kind: "reply", to: client, message: "" });
 }

@@ -2,12 +2,12 @@
 
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
-import type { Client, QueuedRequest } from "../../protocol/client-api.js";
+import type { QueuedRequest, RequestOrigin } from "../../protocol/client-api.js";
 import { replyToClient } from "../context/reply.js";
 import type { StepContext } from "../context/step-context.js";
 import { journalCommand, journalRefusal } from "../journal/dc-events.js";
 
-export function refuse(context: StepContext, client: Client, refusal: Refusal | undefined): void {
+export function refuse(context: StepContext, client: RequestOrigin, refusal: Refusal | undefined): void {
   if (refusal) replyToClient(context, client, { kind: "refused", ...refusal });
 }
 
@@ -20,7 +20,7 @@ export function runJournaled(context: StepContext, queued: QueuedRequest, execut
   refuse(context, requestClient(queued), refusal);
 }
 
-export function requestClient({ from, id }: QueuedRequest): Client {
+export function requestClient({ from, id }: QueuedRequest): RequestOrigin {
   return { node: from, id };
 }
 

@@ -8,7 +8,7 @@
 import { formatVersion } from "../../cib/revision.js";
 import { assertNever } from "../../model/invariant.js";
 import type { Refusal } from "../../model/refusal.js";
-import { type Client, type QueuedRequest, REQUEST_CLASSES, type Request } from "../../protocol/client-api.js";
+import { type QueuedRequest, REQUEST_CLASSES, type Request, type RequestOrigin } from "../../protocol/client-api.js";
 import { confirmCurrentRevision } from "../config/commit.js";
 import { changeCredentials } from "../config/credentials.js";
 import { cancelWaitForAll, changeMembership } from "../config/reconfiguration.js";
@@ -50,7 +50,7 @@ function beginRequest(context: StepContext, queued: QueuedRequest): void {
   else runJournaled(context, queued, () => executeRequest(context, queued, request));
 }
 
-function confirmApplied(context: StepContext, client: Client, request: Request): Refusal | undefined {
+function confirmApplied(context: StepContext, client: RequestOrigin, request: Request): Refusal | undefined {
   const message = "the change was applied by an earlier attempt";
   if (writesConfiguration(request)) return confirmCurrentRevision(context, client, message);
   changeStatus(context, [], { kind: "reply", to: client, message });
@@ -59,7 +59,7 @@ function confirmApplied(context: StepContext, client: Client, request: Request):
 
 type ConfirmRequest = Extract<Request, { kind: "confirm-configuration" }>;
 
-function confirmRead(context: StepContext, client: Client, request: ConfirmRequest): Refusal | undefined {
+function confirmRead(context: StepContext, client: RequestOrigin, request: ConfirmRequest): Refusal | undefined {
   if (isValidRead(context, request)) return confirmCurrentRevision(context, client, "");
   const message = `this command read revision ${formatVersion(request.version)}, which is out of date: run it again`;
   return { code: "conflict", message };

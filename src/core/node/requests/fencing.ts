@@ -6,7 +6,7 @@ import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause } from "../../model/trace.js";
-import type { Client, QueuedRequest, Request } from "../../protocol/client-api.js";
+import type { QueuedRequest, Request, RequestOrigin } from "../../protocol/client-api.js";
 import { replyToClient } from "../context/reply.js";
 import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
@@ -48,7 +48,7 @@ function unfence(context: StepContext, queued: QueuedRequest, target: NodeName):
 /** Hides finished records but keeps them: recovery, or the check that a device works, may depend on them. */
 export function clearFencingHistory(
   context: StepContext,
-  client: Client,
+  client: RequestOrigin,
   node: NodeName | undefined,
 ): Refusal | undefined {
   if (node !== undefined && !isNode(context, node)) return nodeNotFound(node);
@@ -64,7 +64,7 @@ export function clearFencingHistory(
 /** Marks a node as fenced because an administrator confirms that it is down. */
 export function confirmFenced(
   context: StepContext,
-  client: Client,
+  client: RequestOrigin,
   node: NodeName,
   author: string,
 ): Refusal | undefined {

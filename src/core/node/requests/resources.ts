@@ -8,8 +8,8 @@ import { type NodeName, type ResourceId, sortedKeys } from "../../model/names.js
 import { OcfRc } from "../../model/ocf.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause, traceCause } from "../../model/trace.js";
-import type { Move } from "../../planner/scheduler-job.js";
-import type { Client, QueuedRequest, Request } from "../../protocol/client-api.js";
+import type { OneShotMove } from "../../planner/scheduler-job.js";
+import type { QueuedRequest, Request, RequestOrigin } from "../../protocol/client-api.js";
 import { checkedView } from "../../scheduler/checked-view.js";
 import { activeNodeNames, instanceViews } from "../../scheduler/current.js";
 import type { ResourceView } from "../../scheduler/view.js";
@@ -43,7 +43,10 @@ export function moveResource(context: StepContext, queued: QueuedRequest, reques
   });
 }
 
-function resolveMove(context: StepContext, request: MoveRequest): Move | ({ readonly kind: "refused" } & Refusal) {
+function resolveMove(
+  context: StepContext,
+  request: MoveRequest,
+): OneShotMove | ({ readonly kind: "refused" } & Refusal) {
   const { to, from } = request;
   const topLevel = findTopLevel(context, request.resource);
   if (!topLevel) return { kind: "refused", ...resourceNotFound(request.resource) };
@@ -74,11 +77,11 @@ export function handleMoveChecked(context: StepContext, correlationId: number, r
   });
 }
 
-function describeMove({ resource, to, from }: Move): string {
+function describeMove({ resource, to, from }: OneShotMove): string {
   return `${resource} moves ${to === undefined ? `away from ${from}` : `to ${to}`}`;
 }
 
-export function restartResource(context: StepContext, client: Client, id: ResourceId): Refusal | undefined {
+export function restartResource(context: StepContext, client: RequestOrigin, id: ResourceId): Refusal | undefined {
   const exists = allResources(context.dc.revision.configuration).some((resource) => resource.id === id);
   if (!exists) return resourceNotFound(id);
   const nodes = sortedKeys(context.state.status.nodes);
@@ -93,7 +96,7 @@ function lastCallId(status: NodeStatus | undefined): number {
 
 export function clearResourceHistory(
   context: StepContext,
-  client: Client,
+  client: RequestOrigin,
   request: Extract<Request, { kind: "cleanup" | "refresh" }>,
 ): Refusal | undefined {
   const { resource, node } = request;

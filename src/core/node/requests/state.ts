@@ -1,6 +1,6 @@
 /** State of the administrator requests that are in progress. */
 
-import type { Move } from "../../planner/scheduler-job.js";
+import type { OneShotMove } from "../../planner/scheduler-job.js";
 import type { QueuedRequest } from "../../protocol/client-api.js";
 
 export interface RequestsSlice {
@@ -12,7 +12,7 @@ export interface RequestsDcSlice {
   /** Requests that wait for the join or for a revision write to finish. */
   readonly queue: readonly QueuedRequest[];
   /** Move requests that the scheduler is checking, by correlation ID. */
-  readonly pendingMoves: Readonly<Record<number, { readonly queued: QueuedRequest; readonly move: Move }>>;
+  readonly pendingMoves: Readonly<Record<number, { readonly queued: QueuedRequest; readonly move: OneShotMove }>>;
 }
 
 export const INITIAL_REQUESTS_STATE: RequestsSlice = { forwardedRequests: [] };

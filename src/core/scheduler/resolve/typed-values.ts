@@ -3,7 +3,13 @@
  * legacy spellings that they contain.
  */
 import type { Values } from "../../cib/configuration.js";
-import { type OptionSpec, type OptionValue, optionNames, readOption, writtenValue } from "../../cib/options/option.js";
+import {
+  configuredValue,
+  type OptionSpec,
+  type OptionValue,
+  optionNames,
+  readOption,
+} from "../../cib/options/option.js";
 import { mapValues, memoize } from "../../model/records.js";
 import { clipScore, parseScore, type Score } from "../../model/score.js";
 import type { Utilization } from "./settings.js";
@@ -19,7 +25,7 @@ export function optionReader<Spec extends OptionSpec>(table: readonly Spec[]): (
     for (const name of Object.keys(values)) {
       const spec = specs.get(name);
       if (!spec) continue;
-      const text = modernSpelling(spec, writtenValue(spec, values) ?? "");
+      const text = modernSpelling(spec, configuredValue(spec, values) ?? "");
       options[spec.name] = readOption([spec], { [name]: text }, spec.name);
     }
     return options as TypedOptions<Spec>;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { partitionIntoCliques } from "../../../../src/core/membership/clique.js";
-import { has, setFromRanks } from "../../../../src/core/membership/node-set.js";
+import { hasRank, setFromRanks } from "../../../../src/core/membership/node-set.js";
 
 type Linked = (a: string, b: string) => boolean;
 
@@ -18,7 +18,7 @@ function partition(nodes: readonly string[], linked: Linked, preferred: readonly
     links,
     { kept, first },
   );
-  return [...found].map((clique) => nodes.filter((_, rank) => has(clique, rank)));
+  return [...found].map((clique) => nodes.filter((_, rank) => hasRank(clique, rank)));
 }
 
 /** `a-b` lists the broken pairs; every other pair is linked. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Progress } from "../../../../src/core/transition/progress.js";
+import { GraphProgress } from "../../../../src/core/transition/progress.js";
 
 const CHAIN = [
   { id: 3, after: [2] },
@@ -10,7 +10,7 @@ const CHAIN = [
 ];
 
 test("progress: ready actions are reported by position, in graph order", () => {
-  const progress = Progress.of(CHAIN);
+  const progress = GraphProgress.of(CHAIN);
   assert.deepEqual(progress.ready(), [1, 3]);
   progress.start(1);
   assert.deepEqual(progress.end(1, true), [2]);
@@ -18,7 +18,7 @@ test("progress: ready actions are reported by position, in graph order", () => {
 });
 
 test("progress: a failed action blocks only its dependents", () => {
-  const progress = Progress.of(CHAIN);
+  const progress = GraphProgress.of(CHAIN);
   progress.start(1);
   assert.deepEqual(progress.end(1, false), []);
   assert.deepEqual(progress.ready(), [3]);
@@ -26,7 +26,7 @@ test("progress: a failed action blocks only its dependents", () => {
 });
 
 test("progress: a copy is independent of the original", () => {
-  const progress = Progress.of(CHAIN);
+  const progress = GraphProgress.of(CHAIN);
   const copy = progress.copy();
   copy.start(1);
   assert.equal(progress.stateOf(1), "waiting");
@@ -34,5 +34,5 @@ test("progress: a copy is independent of the original", () => {
 });
 
 test("progress: an action whose prerequisite is not in the graph never starts", () => {
-  assert.deepEqual(Progress.of([{ id: 1, after: [9] }]).ready(), []);
+  assert.deepEqual(GraphProgress.of([{ id: 1, after: [9] }]).ready(), []);
 });
