@@ -52,7 +52,7 @@ test("an agent stores values in its own property set", async () => {
 });
 
 test("queries print scores, attributes and node information", async () => {
-  const cases: readonly (readonly [line: string, answer: string])[] = [
+  const cases: readonly (readonly [line: string, expected: string])[] = [
     ["crm_attribute -p db -G -N lb2", "scope=status  name=master-db value=10\nexit 0"],
     ["crm_attribute -p db -G -N lb2 -q", "10\nexit 0"],
     ["crm_attribute -p db -GQ -U lb2", "10\nexit 0"],

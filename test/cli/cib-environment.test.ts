@@ -33,7 +33,7 @@ for (const [variable, line] of [
   });
 }
 
-test("crm_mon answers an agent that pipes the live CIB into it", async () => {
+test("crm_mon ignores CIB_file when an agent uses it to pipe in the live CIB", async () => {
   const { stdout } = await run("crm_mon -1", { CIB_file: "/dev/fd/63", OCF_RESOURCE_INSTANCE: "redis" });
   assert.match(stdout, /Current DC/);
 });

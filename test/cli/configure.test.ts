@@ -48,7 +48,7 @@ $ crm configure node lb1 attributes rack=r2
 `);
 });
 
-test("alerts", async () => {
+test("an alert can be defined, and its path must be absolute", async () => {
   await expectTranscript(`
 $ crm configure alert log /srv/alert.sh select nodes attributes { standby } to /var/log/cluster-alerts.log
 > crm configure alert log /srv/alert.sh select nodes attributes { standby } to /var/log/cluster-alerts.log

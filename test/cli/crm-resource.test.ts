@@ -127,7 +127,7 @@ $ crm_resource -Q -d prot -r vip
   );
 });
 
-test("moves, bans, cleanups", async () => {
+test("resources can be moved, banned, cleared and cleaned up", async () => {
   await checkTranscript(
     { daemon },
     `

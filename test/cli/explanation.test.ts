@@ -48,7 +48,7 @@ before(async () => {
 
 after(() => daemon.close());
 
-const TRANSCRIPTS: readonly (readonly [command: string, answer: string])[] = [
+const TRANSCRIPTS: readonly (readonly [command: string, expected: string])[] = [
   [
     "crm why fence-lb1",
     `

@@ -10,7 +10,7 @@ import { clusterState } from "../unit/status/cluster-states.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
 
-/** 09:20:30 */
+/** The time of the failover. Entry times are offsets from it. */
 const START = Date.UTC(2020, 10, 21, 9, 20, 30);
 
 function id(view: string, number: number): EntryId {

@@ -17,7 +17,7 @@ function expectTranscript(transcript: string, input: string): Promise<void> {
   return checkTranscript({ daemon, formatRequest: ({ kind }) => kind }, transcript, input);
 }
 
-test("keepalived.conf", async () => {
+test("keepalived.conf is converted to resources and constraints", async () => {
   const text = `vrrp_instance VI_1 {
   interface eth0
   virtual_ipaddress {
@@ -64,7 +64,7 @@ exit 78
   );
 });
 
-test("corosync.conf", async () => {
+test("corosync.conf is converted to cluster settings", async () => {
   const node = (id: number) => `  node {
     name: lb${id}
     nodeid: ${id}

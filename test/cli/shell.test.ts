@@ -115,7 +115,7 @@ test("a destructive command asks for confirmation and can be declined", async ()
   }
 });
 
-test("the interactive shell prompts, completes, asks about pending changes and saves its history", async () => {
+test("the interactive shell shows prompts, completes words, asks about pending changes and saves its history", async () => {
   const shell = new PseudoTerminal(`${process.execPath} ${launcher}`, {
     QUORATE_SOCKET: daemon.socket,
     XDG_STATE_HOME: home,

@@ -10,7 +10,7 @@ const NO_CHANGE = "property batch-limit=";
 const CHANGE = "property batch-limit=7";
 
 const ROWS: readonly [
-  what: string,
+  title: string,
   line: string,
   answers: (RefusalCode | "done")[],
   exitCode: number,
@@ -20,12 +20,12 @@ const ROWS: readonly [
   ["a conflict after a commit with unknown outcome", `configure ${CHANGE}`, ["outcome-unknown", "conflict"], 112],
   ["the second of two writes is refused", "node standby lb1 lb2", ["done", "no-quorum"], 112],
   ["the first of two writes is refused", "node standby lb1 lb2", ["no-quorum"], 106],
-  ["a node seems to be online already", "node online lb1", ["no-quorum"], 106],
-  ["a value seems to be deleted already", "resource meta d delete priority", ["no-quorum"], 106],
-  ["pending changes seem to be empty", `configure ${NO_CHANGE}`, ["no-quorum"], 106],
-  ["a script seems to change nothing", "-f -", ["no-quorum"], 106, `configure\n${NO_CHANGE}\n`],
+  ["no quorum, although the node is already online", "node online lb1", ["no-quorum"], 106],
+  ["no quorum, although the value is already deleted", "resource meta d delete priority", ["no-quorum"], 106],
+  ["no quorum, although the command changes nothing", `configure ${NO_CHANGE}`, ["no-quorum"], 106],
+  ["no quorum, although the script changes nothing", "-f -", ["no-quorum"], 106, `configure\n${NO_CHANGE}\n`],
   [
-    "a forced script commits again",
+    "a forced script retries a failed commit, and the outcome is unknown",
     "-F -f -",
     ["failed", "outcome-unknown", "failed"],
     112,

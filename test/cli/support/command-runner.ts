@@ -33,8 +33,8 @@ export class CommandRunner {
   }
 
   /**
-   * A null exit code means that the command was killed or crashed, and that this runner is unusable. `stopWhen` is for
-   * commands that never exit: they are killed some time after it accepts their output.
+   * Runs one command. A null exit code means that the command was killed or crashed, and that this runner is unusable.
+   * A command that never exits is killed shortly after `stopWhen` returns true for its output.
    */
   async run(tool: string, argv: readonly string[], stopWhen?: (output: string) => boolean): Promise<ToolResult> {
     const { stdout, stderr } = this.child as { stdout: Readable; stderr: Readable };

@@ -54,7 +54,7 @@ const revision = {
 };
 const state = { ...plain, ...values, revision, activity: "start failed (LEAK)" };
 
-test("public readers and reports get no value or field that is not on an allow-list", () => {
+test("the public view and reports contain only allow-listed values and fields", () => {
   for (const projection of [PUBLIC_PROJECTION, reportProjection([revision], ["lb1"])]) {
     const text = JSON.stringify([
       projectResponse({ kind: "state", state }, projection),
@@ -86,7 +86,7 @@ test("every field of a denied request is truncated", () => {
   assert.ok(JSON.stringify(summariseCommand({ kind: "edit", edit, comment: long }, DENIED_LIMITS)).length < 700);
 });
 
-test("unauthenticated callers share one budget of journalled refusals, and cannot use up a known user's", () => {
+test("unauthenticated callers share one quota of journal entries for denied requests; known users have their own", () => {
   const budget = new RefusalBudget();
   const anonymous = (now: number) => budget.admit({ name: `user${now}`, isProven: false }, "denied", now);
   assert.equal(Array.from({ length: 100 }, (_, index) => anonymous(index * 6000)).filter(Boolean).length, 10);

@@ -16,7 +16,7 @@ function attemptResult(name: Result): AttemptResult {
   return { kind: "refused", code: name, message: name };
 }
 
-/** The retry window allows three attempts. */
+/** Submits a request whose attempts have the given results. The retry window allows three attempts. */
 function play(request: Request, results: readonly Result[]) {
   let submission: Submission = { request, id: "id", since: SINCE, retryUntil: 2 };
   const sent: Request[] = [];
@@ -29,7 +29,7 @@ function play(request: Request, results: readonly Result[]) {
   return assert.fail("the client retries too often");
 }
 
-const ROWS: readonly [what: string, request: Request, results: readonly Result[], end: Result][] = [
+const ROWS: readonly [title: string, request: Request, results: readonly Result[], end: Result][] = [
   ["a request that no node accepted is retried", FENCE, ["not-connected", "try-again", "done"], "done"],
   ["a refusal is reported at once", EDIT, ["no-quorum"], "no-quorum"],
   ["a missing daemon is reported at once", EDIT, ["not-sent"], "not-connected"],
@@ -43,8 +43,8 @@ const ROWS: readonly [what: string, request: Request, results: readonly Result[]
     "outcome-unknown",
   ],
   ["a conflict does not resolve an unknown outcome", EDIT, ["outcome-unknown", "conflict"], "outcome-unknown"],
-  ["success is not inferred from a refusal", EDIT, ["outcome-unknown", "already-exists"], "outcome-unknown"],
-  ["a node is never fenced twice", FENCE, ["no-answer"], "outcome-unknown"],
+  ["already-exists does not resolve an unknown outcome", EDIT, ["outcome-unknown", "already-exists"], "outcome-unknown"],
+  ["an unanswered fence request is not retried", FENCE, ["no-answer"], "outcome-unknown"],
   ["a read has no unknown outcome", READ, ["outcome-unknown", "no-answer"], "not-connected"],
 ];
 

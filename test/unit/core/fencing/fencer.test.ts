@@ -9,7 +9,7 @@ test("the DC runs the first device that can fence the target", () => {
   assert.deepEqual(fencer.fence("c").agentExits(0).lines, ["a runs power reboot c", "c fenced"]);
 });
 
-test("the DC delegates its own fencing, and rejects a success that it survives", () => {
+test("the DC delegates its own fencing, and treats a reported success as a failure if it is still running", () => {
   const fencer = new FencerHarness({ resources: [device("power")] });
   const falseSuccess =
     "a not fenced: power reported success, but its target (the DC) is still running; check the device's host map";
@@ -224,7 +224,7 @@ test("another member runs the device when its executor leaves the view", () => {
   assert.deepEqual(fencer.lines, ["b runs power reboot c", "d runs power reboot c", "c fenced"]);
 });
 
-test("on runs on another member for a power device, and on the target for an unfencing device", () => {
+test("the on action of a power device runs on another member, and that of an unfencing device on the target", () => {
   const power = new FencerHarness({ resources: [device("power")] }, ["a", "b", "c"]);
   assert.deepEqual(power.fence("c", { action: "on" }).agentExits(0).lines, ["a runs power on c", "c fenced"]);
   const scsi: Primitive = { ...device("scsi"), meta: { provides: "unfencing" } };

@@ -70,7 +70,7 @@ const FENCE = { kind: "request", request: REQUEST } as const;
 const TIME = { kind: "time" } as const;
 const CHANGED = { kind: "changed" } as const;
 
-test("a lost node counts as fenced one timeout after the view without it became quorate", () => {
+test("a lost node counts as fenced stonith-watchdog-timeout after the remaining nodes became quorate", () => {
   const fencer = new WatchdogHarness().step(FENCE, 3000);
   assert.equal(fencer.deadline, 21_000);
   assert.deepEqual(fencer.step(TIME, 20_999).lines, ["until 1021000"]);

@@ -17,7 +17,7 @@ test("the kernel removes the address before a peer considers the lease expired",
   );
 });
 
-test("a token of one second gives a lease of two seconds", () => {
+test("a token timeout of one second gives a lease of two seconds", () => {
   assert.equal(leaseMs(1000), 2000);
   assert.equal(leaseExpiredAt(0, 1000), 2120);
   assert.equal(leaseMs(200), 1300);
@@ -25,7 +25,7 @@ test("a token of one second gives a lease of two seconds", () => {
   assert.equal(lifetimeUntil(2000, 901), 0);
 });
 
-test("with any token, an acknowledgement that is two heartbeats and a slow round trip old allows a renewal", () => {
+test("with any token timeout, a lease can be renewed after two heartbeat intervals and a slow round trip", () => {
   for (let tokenMs = 10; tokenMs <= 10_000; tokenMs += 10) {
     assert.ok(lifetimeUntil(leaseMs(tokenMs), 0.4 * tokenMs + 50) >= 1, `token ${tokenMs} ms`);
   }

@@ -115,7 +115,7 @@ describe("with several links", () => {
     assert.deepEqual(harness.state.downLinks, [{ node: "b", links: [0] }]);
   });
 
-  test("the last working link times out after a token", () => {
+  test("the last working link goes down after one token timeout", () => {
     const harness = new LinksHarness(["a", "b"], 2).runRounds(5, { b: [0, 1] }).runRounds(4, {});
     assert.deepEqual(harness.up("b"), [0, 1]);
     harness.runRounds(1, {});
@@ -125,7 +125,7 @@ describe("with several links", () => {
     assert.deepEqual(harness.state.downLinks, []);
   });
 
-  test("a recovered link is used again only after a token without a gap", () => {
+  test("a recovered link is used again only after it has worked for a whole token timeout", () => {
     const harness = new LinksHarness(["a", "b"], 2).runRounds(5, { b: [0, 1] }).runRounds(4, { b: [1] });
     harness.runRounds(3, { b: [0, 1] }).runRounds(3, { b: [1] });
     assert.deepEqual(harness.up("b"), [1]);
@@ -133,7 +133,7 @@ describe("with several links", () => {
     assert.deepEqual(harness.up("b"), [1]);
     harness.runRounds(1, { b: [0, 1] });
     assert.deepEqual(harness.up("b"), [0, 1]);
-    assert.deepEqual(harness.output.slice(2), ["b: 0,1", "link 0 to b (198.18.0.2) is up again"].reverse());
+    assert.deepEqual(harness.output.slice(2), ["link 0 to b (198.18.0.2) is up again", "b: 0,1"]);
   });
 
   test("a single lost heartbeat does not take a link down", () => {
@@ -142,7 +142,7 @@ describe("with several links", () => {
     assert.deepEqual(harness.output, []);
   });
 
-  test("a link is up only if the peer also receives this node on it", () => {
+  test("a link is up only if the peer also receives this node's heartbeats on it", () => {
     const harness = new LinksHarness(["a", "b"], 2).runRounds(5, { b: [0, 1] });
     harness.runRounds(1, { b: [0, 1] }, [
       { node: "c", links: [1] },

@@ -47,7 +47,7 @@ function receiveHeartbeats(state: MembershipState, overrides: Partial<Heartbeat>
 const persisted = (effects: readonly MembershipEffect[]) =>
   effects.flatMap((effect) => (effect.kind === "persist-incarnation" ? effect.incarnation : []));
 
-test("a node with a stale incarnation persists the higher one after a token, once, and proposes no view", () => {
+test("a node with a stale incarnation waits one token timeout, persists the higher incarnation and restarts", () => {
   assert.deepEqual(persisted(receiveHeartbeats(newNode(3), { unreachable: [OLD] }, 0.8 * TOKEN).effects), []);
   const { effects, state } = receiveHeartbeats(newNode(3), { unreachable: [OLD] }, 3 * TOKEN);
   assert.deepEqual(persisted(effects), [500]);

@@ -46,7 +46,7 @@ test("a probe that finds the resource running aborts the transition but is not a
   assert.deepEqual(applied.input.states[0]?.attributes, {});
 });
 
-test("a cancellation removes the record of one monitor, and a role change those of all", () => {
+test("cancel removes the record of one monitor, and a role change removes all monitor records", () => {
   const monitors = [action(1, "monitor", { interval: 5 }), action(2, "monitor", { interval: 6 })];
   const after = (last: Action) => ids(records(applyGraph(EMPTY, { actions: [...monitors, last] }).input));
   assert.deepEqual(after(action(3, "cancel", { interval: 5 })), ["a_monitor_6"]);

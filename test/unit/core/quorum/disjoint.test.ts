@@ -69,7 +69,7 @@ const anyMembership: fc.Arbitrary<MembershipConfig> = fc
   })
   .filter((config) => validateMembership(config).length === 0);
 
-test("under one configuration, at most one of two disjoint partitions is quorate, whichever has the witness", () => {
+test("with a fixed configuration, at most one of two disjoint partitions is quorate, even with a witness", () => {
   let tried = 0;
   const parts = fc.array(fc.constantFrom("one", "other", "down"), { minLength: 7, maxLength: 7 });
   fc.assert(

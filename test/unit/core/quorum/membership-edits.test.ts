@@ -161,7 +161,7 @@ describe("validation", () => {
     ],
     ["rejects removing the last vote", membershipConfig("a b:0"), remove("a"), "invalid", "no node has a vote"],
     [
-      "__proto__",
+      "rejects __proto__ as an unknown node",
       membershipConfig("a b"),
       { kind: "node-votes", node: "__proto__", votes: 1 },
       "no-such-object",

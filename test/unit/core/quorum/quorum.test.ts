@@ -22,7 +22,7 @@ function quorumInput({ members, of, before, allSeen = true, witnessVotes = 0 }: 
   return { members: names, config: of ?? membershipConfig("a b c"), previousConfig: before, allSeen, witnessVotes };
 }
 
-function rule(title: string, cases: readonly (readonly [facts: Case, verdict: boolean, note: string])[]): void {
+function rule(title: string, cases: readonly (readonly [testCase: Case, quorate: boolean, note: string])[]): void {
   for (const [given, quorate, note] of cases) {
     test(`${title}: [${given.members}] is ${quorate ? "" : "not "}quorate: ${note}`, () => {
       const verdict = evaluateQuorum(quorumInput(given));

@@ -111,7 +111,7 @@ ${NODES.map((name, index) => this.state(name, index + 1)).join("\n")}
     return `<node_state id="${id}" uname="${name}" ${this.pick(states)}><transient_attributes id="${id}">${attributes}</transient_attributes><lrm id="${id}"><lrm_resources/></lrm></node_state>`;
   }
 
-  /** The ids that constraints may name, the outermost first. */
+  /** Each resource's XML, with the ids that constraints may refer to, the outermost first. */
   private resources(): { readonly ids: readonly string[]; readonly xml: string }[] {
     const all = [
       () => ({ ids: ["a"], xml: this.primitive("a") }),

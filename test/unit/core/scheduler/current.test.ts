@@ -1,4 +1,6 @@
-/** The view behind status displays: the status text of nodes, and the locations and flags of instances. */
+/**
+ * `currentView`, which the status commands display: the status text of nodes, and the locations and flags of instances.
+ */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import {
@@ -50,7 +52,7 @@ function flags(before: Cluster, id: string): string {
 }
 
 describe("node status text", () => {
-  test("member, standby, maintenance", () => {
+  test("a member is online, in standby or in maintenance", () => {
     assert.equal(statusText(running(), "lb3"), "online");
     assert.equal(statusText(withNodeAttribute(running(), "lb3", { standby: "on" }), "lb3"), "standby");
     assert.equal(
@@ -60,7 +62,7 @@ describe("node status text", () => {
     assert.equal(statusText(withNodeAttribute(running(), "lb3", { maintenance: "true" }), "lb3"), "maintenance");
   });
 
-  test("lost and departed nodes; without fencing no node is unclean", () => {
+  test("a lost node is unclean, unless fencing is disabled; a node that has left is offline", () => {
     assert.equal(statusText(withState(running(), "lb3", "lost"), "lb3"), "UNCLEAN (offline)");
     assert.equal(statusText(withState(running(), "lb3", "left"), "lb3"), "OFFLINE");
     const off = withProperty(withState(running(), "lb3", "lost"), { "stonith-enabled": "false" });
@@ -68,7 +70,7 @@ describe("node status text", () => {
     assert.equal(statusText(withNodeAttribute(off, "lb3", { standby: "on" }), "lb3"), "OFFLINE (standby)");
   });
 
-  test("a node on which a stop failed", () => {
+  test("a node on which a stop failed is unclean", () => {
     const failed = withOperation(running(), "lb2", "vip", "stop", { rc: 1 });
     assert.equal(statusText(failed, "lb2"), "UNCLEAN (online)");
   });
@@ -85,7 +87,7 @@ describe("instances", () => {
     assert.equal(instance(pending("stop"), "vip").on[0]?.pending, "Stopping");
   });
 
-  test("failed, unclean, on two nodes", () => {
+  test("an instance can be failed, unclean, or active on two nodes", () => {
     const failed = withOperation(running(), "lb2", "vip", "monitor", { interval: 10_000, rc: 7 });
     assert.equal(instance(failed, "vip").on[0]?.failed, true);
     assert.equal(flags(withState(running(), "lb2", "lost"), "vip"), "UNCLEAN");
@@ -96,7 +98,7 @@ describe("instances", () => {
     );
   });
 
-  test("disabled, unmanaged, maintenance, blocked, failure ignored", () => {
+  test("flags show that an instance is disabled, unmanaged, in maintenance or blocked, or has an ignored failure", () => {
     assert.equal(flags(withMeta(running(), "vip", { "target-role": "Stopped" }), "vip"), "disabled");
     assert.equal(flags(withMeta(running(), "vip", { "is-managed": "false" }), "vip"), "unmanaged");
     assert.equal(flags(withProperty(running(), { "maintenance-mode": "true" }), "vip"), "maintenance");

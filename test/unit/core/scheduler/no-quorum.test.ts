@@ -33,7 +33,7 @@ type Policy = (typeof POLICIES)[number];
 const vip = primitive("vip");
 const db = primitive("db");
 
-/** fence and vip on lb1, db on lb2, app on lb3; then lb3 is lost, and the quorum with it. */
+/** Runs fence and vip on lb1, db on lb2 and app on lb3. Then lb3 is lost, and so is quorum. */
 function partition(
   policy: Policy,
   more: readonly Resource[] = [],
@@ -82,7 +82,7 @@ describe("requires", () => {
   const free = primitive("free", { meta: { requires: "nothing" } });
   const simple = primitive("simple", { meta: { requires: "quorum" } });
 
-  test("nothing: the resource starts and keeps running under every policy", () => {
+  test("requires=nothing: the resource starts and keeps running under stop, freeze and demote", () => {
     for (const policy of ["stop", "freeze", "demote"] as const) {
       const lines = summary(scheduleFor(withNew(partition(policy, [], [vip]), free)));
       assert.ok(
@@ -93,11 +93,11 @@ describe("requires", () => {
     }
   });
 
-  test("nothing: the resource does not start on a node that is about to be fenced", () => {
+  test("requires=nothing: the resource does not start on a node that is about to be fenced", () => {
     assert.ok(!actionNames(scheduleFor(withNew(partition("suicide"), free))).some((name) => name.startsWith("start")));
   });
 
-  test("quorum: the resource is treated as with requires=fencing", () => {
+  test("requires=quorum: the resource is treated as with requires=fencing", () => {
     for (const policy of ["stop", "freeze", "demote"] as const) {
       assert.ok(
         !actionNames(scheduleFor(withNew(partition(policy), simple))).some((name) => name.startsWith("start simple")),
@@ -159,7 +159,7 @@ describe("freeze", () => {
 });
 
 describe("pending operations", () => {
-  test("stop: a pending start is undone", () => {
+  test("no-quorum-policy=stop: a resource with a pending start is stopped", () => {
     const starting = withOperation(partition("stop"), "lb2", "db", "start", { outcome: "pending" });
     expect(starting, STOPS);
   });
@@ -206,7 +206,7 @@ describe("nodes never seen", () => {
     policy,
   });
 
-  test("only ignore fences them, and before anything is started", () => {
+  test("only no-quorum-policy=ignore fences them, and it does so before anything starts", () => {
     for (const policy of POLICIES) {
       const result = scheduleFor(withProperty(alone(policy), { "no-quorum-policy": policy }));
       const fencing = summary(result).filter((line) => line.startsWith("fence "));

@@ -1,4 +1,7 @@
-/** Placements that cannot be reached: the damage is contained, and the cause is named. */
+/**
+ * When a blocked action makes the chosen placement unreachable, healthy resources keep running and the cause is
+ * reported.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { INFINITY } from "../../../../src/core/model/score.js";

@@ -163,7 +163,7 @@ describe("failures", () => {
     assert.equal(expired.recheckAt, undefined);
   });
 
-  test("INFINITY failures ban without a threshold, and the counts of all operations add up", () => {
+  test("a fail count of INFINITY bans a node even without migration-threshold, and counts add up across operations", () => {
     const start = converged(cluster(LBS, { resources: [fenceDevice(), primitive("vip")] }));
     const fatal = withStatusAttributes(start, "lb2", { "fail-count-vip#start_0": "INFINITY" });
     assert.deepEqual(summary(scheduleFor(fatal)), ["move vip lb2 -> lb3"]);
@@ -203,7 +203,7 @@ describe("colocation", () => {
     assert.deepEqual(summary(result), ["start fence lb1", "start db lb2"]);
   });
 
-  test("a dependent that shares no node with its primary stays stopped alone", () => {
+  test("if a dependent can share no node with its primary, only the dependent stays stopped", () => {
     const constraints = [
       colocation("vip", "db"),
       colocation("web", "vip"),
@@ -340,13 +340,13 @@ describe("groups and clones", () => {
     );
   });
 
-  test("a dependent of a clone goes where a replica is", () => {
+  test("a resource colocated with a clone starts on a node that has an instance", () => {
     const constraints = [colocation("vip", "apis"), location("apis", "lb1", -INFINITY), location("vip", "lb1", 1000)];
     const before = cluster(LBS, { resources: [fenceDevice(), clone("apis", primitive("api")), vip], constraints });
     assert.ok(summary(scheduleFor(before)).some((line) => /^start vip lb[23]$/.test(line)));
   });
 
-  test("a clone of a group has whole groups as replicas", () => {
+  test("each instance of a cloned group contains the whole group", () => {
     const web = group("web", [primitive("ip"), primitive("proxy")]);
     assert.deepEqual(
       summary(scheduleFor(cluster(["lb1", "lb2"], { resources: [fenceDevice(), clone("webs", web)] }))),

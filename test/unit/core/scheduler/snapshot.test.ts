@@ -45,7 +45,7 @@ function stateOf(nodeStatus: Partial<NodeStatus>): NodeStateInput | undefined {
 
 const operations = { vip_start_0: STARTED };
 
-test("each node state is observed correctly", () => {
+test("each membership state maps to a presence and a reason for being unclean", () => {
   const seen = (nodeStatus: Partial<NodeStatus>) => {
     const [node] = inputView(inputFor({ n1: nodeStatus })).observation.nodes;
     return [node?.presence, node?.unclean?.kind];

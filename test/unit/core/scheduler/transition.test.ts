@@ -180,7 +180,7 @@ describe("recovery", () => {
     assert.ok(waitsFor(scheduleFor(failed), "start vip on lb2", "stop vip on lb2"));
   });
 
-  test("on-fail: stop, block, ignore, fence, standby", () => {
+  test("on-fail selects the response to a failed monitor", () => {
     assert.deepEqual(summary(scheduleFor(withOnFail("stop"))), ["stop vip lb2"]);
     assert.deepEqual(summary(scheduleFor(withOnFail("block"))), []);
     assert.deepEqual(summary(scheduleFor(withOnFail("ignore"))), []);
@@ -372,7 +372,7 @@ describe("fencing", () => {
     assert.ok(!actionNames(result).includes("stop vip on lb2"), "its stop is implied, not executed");
   });
 
-  test("a fence device starts elsewhere at once", () => {
+  test("a fence device on a lost node starts elsewhere without waiting for fencing", () => {
     const result = scheduleFor(withState(running(), "lb1", "lost"));
     assert.ok(!waitsFor(result, "start fence on lb3", "fence lb1"));
   });
@@ -416,7 +416,7 @@ describe("fencing", () => {
     }
   });
 
-  test("a fencing request overrides the wait for a daemon", () => {
+  test("a fence request is executed without waiting for the node's daemon to restart", () => {
     const requested = withRequest(withAwaited(running(), "lb2"), { kind: "fence", node: "lb2" });
     assert.deepEqual(summary(scheduleFor(requested)), ["fence lb2", "move vip lb2 -> lb3"]);
   });

@@ -67,7 +67,7 @@ test("transition: urgent actions still start after an abort, once their prerequi
   const graph = {
     actions: [clearAction(1), action(2, 1), { ...clearAction(3, 2), urgent: true as const }, clearAction(4, 2)],
   };
-  let transition = markAborted(actionStarted(beginTransition(1, graph), 1), "news");
+  let transition = markAborted(actionStarted(beginTransition(1, graph), 1), "status changed");
   assert.deepEqual(ready(transition), []);
   transition = actionEnded(transition, 1, true);
   assert.equal(isFinished(transition), false);

@@ -128,7 +128,7 @@ test("in a split, the node that would lose the tie waits, and the other gets the
   assert.equal(arbiter.holder(), "2@a");
 });
 
-test("in a split, the other node gets the votes after half a token if the preferred one never asks", () => {
+test("in a split, the other node gets the votes after half a token timeout if the preferred node never asks", () => {
   const arbiter = new ArbiterHarness(["a", "b"]);
   arbiter.requestVotes(view(1, "b", "a"));
   arbiter.ping("a");
@@ -221,7 +221,7 @@ const tieBreakers: readonly [string, TieBreaker, NodeName][] = [
   ["lowest", { kind: "lowest" }, "a"],
   ["highest", { kind: "highest" }, "b"],
   ["a list", { kind: "nodes", nodes: ["z", "b", "a"] }, "b"],
-  ["a list without either", { kind: "nodes", nodes: ["z"] }, "a"],
+  ["a list that names neither node", { kind: "nodes", nodes: ["z"] }, "a"],
 ];
 for (const [name, tieBreaker, winner] of tieBreakers) {
   test(`tie between equal partitions: ${name}`, () => {
@@ -276,7 +276,7 @@ test("conflicting member lists for one view id are refused", () => {
   assert.match(arbiter.requestVotes(view(1, "a", "c")).reason, /view 1@a was reported with different members/);
 });
 
-test("the state that a client with the key can create is bounded", () => {
+test("an authenticated client cannot make the witness's state grow without bound", () => {
   const arbiter = new ArbiterHarness(["a"]);
   for (let index = 0; index < 600; index++) {
     const name = `n${index}`;

@@ -10,7 +10,7 @@ import {
 import { parseXPath, selects } from "../../../../../src/core/cib/acl/xpath.js";
 
 test("short forms convert to an XPath and back", () => {
-  const cases: readonly (readonly [words: string, xpath: string])[] = [
+  const cases: readonly (readonly [shortForm: string, xpath: string])[] = [
     ["cib", "/cib"],
     ["meta:vip:target-role", "//*[@id='vip']/meta_attributes/nvpair[@name='target-role']"],
     ["params:vip", "//*[@id='vip']/instance_attributes"],

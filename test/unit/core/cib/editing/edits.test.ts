@@ -40,7 +40,7 @@ describe("edits", () => {
     assert.deepEqual(withEdit(edit).properties, { "batch-limit": "3" });
   });
 
-  it("replace an option that was set under its other name", () => {
+  it("replace an option that was set under an alias", () => {
     const set = withEdit({ kind: "property", set: { "fencing-enabled": "false" }, remove: [] });
     assert.deepEqual(set.properties, { "fencing-enabled": "false" });
     assert.deepEqual(withEdit({ kind: "property", set: {}, remove: ["fencing-enabled"] }).properties, {});

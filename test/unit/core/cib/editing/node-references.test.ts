@@ -63,7 +63,7 @@ test("removing a node leaves a valid configuration", () => {
   assert.deepEqual(validateConfiguration(without, { nodes: ["b"] }), []);
 });
 
-test("errors that a configuration already has do not block a change, but the same error elsewhere does", () => {
+test("existing errors do not block a change, but the same error in a new object does", () => {
   const errorsOf = (change: Partial<Configuration>) =>
     validateChange(FENCED, { ...FENCED, ...change }, { nodes: ["b"] })
       .filter(isError)

@@ -23,7 +23,7 @@ const BASE: Configuration = {
   tags: [{ id: "t", members: ["vip"] }],
 };
 
-test("members replace a removed group, and empty groups and clones are removed", () => {
+test("removing a group keeps its members, and groups and clones that become empty are removed", () => {
   const { resources, constraints } = removeObjects(BASE, ["g-web"]).configuration;
   assert.deepEqual(resources, [FENCE, VIP, HAPROXY, CONFIGURATION.resources[2]]);
   assert.deepEqual(constraints, [ORDER]);

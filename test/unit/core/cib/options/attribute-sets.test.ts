@@ -39,7 +39,7 @@ function withEdit(configuration: Configuration, edit: Parameters<typeof applyEdi
   return result.configuration;
 }
 
-test("an option is set in the set that supplies it, and removed from all sets without a rule", () => {
+test("an option is updated in the attribute set that defines it, and removed from all sets that have no rule", () => {
   const configuration: Configuration = { ...EMPTY_CONFIGURATION, propertySets: SETS };
   const after = withEdit(configuration, { kind: "property", set: { b: "9", c: "1" }, remove: ["a"] });
   assert.deepEqual(after.propertySets, [SETS[0], set("low", 0, { b: "2" }), set("high", 5, { b: "9", c: "1" })]);

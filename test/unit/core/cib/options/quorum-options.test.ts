@@ -20,7 +20,7 @@ const options = (values: Record<string, string>) => {
 };
 
 describe("quorum options", () => {
-  it("are disabled by default", () => assert.deepEqual(options({}), DEFAULT_QUORUM));
+  it("all options are disabled by default", () => assert.deepEqual(options({}), DEFAULT_QUORUM));
 
   it("two_node implies wait_for_all unless that is set to false", () => {
     assert.equal(options({ two_node: "1" }).waitForAll, true);
@@ -28,7 +28,7 @@ describe("quorum options", () => {
     assert.equal(options({ wait_for_all: "yes" }).waitForAll, true);
   });
 
-  it("breaks ties by the lowest id, the highest, or nodes by name or id", () => {
+  it("auto_tie_breaker_node accepts lowest, highest, or a list of node names or ids", () => {
     const rule = (text?: string) =>
       options({ auto_tie_breaker: "1", ...(text === undefined ? {} : { auto_tie_breaker_node: text }) }).autoTieBreaker;
     assert.deepEqual(rule(), { kind: "lowest" });
@@ -38,7 +38,7 @@ describe("quorum options", () => {
     assert.equal(options({ auto_tie_breaker: "0" }).autoTieBreaker, undefined);
   });
 
-  it("counts the window in milliseconds unless it has a unit", () => {
+  it("last_man_standing_window is in milliseconds unless it has a unit", () => {
     const window = (text: string) => options({ last_man_standing_window: text }).lastManStandingWindowMs;
     assert.deepEqual([window("20000"), window("20s"), window("500ms")], [20_000, 20_000, 500]);
   });
@@ -74,7 +74,7 @@ describe("quorum options", () => {
     });
   }
 
-  it("survive a round trip through quorumValues", () => {
+  it("options survive a round trip through quorumValues", () => {
     const some = fc.record(
       {
         expected_votes: fc.integer({ min: 1, max: 99 }).map(String),
@@ -95,7 +95,7 @@ describe("quorum options", () => {
     );
   });
 
-  it("never throw, and every problem starts with the option's name", () => {
+  it("parsing never throws, and every error message starts with the option's name", () => {
     const name = fc.oneof(fc.constantFrom(...QUORUM_OPTION_NAMES), fc.string({ unit: "binary" }));
     fc.assert(
       fc.property(fc.dictionary(name, fc.string({ unit: "binary" })), (values) => {
@@ -109,7 +109,7 @@ describe("edited quorum options", () => {
   const edited = (before: Record<string, string>, set: Record<string, string>, remove: readonly string[] = []) =>
     options(editedQuorumValues(membershipConfig("a b c d", options(before)), set, remove));
 
-  it("apply implied changes to dependent options", () => {
+  it("an edit also updates the options that depend on the edited one", () => {
     assert.equal(edited({}, { two_node: "1" }).waitForAll, true);
     assert.equal(edited({}, { two_node: "1", wait_for_all: "0" }).waitForAll, false);
     const tied = { auto_tie_breaker: "1", auto_tie_breaker_node: "c" };
@@ -120,7 +120,7 @@ describe("edited quorum options", () => {
     assert.equal(edited(witnessed, { witness_port: "7" }).witness?.port, 7);
   });
 
-  it("return to their defaults when removed", () => {
+  it("a removed option returns to its default", () => {
     assert.equal(edited({ expected_votes: "9" }, {}, ["expected_votes"]).expectedVotes, undefined);
     assert.equal(
       edited({ last_man_standing_window: "1s" }, {}, ["last_man_standing_window"]).lastManStandingWindowMs,

@@ -113,7 +113,7 @@ describe("options", () => {
       assert.deepEqual(findings({ properties: { "no-quorum-policy": policy } }), [], policy);
   });
 
-  it("must be known and have a valid value", () => {
+  it("unknown options and invalid values are refused", () => {
     assert.deepEqual(
       findings({
         properties: {
@@ -138,7 +138,7 @@ describe("options", () => {
     );
   });
 
-  it("can be set under an alias, but not under both names", () => {
+  it("an option can be set under an alias, but not under both names", () => {
     assert.deepEqual(findings({ properties: { "fencing-action": "off" } }), []);
     assert.deepEqual(findings({ properties: { "fencing-actoin": "off" } }), [
       'properties.fencing-actoin: unknown property "fencing-actoin" [fencing-action]',
@@ -148,7 +148,7 @@ describe("options", () => {
     ]);
   });
 
-  it("that are unsupported are refused, unless set to the default", () => {
+  it("an unsupported option is refused unless it has its default value", () => {
     for (const [name, value] of [
       ["shutdown-lock", "true"],
       ["shutdown-lock-limit", "5min"],
@@ -162,7 +162,7 @@ describe("options", () => {
     ]);
   });
 
-  it("have a valid default and a description", () => {
+  it("every option has a valid default and a description", () => {
     const tables = [
       CLUSTER_PROPERTIES,
       RESOURCE_META,
@@ -182,7 +182,7 @@ describe("options", () => {
 });
 
 describe("names and values", () => {
-  it("are refused if they could inject input or shadow an object property", () => {
+  it("names and values that could inject input or shadow an object property are refused", () => {
     assert.deepEqual(
       findings({
         resources: [
@@ -204,14 +204,14 @@ describe("names and values", () => {
     );
   });
 
-  it("of nodes must be in the node list", () => {
+  it("a node name must be in the node list", () => {
     assert.deepEqual(findings({ nodes: { lb3: { attributes: { standby: "maybe" } } } }), [
       'nodes.lb3: unknown node "lb3" [lb1]',
       'nodes.lb3.attributes.standby: standby is "maybe", but must be true or false',
     ]);
   });
 
-  it("of objects must be unique", () => {
+  it("object ids must be unique", () => {
     assert.deepEqual(
       findings({ resources: [primitive("a"), group("g", primitive("a"))], constraints: [order("g", "a", "g")] }).slice(
         0,
@@ -223,7 +223,7 @@ describe("names and values", () => {
 });
 
 describe("resources", () => {
-  it("must not be empty groups, or fence devices in groups or clones", () => {
+  it("a group must not be empty, and a fence device must not be in a group or clone", () => {
     assert.deepEqual(findings({ resources: [group("g"), clone("c", device("f")), group("h", device("f2"))] }), [
       "resources.g: group g has no members",
       "resources.c.f: fence device f cannot be in c: every node can already use it, so define it at the top level",
@@ -231,7 +231,7 @@ describe("resources", () => {
     ]);
   });
 
-  it("must have known, unique operations with valid options", () => {
+  it("operations must be known and unique, and have valid options", () => {
     const op = (name: string, interval: number, options = {}) => ({ name, interval, options });
     const operations = [
       op("monitor", 1000),
@@ -250,7 +250,7 @@ describe("resources", () => {
     ]);
   });
 
-  it("that are fence devices must have valid pcmk_ parameters", () => {
+  it("a fence device must have valid pcmk_ parameters", () => {
     const params = {
       pcmk_host_list: "lb1,lb9",
       pcmk_host_map: "lb1=1",
@@ -295,7 +295,7 @@ describe("constraints", () => {
     );
   });
 
-  it("produce a warning if they colocate a resource with its own member", () => {
+  it("produce a warning if they colocate a resource with itself or with one of its members", () => {
     const sets = [["a"], ["b", "g", "a"], ["m1"]].map((members, index) => ({ id: `set-${index}`, members }));
     assert.deepEqual(
       findings(
@@ -323,7 +323,7 @@ describe("constraints", () => {
     );
   });
 
-  it("of kind Serialize cannot be symmetrical", () => {
+  it("cannot be symmetrical if their kind is Serialize", () => {
     assert.deepEqual(findings({ resources: ABC, constraints: [order("s", "a", "b", { orderKind: "Serialize" })] }), [
       "constraints.s.symmetrical: an ordering constraint of kind Serialize cannot be symmetrical",
     ]);

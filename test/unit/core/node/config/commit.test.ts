@@ -22,12 +22,12 @@ function answerAfter(error: string): string {
   return failWrite(error).trace.find(({ text }) => text.startsWith("change: "))?.text ?? "";
 }
 
-test("a failed write counts as not applied only if it cannot be on the member's disk", () => {
+test("a failed write is reported as not applied only if it certainly did not reach the member's disk", () => {
   assert.match(answerAfter("I/O error"), /not changed/);
   assert.match(answerAfter(`I/O error; ${WRITE_IN_DOUBT}`), /reverted, but not on every disk/);
 });
 
-test("the status of the other nodes names a member that cannot store the configuration", () => {
+test("other nodes report a member that cannot store the configuration", () => {
   const [fault] = failWrite("no space left on device").reportOf("a")?.faults ?? [];
   assert.match(fault?.message ?? "", /^c has not stored the current configuration/);
 });

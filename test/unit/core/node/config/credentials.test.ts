@@ -61,7 +61,7 @@ function cluster(onKeyring: (rings: ReadonlyMap<string, Keyring>) => void = () =
   return { world, rings, run, ask: send, change, createToken, join, assertRotated };
 }
 
-test("a token admits a limited number of nodes, each until it has been a member", () => {
+test("a join token admits a limited number of nodes, and a node can reuse it only until it has joined", () => {
   const { world, run, createToken, join } = cluster();
   assert.equal(createToken(1), "done");
   assert.match(join("c"), /already a running member/);
@@ -145,7 +145,7 @@ test("a rotation skips an offline node only on request", () => {
   assertRotated("a", "b");
 });
 
-test("a removal revokes the tokens at once, and rotates the key when all remaining nodes are online", () => {
+test("removing a node revokes the join tokens at once, and rotates the key when all remaining nodes are online", () => {
   const { world, rings, run, ask: send, createToken, join, assertRotated } = cluster();
   createToken(2);
   join("d");

@@ -51,7 +51,7 @@ test("a tolerated failure of a promoted instance is reported as degraded-promote
   );
 });
 
-test("a definite result is never tolerated", () => {
+test("the results not running and not installed are never tolerated", () => {
   assert.deepEqual(reportedResults({ CRM_meta_fails: "5", CRM_meta_timeouts: "5" }, [NOT_RUNNING]), ["exited 7"]);
   const notRun: OperationResult = { ...ERROR, kind: "not-run", rc: 5 };
   assert.deepEqual(reportedResults({ CRM_meta_fails: "5" }, [notRun]), ["not-run 5"]);

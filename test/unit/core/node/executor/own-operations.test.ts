@@ -1,4 +1,7 @@
-/** The join report when a DC recorded an operation as pending but the view ended before it was dispatched. */
+/**
+ * The operations that a node reports when it joins a view. An operation is undispatched if the previous DC recorded it
+ * as pending, but its view ended before the node received it.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
@@ -55,7 +58,7 @@ test("a running operation is reported as pending", () => {
   assert.equal(ownOperations(contextWith(record(15, "pending"), [15]))[START]?.callId, 15);
 });
 
-test("an undispatched operation that superseded nothing is omitted", () => {
+test("an undispatched operation is omitted if there was no earlier call", () => {
   assert.deepEqual(ownOperations(contextWith(record(17, "pending"), [])), {});
 });
 

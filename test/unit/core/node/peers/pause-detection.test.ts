@@ -23,7 +23,7 @@ function cluster(): World<NodeState> {
   const agent = { class: "stonith", type: "fence_sim" } as const;
   const device = {
     kind: "primitive",
-    id: "gun",
+    id: "power",
     agent,
     params: { pcmk_delay_base: "1s" },
     meta: {},
@@ -103,8 +103,8 @@ const INPUTS: readonly NodeInput[] = [
     result: { kind: "exited", rc: 0, output: "c", exitReason: "", execMs: 1 },
   },
   { kind: "persisted", correlationId: 1 },
-  { kind: "process-exited", resource: "gun" },
-  { kind: "address-removed", resource: "gun", description: "its address is gone" },
+  { kind: "process-exited", resource: "power" },
+  { kind: "address-removed", resource: "power", description: "its address is gone" },
   { kind: "request", id: 1, author: "root", request: { kind: "fence", node: "b" } },
   { kind: "shutdown" },
 ];

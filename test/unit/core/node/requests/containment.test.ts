@@ -1,4 +1,4 @@
-/** No configuration or request stops a daemon, and a failing scheduler leaves resources alone. */
+/** No configuration or request can crash a daemon, and a scheduler failure does not affect running resources. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration, Primitive, Rule, Values } from "../../../../../src/core/cib/configuration.js";
@@ -21,7 +21,7 @@ const BASE = readConfiguration(
 );
 const WEB = BASE.resources[1] as Primitive;
 
-/** `stored` is on all disks at the start, without validation. */
+/** Starts a two-node cluster. The given configuration is preloaded on all disks, which bypasses validation. */
 function cluster(stored = BASE) {
   const scheduler = { runs: 0, broken: false, violation: undefined as string | undefined };
   const intercept = (input: NodeInput): NodeInput => {

@@ -45,7 +45,7 @@ test("a retry that is older than the history is not applied", () => {
   assert.match(ask({ ...edit(0), ...RETRY }), /outcome-unknown/);
 });
 
-test("a read is confirmed despite concurrent writes, but not if it missed a write of another view", () => {
+test("a read stays valid after later writes in the same view, but not after a write in a newer view", () => {
   const { world, ask, state } = cluster();
   ask(edit(1));
   const concurrent = confirmationRequest(state());
@@ -58,7 +58,7 @@ test("a read is confirmed despite concurrent writes, but not if it missed a writ
   assert.match(ask(stale), /conflict/);
 });
 
-test("a DC that has not yet noticed the loss of its members confirms nothing", () => {
+test("a DC that has lost quorum without noticing yet does not confirm a write", () => {
   const { world, ask } = cluster();
   world.crash("a");
   world.runFor(3000);

@@ -20,7 +20,10 @@ function withConfigurationText(text: string, before: ScheduleInput = EMPTY): Sch
   return { ...before, configuration };
 }
 
-/** Runs one transition, which must be enough. In `placement`, `a1 b2*` is a on n1 and b promoted on n2. */
+/**
+ * Runs one transition and asserts that the cluster is then idle. In `placement`, `a1 b2*` means that a runs on n1 and b
+ * is promoted on n2.
+ */
 function settle(before: ScheduleInput): { after: ScheduleInput; placement: string } {
   const { graph, violations } = runScheduler(before);
   assert.deepEqual(violations, []);
@@ -33,7 +36,10 @@ function settle(before: ScheduleInput): { after: ScheduleInput; placement: strin
   return { after, placement: active.sort().join(" ") };
 }
 
-/** `initially` and `later` are statements that hold only before, and only after, a change of the configuration. */
+/**
+ * Defines a test of the placement that a configuration produces. With `change`, the cluster first converges with the
+ * extra statements in `initially`, which are then replaced by those in `later`.
+ */
 function places(title: string, text: string, expected: string, change?: { initially?: string; later?: string }): void {
   test(title, () => {
     const before = change && settle(withConfigurationText(`${text}; ${change.initially ?? ""}`)).after;
@@ -49,11 +55,11 @@ const RATED = `${PROMOTABLE}; node n1 attributes master-a=5; node n2 attributes 
 describe("locations", () => {
   const sticky = `${GROUP} meta resource-stickiness=10`;
   places("a negative total rules a node out", "@a; clone c a; location l c -5: n1", "a2");
-  places("a group's score counts once", sticky, "a1 b1", { later: "location l g 19: n2" });
-  places("a group moves for more than its stickiness", sticky, "a2 b2", { later: "location l g 21: n2" });
-  places("a group's stickiness makes up a negative score", sticky, "a1 b1", { later: "location l g -15: n1" });
+  places("a group's location score counts once, not once per member", sticky, "a1 b1", { later: "location l g 19: n2" });
+  places("a group moves if a location score exceeds its total stickiness", sticky, "a2 b2", { later: "location l g 21: n2" });
+  places("a group's stickiness can outweigh a negative score", sticky, "a1 b1", { later: "location l g -15: n1" });
   places("negative stickiness moves nothing", "@a meta resource-stickiness=-5", "a1");
-  places("opt-in covers a whole group", `${GROUP}; @c; property symmetric-cluster=false; location l g 0: n2`, "a2 b2");
+  places("in an opt-in cluster, a group's location constraint enables all its members", `${GROUP}; @c; property symmetric-cluster=false; location l g 0: n2`, "a2 b2");
   places("a pattern selects resources", "@a; @b; @c; location l /^[ab]/ 5: n2", "a2 b2 c1");
   places("a negated pattern selects the others", "@a; @b; @c; location l /!^c/ 5: n2", "a2 b2 c1");
   places("a tag stands for its members", "@a; @b; tag t a b; location l t 5: n2", "a2 b2");
@@ -74,23 +80,23 @@ describe("colocations", () => {
   places("a negative set keeps all members apart", "@a; @b; @c; colocation w -inf: a b c", "a1 b2");
   places("a role is ignored unless the resource is promotable", "@a; @b; colocation w inf: b a:Promoted", "a1 b1");
   const racks = "node n1 attributes rack=1; node n2 attributes rack=1";
-  places("a node attribute widens the scope", `${racks}; @a; @b; colocation w -inf: b a node-attribute=rack`, "a1");
+  places("node-attribute applies a colocation to all nodes with the same value", `${racks}; @a; @b; colocation w -inf: b a node-attribute=rack`, "a1");
   const later = "location l c -inf: n1";
   places("a critical member moves its group", "@a; @b; @c; group g a b c", "a2 b2 c2", { later });
-  places("members after a noncritical one do not", "@a; @b meta critical=false; @c; group g a b c", "a1 b1", { later });
+  places("members after a noncritical member do not move the group", "@a; @b meta critical=false; @c; group g a b c", "a1 b1", { later });
 });
 
 describe("orders", () => {
   const half = "@a; @b; location l c -inf: n1; clone c a";
-  places("one replica is enough by default", `${half}; order o Mandatory: c b`, "a2 b1");
-  places("clone-min needs more", `${half} meta clone-min=2; order o Mandatory: c b`, "a2");
+  places("one running clone instance satisfies an order by default", `${half}; order o Mandatory: c b`, "a2 b1");
+  places("clone-min sets the number of instances that an order requires", `${half} meta clone-min=2; order o Mandatory: c b`, "a2");
   places(
-    "interleaving needs a local replica",
+    "an interleaved clone needs an instance on the same node",
     `${half}; clone d b meta interleave=true; order o Mandatory: c d`,
     "a2 b2",
   );
-  places("a set needs all members", `@a ${OFF}; @b; @c; order o Mandatory: ( a b ) c`, "b1");
-  places("require-all=false needs one", `@a ${OFF}; @b; @c; order o Mandatory: [ a b ] c`, "b1 c2");
+  places("an order after a set requires all its members", `@a ${OFF}; @b; @c; order o Mandatory: ( a b ) c`, "b1");
+  places("with require-all=false, one member of the set is enough", `@a ${OFF}; @b; @c; order o Mandatory: [ a b ] c`, "b1 c2");
   const asymmetrical = "order o Mandatory: a b symmetrical=false";
   places("an asymmetrical order prevents a start", `@a ${OFF}; @b; ${asymmetrical}`, "");
   places("an asymmetrical order stops nothing", `@a ${OFF}; @b`, "b1", { later: asymmetrical });
@@ -99,7 +105,7 @@ describe("orders", () => {
 describe("clones", () => {
   places("no replica is promoted without a score", PROMOTABLE, "a1 a2");
   places("the highest promotion score wins", RATED, "a1 a2*");
-  places("a location can replace the score", `${PROMOTABLE}; location l m role=Promoted 1: n2`, "a1 a2*");
+  places("a location constraint on the promoted role can serve as the promotion score", `${PROMOTABLE}; location l m role=Promoted 1: n2`, "a1 a2*");
   places("a ban on the role leaves the replica running", `${RATED}; location l m role=Promoted -inf: n2`, "a1* a2");
   places(
     "the promoted role follows its primary",
@@ -107,11 +113,11 @@ describe("clones", () => {
     "a1* a2 b1",
   );
   const groups = `${GROUP}; clone m g meta promotable=true; node n1 attributes master-a=5`;
-  places("a group is promoted by its sum", `${groups}; node n2 attributes master-a=3 master-b=3`, "a1 a2* b1 b2*");
+  places("a cloned group is promoted by the sum of its members' promotion scores", `${groups}; node n2 attributes master-a=3 master-b=3`, "a1 a2* b1 b2*");
   const unique = "@a; clone c a meta globally-unique=true clone-max=4 clone-node-max=4";
   const initially = "node n2 attributes standby=on";
-  places("unique instances stay piled up by default", unique, "a1 a1 a1 a1", { initially });
-  places("they spread without stickiness", `${unique} resource-stickiness=0`, "a1 a1 a2 a2", { initially });
+  places("globally unique instances stay on one node by default", unique, "a1 a1 a1 a1", { initially });
+  places("globally unique instances spread out if they have no stickiness", `${unique} resource-stickiness=0`, "a1 a1 a2 a2", { initially });
 
   test("the terms of each candidate add up to its score", () => {
     const { model } = runScheduler(settle(withConfigurationText(`${RATED}; location l m 7: n1`)).after);

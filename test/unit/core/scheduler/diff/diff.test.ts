@@ -40,13 +40,13 @@ function steps(before: Cluster, leases?: LeaseExpiry): string[] {
     );
 }
 
-test("a failed stop blocks the stops of everything underneath", () => {
+test("a failed stop of a group member blocks the stops of the earlier members", () => {
   const running = converged(cluster(NODES, { properties, resources: [group("g", [a, b, c])] }));
   const failed = withOperation(withMeta(running, "g", { "target-role": "Stopped" }), "n1", "c", "stop", { rc: 1 });
   assert.deepEqual(steps(failed), ["stop a (order)", "stop b (order)"]);
 });
 
-test("an unmanaged member holds its group, except when quorum is lost", () => {
+test("an unmanaged member blocks the stop of its group, except when quorum is lost", () => {
   const running = converged(cluster(NODES, { properties, resources: [group("g", [a, b])] }));
   const held = withConfiguration(running, { resources: [group("g", [a, { ...b, meta: { "is-managed": "false" } }])] });
   assert.deepEqual(steps(withMeta(held, "g", { "target-role": "Stopped" })), ["stop a (order)"]);
@@ -69,7 +69,7 @@ test("a cycle is distinguished from the resources that only depend on it", () =>
   assert.deepEqual(steps(fresh), ["start a (cycle)", "start b (cycle)", "start c (order)", "start d"]);
 });
 
-test("a resource that an awaited node could be running is not started", () => {
+test("a resource is not started while it may be running on a node whose daemon is restarting", () => {
   assert.deepEqual(steps(withAwaited(cluster(NODES, { properties, resources: [a] }), "n3")), ["start a (unreachable)"]);
 });
 

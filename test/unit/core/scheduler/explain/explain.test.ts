@@ -47,11 +47,11 @@ const web = group("g-web", [
 /** `vip` runs on lb2. */
 const stable = converged(cluster(LBS, { resources: [power, vip] }));
 const unfenced = converged(cluster(LBS, { properties: { "stonith-enabled": "false" }, resources: [vip] }));
-/** `db` on lb3, and `vip` with it. */
+/** `db` runs on lb3, and `vip` is colocated with it. */
 const together = converged(
   cluster(LBS, { resources: [power, db, vip], constraints: [colocation("vip", "db"), location("db", "lb3", 50)] }),
 );
-/** Both on lb1. */
+/** Both group members run on lb1. */
 const grouped = converged(cluster(LBS, { resources: [power, web], constraints: [location("g-web", "lb1", 20)] }));
 const ordered = converged(cluster(LBS, { resources: [power, db, vip], constraints: [order("db", "vip")] }));
 
@@ -78,7 +78,7 @@ interface Case {
   readonly name: string;
   readonly before: Cluster;
   readonly resource?: string;
-  /** With it: `crm explain RSC NODE`; else `crm why RSC`. */
+  /** If set, the case tests `crm explain RSC NODE`, otherwise `crm why RSC`. */
   readonly node?: string;
   readonly says: readonly string[];
 }
@@ -343,7 +343,7 @@ describe("why nothing is done", () => {
       ],
     },
     {
-      name: "the daemon of its node may come back",
+      name: "the daemon on its node may be restarting",
       before: withAwaited(stable, "lb2"),
       says: ["vip is running on lb2 and is left alone.", "  lb2 is waiting for its cluster daemon to restart"],
     },
@@ -387,7 +387,7 @@ describe("why a resource is not on a given node", () => {
       ],
     },
     {
-      name: "a preference is weaker",
+      name: "a colocation prefers another node",
       before: converged(
         cluster(LBS, {
           resources: [power, db, vip],
@@ -492,7 +492,7 @@ describe("conflicts and trade-offs", () => {
       ],
     },
     {
-      name: "a preferred node is left to a resource that has no other",
+      name: "it leaves its preferred node to a resource that can run nowhere else",
       resource: "db",
       before: idle(["lb1", "lb2"], {
         resources: [db, vip],
@@ -525,7 +525,7 @@ describe("conflicts and trade-offs", () => {
       ],
     },
     {
-      name: "a long chain ends in its root cause",
+      name: "a long dependency chain is reduced to its root cause",
       resource: "m7",
       before: idle(LBS, { resources: [group("g", [{ ...db, meta: { "target-role": "Stopped" } }, ...chain])] }),
       says: [

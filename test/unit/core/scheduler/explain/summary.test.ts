@@ -40,7 +40,7 @@ const web = converged(
   }),
 );
 
-test("a group member's reason is its group", () => {
+test("a group member's move is explained by the member before it", () => {
   const run = runOf(withConfiguration(web, { constraints: [location("web", "lb2", 50)] }));
   assert.deepEqual(transitionSummary(run, { why: true }), [
     "  * Move       vip       ( lb1 -> lb2 )",
@@ -166,7 +166,7 @@ test("a report lists stuck resources, but not healthy ones that are left alone",
   ]);
 });
 
-test("only the lines that the journal keeps have reasons", () => {
+test("reasons are computed only for the first MAX_EXPLAINED_LINES lines", () => {
   const resources = Array.from({ length: MAX_EXPLAINED_LINES + 5 }, (_, index) => primitive(`r${index}`));
   const lines = summarize(runOf(cluster(NODES, { properties, resources })));
   assert.equal(

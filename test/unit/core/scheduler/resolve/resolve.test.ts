@@ -33,7 +33,7 @@ test("maintenance mode overrides is-managed", () => {
   assert.equal(settingsOf("primitive p Dummy meta is-managed=true\nproperty maintenance-mode=true").p.managed, false);
 });
 
-test("requires depends on fencing, unfencing and leases", () => {
+test("the effective value of requires depends on fencing, unfencing and leases", () => {
   const text = "primitive p Dummy\nprimitive q IPaddr2 meta requires=lease\nprimitive f stonith:fence_scsi";
   const requires = (more: string, input = {}) => settingsOf(text + more, input).primitives.map((each) => each.requires);
   assert.deepEqual(requires("", { leases: "none" }), ["fencing", "lease", "quorum"]);
@@ -67,7 +67,7 @@ test("on-fail defaults depend on the operation and on fencing", () => {
   assert.deepEqual(policies(false), ["restart", "standby", "block"]);
 });
 
-test("each health strategy scores the colors in its own way", () => {
+test("each node-health-strategy gives the expected health score", () => {
   const expected = { none: 0, "migrate-on-red": 3, "only-green": -INFINITY, progressive: 93, custom: -7 };
   for (const [strategy, score] of Object.entries(expected)) {
     const { a } = settingsOf(`primitive p Dummy

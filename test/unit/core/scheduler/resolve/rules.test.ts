@@ -60,7 +60,7 @@ const DATE_CHANGES = {
 };
 
 for (const [condition, expected] of Object.entries(DATE_CHANGES)) {
-  test(`following nextRuleChange finds each change of "date ${condition}" on time`, () => {
+  test(`nextRuleChange gives the times at which "date ${condition}" changes`, () => {
     const at = (now: number) => settingsOf(`primitive p Dummy meta rule date ${condition} maintenance=true`, { now });
     const changes: string[] = [];
     let settings = at(Date.UTC(2026, 0, 3, 10, 30));

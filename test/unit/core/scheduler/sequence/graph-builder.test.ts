@@ -4,7 +4,7 @@ import { GraphBuilder } from "../../../../../src/core/scheduler/sequence/graph-b
 
 const range = (from: number, length: number) => Array.from({ length }, (_, index) => from + index);
 
-/** The inputs of each action after `arrange` has ordered `count` actions. */
+/** Builds a graph of `count` actions that `arrange` orders. Returns the prerequisites of each action. */
 function inputs(count: number, arrange: (graph: GraphBuilder) => void) {
   const graph = new GraphBuilder();
   for (const index of range(0, count))
@@ -13,7 +13,7 @@ function inputs(count: number, arrange: (graph: GraphBuilder) => void) {
   return graph.build().map(({ after }) => after);
 }
 
-test("only the last preference in a cycle is dropped", () => {
+test("only the last optional ordering in a cycle is dropped", () => {
   const result = inputs(3, (graph) => {
     graph.prefer([0], [1]);
     graph.prefer([1], [2]);

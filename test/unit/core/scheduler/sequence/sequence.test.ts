@@ -49,7 +49,7 @@ test("a switchover demotes before it promotes, and replaces the monitors", () =>
   assertChain(before, "cancel_11 db:0 on n1", "demote db:0 on n1", "promote db:1 on n2", "monitor_11 db:1 on n2");
 });
 
-test("the survivor is notified of implied steps, and their confirmation waits for fencing", () => {
+test("the surviving instance is notified of the demote and stop implied by fencing, after the fencing", () => {
   const answer = scheduleFor({ ...withState(database({ notify: "true" }), "n1", "lost"), dc: "n2" });
   const actions = answer.graph.actions.map((action) =>
     action.kind === "resource" && action.operation === "notify"
@@ -75,7 +75,7 @@ test("an ordered clone starts one instance at a time and stops in reverse", () =
   assertChain(withProperty(converged(fresh), { "stop-all-resources": "true" }), "stop a:1 on n2", "stop a:0 on n1");
 });
 
-test("a group migrates up to its first member that cannot", () => {
+test("group members migrate live up to the first one that cannot; the rest are stopped and started", () => {
   const meta = { "allow-migrate": "true" };
   const resources = [group("g", [primitive("a", { meta }), primitive("b"), primitive("c", { meta })])];
   const before = withNodeAttribute(converged(cluster(NODES, { properties, resources })), "n1", { standby: "on" });
@@ -91,7 +91,7 @@ test("a group migrates up to its first member that cannot", () => {
   );
 });
 
-test("anti-colocated resources that swap nodes never meet", () => {
+test("anti-colocated resources that swap nodes never run on the same node", () => {
   const apart = colocation("b", "a", -INFINITY);
   const before = converged(
     cluster(NODES, { properties, resources: [primitive("a"), primitive("b")], constraints: [apart] }),

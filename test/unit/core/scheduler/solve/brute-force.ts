@@ -1,4 +1,7 @@
-/** A literal reading of solve/problem.ts that tries every placement. It shares no code with the solver. */
+/**
+ * A reference solver that tries every placement. It follows the definitions in solve/problem.ts literally and shares no
+ * code with the real solver.
+ */
 import type {
   Colocation,
   NodeAndRole,

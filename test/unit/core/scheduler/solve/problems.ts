@@ -135,7 +135,7 @@ export function smallProblem(seed: number): Problem<string> {
       nodes.map(() => random.integer(6)),
       problem.variables.map(() => random.integer(4)),
     );
-  // The reference does not model the release of anchors by mandatory colocations.
+  // The brute-force solver does not model that a mandatory colocation can move an anchored resource.
   const mayAnchor = !problem.relations.some((relation) => "score" in relation && relation.score === Infinity);
   const variables = problem.variables.map((variable) => {
     const current = pick(undefined, ...variable.candidates.map((c) => on(c.node, c.promoted)));

@@ -29,7 +29,7 @@ function nodes(problem: Problem<string>, budget?: number): string {
 }
 
 describe("the objective", () => {
-  test("random problems are solved optimally and stay solved", () => {
+  test("random problems are solved optimally, and solving again changes nothing", () => {
     for (const seed of range(500)) {
       const problem = smallProblem(seed);
       const { placement, exhausted } = solve(problem);
@@ -40,7 +40,7 @@ describe("the objective", () => {
     }
   });
 
-  test("a primary is not stopped for dependents that avoid it, whatever their number and priority", () => {
+  test("a primary is not stopped for anti-colocated dependents, whatever their number and priority", () => {
     const problem = new ProblemBuilder(1);
     const primary = problem.primitive();
     problem.colocate(problem.group(2, {}, { priority: 9, current: on(0) }), primary, -Infinity);
@@ -103,7 +103,7 @@ describe("the objective", () => {
     }
   });
 
-  test("a chain without influence follows its head", () => {
+  test("a colocation chain with influence=false follows its first resource", () => {
     const problem = new ProblemBuilder(2);
     let previous = problem.primitive([0, 1], { current: on(0) });
     for (const _ of range(5)) {
@@ -139,7 +139,7 @@ describe("ties", () => {
     });
   }
 
-  test("load decides where a resource starts, but moves none", () => {
+  test("node load decides where a resource starts, but does not move a running one", () => {
     const problem = new ProblemBuilder(2);
     for (const current of [undefined, on(0), on(0), on(0)]) problem.primitive({}, { current });
     assert.equal(nodes(problem), "1000");
@@ -220,7 +220,7 @@ describe("assumptions", () => {
   problem.colocate(c, d);
   problem.colocate(c, a, -Infinity);
 
-  test("contradictory relations stop only their dependent, and only they are named", () => {
+  test("contradictory relations stop only their dependent, and the conflict lists exactly those relations", () => {
     assert.equal(nodes(problem).replace(/\d/g, "+"), "++-+");
     const relations = ["2 with 1", "2 avoids 0", "1 with 0"].map((name) =>
       problem.relations.find(({ source }) => source === name),
@@ -228,7 +228,7 @@ describe("assumptions", () => {
     assert.deepEqual(solveAssuming(problem, c), { kind: "conflict", relations });
   });
 
-  test("a ban is a conflict without relations", () => {
+  test("assuming a banned node gives a conflict that lists no relations", () => {
     assert.deepEqual(solveAssuming(problem, { ...b, node: 2 }), { kind: "conflict", relations: [] });
   });
 

@@ -1,4 +1,7 @@
-/** Each mutant breaks one stage of the scheduler. The verifier must catch it, and be silent without it. */
+/**
+ * Each mutant breaks one stage of the scheduler. The verifier must report a violation with the mutant, and none without
+ * it.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { compile } from "../../../../../src/core/scheduler/compile/compile.js";
@@ -166,7 +169,7 @@ test("a dependent does not follow a promotion that is not planned because a stop
   assert.deepEqual(run(stopping).violations, []);
 });
 
-test("an unmanaged resource on a lost node raises no alarm about its dependents", () => {
+test("an unmanaged resource on a lost node causes no violation for its dependents", () => {
   const unmanaged = withMeta(converged(newCluster("order o a b")), "a", { "is-managed": "false" });
   assert.deepEqual(run(withState(unmanaged, "n2", "lost")).violations, []);
 });

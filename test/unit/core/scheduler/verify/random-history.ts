@@ -1,4 +1,4 @@
-/** Random clusters that live through failures, interrupted transitions and configuration changes. */
+/** Generates random sequences of scheduler runs, with failures, interrupted transitions and configuration changes. */
 import type { Configuration } from "../../../../../src/core/cib/configuration.js";
 import { applyGraph } from "../../../../../src/core/planner/apply-graph.js";
 import { StatusEditor } from "../../../../../src/core/planner/status-editor.js";
